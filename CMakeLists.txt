@@ -9,6 +9,12 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
+# One build is installed below /usr by packages and below /usr/local by hand, and on Debian this folder is known in both.
+if(EXISTS /etc/debian_version AND CMAKE_LIBRARY_ARCHITECTURE)
+    set(CMAKE_INSTALL_LIBDIR lib/${CMAKE_LIBRARY_ARCHITECTURE} CACHE PATH "Where libraries are installed")
+endif()
+include(GNUInstallDirs)
+
 option(BATON_TESTS "Build the tests" ON)
 set(BATON_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them (address,undefined or thread; with fuzzer-no-link for tests/fuzz)")
 
@@ -37,6 +43,7 @@ add_compile_options(-Wall -Wextra -Werror -Wshadow -Wpointer-arith -Wwrite-strin
 add_compile_definitions(_GNU_SOURCE BATON_VERSION="${PROJECT_VERSION}")
 if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
     add_compile_options(-D_FORTIFY_SOURCE=2)
+    add_link_options(-Wl,-z,relro,-z,now)
 endif()
 if(BATON_SANITIZE)
     add_compile_options(-fsanitize=${BATON_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
@@ -80,18 +87,21 @@ function(baton_test name)
     set_tests_properties(${name} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT 600)
 endfunction()
 
-foreach(room base core codec storage peer replica http api node)
+foreach(room base core codec storage peer replica http api web node)
     if(EXISTS ${PROJECT_SOURCE_DIR}/server/${room}/CMakeLists.txt)
         add_subdirectory(server/${room})
     endif()
 endforeach()
 
 add_subdirectory(client)
+if(EXISTS ${PROJECT_SOURCE_DIR}/deploy/packages/CMakeLists.txt) # not where the image is built
+    add_subdirectory(deploy/packages)
+endif()
 
 if(BATON_TESTS)
     enable_testing()
     pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
-    foreach(part base core codec storage peer replica http api node)
+    foreach(part base core codec storage peer replica http api web node)
         if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${part}/CMakeLists.txt)
             add_subdirectory(tests/${part})
         endif()

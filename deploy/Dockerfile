@@ -35,9 +35,12 @@ COPY deploy/healthcheck.sh /usr/local/bin/healthcheck.sh
 COPY LICENSE docs/licenses.md /usr/local/share/doc/baton/
 
 ARG VERSION=0.2.0
+# The commit that it is built from: --build-arg REVISION="$(git rev-parse HEAD)"
+ARG REVISION=unknown
 LABEL org.opencontainers.image.title="baton" \
     org.opencontainers.image.description="A replicated lock service: one host of many runs each firing of a job" \
     org.opencontainers.image.version="$VERSION" \
+    org.opencontainers.image.revision="$REVISION" \
     org.opencontainers.image.licenses="Apache-2.0" \
     org.opencontainers.image.base.name="docker.io/library/debian:trixie-slim"
 

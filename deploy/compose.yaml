@@ -1,4 +1,5 @@
-# Three nodes in containers on one host, for `docker compose` and `podman-compose`. From the root of a checkout:
+# Three nodes and a Prometheus in containers on one host, for `docker compose` and `podman-compose`: docs/containers.md. From the root
+# of a checkout:
 #
 #   head -c 32 /dev/urandom | sudo install -m 400 -o 7420 /dev/stdin deploy/cluster-key     # once
 #   docker compose -f deploy/compose.yaml up -d --build
@@ -11,27 +12,33 @@
 
 name: baton
 
-x-node: &node
-  image: localhost/baton
-  build:
-    context: ..
-    dockerfile: deploy/Dockerfile
-  environment:
-    BATON_CLUSTER: n1=n1,n2=n2,n3=n3
-    BATON_CLUSTER_KEY_FILE: /run/secrets/cluster-key
-    # Without tokens whoever reaches a node's HTTP port may use it, so the ports are published on loopback only. To serve other
-    # machines say 7420:7420 there, and in place of this line BATON_TOKENS: with the path of a file of tokens, a secret like
-    # the key; docs/security.md tells how to make it, and certificates for HTTPS.
-    BATON_INSECURE: "1"
-  secrets:
-    - cluster-key
+# Only the volume can be written to, and the process has none of root's powers.
+x-confined: &confined
   restart: unless-stopped
-  stop_grace_period: 10s
   read_only: true
   cap_drop:
     - ALL
   security_opt:
     - no-new-privileges
+
+x-node: &node
+  <<: *confined
+  image: localhost/baton
+  environment:
+    BATON_CLUSTER: n1=n1,n2=n2,n3=n3
+    # Whose volume is lost comes back as a new member, by asking the others.
+    BATON_REJOIN: http://n1:7420,http://n2:7420,http://n3:7420
+    BATON_CLUSTER_KEY_FILE: /run/secrets/cluster-key
+    # Without tokens whoever reaches a node's HTTP port may use it, so the ports are published on loopback only. To serve other
+    # machines say 7420:7420 there, and in place of this line the paths of two more secrets like the key (docs/security.md tells
+    # how to make them, and certificates for HTTPS):
+    #   BATON_TOKENS: the file of all tokens
+    #   BATON_JOIN_TOKEN_FILE: an admin's secret, without which the others let nobody come back whose volume is lost
+    # Prometheus then wants a token of its own: `authorization` in prometheus/prometheus.yaml.
+    BATON_INSECURE: "1"
+  secrets:
+    - cluster-key
+  stop_grace_period: 10s
   healthcheck:
     test: /usr/local/bin/healthcheck.sh
     interval: 5s
@@ -42,24 +49,39 @@ x-node: &node
 services:
   n1:
     <<: *node
+    # Here only: three that build one image at the same time get into each other's way.
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
     command: ["--node", "n1"]
     ports: ["127.0.0.1:7420:7420"]
     volumes: ["n1:/var/lib/baton"]
   n2:
     <<: *node
+    pull_policy: never
     command: ["--node", "n2"]
     ports: ["127.0.0.1:7421:7420"]
     volumes: ["n2:/var/lib/baton"]
   n3:
     <<: *node
+    pull_policy: never
     command: ["--node", "n3"]
     ports: ["127.0.0.1:7422:7420"]
     volumes: ["n3:/var/lib/baton"]
+
+  # http://127.0.0.1:9090/alerts has the alerts of deploy/prometheus.
+  prometheus:
+    <<: *confined
+    image: docker.io/prom/prometheus:v3.5.0
+    command: ["--config.file=/etc/prometheus/prometheus.yaml", "--storage.tsdb.path=/prometheus"]
+    ports: ["127.0.0.1:9090:9090"]
+    volumes: ["./prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
 
 volumes:
   n1:
   n2:
   n3:
+  prometheus:
 
 secrets:
   cluster-key:

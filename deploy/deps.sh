@@ -11,10 +11,10 @@ set -eu
 raft_version=0.22.1
 sources=/etc/apt/sources.list.d/baton-bookworm-backports.sources
 
-# To build, and curl for the quickstart and the tests.
+# To build (python3 makes the page at /docs), and curl for the quickstart and the tests.
 packages="gcc g++ libc6-dev cmake ninja-build pkg-config
     libuv1-dev libmicrohttpd-dev libjansson-dev libprotobuf-c-dev protobuf-c-compiler libxxhash-dev libaio-dev libgnutls28-dev
-    libcurl4-gnutls-dev libcyaml-dev libyaml-dev libcmocka-dev curl"
+    libcurl4-gnutls-dev libcyaml-dev libyaml-dev libcmocka-dev curl python3 python3-yaml"
 
 fail() {
     printf 'deps.sh: %s\n' "$*" >&2

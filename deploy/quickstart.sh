@@ -108,7 +108,7 @@ say "1. Packages (deploy/deps.sh)"
 "$root/deploy/deps.sh"
 say "2. Build (build/release)"
 mkdir -p "$root/build"
-(cd "$root" && cmake --preset release && cmake --build --preset release --target batond) \
+(cd "$root" && cmake --preset release && cmake --build --preset release --target batond baton) \
     >"$root/build/quickstart-build.log" 2>&1 || {
     tail -n 30 "$root/build/quickstart-build.log" >&2
     fail "the build failed: build/quickstart-build.log"
@@ -177,4 +177,5 @@ cat <<END
    curl -s -X DELETE "$n3/locks/demo?token=\$token"; echo
    tail $home/n1.log
    deploy/quickstart.sh --stop
+"Five minutes" in README.md goes on from here.
 END

@@ -23,7 +23,7 @@ info:
 
     **Errors** are `application/problem+json` (RFC 9457). Go by `code`: it never changes its meaning. `detail` is a sentence
     for people that says what to do. `code` also tells whether something was changed: nothing was, but for 504
-    `outcome_unknown`.
+    `outcome_unknown`. The form of a request is looked at first, then who sent it, then what it asks for.
 
     **Writes** are answered with 2xx when a quorum of the cluster has them on disk. While no leader is known, a request waits
     for up to two election timeouts, then it is 503. A write that isn't decided after 5 s (`--commit-timeout`) is 504. To send
@@ -83,6 +83,12 @@ tags:
       wanted and return at once.
   - name: monitoring
     description: What a node knows of itself. These answer without a leader, too.
+  - name: fleetlock
+    description: >-
+      The FleetLock protocol, which agents speak that update and reboot machines. It has no tokens, and errors of its own.
+  - name: pages
+    description: >-
+      Files that are parts of the program. They need no token and no leader, and links of other sites may lead to them.
 
 paths:
   /locks:
@@ -248,84 +254,14 @@ paths:
                   - $ref: "#/components/schemas/CoolingDown"
                   - $ref: "#/components/schemas/GroupFull"
               examples:
-                lock_held:
-                  summary: Another peer has it
-                  value:
-                    type: urn:baton:problem:lock_held
-                    title: The lock is held
-                    status: 409
-                    code: lock_held
-                    detail: schedule nightly-backup skipped — lock held by peer host-a
-                    holder: host-a
-                    token: 7
-                    remaining_ms: 612000
-                    acquired_at: "2026-03-01T02:00:00.312Z"
-                    holders:
-                      - schedule_id: nightly-backup
-                        holder: host-a
-                        token: 7
-                        ttl_ms: 630000
-                        remaining_ms: 612000
-                        acquired_at: "2026-03-01T02:00:00.312Z"
-                        expires_at: "2026-03-01T02:10:30.312Z"
-                        occurrence: "2026-03-01T02:00:00Z"
-                        attempt: 1
-                frozen:
-                  summary: Somebody wants quiet
-                  value:
-                    type: urn:baton:problem:frozen
-                    title: A freeze is in force
-                    status: 409
-                    code: frozen
-                    detail: >-
-                      A freeze is in force, and no lock in its scope is granted. Try again after remaining_ms, or lift it:
-                      DELETE /freezes/nightly-*.
-                    scope: nightly-*
-                    reason: the database is being moved
-                    actor: alice
-                    remaining_ms: 1800000
-                group_full:
-                  summary: Other schedules of the group run
-                  value:
-                    type: urn:baton:problem:group_full
-                    title: The group is full
-                    status: 409
-                    code: group_full
-                    detail: >-
-                      The group of this schedule has no free slot. Try again when a lock of holders is released, or send
-                      wait_ms.
-                    group: db
-                    held: 1
-                    holders:
-                      - schedule_id: nightly-vacuum
-                        holder: host-b
-                        token: 6
-                        ttl_ms: 630000
-                        remaining_ms: 511000
-                        acquired_at: "2026-03-01T01:58:00.100Z"
-                        expires_at: "2026-03-01T02:08:30.100Z"
-                        occurrence: null
-                        attempt: null
-                occurrence_done:
-                  summary: Another peer has run it to success
-                  value:
-                    type: urn:baton:problem:occurrence_done
-                    title: This occurrence has run
-                    status: 409
-                    code: occurrence_done
-                    detail: This occurrence has already run to success. There is nothing left to do for it.
-                    run: &run
-                      token: 7
-                      holder: host-a
-                      occurrence: "2026-03-01T02:00:00Z"
-                      attempt: 1
-                      outcome: succeeded
-                      late_outcome: null
-                      acquired_at: "2026-03-01T02:00:00.312Z"
-                      ended_at: "2026-03-01T02:07:41.020Z"
-                      duration_ms: 460708
-                      actor: null
-                      reason: null
+                idempotency_conflict: {$ref: "#/components/examples/idempotency_conflict"}
+                grant_ended: {$ref: "#/components/examples/grant_ended"}
+                occurrence_done: {$ref: "#/components/examples/occurrence_done"}
+                attempts_exhausted: {$ref: "#/components/examples/attempts_exhausted"}
+                frozen: {$ref: "#/components/examples/frozen"}
+                lock_held: {$ref: "#/components/examples/lock_held"}
+                cooling_down: {$ref: "#/components/examples/cooling_down"}
+                group_full: {$ref: "#/components/examples/group_full"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422": {$ref: "#/components/responses/TtlRefused"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
@@ -341,6 +277,8 @@ paths:
           content:
             application/problem+json:
               schema: {$ref: "#/components/schemas/OutcomeUnknownWithKey"}
+              examples:
+                outcome_unknown_with_key: {$ref: "#/components/examples/outcome_unknown_with_key"}
         "507": {$ref: "#/components/responses/Capacity"}
     get:
       operationId: getLock
@@ -368,7 +306,18 @@ paths:
                     holders: []
                     waiting: 0
                     frozen: false
-                    last_run: *run
+                    last_run: &run
+                      token: 7
+                      holder: host-a
+                      occurrence: "2026-03-01T02:00:00Z"
+                      attempt: 1
+                      outcome: succeeded
+                      late_outcome: null
+                      acquired_at: "2026-03-01T02:00:00.312Z"
+                      ended_at: "2026-03-01T02:07:41.020Z"
+                      duration_ms: 460708
+                      actor: null
+                      reason: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -540,6 +489,15 @@ paths:
         passed as `after`.
       parameters:
         - $ref: "#/components/parameters/Prefix"
+        - name: overdue
+          in: query
+          description: >-
+            `true`: only those that are overdue, of as many as `limit` says. So a page may have fewer or none, and still give
+            `next`.
+          schema:
+            type: boolean
+            default: false
+          example: true
         - $ref: "#/components/parameters/Limit"
         - name: after
           in: query
@@ -634,6 +592,8 @@ paths:
           content:
             application/problem+json:
               schema: {$ref: "#/components/schemas/UnknownGroup"}
+              examples:
+                unknown_group: {$ref: "#/components/examples/unknown_group"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -1160,8 +1120,7 @@ paths:
         **Kinds**: `granted`, `renewed` (only with `renewals=true`), `released`, `expired`, `revoked`, `policy`, `group`,
         `freeze` and `member` have an id and are the same on every node. `refused` is told by the node that refused an acquire, `admin` by the
         one that answered an admin's call (when tokens are on), `leader` by each node that comes to know of another leader; these
-        have no id. What the data of each kind is stands in the
-        `contentSchema` of the answer.
+        have no id. What the data of each kind is stands with the answer.
 
         **Coming back**: an id is `GENERATION-INDEX-N`, and means the same on every node. Who sends the last one that it has
         seen as `Last-Event-ID` gets what followed, from any node. A node keeps the last 65,536 events, and fewer when they are
@@ -1187,6 +1146,16 @@ paths:
             type: boolean
             default: false
           example: true
+        - name: recent
+          in: query
+          description: >-
+            Begin with what is kept of the last so many events, renewals counted, whichever are wanted. `Last-Event-ID` goes before
+            it. Left out, the stream begins now.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 65536
+          example: 100
         - name: Last-Event-ID
           in: header
           description: >-
@@ -1262,6 +1231,9 @@ paths:
                 oneOf:
                   - $ref: "#/components/schemas/NotReady"
                   - $ref: "#/components/schemas/Overloaded"
+              examples:
+                not_ready: {$ref: "#/components/examples/not_ready"}
+                overloaded: {$ref: "#/components/examples/overloaded"}
 
   /cluster:
     get:
@@ -1443,6 +1415,46 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
 
+  /v1/pre-reboot:
+    post:
+      operationId: fleetlockLock
+      tags: [fleetlock]
+      summary: A machine asks whether it may reboot
+      description: |
+        Only with `batond --fleetlock`, by the FleetLock protocol. 200 when it may: it has a slot of the schedule `reboot.GROUP`,
+        and keeps it until it says that it is back, however long that takes. A machine that has it is told 200 again.
+      parameters:
+        - $ref: "#/components/parameters/FleetlockProtocol"
+      requestBody: {$ref: "#/components/requestBodies/Fleetlock"}
+      responses:
+        "200": {$ref: "#/components/responses/FleetlockDone"}
+        "400": {$ref: "#/components/responses/FleetlockError"}
+        "403": {$ref: "#/components/responses/FleetlockError"}
+        "404": {$ref: "#/components/responses/FleetlockError"}
+        "409": {$ref: "#/components/responses/FleetlockError"}
+        "413": {$ref: "#/components/responses/FleetlockError"}
+        "503": {$ref: "#/components/responses/FleetlockUnavailable"}
+        "504": {$ref: "#/components/responses/FleetlockError"}
+        "507": {$ref: "#/components/responses/FleetlockError"}
+  /v1/steady-state:
+    post:
+      operationId: fleetlockUnlock
+      tags: [fleetlock]
+      summary: A machine tells that it is back
+      description: |
+        Only with `batond --fleetlock`. 200 when the machine has no slot any more, also when it had none.
+      parameters:
+        - $ref: "#/components/parameters/FleetlockProtocol"
+      requestBody: {$ref: "#/components/requestBodies/Fleetlock"}
+      responses:
+        "200": {$ref: "#/components/responses/FleetlockDone"}
+        "400": {$ref: "#/components/responses/FleetlockError"}
+        "403": {$ref: "#/components/responses/FleetlockError"}
+        "404": {$ref: "#/components/responses/FleetlockError"}
+        "413": {$ref: "#/components/responses/FleetlockError"}
+        "503": {$ref: "#/components/responses/FleetlockUnavailable"}
+        "504": {$ref: "#/components/responses/FleetlockError"}
+
   /health:
     get:
       operationId: getHealth
@@ -1502,8 +1514,9 @@ paths:
       security: [{token: [read]}, {}]
       summary: Metrics for Prometheus
       description: >-
-        Prometheus' text format. Names begin with `baton_` and `process_`, and are explained by their `HELP` lines. No label
-        holds a name that a client made. Acquisitions, renewals, releases and revocations are counted on the node that
+        Prometheus' text format. Names begin with `baton_` and `process_`, and are explained by their `HELP` lines. The only names
+        made by clients are those of schedules that have a policy, in the label `schedule`: the first 10,000 that the token covers;
+        `baton_schedules_left_out` counts the others. Acquisitions, renewals, releases and revocations are counted on the node that
         answered them, expirations on the node that led: a sum over all nodes is right.
       responses:
         "200":
@@ -1518,6 +1531,13 @@ paths:
                 type: string
                 minLength: 1
                 pattern: "^# HELP "
+              examples:
+                overdue:
+                  summary: One of the metrics
+                  value: |
+                    # HELP baton_schedule_overdue Whether nothing succeeded for longer than the policy expects.
+                    # TYPE baton_schedule_overdue gauge
+                    baton_schedule_overdue{schedule="nightly-backup"} 0
         "400": {$ref: "#/components/responses/BadQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1525,18 +1545,118 @@ paths:
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Overloaded"}
 
+  /:
+    get:
+      operationId: getDashboard
+      tags: [pages]
+      summary: The dashboard
+      description: A page for people. It shows what the operations here tell, and asks for a token when tokens are on.
+      responses:
+        "200":
+          description: The page.
+          headers: &page
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+            Content-Security-Policy: {$ref: "#/components/headers/Content-Security-Policy"}
+            X-Content-Type-Options: {$ref: "#/components/headers/X-Content-Type-Options"}
+            Referrer-Policy: {$ref: "#/components/headers/Referrer-Policy"}
+            Cache-Control: {$ref: "#/components/headers/Cache-Control"}
+          content:
+            text/html; charset=utf-8:
+              schema:
+                description: HTML.
+                type: string
+                minLength: 1
+                pattern: "^<!doctype html>"
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "503": {$ref: "#/components/responses/Overloaded"}
+  /docs:
+    get:
+      operationId: getDocs
+      tags: [pages]
+      summary: This description to read
+      description: A page for people.
+      responses:
+        "200":
+          description: The page.
+          headers: *page
+          content:
+            text/html; charset=utf-8:
+              schema:
+                description: HTML.
+                type: string
+                minLength: 1
+                pattern: "^<!doctype html>"
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "503": {$ref: "#/components/responses/Overloaded"}
+  /assets/{asset}:
+    parameters:
+      - name: asset
+        in: path
+        required: true
+        description: The name of the file, as the pages have it.
+        schema:
+          type: string
+          minLength: 1
+          maxLength: 256
+          pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
+        example: style.css
+    get:
+      operationId: getAsset
+      tags: [pages]
+      summary: What the pages are made of
+      description: Styles, scripts and images. Their names may change with any version.
+      responses:
+        "200":
+          description: The file.
+          headers: *page
+          content:
+            text/css; charset=utf-8:
+              schema:
+                description: A style.
+                type: string
+                minLength: 1
+                pattern: "\\S"
+            text/javascript; charset=utf-8:
+              schema:
+                description: A script.
+                type: string
+                minLength: 1
+                pattern: "\\S"
+            image/svg+xml:
+              schema:
+                description: An image.
+                type: string
+                minLength: 1
+                pattern: "\\S"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: This version has no such file.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/problem+json:
+              schema: {$ref: "#/components/schemas/NotFound"}
+              examples:
+                no_file: {$ref: "#/components/examples/no_file"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "503": {$ref: "#/components/responses/Overloaded"}
   /openapi.yaml:
     get:
       operationId: getOpenapi
-      tags: [monitoring]
+      tags: [pages]
       summary: This description
       description: The file as it was when this node's program was built.
       responses:
         "200":
           description: OpenAPI 3.1 in YAML.
-          headers:
-            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
-            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          headers: *page
           content:
             application/yaml:
               schema:
@@ -1559,6 +1679,15 @@ x-outside:
     content:
       application/problem+json:
         schema: {$ref: "#/components/schemas/NotFound"}
+        examples:
+          no_path:
+            summary: An unknown path
+            value:
+              type: urn:baton:problem:not_found
+              title: There is nothing here
+              status: 404
+              code: not_found
+              detail: There is nothing at this path. Look it up in the API's description, which is at /openapi.yaml.
   "405":
     description: This path doesn't take this method.
     headers:
@@ -1584,6 +1713,17 @@ x-outside:
             status: {const: 405}
             code: {const: method_not_allowed}
             detail: {$ref: "#/components/schemas/ProblemDetail"}
+        examples:
+          method_not_allowed:
+            summary: PUT where there is none
+            value:
+              type: urn:baton:problem:method_not_allowed
+              title: This path doesn't take this method
+              status: 405
+              code: method_not_allowed
+              detail: 'Use one of the methods that this path takes: POST, GET, HEAD, DELETE.'
+      application/json: # from the paths of the FleetLock protocol
+        schema: {$ref: "#/components/schemas/FleetlockError"}
   "413": {$ref: "#/components/responses/BodyTooLarge"}
   "503": {$ref: "#/components/responses/Overloaded"}
 
@@ -1594,6 +1734,13 @@ components:
       scheme: bearer
       description: A secret whose SHA-256 stands in the file of `--tokens`. The names behind it are roles.
   parameters:
+    FleetlockProtocol:
+      name: fleet-lock-protocol
+      in: header
+      required: true
+      description: Says that the request is meant.
+      schema: {type: string, const: "true"}
+      example: "true"
     ScheduleId:
       name: schedule_id
       in: path
@@ -1644,7 +1791,16 @@ components:
         type: string
         const: stale
       example: stale
-
+  requestBodies:
+    Fleetlock:
+      required: true
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/FleetlockRequest"}
+          examples:
+            machine:
+              summary: Of the group "default"
+              value: {client_params: {group: default, id: c988d2509fdf4cdcbed39037c56406fb}}
   headers:
     Baton-Node:
       required: true
@@ -1665,6 +1821,29 @@ components:
       description: The client's key, or the one that the node made.
       schema: {$ref: "#/components/schemas/IdempotencyKey"}
       example: 7ae6a3604332c9b5ee5c3c45d6e588e0
+    Content-Security-Policy:
+      required: true
+      description: A page runs no script but this node's own, and reaches nothing but this node.
+      schema:
+        type: string
+        pattern: "^default-src 'none'; "
+        maxLength: 512
+      example: default-src 'none'; script-src 'self'
+    X-Content-Type-Options:
+      required: true
+      description: The file is what its `Content-Type` says.
+      schema: {type: string, const: nosniff}
+      example: nosniff
+    Referrer-Policy:
+      required: true
+      description: A link to another site doesn't tell it where the reader was.
+      schema: {type: string, const: no-referrer}
+      example: no-referrer
+    Cache-Control:
+      required: true
+      description: Another version of the program has other files.
+      schema: {type: string, const: no-cache}
+      example: no-cache
     Retry-After:
       required: true
       description: After how many seconds it may be worth another attempt.
@@ -1678,6 +1857,52 @@ components:
       example: 30
 
   responses:
+    FleetlockDone:
+      description: Granted, or free.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/json:
+          schema:
+            description: Nothing more to say.
+            type: object
+            additionalProperties: false
+            properties: {}
+          examples:
+            done:
+              summary: The machine may reboot, or is back
+              value: {}
+    FleetlockError:
+      description: Not now, or not like this. Nothing was changed, but for `outcome_unknown`; the machine asks again later.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+        Retry-After: {$ref: "#/components/headers/Retry-After-Later"}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/FleetlockError"}
+          examples:
+            lock_held:
+              summary: Another machine of the group reboots
+              value:
+                kind: lock_held
+                value: schedule reboot.default skipped — lock held by peer c988d2509fdf4cdcbed39037c56406fb
+    FleetlockUnavailable:
+      description: This node can't do it now. Nothing was changed.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+        Retry-After: {$ref: "#/components/headers/Retry-After"}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/FleetlockError"}
+          examples:
+            no_leader:
+              summary: There is no quorum
+              value:
+                kind: no_leader
+                value: No leader is known, so nothing was changed. Send the request again, here or to another node.
     HealthServing:
       description: It serves; `status` is `ok` or `degraded`.
       headers:
@@ -1727,6 +1952,8 @@ components:
                 reasons: ["no_leader: No leader is known. Start the other nodes, or look why they can't be reached."]
         application/problem+json:
           schema: {$ref: "#/components/schemas/Overloaded"}
+          examples:
+            overloaded: {$ref: "#/components/examples/overloaded"}
     BadRequestWithBody:
       description: The request is wrong; `field` names the place. Nothing was changed.
       headers:
@@ -1741,15 +1968,10 @@ components:
               - $ref: "#/components/schemas/UnknownField"
               - $ref: "#/components/schemas/InvalidName"
           examples:
-            unknown_field:
-              summary: A typo
-              value:
-                type: urn:baton:problem:unknown_field
-                title: A field is unknown
-                status: 400
-                code: unknown_field
-                detail: "Remove the field from the body: this request doesn't know it."
-                field: tttl_ms
+            malformed_json: {$ref: "#/components/examples/malformed_json"}
+            invalid_field: {$ref: "#/components/examples/invalid_field"}
+            unknown_field: {$ref: "#/components/examples/unknown_field"}
+            invalid_name: {$ref: "#/components/examples/invalid_name"}
     BadBody:
       description: The request is wrong; `field` names the place, as `locks[3].token`. Nothing was changed.
       headers:
@@ -1762,6 +1984,10 @@ components:
               - $ref: "#/components/schemas/MalformedJson"
               - $ref: "#/components/schemas/InvalidField"
               - $ref: "#/components/schemas/UnknownField"
+          examples:
+            malformed_json: {$ref: "#/components/examples/malformed_json"}
+            invalid_field: {$ref: "#/components/examples/invalid_field"}
+            unknown_field: {$ref: "#/components/examples/unknown_field"}
     BadRequest:
       description: The request is wrong; `field` names the place. Nothing was changed.
       headers:
@@ -1774,6 +2000,10 @@ components:
               - $ref: "#/components/schemas/InvalidField"
               - $ref: "#/components/schemas/UnknownField"
               - $ref: "#/components/schemas/InvalidName"
+          examples:
+            unwanted_body: {$ref: "#/components/examples/unwanted_body"}
+            unknown_parameter: {$ref: "#/components/examples/unknown_parameter"}
+            invalid_name: {$ref: "#/components/examples/invalid_name"}
     BadQuery:
       description: The request is wrong; `field` names the place. It takes no body.
       headers:
@@ -1785,6 +2015,9 @@ components:
             oneOf:
               - $ref: "#/components/schemas/InvalidField"
               - $ref: "#/components/schemas/UnknownField"
+          examples:
+            unwanted_body: {$ref: "#/components/examples/unwanted_body"}
+            unknown_parameter: {$ref: "#/components/examples/unknown_parameter"}
     Unauthenticated:
       description: Tokens are on, and none was sent, or one that is unknown.
       headers:
@@ -1800,6 +2033,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Unauthenticated"}
+          examples:
+            unauthenticated: {$ref: "#/components/examples/unauthenticated"}
     TooManyFailures:
       description: >-
         More than 10 unknown tokens came from this address in a minute, and this is one more. Known ones are taken as always.
@@ -1810,6 +2045,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/TooManyFailures"}
+          examples:
+            too_many_failures: {$ref: "#/components/examples/too_many_failures"}
     Forbidden:
       description: >-
         The token's role, its prefixes or the holder that it is bound to don't allow this. Or a web page of another site sent it,
@@ -1820,6 +2057,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Forbidden"}
+          examples:
+            forbidden: {$ref: "#/components/examples/forbidden"}
     NoPolicy:
       description: The schedule has no policy.
       headers:
@@ -1828,6 +2067,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_policy: {$ref: "#/components/examples/no_policy"}
     NoGroup:
       description: There is no such group.
       headers:
@@ -1836,6 +2077,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_group: {$ref: "#/components/examples/no_group"}
     NoFreeze:
       description: There is no freeze with exactly this scope, or it is over.
       headers:
@@ -1844,6 +2087,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_freeze: {$ref: "#/components/examples/no_freeze"}
     GroupInUse:
       description: A policy names the group, or a grant takes one of its slots. Nothing was changed.
       headers:
@@ -1852,6 +2097,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/GroupInUse"}
+          examples:
+            group_in_use: {$ref: "#/components/examples/group_in_use"}
     NoMember:
       description: There is no member of this name.
       headers:
@@ -1860,6 +2107,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_member: {$ref: "#/components/examples/no_member"}
     CannotJoin:
       description: Another change is in progress, or the name is taken. Nothing was changed.
       headers:
@@ -1871,6 +2120,9 @@ components:
             oneOf:
               - $ref: "#/components/schemas/ChangeInProgress"
               - $ref: "#/components/schemas/NameInUse"
+          examples:
+            change_in_progress: {$ref: "#/components/examples/change_in_progress"}
+            name_in_use: {$ref: "#/components/examples/name_in_use"}
     CannotLeave:
       description: Another change is in progress, or too few voters would be left. Nothing was changed.
       headers:
@@ -1883,6 +2135,10 @@ components:
               - $ref: "#/components/schemas/ChangeInProgress"
               - $ref: "#/components/schemas/LastVoter"
               - $ref: "#/components/schemas/WouldLoseQuorum"
+          examples:
+            change_in_progress: {$ref: "#/components/examples/change_in_progress"}
+            last_voter: {$ref: "#/components/examples/last_voter"}
+            would_lose_quorum: {$ref: "#/components/examples/would_lose_quorum"}
     NobodyElse:
       description: No other voter, or not this one, can be reached. Nothing was changed.
       headers:
@@ -1894,6 +2150,9 @@ components:
             oneOf:
               - $ref: "#/components/schemas/LastVoter"
               - $ref: "#/components/schemas/WouldLoseQuorum"
+          examples:
+            last_voter: {$ref: "#/components/examples/last_voter"}
+            would_lose_quorum: {$ref: "#/components/examples/would_lose_quorum"}
     LockLost:
       description: >-
         No live grant has this token any more: stop the job, or acquire the lock again before it goes on.
@@ -1903,6 +2162,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/LockLost"}
+          examples:
+            lock_lost: {$ref: "#/components/examples/lock_lost"}
     BodyTooLarge:
       description: "The body is larger than 64 KiB (`POST /renew`: 512 KiB). The connection closes."
       headers:
@@ -1911,6 +2172,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/BodyTooLarge"}
+          examples:
+            body_too_large: {$ref: "#/components/examples/body_too_large"}
     TtlRefused:
       description: The TTL breaks the TTL rule. Nothing was changed.
       headers:
@@ -1922,6 +2185,9 @@ components:
             oneOf:
               - $ref: "#/components/schemas/TtlTooShort"
               - $ref: "#/components/schemas/TtlTooLong"
+          examples:
+            ttl_too_short: {$ref: "#/components/examples/ttl_too_short"}
+            ttl_too_long: {$ref: "#/components/examples/ttl_too_long"}
     Unavailable:
       description: This node can't do it now. Nothing was changed; send it again, here or to another node.
       headers:
@@ -1935,6 +2201,10 @@ components:
               - $ref: "#/components/schemas/NoLeader"
               - $ref: "#/components/schemas/NotReady"
               - $ref: "#/components/schemas/Overloaded"
+          examples:
+            no_leader: {$ref: "#/components/examples/no_leader"}
+            not_ready: {$ref: "#/components/examples/not_ready"}
+            overloaded: {$ref: "#/components/examples/overloaded"}
     Overloaded:
       description: This node has too much to do.
       headers:
@@ -1944,6 +2214,8 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Overloaded"}
+          examples:
+            overloaded: {$ref: "#/components/examples/overloaded"}
     OutcomeUnknown:
       description: >-
         It isn't known whether this took effect, or will. Sending it again is safe, but for a revocation without a token: look
@@ -1954,16 +2226,433 @@ components:
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/OutcomeUnknown"}
+          examples:
+            outcome_unknown: {$ref: "#/components/examples/outcome_unknown"}
     Capacity:
       description: >-
-        A documented limit of the cluster is reached, or its disk has no reserve left. Nothing was changed. Releasing,
-        renewing, revoking and deleting always work.
+        A limit of the cluster is reached (1,000,000 schedules, 10,000 groups, 1,000 freezes, 1 GiB of state), or its disk has no
+        reserve left. Nothing was changed. Releasing, renewing, revoking and deleting always work.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Capacity"}
+          examples:
+            capacity: {$ref: "#/components/examples/capacity"}
+
+  # One for each code, in the server's own words.
+  examples:
+    malformed_json:
+      summary: The body breaks off
+      value:
+        type: urn:baton:problem:malformed_json
+        title: The body is not valid JSON
+        status: 400
+        code: malformed_json
+        detail: 'Send a JSON object: at line 1, column 1, the body is not valid JSON (string or ''}'' expected near end
+          of file).'
+        field: body
+    invalid_field:
+      summary: A value out of bounds
+      value:
+        type: urn:baton:problem:invalid_field
+        title: A field has an invalid value
+        status: 400
+        code: invalid_field
+        detail: The field ttl_ms must be an integer from 1 to 9007199254740991, without fraction or exponent.
+        field: ttl_ms
+    unwanted_body:
+      summary: A body where there is none
+      value:
+        type: urn:baton:problem:invalid_field
+        title: A field has an invalid value
+        status: 400
+        code: invalid_field
+        detail: 'Send this request without a body: everything is in its path and query.'
+        field: body
+    unknown_field:
+      summary: A typo in the body
+      value:
+        type: urn:baton:problem:unknown_field
+        title: A field is unknown
+        status: 400
+        code: unknown_field
+        detail: 'Remove the field from the body: this request doesn''t know it.'
+        field: tttl_ms
+    unknown_parameter:
+      summary: A typo in the query
+      value:
+        type: urn:baton:problem:unknown_field
+        title: A field is unknown
+        status: 400
+        code: unknown_field
+        detail: 'Remove the query parameter: this route doesn''t know it.'
+        field: stale
+    invalid_name:
+      summary: A name that begins with a dash
+      value:
+        type: urn:baton:problem:invalid_name
+        title: A name has an invalid form
+        status: 400
+        code: invalid_name
+        detail: 'A schedule id is 1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit.'
+        field: schedule_id
+    unauthenticated:
+      summary: No token was sent
+      value:
+        type: urn:baton:problem:unauthenticated
+        title: A token is needed
+        status: 401
+        code: unauthenticated
+        detail: 'Send a token: Authorization: Bearer SECRET.'
+    forbidden:
+      summary: The token is too weak
+      value:
+        type: urn:baton:problem:forbidden
+        title: This is not allowed
+        status: 403
+        code: forbidden
+        detail: The token's role doesn't allow this. Use a token with a stronger one.
+    no_policy:
+      summary: The schedule has no policy
+      value:
+        type: urn:baton:problem:not_found
+        title: There is nothing here
+        status: 404
+        code: not_found
+        detail: Schedule nightly-backup has no policy, so the defaults count for it. Set one with PUT /schedules/nightly-backup.
+    no_group:
+      summary: There is no such group
+      value:
+        type: urn:baton:problem:not_found
+        title: There is nothing here
+        status: 404
+        code: not_found
+        detail: There is no group db. Make it with PUT /groups/db, or look in GET /groups for those there are.
+    no_freeze:
+      summary: There is no such freeze
+      value:
+        type: urn:baton:problem:not_found
+        title: There is nothing here
+        status: 404
+        code: not_found
+        detail: There is no freeze with exactly the scope nightly-*, or it is over. Look in GET /freezes for those in
+          force.
+    no_member:
+      summary: There is no such member
+      value:
+        type: urn:baton:problem:not_found
+        title: There is nothing here
+        status: 404
+        code: not_found
+        detail: There is no member of this name. Look in GET /cluster for those there are.
+    no_file:
+      summary: A page of another version asks for it
+      value:
+        type: urn:baton:problem:not_found
+        title: There is nothing here
+        status: 404
+        code: not_found
+        detail: This version has no such file. Load the page again.
+    idempotency_conflict:
+      summary: The key of another request
+      value:
+        type: urn:baton:problem:idempotency_conflict
+        title: The Idempotency-Key was used for something else
+        status: 409
+        code: idempotency_conflict
+        detail: The Idempotency-Key was used with another holder, TTL, estimate, occurrence or metadata. Use a new key
+          for a new request, and send a repeat unchanged.
+    grant_ended:
+      summary: The grant of this key expired
+      value:
+        type: urn:baton:problem:grant_ended
+        title: The grant of this Idempotency-Key is over
+        status: 409
+        code: grant_ended
+        detail: The grant that this Idempotency-Key belongs to is over. Use a new key to ask for another one.
+        run:
+          token: 7
+          holder: host-a
+          occurrence: '2026-03-01T02:00:00Z'
+          attempt: 1
+          outcome: expired
+          late_outcome: null
+          acquired_at: '2026-03-01T02:00:00.312Z'
+          ended_at: '2026-03-01T02:10:30.312Z'
+          duration_ms: 630000
+          actor: null
+          reason: null
+    occurrence_done:
+      summary: Another peer has run it to success
+      value:
+        type: urn:baton:problem:occurrence_done
+        title: This occurrence has run
+        status: 409
+        code: occurrence_done
+        detail: This occurrence has already run to success. There is nothing left to do for it.
+        run:
+          token: 7
+          holder: host-a
+          occurrence: '2026-03-01T02:00:00Z'
+          attempt: 1
+          outcome: succeeded
+          late_outcome: null
+          acquired_at: '2026-03-01T02:00:00.312Z'
+          ended_at: '2026-03-01T02:07:41.020Z'
+          duration_ms: 460708
+          actor: null
+          reason: null
+    attempts_exhausted:
+      summary: The third of three attempts failed
+      value:
+        type: urn:baton:problem:attempts_exhausted
+        title: This occurrence was tried often enough
+        status: 409
+        code: attempts_exhausted
+        detail: This occurrence was tried as often as the schedule allows. Look at the run to see why it didn't succeed;
+          to have it tried again, raise max_attempts of the schedule.
+        run:
+          token: 7
+          holder: host-a
+          occurrence: '2026-03-01T02:00:00Z'
+          attempt: 3
+          outcome: failed
+          late_outcome: null
+          acquired_at: '2026-03-01T02:00:00.312Z'
+          ended_at: '2026-03-01T02:07:41.020Z'
+          duration_ms: 460708
+          actor: null
+          reason: null
+    frozen:
+      summary: Somebody wants quiet
+      value:
+        type: urn:baton:problem:frozen
+        title: A freeze is in force
+        status: 409
+        code: frozen
+        detail: 'A freeze is in force, and no lock in its scope is granted. Try again after remaining_ms, or lift it:
+          DELETE /freezes/nightly-*.'
+        scope: nightly-*
+        reason: the database is being moved
+        actor: alice
+        remaining_ms: 1800000
+    lock_held:
+      summary: Another peer has it
+      value:
+        type: urn:baton:problem:lock_held
+        title: The lock is held
+        status: 409
+        code: lock_held
+        detail: schedule nightly-backup skipped — lock held by peer host-a
+        holder: host-a
+        token: 7
+        remaining_ms: 612000
+        acquired_at: '2026-03-01T02:00:00.312Z'
+        holders:
+          - schedule_id: nightly-backup
+            holder: host-a
+            token: 7
+            ttl_ms: 630000
+            remaining_ms: 612000
+            acquired_at: '2026-03-01T02:00:00.312Z'
+            expires_at: '2026-03-01T02:10:30.312Z'
+            occurrence: '2026-03-01T02:00:00Z'
+            attempt: 1
+    cooling_down:
+      summary: It ran a moment ago
+      value:
+        type: urn:baton:problem:cooling_down
+        title: The schedule is cooling down
+        status: 409
+        code: cooling_down
+        detail: The least time between two grants isn't over. Try again after remaining_ms.
+        remaining_ms: 540000
+    group_full:
+      summary: Other schedules of the group run
+      value:
+        type: urn:baton:problem:group_full
+        title: The group is full
+        status: 409
+        code: group_full
+        detail: The group of this schedule has no free slot. Try again when a lock of holders is released, or send wait_ms.
+        group: db
+        held: 1
+        holders:
+          - schedule_id: nightly-vacuum
+            holder: host-b
+            token: 6
+            ttl_ms: 630000
+            remaining_ms: 511000
+            acquired_at: '2026-03-01T01:58:00.100Z'
+            expires_at: '2026-03-01T02:08:30.100Z'
+            occurrence: null
+            attempt: null
+    group_in_use:
+      summary: A policy names it
+      value:
+        type: urn:baton:problem:group_in_use
+        title: The group is in use
+        status: 409
+        code: group_in_use
+        detail: 'Group db is in use: take it out of the policies that name it (1), then delete it.'
+        group: db
+        held: 0
+        schedules: 1
+    change_in_progress:
+      summary: A node is being added
+      value:
+        type: urn:baton:problem:change_in_progress
+        title: Another change of the members is in progress
+        status: 409
+        code: change_in_progress
+        detail: 'Another change of the members is in progress: GET /cluster shows it. Wait until it is over, or give up
+          adding a node that doesn''t come with DELETE /cluster/members/NAME.'
+        member: n4
+    name_in_use:
+      summary: The name is taken
+      value:
+        type: urn:baton:problem:name_in_use
+        title: A living member has this name
+        status: 409
+        code: name_in_use
+        detail: Another data directory belongs to a member of this name that can be reached. Give the new node another
+          name, or stop the old one first.
+    last_voter:
+      summary: The only node
+      value:
+        type: urn:baton:problem:last_voter
+        title: This is the last voter
+        status: 409
+        code: last_voter
+        detail: This is the only voter, and without it there is no cluster. Add another node first.
+    would_lose_quorum:
+      summary: One of three is away
+      value:
+        type: urn:baton:problem:would_lose_quorum
+        title: Too few voters would be left
+        status: 409
+        code: would_lose_quorum
+        detail: 'Too few voters would be left that can be reached, or fewer than three where there were three: add a node,
+          or bring those back that are away, and try again.'
+    lock_lost:
+      summary: The deadline has passed, and another peer has the lock
+      value:
+        type: urn:baton:problem:lock_lost
+        title: The lock is no longer held with this token
+        status: 409
+        code: lock_lost
+        detail: The lock is no longer held with this token. Stop the job, or acquire the lock again before it goes on.
+        run:
+          token: 7
+          holder: host-a
+          occurrence: '2026-03-01T02:00:00Z'
+          attempt: 1
+          outcome: expired
+          late_outcome: null
+          acquired_at: '2026-03-01T02:00:00.312Z'
+          ended_at: '2026-03-01T02:10:30.312Z'
+          duration_ms: 630000
+          actor: null
+          reason: null
+        holder: host-b
+    body_too_large:
+      summary: More than 64 KiB
+      value:
+        type: urn:baton:problem:body_too_large
+        title: The body is too large
+        status: 413
+        code: body_too_large
+        detail: 'The body is over its bound of 65536 bytes: send less.'
+    ttl_too_short:
+      summary: The job may take longer than the lock
+      value:
+        type: urn:baton:problem:ttl_too_short
+        title: The TTL is too short for the job
+        status: 422
+        code: ttl_too_short
+        detail: The TTL must cover the estimated duration and the safety margin. Send ttl_ms of at least minimum_ms.
+        minimum_ms: 630000
+        estimated_duration_ms: 600000
+        safety_margin_ms: 30000
+    ttl_too_long:
+      summary: More than 7 days
+      value:
+        type: urn:baton:problem:ttl_too_long
+        title: The TTL is too long
+        status: 422
+        code: ttl_too_long
+        detail: The TTL is longer than allowed. Send ttl_ms of at most maximum_ms.
+        maximum_ms: 604800000
+    unknown_group:
+      summary: The group was never made
+      value:
+        type: urn:baton:problem:unknown_group
+        title: The group doesn't exist
+        status: 422
+        code: unknown_group
+        detail: There is no group db. Make it first with PUT /groups/db, or leave group out.
+        group: db
+    too_many_failures:
+      summary: A script with an old token
+      value:
+        type: urn:baton:problem:too_many_failures
+        title: Too many unknown tokens came from this address
+        status: 429
+        code: too_many_failures
+        detail: Too many unknown tokens came from this address. Send a right one, or wait.
+    no_leader:
+      summary: There is no quorum
+      value:
+        type: urn:baton:problem:no_leader
+        title: The cluster has no leader
+        status: 503
+        code: no_leader
+        detail: No leader is known, so nothing was changed. Send the request again, here or to another node.
+    not_ready:
+      summary: The node is starting
+      value:
+        type: urn:baton:problem:not_ready
+        title: This node is not ready
+        status: 503
+        code: not_ready
+        detail: This node can't serve yet, so nothing was changed. Send the request to another node, or ask GET /health
+          what is waited for.
+    overloaded:
+      summary: Too much to do
+      value:
+        type: urn:baton:problem:overloaded
+        title: This node has too much to do
+        status: 503
+        code: overloaded
+        detail: Too many requests wait on this node, so nothing was changed. Send the request again later.
+    outcome_unknown:
+      summary: The leader went away meanwhile
+      value:
+        type: urn:baton:problem:outcome_unknown
+        title: It is not known whether this took effect
+        status: 504
+        code: outcome_unknown
+        detail: The request may or may not take effect. Sending it again is safe.
+    outcome_unknown_with_key:
+      summary: The leader went away meanwhile
+      value:
+        type: urn:baton:problem:outcome_unknown
+        title: It is not known whether this took effect
+        status: 504
+        code: outcome_unknown
+        detail: The request may or may not take effect. Send it again with the same Idempotency-Key.
+        idempotency_key: 7ae6a3604332c9b5ee5c3c45d6e588e0
+    capacity:
+      summary: A limit is reached
+      value:
+        type: urn:baton:problem:capacity
+        title: A limit of the cluster is reached
+        status: 507
+        code: capacity
+        detail: 'A documented limit is reached, or the leader''s disk has no reserve left: nothing was changed. Release
+          or delete what isn''t needed, or free space on the disk.'
 
   schemas:
     # ---- values ----
@@ -2014,11 +2703,11 @@ components:
       pattern: "^[!-~]+:[1-9][0-9]*$"
       examples: ["n4.example.org:7420"]
     LockPlace:
-      description: A place in the list of locks, `ID` or `ID!TOKEN`.
+      description: A place in the list of locks, `ID` or `ID!TOKEN`, with a token below 2^53.
       type: string
       minLength: 1
       maxLength: 273
-      pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]{0,255}(![1-9][0-9]{0,15})?$"
+      pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]{0,255}(!([1-9][0-9]{0,14}|[1-8][0-9]{15}|900[0-6][0-9]{12}))?$"
       examples: [nightly-backup, "nightly-backup!7"]
     Holder:
       description: >-
@@ -2291,15 +2980,16 @@ components:
         holder: {$ref: "#/components/schemas/Holder"}
         token: {$ref: "#/components/schemas/Token"}
         ttl_ms:
-          description: The TTL of the grant, or of its last renewal, in milliseconds.
-          type: integer
+          description: The TTL of the grant, or of its last renewal, in milliseconds; null when the lock has no end.
+          type: [integer, "null"]
           minimum: 1
           maximum: 604800000
           examples: [900000]
         remaining_ms:
           description: >-
-            What remains until the deadline, in milliseconds. Count it from before the request was sent.
-          type: integer
+            What remains until the deadline, in milliseconds. Count it from before the request was sent. Null when the lock has no
+            end.
+          type: [integer, "null"]
           minimum: 0
           maximum: 604800000
           examples: [812345]
@@ -2307,8 +2997,11 @@ components:
           description: When it was granted.
           $ref: "#/components/schemas/Instant"
         expires_at:
-          description: When it ends unless it is renewed.
-          $ref: "#/components/schemas/Instant"
+          description: When it ends unless it is renewed; null when the lock has no end.
+          type: [string, "null"]
+          format: date-time
+          pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+          examples: ["2026-03-01T02:15:00.312Z"]
         occurrence:
           description: Which firing of the job this is, as it was written; null when none was given.
           type: [string, "null"]
@@ -3118,7 +3811,8 @@ components:
 
             Those that leave it `degraded`:
             - `disk_low`: there is little free space, and soon there may be too little;
-            - `disk_reserve`: there is too little free space, so no new lock is granted;
+            - `leader_disk`: the leader has too little free space, so no new lock is granted, whichever node is asked;
+            - `disk_reserve`: this node has too little free space, so it would grant no new lock if it led;
             - `snapshot_busy`: a snapshot has been due for long and couldn't be taken;
             - `stalled_loop`: the process stood still for too long;
             - `member_unreachable`: another member can't be reached from here.
@@ -3126,7 +3820,7 @@ components:
           maxItems: 64
           items:
             type: string
-            pattern: "^(starting|stopping|waiting|no_leader|catching_up|disk_low|disk_reserve|snapshot_busy|stalled_loop|member_unreachable): ."
+            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|snapshot_busy|stalled_loop|member_unreachable): ."
     HealthUnavailable:
       description: What a node that can't serve says of itself.
       type: object
@@ -3176,7 +3870,8 @@ components:
       type: string
       maxLength: 64
     MalformedJson:
-      description: The body isn't a JSON object.
+      description: >-
+        The body isn't a JSON object. `detail` says at which line and column it breaks.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, field]
@@ -3188,7 +3883,9 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         field: {$ref: "#/components/schemas/ProblemField"}
     InvalidField:
-      description: A field, query parameter or header is missing, is given twice, or has a value that isn't allowed.
+      description: >-
+        A field, query parameter or header is missing, is given twice, or has a value that isn't allowed. `field` names it,
+        and `detail` says what it must be.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, field]
@@ -3200,7 +3897,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         field: {$ref: "#/components/schemas/ProblemField"}
     UnknownField:
-      description: This request doesn't know that field or query parameter.
+      description: >-
+        This request doesn't know that field or query parameter. Correct the typo in `field`, or leave it out.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, field]
@@ -3212,7 +3910,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         field: {$ref: "#/components/schemas/ProblemField"}
     InvalidName:
-      description: A schedule id, a group's name or a freeze's scope isn't formed as it must be.
+      description: >-
+        A schedule id, a group's name or a freeze's scope isn't formed as it must be. `detail` has the rule.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, field]
@@ -3224,7 +3923,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         field: {$ref: "#/components/schemas/ProblemField"}
     Unauthenticated:
-      description: A token is needed.
+      description: >-
+        A token is needed. Send `Authorization: Bearer SECRET` with one that this node's `--tokens` file has.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3235,7 +3935,8 @@ components:
         code: {const: unauthenticated}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     TooManyFailures:
-      description: Too many unknown tokens came from this address.
+      description: >-
+        Too many unknown tokens came from this address. Send a right one, which is taken at once, or wait for `Retry-After`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3246,7 +3947,9 @@ components:
         code: {const: too_many_failures}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     Forbidden:
-      description: The token doesn't allow this, or a web page must not do it.
+      description: >-
+        The token doesn't allow this, or a web page must not do it. Use a token whose role, prefixes and holder cover the
+        request.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3257,7 +3960,8 @@ components:
         code: {const: forbidden}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     NotFound:
-      description: There is nothing of this name, or at this path.
+      description: >-
+        There is nothing of this name, or at this path. `detail` says where to look for what there is.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3268,7 +3972,9 @@ components:
         code: {const: not_found}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     IdempotencyConflict:
-      description: The key was used with another holder, TTL, estimate, occurrence or metadata.
+      description: >-
+        The key was used with another holder, TTL, estimate, occurrence or metadata. Draw a new key for each new request, and
+        send repeats unchanged.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3279,7 +3985,8 @@ components:
         code: {const: idempotency_conflict}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     GrantEnded:
-      description: The key belongs to a grant that is over.
+      description: >-
+        The key belongs to a grant that is over; `run` says how it ended. Use a new key to ask for another grant.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run]
@@ -3293,7 +4000,8 @@ components:
           description: What became of it.
           $ref: "#/components/schemas/Run"
     OccurrenceDone:
-      description: This occurrence has run to success.
+      description: >-
+        This occurrence has run to success. There is nothing left to do for it, here or anywhere.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run]
@@ -3309,7 +4017,9 @@ components:
             - $ref: "#/components/schemas/Run"
             - type: "null"
     AttemptsExhausted:
-      description: This occurrence was tried as often as the policy allows.
+      description: >-
+        This occurrence was tried as often as the policy allows. `run` says how it went; to have it tried again, raise
+        `max_attempts`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run]
@@ -3321,7 +4031,9 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         run: *problem_run
     Frozen:
-      description: A freeze covers this schedule; of several, this is the one that ends last.
+      description: >-
+        A freeze covers this schedule; of several, this is the one that ends last. Don't run the job: try again after
+        `remaining_ms`, or have the freeze lifted.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, scope, reason, actor, remaining_ms]
@@ -3336,7 +4048,9 @@ components:
         actor: *freeze_actor
         remaining_ms: *freeze_remaining
     LockHeld:
-      description: Every slot is taken, or this holder or this occurrence has one already.
+      description: >-
+        Every slot is taken, or this holder or this occurrence has one already. Don't run the job: whoever holds the lock
+        does. To have it next, send `wait_ms`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, holder, token, remaining_ms, acquired_at, holders]
@@ -3357,8 +4071,8 @@ components:
           description: The token of the grant that ends first.
           $ref: "#/components/schemas/Token"
         remaining_ms:
-          description: What remains of the grant that ends first, in milliseconds.
-          type: integer
+          description: What remains of the grant that ends first, in milliseconds; null when none of them has an end.
+          type: [integer, "null"]
           minimum: 0
           maximum: 604800000
         acquired_at:
@@ -3371,7 +4085,9 @@ components:
           maxItems: 256
           items: {$ref: "#/components/schemas/HeldLock"}
     CoolingDown:
-      description: The policy's `min_hold_ms` since the last grant isn't over.
+      description: >-
+        The policy's `min_hold_ms` since the last grant isn't over. Don't run the job: try again after `remaining_ms`, or send
+        `wait_ms`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, remaining_ms]
@@ -3385,7 +4101,8 @@ components:
           description: What remains of it, in milliseconds.
           $ref: "#/components/schemas/Milliseconds"
     GroupFull:
-      description: The schedule's group has no free slot.
+      description: >-
+        The schedule's group has no free slot. Don't run the job: try again when one of `holders` is done, or send `wait_ms`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, group, held, holders]
@@ -3405,7 +4122,9 @@ components:
           maxItems: 64
           items: {$ref: "#/components/schemas/HeldLock"}
     GroupInUse:
-      description: A policy names the group, or a grant takes one of its slots.
+      description: >-
+        A policy names the group, or a grant takes one of its slots. Take it out of these policies, and delete it when these
+        grants have ended.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, group, held, schedules]
@@ -3421,7 +4140,9 @@ components:
         held: {$ref: "#/components/schemas/Group/properties/held"}
         schedules: {$ref: "#/components/schemas/Group/properties/schedules"}
     ChangeInProgress:
-      description: Another change of the members is in progress.
+      description: >-
+        Another change of the members is in progress. Wait until `GET /cluster` shows none, or give up adding `member` by
+        removing it.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, member]
@@ -3435,7 +4156,9 @@ components:
           description: Whom it is about.
           $ref: "#/components/schemas/NodeName"
     NameInUse:
-      description: A member of this name, with another data directory, can be reached.
+      description: >-
+        A member of this name, with another data directory, can be reached. Give the new node another name, or stop the old
+        one first.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3446,7 +4169,8 @@ components:
         code: {const: name_in_use}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     LastVoter:
-      description: There is no other voter.
+      description: >-
+        There is no other voter. Add another node first.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3457,7 +4181,8 @@ components:
         code: {const: last_voter}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     WouldLoseQuorum:
-      description: Too few voters, or too few that can be reached, would be left.
+      description: >-
+        Too few voters, or too few that can be reached, would be left. Add a node, or bring those back that are away.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3468,7 +4193,8 @@ components:
         code: {const: would_lose_quorum}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     LockLost:
-      description: No live grant has this token any more.
+      description: >-
+        No live grant has this token any more. Stop the job, or acquire the lock again before it goes on.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run, holder]
@@ -3486,7 +4212,8 @@ components:
           maxLength: 256
           pattern: "^[!-~]+$"
     BodyTooLarge:
-      description: The body is over its bound.
+      description: >-
+        The body is over its bound. Send less; renewals can be spread over several requests.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3497,7 +4224,9 @@ components:
         code: {const: body_too_large}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     TtlTooShort:
-      description: The TTL doesn't cover estimate and margin.
+      description: >-
+        The TTL doesn't cover estimate and margin. Send `ttl_ms` of at least `minimum_ms`, or leave it out where there is an
+        estimate.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, minimum_ms, estimated_duration_ms, safety_margin_ms]
@@ -3517,7 +4246,8 @@ components:
           description: The margin that counts, in milliseconds.
           $ref: "#/components/schemas/Milliseconds"
     TtlTooLong:
-      description: The TTL is longer than allowed.
+      description: >-
+        The TTL is longer than allowed. Send `ttl_ms` of at most `maximum_ms`, and renew while the job runs.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, maximum_ms]
@@ -3531,7 +4261,8 @@ components:
           description: The longest TTL that is allowed, in milliseconds.
           $ref: "#/components/schemas/Milliseconds"
     UnknownGroup:
-      description: The policy names a group that doesn't exist.
+      description: >-
+        The policy names a group that doesn't exist. Make it first with `PUT /groups/{name}`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, group]
@@ -3545,7 +4276,8 @@ components:
           description: Its name.
           $ref: "#/components/schemas/GroupName"
     NoLeader:
-      description: No leader is known.
+      description: >-
+        No leader is known, so nothing was changed. Send the request again after `Retry-After`, here or to another node.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3556,7 +4288,9 @@ components:
         code: {const: no_leader}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     NotReady:
-      description: This node is starting, stopping or catching up; `GET /health` says more.
+      description: >-
+        This node is starting, stopping or catching up, so nothing was changed. Send the request to another node; `GET
+        /health` says what is waited for.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3567,7 +4301,9 @@ components:
         code: {const: not_ready}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     Overloaded:
-      description: Too many requests wait on this node.
+      description: >-
+        Too many requests wait on this node, so nothing was changed. Send the request again after `Retry-After`, or to another
+        node.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3578,7 +4314,8 @@ components:
         code: {const: overloaded}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     OutcomeUnknown:
-      description: It may or may not take effect; `detail` says whether it may be sent again as it is.
+      description: >-
+        It may or may not take effect. Send it again: `detail` says when that isn't safe.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3589,7 +4326,8 @@ components:
         code: {const: outcome_unknown}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     OutcomeUnknownWithKey:
-      description: It may or may not take effect; send it again with this key.
+      description: >-
+        It may or may not take effect. Send it again with this key: if there is a grant, the answer is that one.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, idempotency_key]
@@ -3603,7 +4341,8 @@ components:
           description: The same as in the header.
           $ref: "#/components/schemas/IdempotencyKey"
     Capacity:
-      description: A documented limit is reached.
+      description: >-
+        A documented limit is reached, and nothing was changed. Release or delete what isn't needed.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -3613,3 +4352,63 @@ components:
         status: {const: 507}
         code: {const: capacity}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
+
+    # ---- the FleetLock protocol ----
+    FleetlockRequest:
+      description: Who asks, as the FleetLock protocol has it. What it doesn't name is left alone, in the query, too.
+      type: object
+      additionalProperties: true
+      required: [client_params]
+      properties:
+        client_params:
+          description: The machine.
+          type: object
+          additionalProperties: true
+          required: [group, id]
+          properties:
+            group:
+              description: The group of machines; its schedule is `reboot.GROUP`.
+              type: string
+              minLength: 1
+              maxLength: 249
+              pattern: "^[a-zA-Z0-9.-]+$"
+              examples: [default]
+            id:
+              description: >-
+                The machine. It becomes the holder of the lock, in which spaces, `%` and what isn't printable ASCII are written as
+                `%XX`.
+              type: string
+              minLength: 1
+              maxLength: 256
+              examples: [c988d2509fdf4cdcbed39037c56406fb]
+    FleetlockError:
+      description: An error of the FleetLock protocol.
+      type: object
+      additionalProperties: false
+      required: [kind, value]
+      properties:
+        kind:
+          description: What is wrong, as `code` in other errors.
+          type: string
+          enum:
+            - malformed_json
+            - invalid_field
+            - forbidden
+            - not_found
+            - method_not_allowed
+            - body_too_large
+            - frozen
+            - lock_held
+            - cooling_down
+            - group_full
+            - capacity
+            - no_leader
+            - not_ready
+            - overloaded
+            - outcome_unknown
+        value:
+          description: A sentence for people.
+          type: string
+          minLength: 1
+          maxLength: 4096
+          examples: [schedule reboot.default skipped — lock held by peer c988d2509fdf4cdcbed39037c56406fb]

@@ -1,8 +1,8 @@
 #!/bin/sh
 # What takes too long for tests/run.sh, after the same build: thousands of fresh seeds of the simulator, the state filled to its
 # last byte on three nodes (about 10 GiB of memory), every call to the disk that can fail, 50 power cuts, 200 flipped bits, a
-# million held locks, 500 leaders that die, 500 jobs whose `baton run` is frozen beyond the end of its lock, each planted mistake
-# found 20 times, which lines and branches tests reach, races of threads, and fuzzing.
+# million held locks, 500 leaders that die, 500 jobs whose `baton run` is frozen beyond the end of its lock, 100,000 requests by chance, each
+# planted mistake found 20 times, which lines and branches tests reach, races of threads, and fuzzing.
 #
 #   tests/full.sh [MINUTES [STEP…]]    of simulation, and of fuzzing for each target; 60 unless given. Only steps whose names contain
 #                                      one of STEP, if there are any
@@ -88,6 +88,7 @@ step 'flipped bits' env BATON_FLIPS=200 tests/e2e/run.sh build/release/server/no
 step 'failing power' env BATON_POWER_ROUNDS=50 tests/e2e/run.sh build/release/server/node/batond test_power
 step 'a million locks' tests/e2e/run.sh build/release/server/node/batond test_million
 step 'dead leaders' env BATON_FAILOVER_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond test_failover
+step 'requests by chance' env BATON_SEED=fresh BATON_ROUNDS=1000 tests/e2e/run.sh build/release/server/node/batond requests_made_by_chance
 step 'frozen jobs' env BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond frozen_processes
 step 'planted mistakes' env BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
 step 'simulation' simulation

@@ -102,11 +102,11 @@ finish() {
     return "$status"
 }
 
-# Left out of the sanitized end-to-end tests is what measures memory or the loop's pace, what mostly runs another version, and what
-# ends processes at failed calls one by one.
+# Left out of the sanitized end-to-end tests is what measures memory or the loop's pace, what mostly runs another version or programs
+# of other languages, and what ends processes at failed calls one by one.
 sanitized_end_to_end() {
     asan=build/asan/server/node/batond
-    [ -x "$asan" ] && exec tests/e2e/run.sh "$asan" -test_bounds -loop_does_not_stall -cost_no_cpu -test_rolling -test_each_call_of
+    [ -x "$asan" ] && exec tests/e2e/run.sh "$asan" -test_bounds -loop_does_not_stall -cost_no_cpu -test_rolling -test_each_call_of -test_examples -planted_differences
 }
 
 # built_and_tested PRESET
@@ -129,6 +129,7 @@ step 'spelling' tests/checks/spelling.sh
 step 'limits' tests/checks/limits.py
 step 'cppcheck' tests/checks/cppcheck.sh
 step 'openapi: lint' tests/openapi/lint.sh
+step 'monitoring: files' tests/monitoring/run.sh
 built_and_tested asan
 if step 'clang: build' build clang; then
     step 'tidy' tests/checks/tidy.sh build/clang
@@ -136,19 +137,25 @@ else
     skip 'tidy' "clang didn't build it"
 fi
 step 'containers' tests/containers/run.sh
+step 'kubernetes: chart' tests/kubernetes/run.sh
+step 'kubernetes: pods' tests/containers/run.sh tests/kubernetes/pods.sh
 if step 'release: build' build release; then
     step 'licences' tests/checks/licenses.sh build/release/server/node/batond build/release/client/command/baton
+    step 'packages' tests/packages/run.sh
     step 'release: unit tests' unit_tests release
+    step 'documentation' tests/docs/run.sh
     step 'simulation' simulation
     step 'asan: simulation' sanitized_simulation
     beside cluster tests/cluster/run.sh build/release/server/node/batond
     step 'fuzzing' tests/fuzz/run.sh 20
     step 'cluster' finish cluster
+    step 'monitoring' tests/monitoring/run.sh build/release/server/node/batond
     beside asan-e2e sanitized_end_to_end
     step 'end to end' tests/e2e/run.sh build/release/server/node/batond
+    step 'dashboard' tests/web/run.sh build/release/server/node/batond
     step 'asan: end to end' finish asan-e2e
 else
-    for name in 'licences' 'release: unit tests' 'simulation' 'asan: simulation' 'fuzzing' 'cluster' 'end to end' 'asan: end to end'; do
+    for name in 'licences' 'packages' 'release: unit tests' 'documentation' 'simulation' 'asan: simulation' 'fuzzing' 'cluster' 'monitoring' 'end to end' 'dashboard' 'asan: end to end'; do
         skip "$name" "it isn't built"
     done
 fi

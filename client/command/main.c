@@ -26,6 +26,7 @@ static const struct command commands[] = {
     {"unfreeze", "lift a freeze", command_unfreeze},
     {"freezes", "the freezes in force", command_freezes},
     {"cluster", "who leads, and how each node is", command_cluster},
+    {"member", "the nodes: rm", command_member},
     {"health", "whether a node can serve", command_health},
     {"fence-check", "refuse a job that has lost its lock, by a file", command_fence_check},
     {"token", "secrets for clients, when the service asks for them: new", command_token},

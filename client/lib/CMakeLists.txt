@@ -2,8 +2,8 @@
 #   baton_lib        for the program's own parts, which see lib/call.h as well
 #   baton_shared     libbaton.so
 #   baton_archive    libbaton.a
-# installed with `cmake --install BUILD --component libbaton`, with baton.h, baton.hpp, baton.pc and a CMake package.
-include(GNUInstallDirs)
+# installed with `cmake --install BUILD --component libbaton`, with baton.h, baton.hpp, baton.pc and a CMake package. Packages have
+# libbaton.so apart, as component libbaton0, for whoever only runs programs that use it.
 include(CMakePackageConfigHelpers)
 
 add_library(baton_objects OBJECT acquire.c call.c client.c deadline.c endpoint.c exchange.c keep.c lock.c plan.c result.c
@@ -41,6 +41,7 @@ configure_package_config_file(baton-config.cmake.in baton-config.cmake INSTALL_D
 write_basic_package_version_file(baton-config-version.cmake COMPATIBILITY SameMinorVersion)
 
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
+install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton0 NAMELINK_SKIP EXCLUDE_FROM_ALL)
 install(FILES ${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
 install(FILES ../baton.h ../baton.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT libbaton)

@@ -7,7 +7,12 @@ enum api_access api_route_access(enum api_route route)
     case API_HEALTH:
     case API_HEALTH_LIVE:
     case API_HEALTH_READY:
+    case API_DASHBOARD:
+    case API_DOCS:
+    case API_ASSET:
     case API_OPENAPI:
+    case API_FLEETLOCK_LOCK: /* the protocol has no tokens */
+    case API_FLEETLOCK_UNLOCK:
         return API_ACCESS_OPEN;
     case API_LOCK_STATUS:
     case API_LOCK_LIST:

@@ -27,10 +27,15 @@ struct api_input {
     const struct api_pair *query; /* decoded */
     size_t n_query;
     struct slice body;
-    struct slice idempotency_key; /* header; absent: none */
-    size_t n_idempotency_keys;    /* how many such headers */
-    struct slice last_event_id;   /* header; absent: none */
+    struct slice idempotency_key;     /* header; absent: none */
+    size_t n_idempotency_keys;        /* how many such headers */
+    struct slice last_event_id;       /* header; absent: none */
+    bool has_fleetlock;               /* this node takes part in the FleetLock protocol */
+    struct slice fleet_lock_protocol; /* header; absent: none */
 };
+
+/* How the schedules begin that machines ask for before they reboot (fleetlock.c). */
+#define API_REBOOT_PREFIX "reboot."
 
 enum api_route {
     API_ROUTE_NONE,
@@ -63,8 +68,13 @@ enum api_route {
     API_HEALTH_LIVE,
     API_HEALTH_READY,
     API_METRICS,
-    API_OPENAPI,
     API_BACKUP,
+    API_FLEETLOCK_LOCK,
+    API_FLEETLOCK_UNLOCK,
+    API_DASHBOARD,
+    API_DOCS,
+    API_ASSET,
+    API_OPENAPI,
     API_ROUTES, /* one past the last */
 };
 
@@ -74,6 +84,7 @@ enum api_kind {
     API_KIND_READ,   /* a linearizable read of the table, or a stale one */
     API_KIND_WRITE,  /* `command` is to be proposed */
     API_KIND_STREAM, /* an answer without an end */
+    API_KIND_FILE,   /* a part of the program that is handed out: a page, or the contract */
 };
 enum api_kind api_route_kind(enum api_route route); /* API_ROUTE_NONE: local */
 
@@ -96,6 +107,7 @@ struct api_events {
     struct slice schedule; /* this one's only; absent: any */
     struct slice prefix;   /* those of schedules (and groups, and scopes) that begin so; absent: any */
     bool renewals;
+    uint64_t recent;          /* without a last id: begin with so many that happened before */
     bool has_last_id;         /* the header Last-Event-ID was sent … */
     bool last_id_is_readable; /* … and is GENERATION-INDEX-N; else, too, the reader gets `reset` */
     struct api_event_id last_id;
@@ -105,10 +117,11 @@ struct api_request {
     enum api_route route;
     bool stale;               /* ?consistency=stale */
     struct slice schedule_id; /* absent on routes without one */
-    struct slice name;        /* of a group, or the scope of a freeze; absent on the other routes */
+    struct slice name;        /* of a group, a member or a file, or the scope of a freeze; else absent */
     struct command command;   /* API_KIND_WRITE; an acquire's key is absent when the client sent none */
     uint64_t wait_ms;         /* of an acquire */
     struct list_query list;   /* the lists; `limit` alone counts for the runs */
+    bool only_overdue;        /* of the schedules */
     struct api_events events; /* API_EVENTS */
 };
 
@@ -143,8 +156,11 @@ struct api_answer {
     /* Set before a list is rendered for whoever sees only a part of it: how many there are in all. */
     bool has_total;
     uint64_t total;
+    bool is_fleetlock; /* written as that protocol wants it */
 };
 void api_answer_init(struct api_answer *answer);
+/* The same, for a request that was sent to this path (encoded). */
+void api_answer_init_for(struct api_answer *answer, struct slice path);
 void api_answer_close(struct api_answer *answer);
 
 /* True and `request` (its slices in `arena` or in `input`), or false and a problem in `answer`; then of `request` only the
@@ -186,10 +202,9 @@ struct api_admin_call {
 };
 void api_render_event_admin(const struct api_admin_call *call, int64_t wall_ms, struct buffer *text);
 void api_render_event_reset(uint64_t generation, uint64_t index, struct buffer *text);
-void api_render_schedules(const struct policy_view *policies, size_t n, bool more, struct api_answer *answer);
+/* `next` is the last id that was looked at; absent: there are no more. */
+void api_render_schedules(const struct policy_view *policies, size_t n, struct slice next, struct api_answer *answer);
 void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *answer);
-/* openapi/baton.yaml, as it was when this was built. */
-void api_render_openapi(struct api_answer *answer);
 
 /* `field` (may be NULL) names the place, `detail` says what to do; both end up in the body. */
 void api_render_problem(enum api_code code, const char *field, const char *detail, struct api_answer *answer);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "api/fleetlock.h"
 #include "api/json.h"
 
 #define FIELD_SHOWN_BYTES 64u   /* of a name that the client made up */
@@ -81,8 +82,13 @@ void problem_put_members(struct json_writer *json, const struct api_code_row *ro
 struct json_writer problem_begin(struct api_answer *answer, const struct api_code_row *row, const char *detail)
 {
     struct json_writer json = answer_begin(answer, row->status);
-    answer->content_type = "application/problem+json";
     answer->retry_after_s = row->status == 503 ? 1 : 0;
+    if (answer->is_fleetlock) {
+        json_put_word(&json, "kind", row->code);
+        json_put_word(&json, "value", detail);
+        return json;
+    }
+    answer->content_type = "application/problem+json";
     problem_put_members(&json, row, detail);
     return json;
 }
@@ -95,7 +101,7 @@ bool refuse(struct api_answer *answer, enum api_code code, struct slice field, c
     (void)vsnprintf(sentence, sizeof sentence, detail, arguments);
     va_end(arguments);
     struct json_writer json = problem_begin(answer, code_row(code), sentence);
-    if (slice_is_present(field)) {
+    if (slice_is_present(field) && !answer->is_fleetlock) {
         field.len = field.len < FIELD_SHOWN_BYTES ? field.len : FIELD_SHOWN_BYTES;
         json_put_text(&json, "field", field);
     }
@@ -136,6 +142,12 @@ void api_answer_init(struct api_answer *answer)
 {
     *answer = (struct api_answer){.content_type = "application/json"};
     buffer_init(&answer->body);
+}
+
+void api_answer_init_for(struct api_answer *answer, struct slice path)
+{
+    api_answer_init(answer);
+    answer->is_fleetlock = fleetlock_is_path(path);
 }
 
 void api_answer_close(struct api_answer *answer)

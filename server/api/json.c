@@ -164,6 +164,15 @@ void json_put_flag(struct json_writer *json, const char *key, bool flag)
     json_put_raw(json, key, slice_of(flag ? "true" : "false"));
 }
 
+void json_put_number_or_null(struct json_writer *json, const char *key, bool has_number, uint64_t number)
+{
+    if (has_number) {
+        json_put_number(json, key, number);
+    } else {
+        json_put_null(json, key);
+    }
+}
+
 void json_put_null(struct json_writer *json, const char *key)
 {
     json_put_raw(json, key, slice_of("null"));

@@ -20,6 +20,7 @@ void json_put_text_or_null(struct json_writer *json, const char *key,
                            struct slice text); /* null for the absent slice */
 void json_put_word(struct json_writer *json, const char *key, const char *word);
 void json_put_number(struct json_writer *json, const char *key, uint64_t number);
+void json_put_number_or_null(struct json_writer *json, const char *key, bool has_number, uint64_t number);
 void json_put_instant(struct json_writer *json, const char *key, int64_t wall_ms);
 void json_put_flag(struct json_writer *json, const char *key, bool flag);
 void json_put_null(struct json_writer *json, const char *key);

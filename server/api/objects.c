@@ -1,26 +1,21 @@
 /* objects: locks, runs, schedules, groups and freezes, as they stand in many answers. */
 #include "api/render.h"
 
-static void put_attempt(struct json_writer *json, uint32_t attempt)
-{
-    if (attempt == 0) {
-        json_put_null(json, "attempt");
-    } else {
-        json_put_number(json, "attempt", attempt);
-    }
-}
-
 void render_lock_members(struct json_writer *json, const struct grant_view *grant, enum lock_form form)
 {
     json_put_text(json, "schedule_id", grant->schedule_id);
     json_put_text(json, "holder", grant->holder);
     json_put_number(json, "token", grant->token);
-    json_put_number(json, "ttl_ms", grant->ttl_ms);
-    json_put_number(json, "remaining_ms", grant->remaining_ms);
+    json_put_number_or_null(json, "ttl_ms", !grant_is_endless(grant), grant->ttl_ms);
+    json_put_number_or_null(json, "remaining_ms", !grant_is_endless(grant), grant->remaining_ms);
     json_put_instant(json, "acquired_at", grant->acquired_wall_ms);
-    json_put_instant(json, "expires_at", grant->expires_wall_ms);
+    if (grant_is_endless(grant)) {
+        json_put_null(json, "expires_at");
+    } else {
+        json_put_instant(json, "expires_at", grant->expires_wall_ms);
+    }
     json_put_text_or_null(json, "occurrence", grant->occurrence);
-    put_attempt(json, grant->attempt);
+    json_put_number_or_null(json, "attempt", grant->attempt != 0, grant->attempt);
     if (grant->is_revoking) {
         json_put_flag(json, "revoking", true);
     }
@@ -69,7 +64,7 @@ void render_run_members(struct json_writer *json, const struct run_view *run)
     json_put_number(json, "token", run->token);
     json_put_text(json, "holder", run->holder);
     json_put_text_or_null(json, "occurrence", run->occurrence);
-    put_attempt(json, run->attempt);
+    json_put_number_or_null(json, "attempt", run->attempt != 0, run->attempt);
     json_put_word(json, "outcome", run_outcome_name(run->outcome));
     json_put_text_or_null(json, "late_outcome", slice_of(late));
     json_put_instant(json, "acquired_at", run->acquired_wall_ms);
@@ -109,11 +104,7 @@ void render_schedule_members(struct json_writer *json, const struct policy_view 
     json_put_number(json, "slots", policy->slots);
     json_put_text_or_null(json, "group", policy->group);
     json_put_number(json, "max_attempts", policy->max_attempts);
-    if (policy->expected_every_ms == 0) {
-        json_put_null(json, "expected_every_ms");
-    } else {
-        json_put_number(json, "expected_every_ms", policy->expected_every_ms);
-    }
+    json_put_number_or_null(json, "expected_every_ms", policy->expected_every_ms != 0, policy->expected_every_ms);
     json_put_text_or_null(json, "description", policy->description);
 }
 

@@ -59,11 +59,29 @@ static bool parse_schedule(const struct api_pair *pair, struct api_request *requ
                   "The query parameter schedule must be a schedule id; leave it out for the events of all.");
 }
 
+static bool parse_flag(const struct api_pair *pair, bool *flag, struct api_answer *answer)
+{
+    *flag = slice_equal(pair->value, slice_of("true"));
+    return *flag || slice_equal(pair->value, slice_of("false")) ||
+           refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter %.*s must be true or false.",
+                  SLICE_PRINT(pair->name));
+}
+
 static bool parse_renewals(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
-    request->events.renewals = slice_equal(pair->value, slice_of("true"));
-    return request->events.renewals || slice_equal(pair->value, slice_of("false")) ||
-           refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter renewals must be true or false.");
+    return parse_flag(pair, &request->events.renewals, answer);
+}
+
+static bool parse_recent(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return number_parse(pair->value, LIMIT_EVENTS, &request->events.recent) ||
+           refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter recent must be an integer from 1 to %u.",
+                  LIMIT_EVENTS);
+}
+
+static bool parse_overdue(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return parse_flag(pair, &request->only_overdue, answer);
 }
 
 static bool parse_holder(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
@@ -109,9 +127,10 @@ static bool parse_after(const struct api_pair *pair, struct api_request *request
 }
 
 static const struct parameter parameters[] = {
-    {"token", true, parse_token},    {"outcome", false, parse_outcome},   {"consistency", false, parse_consistency},
-    {"prefix", false, parse_prefix}, {"holder", false, parse_holder},     {"limit", false, parse_limit},
-    {"after", false, parse_after},   {"schedule", false, parse_schedule}, {"renewals", false, parse_renewals},
+    {"token", true, parse_token},      {"outcome", false, parse_outcome},   {"consistency", false, parse_consistency},
+    {"prefix", false, parse_prefix},   {"holder", false, parse_holder},     {"limit", false, parse_limit},
+    {"after", false, parse_after},     {"schedule", false, parse_schedule}, {"renewals", false, parse_renewals},
+    {"overdue", false, parse_overdue}, {"recent", false, parse_recent},
 };
 #define N_PARAMETERS (sizeof parameters / sizeof parameters[0])
 

@@ -140,6 +140,12 @@ static void write_detail(const struct api_request *request, const struct outcome
         write_no_ttl_will_do(outcome, detail);
     } else if (outcome->code == OUTCOME_INVALID_FIELD) {
         buffer_printf(detail, "%s", field_detail(outcome->field));
+    } else if (outcome->code == OUTCOME_FORBIDDEN && request->route == API_FLEETLOCK_LOCK) {
+        buffer_printf(
+            detail,
+            "Nobody has allowed reboots in this group. With an admin's token: PUT /schedules/%.*s, with how many "
+            "may reboot at once as slots.",
+            SLICE_PRINT(request->schedule_id));
     } else if (outcome->code == OUTCOME_LOCK_LOST && request->route == API_REVOKE) {
         buffer_printf(detail,
                       "No live grant has this token, so there is nothing to revoke. Look at the lock to see who "
@@ -168,7 +174,7 @@ static void put_holders(struct json_writer *json, const struct outcome *outcome)
         const struct grant_view *first = &outcome->holders[0];
         json_put_text(json, "holder", first->holder);
         json_put_number(json, "token", first->token);
-        json_put_number(json, "remaining_ms", first->remaining_ms);
+        json_put_number_or_null(json, "remaining_ms", !grant_is_endless(first), first->remaining_ms);
         json_put_instant(json, "acquired_at", first->acquired_wall_ms);
     }
     render_locks(json, "holders", outcome->holders, outcome->n_holders, LOCK_WITHOUT_METADATA);
@@ -264,17 +270,40 @@ void render_refusal_members(struct json_writer *json, const struct api_request *
     put_members(json, outcome);
 }
 
+/* Of the FleetLock protocol, whose errors have no more than this. */
+static void render_refusal_alone(const struct api_request *request, const struct outcome *outcome,
+                                 struct api_answer *answer)
+{
+    struct buffer detail;
+    buffer_init(&detail);
+    write_detail(request, outcome, &detail);
+    struct json_writer json =
+        problem_begin(answer, code_row_named(outcome_code_name(outcome->code)), (const char *)detail.base);
+    answer_end(&json);
+    buffer_close(&detail);
+}
+
+static void render_refusal_whole(const struct api_request *request, const struct outcome *outcome,
+                                 struct api_answer *answer)
+{
+    struct json_writer json = answer_begin(answer, code_row_named(outcome_code_name(outcome->code))->status);
+    answer->content_type = "application/problem+json";
+    answer->retry_after_s = 0;
+    render_refusal_members(&json, request, outcome);
+    answer_end(&json);
+}
+
 void render_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer)
 {
     if (outcome->code == OUTCOME_NOT_FOUND) {
         api_render_missing(request, answer);
         return;
     }
-    struct json_writer json = answer_begin(answer, code_row_named(outcome_code_name(outcome->code))->status);
-    answer->content_type = "application/problem+json";
-    answer->retry_after_s = 0;
-    render_refusal_members(&json, request, outcome);
-    answer_end(&json);
+    if (answer->is_fleetlock) {
+        render_refusal_alone(request, outcome, answer);
+    } else {
+        render_refusal_whole(request, outcome, answer);
+    }
     if (outcome->code == OUTCOME_COOLING_DOWN) {
         answer->retry_after_s = seconds_rounded_up(outcome->remaining_ms);
     } else if (outcome->code == OUTCOME_FROZEN) {

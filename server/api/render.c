@@ -80,6 +80,11 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
         render_refusal(request, outcome, answer);
         return;
     }
+    if (answer->is_fleetlock) { /* the status says it all */
+        struct json_writer nothing = answer_begin(answer, 200);
+        answer_end(&nothing);
+        return;
+    }
     bool is_acquire = request->command.kind == COMMAND_ACQUIRE;
     bool is_begun = request->command.kind == COMMAND_REMOVE_MEMBER || request->command.kind == COMMAND_TRANSFER;
     struct json_writer json = answer_begin(answer, is_acquire ? 201 : is_begun ? 202 : 200);
@@ -122,9 +127,7 @@ static void put_statistics(struct json_writer *json, const struct schedule_stati
             json_put_null(json, percentiles[i].key);
         }
     }
-    /* The TTL that an estimate gives is estimate + margin; p99 + margin is more than that when p99 is more than it. */
-    json_put_flag(json, "estimate_risky",
-                  has_runs && policy->estimate_ms > 0 && statistics->p99_ms > policy->estimate_ms);
+    json_put_flag(json, "estimate_risky", schedule_estimate_is_risky(policy, statistics));
 }
 
 void api_render_schedule(const struct policy_view *policy, const struct run_view *last_run,
@@ -185,7 +188,7 @@ void api_render_locks(const struct grant_view *locks, size_t n, enum list_rest r
     end_list(&json, answer);
 }
 
-void api_render_schedules(const struct policy_view *policies, size_t n, bool more, struct api_answer *answer)
+void api_render_schedules(const struct policy_view *policies, size_t n, struct slice next, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "schedules", '[');
@@ -195,7 +198,7 @@ void api_render_schedules(const struct policy_view *policies, size_t n, bool mor
         json_end(&json, '}');
     }
     json_end(&json, ']');
-    json_put_text_or_null(&json, "next", more && n > 0 ? policies[n - 1].schedule_id : (struct slice){0});
+    json_put_text_or_null(&json, "next", next);
     end_list(&json, answer);
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "api/fleetlock.h"
 #include "api/json.h"
 #include "api/request.h"
 #include "base/limits.h"
@@ -26,7 +27,7 @@ static const struct api_route_row rows[] = {
     {"GET", SCHEDULE_PATH, API_SCHEDULE_GET, API_KIND_READ, "consistency"},
     {"DELETE", SCHEDULE_PATH, API_SCHEDULE_DELETE, API_KIND_WRITE, ""},
     {"GET", SCHEDULE_PATH "/runs", API_SCHEDULE_RUNS, API_KIND_READ, "limit consistency"},
-    {"GET", "/schedules", API_SCHEDULE_LIST, API_KIND_READ, "prefix limit after consistency"},
+    {"GET", "/schedules", API_SCHEDULE_LIST, API_KIND_READ, "prefix overdue limit after consistency"},
     {"POST", BATCH_PATH, API_RENEW_BATCH, API_KIND_WRITE, ""},
     {"PUT", GROUP_PATH, API_GROUP_PUT, API_KIND_WRITE, ""},
     {"GET", GROUP_PATH, API_GROUP_GET, API_KIND_READ, "consistency"},
@@ -36,7 +37,7 @@ static const struct api_route_row rows[] = {
     {"GET", FREEZE_PATH, API_FREEZE_GET, API_KIND_READ, "consistency"},
     {"DELETE", FREEZE_PATH, API_FREEZE_DELETE, API_KIND_WRITE, ""},
     {"GET", "/freezes", API_FREEZE_LIST, API_KIND_READ, "prefix limit after consistency"},
-    {"GET", "/events", API_EVENTS, API_KIND_STREAM, "schedule prefix renewals"},
+    {"GET", "/events", API_EVENTS, API_KIND_STREAM, "schedule prefix renewals recent"},
     {"GET", "/cluster", API_CLUSTER, API_KIND_LOCAL, ""},
     {"POST", MEMBERS_PATH, API_MEMBER_ADD, API_KIND_WRITE, ""},
     {"DELETE", MEMBERS_PATH "/{member}", API_MEMBER_REMOVE, API_KIND_WRITE, ""},
@@ -45,8 +46,13 @@ static const struct api_route_row rows[] = {
     {"GET", "/health/live", API_HEALTH_LIVE, API_KIND_LOCAL, ""},
     {"GET", "/health/ready", API_HEALTH_READY, API_KIND_LOCAL, ""},
     {"GET", "/metrics", API_METRICS, API_KIND_LOCAL, ""},
-    {"GET", "/openapi.yaml", API_OPENAPI, API_KIND_LOCAL, ""},
     {"GET", "/cluster/backup", API_BACKUP, API_KIND_READ, "consistency"},
+    {"POST", FLEETLOCK_LOCK_PATH, API_FLEETLOCK_LOCK, API_KIND_WRITE, ""},
+    {"POST", FLEETLOCK_UNLOCK_PATH, API_FLEETLOCK_UNLOCK, API_KIND_WRITE, ""},
+    {"GET", "/", API_DASHBOARD, API_KIND_FILE, ""},
+    {"GET", "/docs", API_DOCS, API_KIND_FILE, ""},
+    {"GET", "/assets/{asset}", API_ASSET, API_KIND_FILE, ""},
+    {"GET", "/openapi.yaml", API_OPENAPI, API_KIND_FILE, ""},
 };
 #define N_ROWS (sizeof rows / sizeof rows[0])
 
@@ -167,6 +173,7 @@ static const struct subject subjects[] = {
      "A schedule id is " NAME_FORM},
     {"{name}", "name", offsetof(struct api_request, name), schedule_id_is_valid, "A group's name is " NAME_FORM},
     {"{member}", "member", offsetof(struct api_request, name), schedule_id_is_valid, "A member's name is " NAME_FORM},
+    {"{asset}", "asset", offsetof(struct api_request, name), schedule_id_is_valid, "A file's name is " NAME_FORM},
     {"{scope}", "scope", offsetof(struct api_request, name), scope_is_valid,
      "The scope of a freeze is *, a schedule id, or the beginning of one with a * behind it. A schedule id "
      "is " NAME_FORM},
@@ -224,8 +231,12 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
                       "Use one of the methods that this path takes: %s.", answer->allow);
     }
     request->route = row->route;
+    answer->is_fleetlock = fleetlock_is_path(input->path);
     if (row->route == API_EVENTS) {
         parse_last_event_id(input->last_event_id, &request->events);
+    }
+    if (answer->is_fleetlock) {
+        return fleetlock_parse(input, arena, request, answer);
     }
     return parse_subject(row, name, arena, request, answer) && query_parse(input, row, request, answer) &&
            parse_key(input, request, answer) && body_parse(input->body, arena, request, answer);

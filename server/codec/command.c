@@ -34,6 +34,10 @@ static void acquire_to_wire(const struct acquire_command *acquire, Wire__Acquire
     wire->ttl_ms = acquire->ttl_ms;
     wire->has_estimate_ms = acquire->has_estimate;
     wire->estimate_ms = acquire->estimate_ms;
+    wire->has_is_endless = acquire->is_endless;
+    wire->is_endless = acquire->is_endless;
+    wire->has_needs_policy = acquire->needs_policy;
+    wire->needs_policy = acquire->needs_policy;
 }
 
 static void renew_to_wire(const struct renew_command *renew, Wire__Renew *wire)
@@ -56,6 +60,8 @@ static void release_to_wire(const struct release_command *release, Wire__Release
     wire->outcome = release->has_outcome ? (Wire__RunOutcome)release->outcome : WIRE__RUN_OUTCOME__RUN_RUNNING;
     wire->has_bound_holder = slice_is_present(release->bound_holder);
     wire->bound_holder = wire_bytes(release->bound_holder);
+    wire->has_is_endless = release->is_endless;
+    wire->is_endless = release->is_endless;
 }
 
 void policy_to_wire(const struct policy *policy, Wire__Policy *wire)
@@ -273,6 +279,8 @@ static bool acquire_from_wire(const Wire__Acquire *wire, struct acquire_command 
         .ttl_ms = wire->ttl_ms,
         .has_estimate = wire->has_estimate_ms != 0,
         .estimate_ms = wire->estimate_ms,
+        .is_endless = wire->is_endless != 0,
+        .needs_policy = wire->needs_policy != 0,
     };
     return wire_is_known(&wire->base);
 }
@@ -297,6 +305,7 @@ static bool release_from_wire(const Wire__Release *wire, struct release_command 
         .has_outcome = wire->has_outcome != 0,
         .outcome = (enum run_outcome)wire->outcome,
         .bound_holder = wire_optional(wire->has_bound_holder, wire->bound_holder),
+        .is_endless = wire->is_endless != 0,
     };
     return wire_is_known(&wire->base);
 }

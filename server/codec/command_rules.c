@@ -9,6 +9,12 @@ static bool ttl_is_valid(bool has_ttl, uint64_t ttl_ms)
     return !has_ttl || (ttl_ms >= 1 && ttl_ms <= LIMIT_NUMBER_MAX);
 }
 
+/* Nothing that only has a meaning with an end. */
+static bool endless_acquire_is_valid(const struct acquire_command *acquire)
+{
+    return !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence);
+}
+
 static bool acquire_is_valid(const struct acquire_command *acquire)
 {
     return name_is_valid(acquire->schedule_id) && printable_is_valid(acquire->holder, LIMIT_NAME_BYTES) &&
@@ -17,7 +23,8 @@ static bool acquire_is_valid(const struct acquire_command *acquire)
             printable_is_valid(acquire->occurrence, LIMIT_OCCURRENCE_BYTES)) &&
            (!slice_is_present(acquire->metadata) || metadata_is_valid(acquire->metadata)) &&
            ttl_is_valid(acquire->has_ttl, acquire->ttl_ms) &&
-           (!acquire->has_estimate || acquire->estimate_ms <= LIMIT_NUMBER_MAX);
+           (!acquire->has_estimate || acquire->estimate_ms <= LIMIT_NUMBER_MAX) &&
+           (!acquire->is_endless || endless_acquire_is_valid(acquire));
 }
 
 static bool release_is_valid(const struct release_command *release)
@@ -25,7 +32,9 @@ static bool release_is_valid(const struct release_command *release)
     bool reported =
         release->outcome == RUN_SUCCEEDED || release->outcome == RUN_FAILED || release->outcome == RUN_ABANDONED;
     return name_is_valid(release->schedule_id) && (!release->has_outcome || reported) &&
-           optional_printable_is_valid(release->bound_holder, LIMIT_NAME_BYTES);
+           optional_printable_is_valid(release->bound_holder, LIMIT_NAME_BYTES) &&
+           (!release->is_endless ||
+            (release->token == 0 && !release->has_outcome && slice_is_present(release->bound_holder)));
 }
 
 static bool renew_is_valid(const struct renew_command *renew)

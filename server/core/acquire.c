@@ -39,7 +39,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
     struct grant_image grant = {
         .token = token,
         .granted_ms = table->numbers.now_ms,
-        .deadline_ms = table->numbers.now_ms + acquisition->ttl_ms,
+        .deadline_ms = command->is_endless ? SCHEDULE_NEVER_MS : table->numbers.now_ms + acquisition->ttl_ms,
         .ttl_ms = acquisition->ttl_ms,
         .granted_ttl_ms = acquisition->ttl_ms,
         .estimate_ms = acquisition->estimate_ms,

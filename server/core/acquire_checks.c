@@ -79,7 +79,8 @@ static struct digest128 fingerprint_of(const struct acquire_command *command)
 {
     struct fingerprint_bytes fingerprint;
     fingerprint.len = 0;
-    fingerprint_number(&fingerprint, (command->has_ttl ? 1u : 0u) | (command->has_estimate ? 2u : 0u));
+    fingerprint_number(&fingerprint, (command->has_ttl ? 1u : 0u) | (command->has_estimate ? 2u : 0u) |
+                                         (command->is_endless ? 4u : 0u));
     fingerprint_number(&fingerprint, command->has_ttl ? command->ttl_ms : 0);
     fingerprint_number(&fingerprint, command->has_estimate ? command->estimate_ms : 0);
     fingerprint_slice(&fingerprint, command->holder);
@@ -107,6 +108,35 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
     return true;
 }
 
+/* ---- frozen ---- */
+
+static bool acquire_refuses_freeze(struct acquisition *acquisition)
+{
+    acquisition->freeze = freezes_find_over(acquisition->table, acquisition->command->schedule_id);
+    return refuse_if(acquisition->freeze != NULL, acquisition, OUTCOME_FROZEN);
+}
+
+/* ---- the repeat without a key ---- */
+
+/* Of a lock without an end the holder is the key: whoever has it is given it again. But a freeze goes first, for nobody can tell
+ * whether it asks once more or anew: after a restore the state may give a lock to who has released it since, while another one
+ * has it. */
+static bool acquire_is_held_already(struct acquisition *acquisition)
+{
+    struct schedule_draft *draft = acquisition->draft;
+    const struct grant_image *grant =
+        acquisition->command->is_endless ? draft_find_endless(draft, acquisition->command->holder) : NULL;
+    if (grant == NULL) {
+        return false;
+    }
+    if (acquire_refuses_freeze(acquisition)) {
+        return true;
+    }
+    acquisition->run = draft_find_run(draft, grant->token);
+    acquisition->repeated = true;
+    return true;
+}
+
 /* ---- ttl_* ---- */
 
 static uint64_t add_saturated(uint64_t a, uint64_t b)
@@ -117,6 +147,9 @@ static uint64_t add_saturated(uint64_t a, uint64_t b)
 static bool acquire_refuses_ttl(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
+    if (command->is_endless) {
+        return false;
+    }
     const struct policy *policy = acquisition->policy;
     uint64_t estimate_ms = policy->estimate_ms;
     if (command->has_estimate && command->estimate_ms > estimate_ms) {
@@ -170,14 +203,6 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition)
     }
     return refuse_if(occurrence->attempts >= acquisition->policy->max_attempts, acquisition,
                      OUTCOME_ATTEMPTS_EXHAUSTED);
-}
-
-/* ---- frozen ---- */
-
-static bool acquire_refuses_freeze(struct acquisition *acquisition)
-{
-    acquisition->freeze = freezes_find_over(acquisition->table, acquisition->command->schedule_id);
-    return refuse_if(acquisition->freeze != NULL, acquisition, OUTCOME_FROZEN);
 }
 
 /* ---- lock_held ---- */
@@ -258,6 +283,12 @@ static bool acquire_refuses_form(struct acquisition *acquisition)
     return refuse_if(acquisition->field != NULL, acquisition, OUTCOME_INVALID_FIELD);
 }
 
+static bool acquire_refuses_unknown(struct acquisition *acquisition)
+{
+    return refuse_if(acquisition->command->needs_policy && !acquisition->draft->image.has_policy, acquisition,
+                     OUTCOME_FORBIDDEN);
+}
+
 void acquire_decide(struct acquisition *acquisition, bool no_growth)
 {
     struct lock_table *table = acquisition->table;
@@ -268,7 +299,8 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
     acquisition->node = table_open_draft(table, acquisition->command->schedule_id);
     acquisition->policy = table->draft.image.has_policy ? &table->draft.image.policy.policy
                                                         : rules_default_policy(table->numbers.rules_version);
-    bool is_decided = acquire_is_repeat(acquisition) || acquire_refuses_ttl(acquisition) ||
+    bool is_decided = acquire_refuses_unknown(acquisition) || acquire_is_held_already(acquisition) ||
+                      acquire_is_repeat(acquisition) || acquire_refuses_ttl(acquisition) ||
                       acquire_refuses_occurrence(acquisition) || acquire_refuses_freeze(acquisition) ||
                       acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
                       acquire_refuses_group(acquisition) || acquire_refuses_growth(acquisition, no_growth);

@@ -66,6 +66,10 @@ struct acquire_command {
     uint64_t ttl_ms; /* 1 … LIMIT_NUMBER_MAX */
     bool has_estimate;
     uint64_t estimate_ms; /* 0 … LIMIT_NUMBER_MAX */
+    /* The grant has no end: it stays until it is released or revoked. Then there is no TTL, estimate or occurrence, and a
+     * holder that has such a grant already is given it again, whatever the key. Since rules 3. */
+    bool is_endless;
+    bool needs_policy; /* FORBIDDEN for a schedule without one; since rules 3 */
 };
 
 /* `bound_holder`, here and below: whoever asks may do so for runs of this holder only, another's is FORBIDDEN; absent: for
@@ -84,6 +88,8 @@ struct release_command {
     bool has_outcome;
     enum run_outcome outcome; /* succeeded, failed or abandoned */
     struct slice bound_holder;
+    /* Not by the token, which is 0, but whatever `bound_holder` has without an end; maybe nothing. Since rules 3. */
+    bool is_endless;
 };
 
 /* Renewals of one entry, each decided by itself: what refuses one leaves the others alone. */
@@ -258,13 +264,19 @@ struct grant_view {
     struct slice occurrence; /* absent: none */
     struct slice metadata;   /* compact JSON; absent: none */
     uint64_t token;
-    uint64_t ttl_ms;       /* of the grant or of its last renewal */
-    uint64_t remaining_ms; /* rounded down; > 0 while it lives */
+    uint64_t ttl_ms;       /* of the grant or of its last renewal; 0: it has no end */
+    uint64_t remaining_ms; /* rounded down; > 0 while it lives; without an end GRANT_ENDLESS_MS, or a little less */
     int64_t acquired_wall_ms;
-    int64_t expires_wall_ms; /* wall clock of the entry + remaining_ms */
+    int64_t expires_wall_ms; /* wall clock of the entry + remaining_ms; without an end 0 */
     uint32_t attempt;        /* 1 …; 0 when the grant has no occurrence */
     bool is_revoking;        /* revoked, but its slot stays taken until its holder releases or its deadline passes */
 };
+#define GRANT_ENDLESS_MS (UINT64_MAX / 2) /* longer than any time, and no sum of it and an instant overflows */
+
+static inline bool grant_is_endless(const struct grant_view *grant)
+{
+    return grant->ttl_ms == 0;
+}
 
 /* The policy of one schedule, and what is remembered beside it. */
 struct policy_view {
@@ -340,7 +352,8 @@ struct outcome {
     bool has_grant; /* DONE of acquire and renew */
     struct grant_view grant;
 
-    bool has_run; /* DONE of release; GRANT_ENDED, LOCK_LOST, OCCURRENCE_DONE, ATTEMPTS_EXHAUSTED when kept */
+    bool
+        has_run; /* DONE of release, but for one without a token that found nothing; GRANT_ENDED, LOCK_LOST, OCCURRENCE_DONE, ATTEMPTS_EXHAUSTED when kept */
     struct run_view run;
 
     /* DONE of revoke: the runs of the grants that are revoked now, in the order of their tokens; maybe none. */

@@ -1,4 +1,4 @@
-/* The binary heap of what is due: of the schedules with a live grant the one that ends first is at 0. The dues stand in
+/* The binary heap of what is due: of the schedules with a live grant that has an end, the one that ends first is at 0. The dues stand in
  * the heap itself, since at a million schedules each look at a node would miss the cache. Each node knows its position, so
  * that a renewal moves it in place. It lies in blocks that never move: one array would be copied when it grows, which with a
  * million schedules held up the loop for 8 to 28 ms.

@@ -33,6 +33,10 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome_refuse_lost(outcome, table, draft, run);
         return;
     }
+    if (grant->deadline_ms == SCHEDULE_NEVER_MS) { /* whatever TTL is asked for, it stays as it is */
+        outcome_set_grant(outcome, table, draft, grant);
+        return;
+    }
     uint64_t ttl_ms = command->has_ttl ? command->ttl_ms : grant->granted_ttl_ms;
     uint64_t minimum_ms = renewal_minimum_ms(grant, table->numbers.now_ms);
     if (ttl_ms < minimum_ms || ttl_ms > grant->max_ttl_ms) {
@@ -119,8 +123,28 @@ static void record_forgotten_success(struct lock_table *table, struct table_node
     }
 }
 
+/* The holder doesn't know its token, and may have released the lock before: that there is none is no fault. */
+static void release_endless(struct lock_table *table, const struct release_command *command, struct outcome *outcome)
+{
+    struct schedule_draft *draft = &table->draft;
+    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct grant_image *grant = draft_find_endless(draft, command->bound_holder);
+    if (grant == NULL) {
+        outcome->repeated = true;
+        return;
+    }
+    uint64_t token = grant->token;
+    release_grant(table, grant, RUN_SUCCEEDED);
+    table_keep(table, node, draft);
+    outcome_set_run(outcome, draft, draft_find_run(draft, token));
+}
+
 void apply_release(struct lock_table *table, const struct release_command *command, struct outcome *outcome)
 {
+    if (command->is_endless) {
+        release_endless(table, command, outcome);
+        return;
+    }
     struct schedule_draft *draft = &table->draft;
     struct table_node *node = table_open_draft(table, command->schedule_id);
     struct run_image *run = draft_find_run(draft, command->token);

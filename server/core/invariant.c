@@ -4,9 +4,9 @@
 
 #include <stdlib.h>
 
-static void check_heap(const struct lock_table *table)
+static void check_heap(const struct lock_table *table, uint64_t n_due)
 {
-    CHECK(table->heap_len == table->index.live.count && table->heap_base_ms == table->numbers.now_ms);
+    CHECK(table->heap_len == n_due && table->heap_base_ms == table->numbers.now_ms);
     for (size_t i = 0; i < table->heap_len; i++) {
         CHECK(heap_due(table, i).at_ms > table->numbers.now_ms);
         CHECK(i == 0 || !due_before(heap_due(table, i), heap_due(table, (i - 1) / 2)));
@@ -36,6 +36,7 @@ void lock_table_check(const struct lock_table *table)
     CHECK(draft != NULL);
     struct lock_table_counts sums = {0};
     uint64_t n_forgetting = 0;
+    uint64_t n_due = 0;
     struct slice before = {0};
     struct table_cursor at;
     for (struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
@@ -44,6 +45,7 @@ void lock_table_check(const struct lock_table *table)
         CHECK(slice_compare(before, draft->image.id) < 0);
         struct schedule_due due = schedule_image_due(&draft->image);
         CHECK(heap_has(table, node, due));
+        n_due += due.at_ms != SCHEDULE_NEVER_MS;
         uint64_t forget_ms = draft->image.forget_ms;
         CHECK(forget_ms == schedule_forget_ms(table_schedule(table, node)));
         CHECK(forget_ms == 0 || forgetting_has(table, node, forget_ms));
@@ -62,7 +64,7 @@ void lock_table_check(const struct lock_table *table)
     CHECK(table->numbers.next_token >= 1 && table->numbers.next_token <= LIMIT_NUMBER_MAX + 1);
     CHECK(n_forgetting == table->forgetting.count && member_change_is_sound(&table->numbers));
     ordered_check(&table->forgetting);
-    check_heap(table);
+    check_heap(table, n_due);
     check_slots(table);
     index_check(table);
 }

@@ -28,6 +28,25 @@ static bool group_is_sound(struct slice group, const struct table_image *numbers
            (numbers->rules_version >= RULES_VERSION_GROUPS && is_within(group, LIMIT_NAME_BYTES));
 }
 
+static bool endless_is_sound(const struct grant_image *grant, const struct table_image *numbers)
+{
+    return numbers->rules_version >= RULES_VERSION_ENDLESS && !grant->is_revoking && grant->ttl_ms == 0 &&
+           grant->granted_ttl_ms == 0 && grant->estimate_ms == 0 && grant->margin_ms <= grant->max_ttl_ms &&
+           grant->granted_ms <= numbers->now_ms;
+}
+
+/* The terms that a renewal is held to, and the deadline that they give. */
+static bool terms_are_sound(const struct grant_image *grant, const struct table_image *numbers)
+{
+    if (grant->ttl_ms > grant->max_ttl_ms || grant->granted_ttl_ms > grant->max_ttl_ms ||
+        grant->estimate_ms > grant->granted_ttl_ms || grant->margin_ms > grant->granted_ttl_ms - grant->estimate_ms ||
+        grant->ttl_ms < grant->margin_ms) {
+        return false;
+    }
+    return grant->deadline_ms > numbers->now_ms && grant->deadline_ms <= numbers->now_ms + grant->ttl_ms &&
+           grant->deadline_ms >= grant->granted_ms + grant->ttl_ms;
+}
+
 static bool grant_is_sound(const struct schedule_image *image, const struct grant_image *grant,
                            const struct table_image *numbers)
 {
@@ -36,14 +55,10 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
         run->granted_ms != grant->granted_ms) {
         return false;
     }
-    if (grant->max_ttl_ms > LIMIT_TTL_MS || grant->ttl_ms > grant->max_ttl_ms ||
-        grant->granted_ttl_ms > grant->max_ttl_ms || grant->estimate_ms > grant->granted_ttl_ms ||
-        grant->margin_ms > grant->granted_ttl_ms - grant->estimate_ms || grant->ttl_ms < grant->margin_ms) {
-        return false;
-    }
-    return grant->deadline_ms > numbers->now_ms && grant->deadline_ms <= numbers->now_ms + grant->ttl_ms &&
-           grant->deadline_ms >= grant->granted_ms + grant->ttl_ms && grant->metadata.len <= LIMIT_METADATA_BYTES &&
-           group_is_sound(grant->group, numbers);
+    bool has_end = grant->deadline_ms != SCHEDULE_NEVER_MS;
+    return grant->max_ttl_ms <= LIMIT_TTL_MS &&
+           (has_end ? terms_are_sound(grant, numbers) : endless_is_sound(grant, numbers)) &&
+           grant->metadata.len <= LIMIT_METADATA_BYTES && group_is_sound(grant->group, numbers);
 }
 
 /* What can have been reported after the end of a run: anything while a revoked one still had its slot, later on only

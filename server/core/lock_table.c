@@ -327,6 +327,7 @@ void lock_table_count(const struct lock_table *table, struct lock_table_counts *
         .schedules = table->n_schedules,
         .policies = table->index.policies.count,
         .held = table->held,
+        .ending = table->heap_len,
         .groups = table->groups.by_name.count,
         .freezes = table->freezes.by_scope.count,
         .state_bytes = table->state_bytes,

@@ -71,6 +71,7 @@ struct lock_table_counts {
     uint64_t schedules; /* remembered */
     uint64_t policies;  /* schedules that have one */
     uint64_t held;      /* live grants, those that are being revoked included */
+    uint64_t ending;    /* schedules with a lock that has a deadline */
     uint64_t groups;
     uint64_t freezes;
     uint64_t state_bytes; /* counted the same on every node */
@@ -93,13 +94,18 @@ void lock_table_view(struct lock_table *table, struct slice schedule_id, struct 
 /* How long a job takes, by the kept runs that have ended and say so: succeeded, failed or expired, but neither abandoned
  * (it didn't start) nor revoked (it was cut short). Percentiles by nearest rank. */
 struct schedule_statistics {
-    size_t n_runs; /* that count; the rest means nothing when it is 0 */
+    size_t n_runs; /* that count; durations mean nothing when it is 0 */
     uint64_t p50_ms;
     uint64_t p95_ms;
     uint64_t p99_ms;
-    uint64_t last_ms; /* of the newest of them */
+    uint64_t last_ms;  /* of the newest of them */
+    size_t n_failures; /* that failed or expired since the newest success */
+    bool has_expired;
+    int64_t last_expired_wall_ms; /* when a lock last ended by its deadline */
 };
 void lock_table_statistics(struct lock_table *table, struct slice schedule_id, struct schedule_statistics *statistics);
+/* Whether a lock with the TTL that the policy's estimate gives may end before the job does: p99 + margin is more than that. */
+bool schedule_estimate_is_risky(const struct policy *policy, const struct schedule_statistics *statistics);
 
 /* A page of a list. Cost O(limit + log of what is in the table), whatever matches and whatever doesn't. */
 struct list_query {
@@ -224,7 +230,7 @@ struct table_image {
 struct grant_image { /* belongs to the run with the same token */
     uint64_t token;
     uint64_t granted_ms;
-    uint64_t deadline_ms;
+    uint64_t deadline_ms;    /* UINT64_MAX: it has no end (since rules 3), and then both TTLs are 0 */
     uint64_t ttl_ms;         /* of the grant or of its last renewal */
     uint64_t granted_ttl_ms; /* of the grant itself: what a renewal without ttl_ms gets */
     uint64_t estimate_ms;

@@ -105,7 +105,8 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     case COMMAND_RENEW:
         return slice_equal(granted, command->renew.schedule_id);
     case COMMAND_RELEASE:
-        return outcome->has_run && slice_equal(outcome->run.schedule_id, command->release.schedule_id);
+        return outcome->has_run ? slice_equal(outcome->run.schedule_id, command->release.schedule_id)
+                                : command->release.is_endless;
     case COMMAND_PUT_SCHEDULE:
         return policy_answers(outcome, command->put_schedule.schedule_id);
     case COMMAND_DELETE_SCHEDULE:

@@ -1,5 +1,5 @@
 /* revoke: the run ends now, and nothing can be renewed any more; the slot stays taken until the holder releases or the
- * deadline passes, for the job may still run. With force the slot is free at once.
+ * deadline passes, for the job may still run. With force the slot is free at once, and so it is without a deadline to wait for.
  *
  * Like release it is never refused for want of room. Who and why take some, though: when the counted state has none left,
  * the runs are revoked all the same, but that is not kept. And since its answer shows all the runs that it ended, it
@@ -50,7 +50,7 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
     }
     revocation->has_changed = true;
     revoked->is_newly_revoked = !grant->is_revoking;
-    revoked->is_newly_freed = revocation->command->force;
+    revoked->is_newly_freed = revocation->command->force || grant->deadline_ms == SCHEDULE_NEVER_MS;
     if (revoked->is_newly_revoked) {
         table_end_run(revocation->table, revocation->draft, run, RUN_REVOKED);
     }
@@ -61,7 +61,7 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
     grant->is_revoking = true;
     const struct run_view view = view_revoked(revocation, run, revoked);
     event_tell_run(revocation->table, EVENT_REVOKED, &view, grant->group);
-    if (revocation->command->force) {
+    if (revoked->is_newly_freed) {
         table_free_slot(revocation->table, revocation->draft, grant);
     }
 }

@@ -1,8 +1,10 @@
-/* Rules 1 and 2. What a version once said it says for ever: logs that were written under it are replayed.
+/* Rules 1 to 3. What a version once said it says for ever: logs that were written under it are replayed.
  *
  * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
  * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
- * occurrence, too. */
+ * occurrence, too.
+ *
+ * Rules 3 add grants without an end. */
 #include "core/rules.h"
 
 #include <stddef.h>
@@ -18,7 +20,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return 2;
+    return 3;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)
@@ -32,16 +34,23 @@ static uint32_t version_needed_by_holder(struct slice bound_holder)
     return slice_is_present(bound_holder) ? RULES_VERSION_GROUPS : RULES_VERSION_FIRST;
 }
 
+static uint32_t version_needed_by_release(const struct release_command *release)
+{
+    return release->is_endless ? RULES_VERSION_ENDLESS : version_needed_by_holder(release->bound_holder);
+}
+
 uint32_t rules_version_needed(const struct command *command)
 {
     switch (command->kind) {
     case COMMAND_RENEW:
         return version_needed_by_holder(command->renew.bound_holder);
     case COMMAND_RELEASE:
-        return version_needed_by_holder(command->release.bound_holder);
+        return version_needed_by_release(&command->release);
+    case COMMAND_ACQUIRE:
+        return command->acquire.is_endless || command->acquire.needs_policy ? RULES_VERSION_ENDLESS
+                                                                            : RULES_VERSION_FIRST;
     case COMMAND_NOOP:
     case COMMAND_LEADER:
-    case COMMAND_ACQUIRE:
     case COMMAND_DELETE_SCHEDULE:
     case COMMAND_REVOKE:
         return RULES_VERSION_FIRST;

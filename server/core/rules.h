@@ -11,9 +11,11 @@
 #include "core/command.h"
 
 /* What is in force where a log begins, on every build: a log is replayed by newer ones than it was begun by. */
-#define RULES_VERSION_FIRST  1u
+#define RULES_VERSION_FIRST   1u
 /* … and since when there are groups, freezes and batches of renewals. */
-#define RULES_VERSION_GROUPS 2u
+#define RULES_VERSION_GROUPS  2u
+/* … and since when grants may have no end. */
+#define RULES_VERSION_ENDLESS 3u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

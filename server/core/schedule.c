@@ -87,6 +87,18 @@ struct grant_image *draft_find_grant(struct schedule_draft *draft, uint64_t toke
     return schedule_image_has_grant(&draft->image, token) ? &draft->grants[grant_position(&draft->image, token)] : NULL;
 }
 
+struct grant_image *draft_find_endless(struct schedule_draft *draft, struct slice holder)
+{
+    for (size_t i = 0; i < draft->image.n_grants; i++) {
+        struct grant_image *grant = &draft->grants[i];
+        if (grant->deadline_ms == SCHEDULE_NEVER_MS &&
+            slice_equal(draft_find_run(draft, grant->token)->holder, holder)) {
+            return grant;
+        }
+    }
+    return NULL;
+}
+
 const struct run_image *schedule_image_find_run(const struct schedule_image *image, uint64_t token)
 {
     size_t first = 0;

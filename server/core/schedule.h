@@ -83,6 +83,7 @@ bool occurrence_key_equal(const struct occurrence_key *a, const struct occurrenc
 
 /* NULL when there is none. */
 struct grant_image *draft_find_grant(struct schedule_draft *draft, uint64_t token);
+struct grant_image *draft_find_endless(struct schedule_draft *draft, struct slice holder); /* without an end */
 struct run_image *draft_find_run(struct schedule_draft *draft, uint64_t token);
 struct run_image *draft_find_run_by_key(struct schedule_draft *draft, struct slice idempotency_key);
 struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft,
@@ -110,7 +111,7 @@ void draft_set_forgetting(struct schedule_draft *draft, uint64_t now_ms);
 bool schedule_image_has_grant(const struct schedule_image *image, uint64_t token);
 const struct run_image *schedule_image_find_run(const struct schedule_image *image, uint64_t token); /* NULL: none */
 
-/* When its first live grant ends, and which that is; without any, never. Tokens are unique, so two schedules have equal
+/* When its first live grant ends, and which that is; when none does, never. Tokens are unique, so two schedules have equal
  * dues only when neither is ever due. */
 struct schedule_due {
     uint64_t at_ms;

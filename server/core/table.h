@@ -54,7 +54,7 @@ static inline bool table_wall_is_sound(int64_t wall_ms)
 struct table_node {
     uint32_t slot;
     union {
-        uint32_t heap_position; /* TABLE_NOT_DUE: it has no live grant */
+        uint32_t heap_position; /* TABLE_NOT_DUE: it has no live grant that ends */
         uint32_t next_free;     /* while the slot is free: the next free one or TABLE_NO_SLOT */
     };
 };
@@ -221,7 +221,7 @@ struct lock_table {
     uint32_t n_slots; /* used or free */
     uint32_t free_slot;
 
-    struct heap_entry **heap; /* blocks; one entry for each schedule with a live grant */
+    struct heap_entry **heap; /* blocks; one entry for each schedule with a live grant that ends */
     size_t heap_len;
     size_t heap_blocks;
     size_t heap_capacity;  /* of the list of blocks */

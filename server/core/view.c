@@ -17,11 +17,15 @@ struct grant_view grant_view_of(const struct lock_table *table, struct schedule_
         .metadata = grant->metadata,
         .token = grant->token,
         .ttl_ms = grant->ttl_ms,
-        .remaining_ms = grant->deadline_ms - table->numbers.now_ms,
         .acquired_wall_ms = run->acquired_wall_ms,
         .attempt = run->attempt,
         .is_revoking = grant->is_revoking,
     };
+    if (grant->deadline_ms == SCHEDULE_NEVER_MS) {
+        view.remaining_ms = GRANT_ENDLESS_MS;
+        return view;
+    }
+    view.remaining_ms = grant->deadline_ms - table->numbers.now_ms;
     view.expires_wall_ms = table->numbers.wall_ms + (int64_t)view.remaining_ms;
     return view;
 }
@@ -124,8 +128,8 @@ void outcome_refuse_lost(struct outcome *outcome, struct lock_table *table, stru
     outcome->code = OUTCOME_LOCK_LOST;
     outcome_set_run(outcome, draft, run);
     if (draft->image.n_grants > 0) {
-        struct schedule_due first = schedule_image_due(&draft->image);
-        table->outcome_holders[0] = grant_view_of(table, draft, draft_find_grant(draft, first.token));
+        const struct grant_image *first = draft_find_grant(draft, schedule_image_due(&draft->image).token);
+        table->outcome_holders[0] = grant_view_of(table, draft, first != NULL ? first : &draft->grants[0]);
         table->outcome_holders[0].metadata = (struct slice){0};
         outcome->holders = table->outcome_holders;
         outcome->n_holders = 1;
@@ -218,6 +222,27 @@ static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
     return sorted[(n * percent + 99) / 100 - 1];
 }
 
+static bool run_succeeded(const struct run_image *run)
+{
+    return run->outcome == RUN_SUCCEEDED || run->late_outcome == RUN_SUCCEEDED;
+}
+
+/* What was abandoned or revoked, or still runs, is neither a failure nor a success. */
+static void count_failures(const struct schedule_image *image, struct schedule_statistics *statistics)
+{
+    for (size_t i = image->n_runs; i-- > 0 && !run_succeeded(&image->runs[i]);) {
+        statistics->n_failures += image->runs[i].outcome == RUN_FAILED || image->runs[i].outcome == RUN_EXPIRED;
+    }
+    for (size_t i = 0; i < image->n_runs; i++) {
+        const struct run_image *run = &image->runs[i];
+        if (run->outcome == RUN_EXPIRED &&
+            (!statistics->has_expired || run->ended_wall_ms > statistics->last_expired_wall_ms)) {
+            statistics->has_expired = true;
+            statistics->last_expired_wall_ms = run->ended_wall_ms;
+        }
+    }
+}
+
 void lock_table_statistics(struct lock_table *table, struct slice schedule_id, struct schedule_statistics *statistics)
 {
     uint64_t durations[DRAFT_RUNS];
@@ -233,6 +258,7 @@ void lock_table_statistics(struct lock_table *table, struct slice schedule_id, s
         }
     }
     *statistics = (struct schedule_statistics){.n_runs = n};
+    count_failures(image, statistics);
     if (n == 0) {
         return;
     }
@@ -241,4 +267,9 @@ void lock_table_statistics(struct lock_table *table, struct slice schedule_id, s
     statistics->p95_ms = nearest_rank(durations, n, 95);
     statistics->p99_ms = nearest_rank(durations, n, 99);
     statistics->last_ms = last->ended_ms - last->granted_ms;
+}
+
+bool schedule_estimate_is_risky(const struct policy *policy, const struct schedule_statistics *statistics)
+{
+    return statistics->n_runs > 0 && policy->estimate_ms > 0 && statistics->p99_ms > policy->estimate_ms;
 }

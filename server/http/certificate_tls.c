@@ -17,6 +17,7 @@ struct certificate {
     gnutls_datum_t *chain; /* DER; the server's own first */
     unsigned n_chain;
     gnutls_x509_privkey_t key;
+    int64_t expiry_s; /* of that which expires first */
 };
 
 /* ---- files ---- */
@@ -32,6 +33,11 @@ void certificate_close(struct certificate *certificate)
     gnutls_x509_privkey_deinit(certificate->key);
     free(certificate->chain);
     free(certificate);
+}
+
+int64_t certificate_expiry_s(const struct certificate *certificate)
+{
+    return certificate->expiry_s;
 }
 
 static int chain_read(struct certificate *certificate, const char *path)
@@ -50,6 +56,8 @@ static int chain_read(struct certificate *certificate, const char *path)
     certificate->chain = calloc(n, sizeof certificate->chain[0]);
     CHECK(certificate->chain != NULL);
     for (unsigned i = 0; i < n; i++) {
+        int64_t expiry_s = gnutls_x509_crt_get_expiration_time(list[i]);
+        certificate->expiry_s = i == 0 || expiry_s < certificate->expiry_s ? expiry_s : certificate->expiry_s;
         CHECK(gnutls_x509_crt_export2(list[i], GNUTLS_X509_FMT_DER, &certificate->chain[i]) == 0);
         gnutls_x509_crt_deinit(list[i]);
     }

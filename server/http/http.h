@@ -60,6 +60,8 @@ enum error http_open(const struct http_options *options, struct http_server **se
 /* Of HTTPS: handshakes from now on show what the files have now; open connections go on. On an error nothing changes. */
 enum error http_read_certificate(struct http_server *server, const struct http_tls_files *files,
                                  struct error_text *text) MUST_CHECK;
+/* When the first certificate of what it shows expires, as Unix time; 0: plain HTTP. */
+int64_t http_certificate_expiry_s(const struct http_server *server);
 uint16_t http_port(const struct http_server *server); /* what port 0 became */
 /* Not from inside `request`. Accepts no more connections; exchanges under way go on, and their connections close after their answers. */
 void http_quiesce(struct http_server *server);

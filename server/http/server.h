@@ -242,6 +242,7 @@ bool exchange_leaves_room(const struct exchange *exchange);
 enum error certificate_read(const struct http_tls_files *files, struct certificate **certificate,
                             struct error_text *text) MUST_CHECK;
 void certificate_close(struct certificate *certificate); /* NULL is allowed */
+int64_t certificate_expiry_s(const struct certificate *certificate);
 /* What makes a daemon ask for the certificate of its server. */
 #define CERTIFICATE_OPTIONS 3u
 void certificate_fill_options(struct MHD_OptionItem options[CERTIFICATE_OPTIONS]);

@@ -477,6 +477,11 @@ enum error http_read_certificate(struct http_server *server, const struct http_t
     return error;
 }
 
+int64_t http_certificate_expiry_s(const struct http_server *server)
+{
+    return server->certificate == NULL ? 0 : certificate_expiry_s(server->certificate);
+}
+
 uint16_t http_port(const struct http_server *server)
 {
     return server->port;

@@ -99,7 +99,7 @@ const char *browser_refuse(const struct browser_headers *headers, const struct s
         return "A web browser sends Host, Origin and Sec-Fetch-Site once each. Send the request from a program "
                "instead.";
     }
-    if (slice_equal(headers->sec_fetch_site, slice_of("cross-site")) ||
+    if ((slice_equal(headers->sec_fetch_site, slice_of("cross-site")) && !headers->opens_page) ||
         (has_origin && !origin_is_own(headers->origin, host))) {
         return "The request comes from a web page of another site, which may not use this lock service. Send it from a "
                "program, or from a page of this node.";

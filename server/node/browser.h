@@ -16,6 +16,9 @@ struct browser_headers {
     struct slice user_agent;
     bool has_sec_fetch; /* any Sec-Fetch-* */
     bool ambiguous;     /* Host, Origin or Sec-Fetch-Site stood there more than once */
+    /* Somebody opens one of our pages, perhaps by a link in a page of another site: that page sees nothing of the answer,
+     * and nothing is done. */
+    bool opens_page;
 };
 
 /* NULL when the request may pass, else a sentence that says what to do. `hosts` are the names, besides IP addresses and

@@ -240,9 +240,14 @@ static bool reader_find_place(struct event_reader *reader, const struct api_even
     const struct event_readers *readers = reader->readers;
     struct event_ring_id id = {.index = wanted->last_id.index, .number = wanted->last_id.number};
     reader->place = event_ring_next(readers->ring);
-    return !wanted->has_last_id || (wanted->last_id_is_readable && wanted->last_id.generation == readers->generation &&
-                                    id.index <= readers->options.applied_index(readers->options.arg) &&
-                                    event_ring_find(readers->ring, id, &reader->place));
+    if (!wanted->has_last_id) {
+        uint64_t kept = reader->place - event_ring_first(readers->ring);
+        reader->place -= wanted->recent < kept ? wanted->recent : kept;
+        return true;
+    }
+    return wanted->last_id_is_readable && wanted->last_id.generation == readers->generation &&
+           id.index <= readers->options.applied_index(readers->options.arg) &&
+           event_ring_find(readers->ring, id, &reader->place);
 }
 
 /* Nobody listened: of what came meanwhile nobody is to be told. */

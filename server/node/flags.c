@@ -71,7 +71,8 @@ static enum error set_cluster(struct options *options, const char *value, const 
     return failed == ERROR_NONE ? failed : error_set(error, failed, "%s: %s", from, why.text);
 }
 
-static enum error set_join(struct options *options, const char *value, const char *from, struct error_text *error)
+/* URLs of members, with commas between. */
+static enum error set_urls(const char **urls, const char *value, const char *from, struct error_text *error)
 {
     for (const char *url = value; url != NULL; url = strchr(url, ',')) {
         url += *url == ',';
@@ -85,8 +86,18 @@ static enum error set_join(struct options *options, const char *value, const cha
                              from);
         }
     }
-    options->join = value;
+    *urls = value;
     return ERROR_NONE;
+}
+
+static enum error set_join(struct options *options, const char *value, const char *from, struct error_text *error)
+{
+    return set_urls(&options->join, value, from, error);
+}
+
+static enum error set_rejoin(struct options *options, const char *value, const char *from, struct error_text *error)
+{
+    return set_urls(&options->rejoin, value, from, error);
 }
 
 static enum error set_join_token_file(struct options *options, const char *value, const char *from,
@@ -111,7 +122,13 @@ static enum error set_advertise_http(struct options *options, const char *value,
     return failed;
 }
 
-static enum error key_read(struct options *options, int file, const char *value, const char *from,
+/* Both point into the options. */
+struct key_place {
+    uint8_t *bytes; /* LIMIT_CLUSTER_KEY_BYTES */
+    size_t *len;
+};
+
+static enum error key_read(struct key_place key, int file, const char *value, const char *from,
                            struct error_text *error)
 {
     struct stat about;
@@ -124,31 +141,42 @@ static enum error key_read(struct options *options, int file, const char *value,
     if ((about.st_mode & S_IRWXO) != 0) {
         return error_set(error, ERROR_INVALID, "%s: %s is open to everybody: chmod o= it first", from, value);
     }
-    if (about.st_size < CLUSTER_KEY_MINIMUM_BYTES || about.st_size > (off_t)sizeof options->cluster_key) {
+    if (about.st_size < CLUSTER_KEY_MINIMUM_BYTES || about.st_size > (off_t)LIMIT_CLUSTER_KEY_BYTES) {
         return error_set(
             error, ERROR_INVALID,
-            "%s: %s must hold %d to %zu random bytes: head -c 32 /dev/urandom >%s on one node, then copy it", from,
-            value, CLUSTER_KEY_MINIMUM_BYTES, sizeof options->cluster_key, value);
+            "%s: %s must hold %d to %u random bytes: head -c 32 /dev/urandom >%s on one node, then copy it", from,
+            value, CLUSTER_KEY_MINIMUM_BYTES, LIMIT_CLUSTER_KEY_BYTES, value);
     }
-    ssize_t got = read(file, options->cluster_key, (size_t)about.st_size);
+    ssize_t got = read(file, key.bytes, (size_t)about.st_size);
     if (got != about.st_size) {
         return error_set(error, ERROR_INVALID, "%s: can't read %s: %s", from, value,
                          got < 0 ? strerror(errno) : "it is shorter than it says");
     }
-    options->cluster_key_len = (size_t)got;
+    *key.len = (size_t)got;
     return ERROR_NONE;
 }
 
-static enum error set_cluster_key_file(struct options *options, const char *value, const char *from,
-                                       struct error_text *error)
+static enum error set_key(struct key_place key, const char *value, const char *from, struct error_text *error)
 {
     int file = open(value, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (file < 0) {
         return error_set(error, ERROR_INVALID, "%s: can't open %s: %s", from, value, strerror(errno));
     }
-    enum error failed = key_read(options, file, value, from, error);
+    enum error failed = key_read(key, file, value, from, error);
     (void)close(file);
     return failed;
+}
+
+static enum error set_cluster_key_file(struct options *options, const char *value, const char *from,
+                                       struct error_text *error)
+{
+    return set_key((struct key_place){options->cluster_key, &options->cluster_key_len}, value, from, error);
+}
+
+static enum error set_cluster_key_also(struct options *options, const char *value, const char *from,
+                                       struct error_text *error)
+{
+    return set_key((struct key_place){options->cluster_key_also, &options->cluster_key_also_len}, value, from, error);
 }
 
 static enum error set_tokens(struct options *options, const char *value, const char *from, struct error_text *error)
@@ -175,16 +203,23 @@ static enum error set_tls_ca(struct options *options, const char *value, const c
     return set_path(&options->tls_ca, value, from, error);
 }
 
-static enum error set_insecure(struct options *options, const char *value, const char *from, struct error_text *error)
+static enum error set_switch(bool *is_on, const char *value, const char *from, struct error_text *error)
 {
-    if (strcmp(value, "1") == 0 || strcmp(value, "true") == 0) {
-        options->insecure = true;
-    } else if (strcmp(value, "0") == 0 || strcmp(value, "false") == 0) {
-        options->insecure = false;
-    } else {
+    *is_on = strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
+    if (!*is_on && strcmp(value, "0") != 0 && strcmp(value, "false") != 0) {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is neither 1 nor 0", from, value);
     }
     return ERROR_NONE;
+}
+
+static enum error set_insecure(struct options *options, const char *value, const char *from, struct error_text *error)
+{
+    return set_switch(&options->insecure, value, from, error);
+}
+
+static enum error set_fleetlock(struct options *options, const char *value, const char *from, struct error_text *error)
+{
+    return set_switch(&options->fleetlock, value, from, error);
 }
 
 static enum error set_allow_host(struct options *options, const char *value, const char *from, struct error_text *error)
@@ -297,9 +332,14 @@ const struct flag flag_table[] = {
      "join the cluster whose members are there, when the data directory is empty; of\n"
      "--cluster only this node's own entry counts then, as its address for the others",
      set_join},
-    {"join-token-file", "FILE", "none", "holds the secret of an admin's token, for --join", set_join_token_file},
-    {"join-ca", "FILE", "as --tls-ca, else as the system has it", "who may vouch for https:// addresses in --join",
-     set_join_ca},
+    {"rejoin", "URL,URL", "none",
+     "found the cluster with the others of --cluster, but join it as --join does when they\n"
+     "remember this node with another data directory: its own was lost",
+     set_rejoin},
+    {"join-token-file", "FILE", "none", "holds the secret of an admin's token, for --join and --rejoin",
+     set_join_token_file},
+    {"join-ca", "FILE", "as --tls-ca, else as the system has it",
+     "who may vouch for https:// addresses in --join and --rejoin", set_join_ca},
     {"http", "HOST:PORT", "as SPEC says, else 127.0.0.1:7420", "where to listen for clients (:PORT is everywhere)",
      set_http},
     {"raft", "HOST:PORT", "as SPEC says, else 127.0.0.1:7421", "where to listen for the other nodes", set_raft},
@@ -307,6 +347,10 @@ const struct flag flag_table[] = {
      "what others are told to reach the clients' port at", set_advertise_http},
     {"cluster-key-file", "FILE", "none",
      "at least 32 random bytes, the same on all nodes, by which they know each other", set_cluster_key_file},
+    {"cluster-key-also", "FILE", "none",
+     "another key that other nodes may have: the next or the last one, while it is changed\n"
+     "on one node after the other (docs/security.md)",
+     set_cluster_key_also},
     {"tokens", "FILE", "none, whoever reaches the port may do everything",
      "who may do what, one token a line (docs/security.md); read again on SIGHUP", set_tokens},
     {"tls-cert", "FILE", "none, plain HTTP",
@@ -321,6 +365,10 @@ const struct flag flag_table[] = {
     {"insecure", NULL, "off", "allow addresses beyond loopback without protection", set_insecure},
     {"allow-host", "NAME,NAME", "none",
      "names by which browsers may reach this node, besides addresses and nodes' names", set_allow_host},
+    {"fleetlock", NULL, "off",
+     "let machines ask before they reboot, by the FleetLock protocol, which has no\n"
+     "tokens: whoever reaches the port may hold or free any reboot (docs/fleetlock.md)",
+     set_fleetlock},
     {"election-timeout", "MS", "300", "without a leader's word for this long, elect another", set_election_timeout},
     {"heartbeat", "MS", "50", "how often a leader gives word", set_heartbeat},
     {"commit-timeout", "MS", "5000", "undecided after this long, a request is answered 504", set_commit_timeout},

@@ -62,9 +62,16 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct re
 static void reasons_collect_degrading(const struct health_facts *facts, struct reasons *reasons)
 {
     const struct replica_status *status = facts->status;
+    if (status->no_growth && status->leader != NULL) {
+        reason_add(reasons, "leader_disk",
+                   "%s leads and has no disk reserve left, so no new lock is granted: free some space there, or let "
+                   "another node lead.",
+                   status->leader);
+    }
     if (!status->reserve_ok) {
-        reason_add(reasons, "disk_reserve",
-                   "The disk has no reserve left, so nothing that grows is accepted: free some space.");
+        reason_add(
+            reasons, "disk_reserve",
+            "The disk has no reserve left: free some space, for while this node leads nothing that grows is accepted.");
     } else if (status->space_low) {
         reason_add(reasons, "disk_low",
                    "The disk has %" PRIu64

@@ -11,6 +11,7 @@
 #include "api/api.h"
 #include "base/check.h"
 #include "node/node_private.h"
+#include "node/notify.h"
 
 enum {
     JOIN_CONNECT_MS = 3000,
@@ -157,6 +158,8 @@ static enum error ask_until_answered(struct node *node, const struct replica_mem
     enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, error);
     unsigned pause_ms = JOIN_PAUSE_MS;
     while (failed == ERROR_NONE && !ask_all(node, &credentials, &body, joined)) {
+        /* This may last, and a service manager would end a start that does. */
+        notify_manager("READY=1\nSTATUS=has not joined yet: asks %s again", node->options->join);
         (void)usleep(pause_ms * 1000u);
         pause_ms = 2 * pause_ms < JOIN_PAUSE_MAX_MS ? 2 * pause_ms : JOIN_PAUSE_MAX_MS;
         struct error_text why;

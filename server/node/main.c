@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -44,6 +45,7 @@ static void print_versions(void)
 
 int main(int argc, char *argv[])
 {
+    (void)prctl(PR_SET_NAME, "batond"); /* who started itself again (--rejoin) would be called "exe" */
     if (argc > 1 && tool_is_named(argv[1])) {
         return tool_run(argc, argv);
     }

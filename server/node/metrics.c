@@ -44,6 +44,8 @@ struct metrics {
     uint64_t renewals;
     uint64_t releases;
     uint64_t revocations;
+    uint64_t freed;
+    int64_t backup_wall_ms; /* 0: none since the start */
     struct histogram turns;
     const char *paths[PATHS];
     size_t n_paths;
@@ -186,6 +188,16 @@ void metrics_count_revoked(struct metrics *metrics)
     metrics->revocations++;
 }
 
+void metrics_count_freed(struct metrics *metrics)
+{
+    metrics->freed++;
+}
+
+void metrics_count_backup(struct metrics *metrics, int64_t wall_ms)
+{
+    metrics->backup_wall_ms = wall_ms;
+}
+
 void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns)
 {
     histogram_add(&metrics->turns, wall_ns);
@@ -247,13 +259,26 @@ static void put_raft(struct buffer *text, const struct metrics_facts *facts)
     put_gauge(text, "baton_rules_version", status->rules_version, "Version of the rules that are in force.");
     put_gauge(text, "baton_operations_queued", status->operations_queued,
               "Operations of this node that are not decided yet.");
-    put_gauge(text, "baton_waiting_requests", status->waiters,
-              "Requests that wait for a lock: on the leader all, elsewhere those of this node.");
     put_counter(text, "baton_lock_expirations_total", status->expirations,
                 "Locks that ended by their deadline, counted on the node that led.");
     if (status->n_members > 0) {
         put_peers(text, facts);
     }
+}
+
+static void put_voters(struct buffer *text, const struct replica_status *status)
+{
+    uint64_t voters = 0;
+    uint64_t reachable = 0;
+    for (size_t i = 0; i < status->n_members; i++) {
+        if (strcmp(status->members[i].role, "voter") == 0) {
+            voters++;
+            reachable += status->members[i].reachable;
+        }
+    }
+    put_gauge(text, "baton_raft_voters", voters, "Voters of the cluster.");
+    put_gauge(text, "baton_raft_voters_reachable", reachable,
+              "Voters that the leader reaches, itself included: more than half of all are needed.");
 }
 
 static void put_disk(struct buffer *text, const struct storage_figures *storage)
@@ -263,7 +288,9 @@ static void put_disk(struct buffer *text, const struct storage_figures *storage)
     put_gauge(text, "baton_disk_free_bytes", storage->free_bytes,
               "Space left for this process on the file system of the data directory.");
     put_gauge(text, "baton_disk_low", storage->space_low,
-              "Whether that is so little that the node warns of it: new locks are refused when it is used up.");
+              "Whether so little space is left that the node warns of it: new locks are refused when it is used up.");
+    put_gauge(text, "baton_disk_full", !storage->reserve_ok,
+              "Whether the disk has no reserve left: as the leader, this node refuses new locks.");
     put_gauge(text, "baton_disk_log_bytes", storage->log_bytes_since_snapshot,
               "Bytes of the log written since the newest snapshot.");
     exposition_family(text, durations, "histogram", "Time of a write to the log, from submission to durable.");
@@ -317,6 +344,12 @@ static void put_locks(struct buffer *text, const struct metrics *metrics)
     put_counter(text, "baton_lock_renewals_total", metrics->renewals, "Locks renewed through this node.");
     put_counter(text, "baton_lock_releases_total", metrics->releases, "Locks released through this node.");
     put_counter(text, "baton_lock_revocations_total", metrics->revocations, "Locks revoked through this node.");
+    put_counter(text, "baton_lock_forced_releases_total", metrics->freed,
+                "Locks freed by force through this node, while their jobs may still have run.");
+    exposition_family(
+        text, "baton_last_backup_timestamp_seconds", "gauge",
+        "When a backup was last read from this node, since 1970-01-01T00:00:00Z; 0: none since it started.");
+    exposition_seconds(text, "baton_last_backup_timestamp_seconds", NULL, (uint64_t)metrics->backup_wall_ms * 1000000u);
 }
 
 static void put_table(struct buffer *text, const struct lock_table_counts *counts)
@@ -326,8 +359,28 @@ static void put_table(struct buffer *text, const struct lock_table_counts *count
     put_gauge(text, "baton_policies", counts->policies, "Schedules that have a policy.");
     put_gauge(text, "baton_groups", counts->groups, "Groups that there are.");
     put_gauge(text, "baton_freezes", counts->freezes, "Freezes that are in force.");
-    put_gauge(text, "baton_state_bytes", counts->state_bytes,
-              "Size of the replicated state, as it is counted for its limit.");
+}
+
+static void put_freezes(struct buffer *text, const struct metrics_facts *facts)
+{
+    static const char name[] = "baton_freeze_created_timestamp_seconds";
+    exposition_family(text, name, "gauge", "When each freeze that is in force was set, since 1970-01-01T00:00:00Z.");
+    for (size_t i = 0; i < facts->n_freezes; i++) {
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add_slice(&labels, "scope", facts->freezes[i].scope);
+        exposition_seconds(text, name, &labels, (uint64_t)facts->freezes[i].created_wall_ms * 1000000u);
+    }
+}
+
+static void put_reboots(struct buffer *text, const struct reboots *reboots)
+{
+    static const char oldest[] = "baton_reboot_lock_oldest_timestamp_seconds";
+    put_gauge(text, "baton_reboot_locks", reboots->held, "Locks without an end: machines that reboot (FleetLock).");
+    exposition_family(text, oldest, "gauge", "When the oldest of these was granted, since 1970-01-01T00:00:00Z.");
+    if (reboots->held > 0 && reboots->oldest_wall_ms >= 0) {
+        exposition_seconds(text, oldest, NULL, (uint64_t)reboots->oldest_wall_ms * 1000000u);
+    }
 }
 
 static void put_events(struct buffer *text, const struct event_readers *readers)
@@ -339,14 +392,25 @@ static void put_events(struct buffer *text, const struct event_readers *readers)
         [EVENT_GROUP] = "group",     [EVENT_FREEZE] = "freeze",   [EVENT_MEMBER] = "member",
     };
     exposition_family(text, name, "counter",
-                      "What happened to locks and policies, as every node learns it from the log.");
+                      "What happened to locks and policies since this node started, whoever led.");
     for (unsigned kind = 0; kind < EVENT_KINDS; kind++) {
         struct labels labels;
         labels_clear(&labels);
         labels_add(&labels, "kind", kinds[kind]);
         exposition_number(text, name, &labels, event_readers_events(readers, (enum event_kind)kind));
     }
-    put_gauge(text, "baton_event_readers", event_readers_count(readers), "Clients that listen to events on this node.");
+}
+
+/* What every node knows alike. */
+static void put_cluster(struct buffer *text, const struct metrics_facts *facts)
+{
+    put_voters(text, facts->status);
+    put_gauge(text, "baton_waiting_requests", facts->status->waiters, "Requests of all nodes that wait for a lock.");
+    put_table(text, facts->counts);
+    put_freezes(text, facts);
+    put_reboots(text, &facts->reboots);
+    put_events(text, facts->readers);
+    schedule_metrics_render(facts->schedules, facts->counts->policies, text);
 }
 
 static void labels_set_http(struct labels *labels, const struct metrics *metrics, struct http_place place)
@@ -401,6 +465,12 @@ static void put_http(struct buffer *text, const struct metrics *metrics, const s
     put_gauge(text, "baton_http_connections", facts->connections, "Connections of clients that are open.");
     put_gauge(text, "baton_requests_in_flight", facts->requests_in_flight,
               "Requests that are not answered yet, and grants that are being given back.");
+    put_gauge(text, "baton_event_readers", event_readers_count(facts->readers),
+              "Clients that listen to events on this node.");
+    if (facts->certificate_expiry_s > 0) {
+        put_gauge(text, "baton_tls_certificate_expiry_timestamp_seconds", (uint64_t)facts->certificate_expiry_s,
+                  "When the certificate of this node expires, since 1970-01-01T00:00:00Z.");
+    }
 }
 
 static void put_process(struct buffer *text, const struct process_figures *process)
@@ -429,10 +499,6 @@ void metrics_render(const struct metrics *metrics, const struct metrics_facts *f
     put_raft(text, &known);
     put_disk(text, facts->storage);
     put_locks(text, metrics);
-    if (facts->counts != NULL) {
-        put_table(text, facts->counts);
-    }
-    put_events(text, facts->readers);
     put_http(text, metrics, facts);
     exposition_family(text, "baton_loop_stall_seconds", "histogram",
                       "Time of a turn of the loop: nothing else happens on this node meanwhile.");
@@ -440,5 +506,11 @@ void metrics_render(const struct metrics *metrics, const struct metrics_facts *f
     put_counter(text, "baton_log_lines_dropped_total", facts->log_lines_dropped,
                 "Lines of the log that were dropped because nobody took them.");
     put_process(text, facts->process);
-    schedule_metrics_render(facts->schedules, facts->counts == NULL ? 0 : facts->counts->policies, text);
+    if (facts->counts != NULL) {
+        put_gauge(text, "baton_state_bytes", facts->counts->state_bytes,
+                  "Size of this node's copy of the replicated state, as it is counted for its limit.");
+    }
+    if (facts->counts != NULL && known.status->role == REPLICA_LEADER) {
+        put_cluster(text, &known);
+    }
 }

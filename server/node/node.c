@@ -9,6 +9,8 @@
  *
  * What can't be survived (a failed write, an entry that isn't understood) ends the process on the spot: nothing may be
  * answered after it. */
+#include <fcntl.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +19,7 @@
 
 #include "base/check.h"
 #include "node/node_private.h"
+#include "node/notify.h"
 #include "peer/network_uv.h"
 #include "storage/disk_uv.h"
 
@@ -56,10 +59,32 @@ void node_storage_noted(void *arg, const char *sentence)
     log_write(&node->log, LOG_LEVEL_WARNING, slice_of(sentence), NULL, 0);
 }
 
+/* The same program once more, in this process: that it is to join is on the disk by then (node_start.c), joining comes before
+ * everything else of a node's life, and what was opened for founding a cluster is gone with an exec. */
+static void node_rejoin(struct node *node)
+{
+    struct error_text error;
+    const struct replica_member *self = spec_find(&node->spec, node->options->node);
+    if (replica_join_begin(node->storage, &node->loop, self, &error) != ERROR_NONE) {
+        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), NULL, 0);
+        return;
+    }
+    log_info(&node->log, "starting again, to join", LOG_TEXT("node", self->name));
+    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    (void)execv("/proc/self/exe", node->options->arguments);
+    _exit(EXIT_RUNTIME); /* whoever starts it again does the same */
+}
+
 void node_replica_failed(void *arg, enum replica_exit code, const char *sentence)
 {
     struct node *node = arg;
+    const struct storage_identity *identity = storage_identity(node->storage);
+    /* A directory that never belonged to a cluster is of no use when the others know this node with another one. */
+    bool is_lost = code == REPLICA_EXIT_DATA && identity != NULL && !identity->initialised && !identity->removed;
     log_write(&node->log, LOG_LEVEL_ERROR, slice_of(sentence), NULL, 0);
+    if (is_lost && node->options->rejoin != NULL) {
+        node_rejoin(node);
+    }
     node_leave(node, code == REPLICA_EXIT_DATA ? EXIT_DATA : EXIT_RUNTIME);
 }
 
@@ -101,6 +126,19 @@ static void turn_ended(void *arg, const struct loop_uv_turn *turn)
 
 /* ---- readiness ---- */
 
+/* What `systemctl status` shows. */
+static void tell_manager(const struct replica_status *status)
+{
+    if (status->ready) {
+        notify_manager("STATUS=serves in term %" PRIu64 ", led by %s", status->term, status->leader);
+    } else if (status->waiting != NULL) {
+        notify_manager("STATUS=waits %s", status->waiting);
+    } else {
+        notify_manager("STATUS=can't serve: %s",
+                       status->leader == NULL ? "no leader is known" : "it is still catching up");
+    }
+}
+
 static void node_look(struct post *post)
 {
     struct node *node = post->data;
@@ -110,6 +148,9 @@ static void node_look(struct post *post)
     service_look_again(node->service);
     struct replica_status status;
     replica_status(node->replica, &status);
+    if (!node->stopping) {
+        tell_manager(&status);
+    }
     if (status.ready == node->was_ready) {
         return;
     }
@@ -236,6 +277,7 @@ static void signal_received(void *arg, int number)
     struct node *node = arg;
     if (!node->stopping) {
         node->stopping = true;
+        notify_manager("STOPPING=1\nSTATUS=hands over what it leads, and answers what is in flight");
         log_info(&node->log, "stopping", LOG_TEXT("node", node->options->node),
                  LOG_TEXT("signal", number == SIGTERM ? "SIGTERM" : "SIGINT"));
         node_begin_close(node);
@@ -289,6 +331,21 @@ static void reload_asked(void *arg)
     if (node->options->tls_cert != NULL) {
         reload_certificates(node);
     }
+    if (node->tokens == NULL && node->options->tls_cert == NULL) {
+        log_info(&node->log, "nothing to read again: neither tokens nor certificates",
+                 LOG_TEXT("node", node->options->node));
+    }
+}
+
+/* Without a file to read again SIGHUP means what it means to any program whose terminal is closed. A service has none, and
+ * goes on: whoever reloads it needn't know what it has. */
+static bool has_terminal(void)
+{
+    int terminal = open("/dev/tty", O_RDONLY | O_NOCTTY | O_CLOEXEC);
+    if (terminal >= 0) {
+        (void)close(terminal);
+    }
+    return terminal >= 0;
 }
 
 /* ---- one life ---- */
@@ -322,7 +379,7 @@ static void signals_block(void)
     CHECK(pthread_sigmask(SIG_BLOCK, &ours, NULL) == 0);
 }
 
-/* main has blocked it. Without a file to read again it ends a process, as it does when a terminal is closed. */
+/* main has blocked it until somebody listens, or nobody will. */
 static void signal_unblock_reload(void)
 {
     sigset_t reload;
@@ -349,9 +406,11 @@ int node_run(struct options *options)
     node->exit_code = node_start(node);
     if (node->exit_code != EXIT_ASKED) {
         node_begin_close(node);
+    } else {
+        notify_manager("READY=1"); /* clients are heard, if only to be told what is waited for */
     }
     loop_uv_watch_signals(node->uv, signal_received, node);
-    if (node->tokens != NULL || options->tls_cert != NULL) {
+    if (node->tokens != NULL || options->tls_cert != NULL || !has_terminal()) {
         loop_uv_watch_reload(node->uv, reload_asked, node);
     }
     signal_unblock_reload();

@@ -142,6 +142,10 @@ static int start_spec(struct node *node)
 {
     struct error_text error;
     struct options *options = node->options;
+    const struct storage_identity *identity = storage_identity(node->storage);
+    if (options->join == NULL && identity != NULL && replica_join_is_open(identity)) {
+        options->join = options->rejoin; /* it was on its way back */
+    }
     if (node->spec.n_members == 0 && options->has_cluster) {
         node->spec = options->cluster; /* taken over */
         options->cluster = (struct spec){0};
@@ -199,6 +203,7 @@ static int start_http(struct node *node)
         .node = node->options->node,
         .hosts = node->hosts,
         .n_hosts = node->n_hosts,
+        .has_fleetlock = node->options->fleetlock,
         .requests = LIMIT_REQUESTS,
         .storage = node->storage,
         .journal = &node->journal,
@@ -280,8 +285,13 @@ static int start_replica(struct node *node)
     if (options->cluster_key_len > 0) {
         replica.cluster_key = (struct slice){.base = options->cluster_key, .len = options->cluster_key_len};
     }
+    if (options->cluster_key_also_len > 0) {
+        replica.cluster_key_also =
+            (struct slice){.base = options->cluster_key_also, .len = options->cluster_key_also_len};
+    }
     enum error failed = replica_open(&replica, &node->replica, &error);
-    explicit_bzero(node->options->cluster_key, sizeof node->options->cluster_key); /* it was copied */
+    explicit_bzero(node->options->cluster_key, sizeof node->options->cluster_key); /* they were copied */
+    explicit_bzero(node->options->cluster_key_also, sizeof node->options->cluster_key_also);
     if (failed != ERROR_NONE) {
         return start_fail(node, exit_code_of(failed), &error);
     }

@@ -166,6 +166,11 @@ static enum options_verdict check_together(struct options *options, struct error
                         options->heartbeat_ms, options->election_timeout_ms);
         return OPTIONS_WRONG;
     }
+    if (options->cluster_key_also_len > 0 && options->cluster_key_len == 0) {
+        (void)error_set(error, ERROR_INVALID,
+                        "--cluster-key-also goes with --cluster-key-file, which this node uses itself");
+        return OPTIONS_WRONG;
+    }
     if ((options->tls_cert == NULL) != (options->tls_key == NULL)) {
         (void)error_set(error, ERROR_INVALID, "--tls-cert and --tls-key go together: give both, or none");
         return OPTIONS_WRONG;
@@ -182,6 +187,7 @@ enum options_verdict options_parse(struct options *options, int argc, char *cons
                                    char *(*environment)(const char *name), struct error_text *error)
 {
     *options = (struct options){
+        .arguments = argv,
         .data_dir = "./baton-data",
         .election_timeout_ms = 300,
         .heartbeat_ms = 50,
@@ -205,4 +211,5 @@ void options_close(struct options *options)
     spec_close(&options->cluster);
     tokens_close(options->tokens);
     explicit_bzero(options->cluster_key, sizeof options->cluster_key);
+    explicit_bzero(options->cluster_key_also, sizeof options->cluster_key_also);
 }

@@ -31,18 +31,23 @@ struct options {
     struct spec cluster; /* empty unless has_cluster */
     bool has_cluster;
     const char *join;            /* URLs of members of a running cluster, with commas between; NULL: none */
-    const char *join_ca;         /* who may vouch for https addresses in `join`; NULL: as `tls_ca` */
+    const char *rejoin;          /* the same, to be joined when this node's data was lost; NULL: it ends then */
+    char *const *arguments;      /* the command line, for whoever starts this program again */
+    const char *join_ca;         /* who may vouch for their https addresses; NULL: as `tls_ca` */
     const char *join_token_file; /* the secret that goes with it; NULL: none */
     struct address advertise_http;
     bool has_advertise_http;
     uint8_t cluster_key[LIMIT_CLUSTER_KEY_BYTES];
     size_t cluster_key_len; /* 0: none */
+    uint8_t cluster_key_also[LIMIT_CLUSTER_KEY_BYTES];
+    size_t cluster_key_also_len;
     bool insecure;
     const char *tokens_file; /* NULL: tokens are off */
     struct tokens *tokens;   /* what it has; taken over by node_run */
     const char *tls_cert;    /* with tls_key: HTTPS for clients; NULL: plain HTTP */
     const char *tls_key;
     const char *tls_ca;       /* with these: mutual TLS between nodes; NULL: none */
+    bool fleetlock;           /* take part in the FleetLock protocol */
     struct slice allow_hosts; /* names with commas between; absent: none */
     unsigned election_timeout_ms;
     unsigned heartbeat_ms;

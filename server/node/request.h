@@ -3,7 +3,8 @@
  *   service.c            life, the pool, parsing, who goes where
  *   service_permit.c     whether the client may, and what of it is shown to it
  *   service_answer.c     the one way out: every answer leaves, and is counted, there
- *   service_local.c      what this node answers by itself: health and the contract
+ *   service_local.c      what this node answers by itself: health
+ *   service_file.c       the pages and the contract, which are parts of the program
  *   service_scrape.c     metrics, which take several turns of the loop
  *   service_cluster.c    who the members are
  *   service_read.c       what is looked up in the table, behind a barrier or at once
@@ -139,6 +140,7 @@ void service_refuse(struct service *service, struct exchange *exchange, enum api
 /* ---- where a parsed request goes ---- */
 
 void request_answer_locally(struct request *request);
+void request_hand_out(struct request *request);
 void request_scrape(struct request *request);
 void request_read(struct request *request);
 void request_propose(struct request *request);
@@ -149,6 +151,8 @@ void request_back_up(struct request *request);
 
 /* Looks at the token of a parsed request. False: it was refused, and is answered. */
 bool request_authorize(struct request *request) MUST_CHECK;
+/* What is proposed for it is held to, here and by the leader; NULL: tokens are off. */
+const struct permit *request_permit(const struct request *request);
 void request_render_outcome(struct request *request, const struct outcome *outcome, struct api_answer *answer);
 /* What is answered here with an admin's token to what only admins may do is told to the log and to who listens. */
 void request_note_admin(const struct request *request, unsigned status);

@@ -6,7 +6,20 @@
 #include "node/covered.h"
 #include "node/exposition.h"
 
-enum family { LAST_SUCCESS, LAST_RUN_DURATION, OVERDUE, FROZEN };
+enum family {
+    LAST_SUCCESS,
+    LAST_RUN_DURATION,
+    OVERDUE,
+    FROZEN,
+    FAILURES,
+    LAST_EXPIRY,
+    ESTIMATE_RISKY,
+    OLDEST_LOCK,
+    NEAR_DEADLINE,
+};
+
+/* A lock that is renewed in time never has less left than this part of its TTL. */
+enum { NEAR_DEADLINE_PART = 5 };
 
 static const struct {
     const char *name;
@@ -18,6 +31,17 @@ static const struct {
                            "Time that the newest run took which succeeded, failed or expired."},
     [OVERDUE] = {"baton_schedule_overdue", "Whether nothing succeeded for longer than the policy expects."},
     [FROZEN] = {"baton_schedule_frozen", "Whether a freeze keeps this schedule from being locked."},
+    [FAILURES] = {"baton_schedule_consecutive_failures",
+                  "Kept runs that failed or expired since the newest one that succeeded."},
+    [LAST_EXPIRY] = {"baton_schedule_last_expiry_timestamp_seconds",
+                     "When a lock of this schedule last ended by its deadline, since 1970-01-01T00:00:00Z."},
+    [ESTIMATE_RISKY] =
+        {"baton_schedule_estimate_risky",
+         "Whether runs take longer than the policy's estimate, so that their locks may end before them."},
+    [OLDEST_LOCK] = {"baton_schedule_oldest_lock_timestamp_seconds",
+                     "When the oldest lock that is held was granted, since 1970-01-01T00:00:00Z."},
+    [NEAR_DEADLINE] = {"baton_schedule_near_deadline",
+                       "Whether a lock has less left than the safety margin and than a fifth of its TTL."},
 };
 
 void schedule_metrics_init(struct schedule_metrics *metrics)
@@ -44,22 +68,60 @@ static void put_ms(struct schedule_metrics *metrics, enum family family, const s
     exposition_seconds(&metrics->samples[family], families[family].name, labels, ms * 1000000u);
 }
 
+static void put_wall(struct schedule_metrics *metrics, enum family family, const struct labels *labels, int64_t wall_ms)
+{
+    if (wall_ms >= 0) {
+        put_ms(metrics, family, labels, (uint64_t)wall_ms);
+    }
+}
+
+/* One that was revoked is meant to end. */
+static bool is_near_deadline(const struct grant_view *lock, uint64_t margin_ms)
+{
+    return !lock->is_revoking && lock->remaining_ms < margin_ms &&
+           lock->remaining_ms < lock->ttl_ms / NEAR_DEADLINE_PART;
+}
+
+static void put_locks(struct schedule_metrics *metrics, const struct labels *labels, const struct schedule_view *view,
+                      uint64_t margin_ms)
+{
+    int64_t oldest_wall_ms = INT64_MAX;
+    bool is_near = false;
+    for (size_t i = 0; i < view->n_holders; i++) {
+        const struct grant_view *lock = &view->holders[i];
+        oldest_wall_ms = lock->acquired_wall_ms < oldest_wall_ms ? lock->acquired_wall_ms : oldest_wall_ms;
+        is_near = is_near || is_near_deadline(lock, margin_ms);
+    }
+    if (view->n_holders > 0) {
+        put_wall(metrics, OLDEST_LOCK, labels, oldest_wall_ms);
+    }
+    put_number(metrics, NEAR_DEADLINE, labels, is_near);
+}
+
 static void put_schedule(struct schedule_metrics *metrics, struct lock_table *table, uint64_t now_ms,
                          const struct policy_view *view)
 {
     struct schedule_statistics statistics;
+    struct schedule_view now;
     struct labels labels;
     labels_clear(&labels);
     labels_add_slice(&labels, "schedule", view->schedule_id);
     lock_table_statistics(table, view->schedule_id, &statistics);
-    if (view->has_success && view->last_success_wall_ms >= 0) {
-        put_ms(metrics, LAST_SUCCESS, &labels, (uint64_t)view->last_success_wall_ms);
+    if (view->has_success) {
+        put_wall(metrics, LAST_SUCCESS, &labels, view->last_success_wall_ms);
     }
     if (statistics.n_runs > 0) {
         put_ms(metrics, LAST_RUN_DURATION, &labels, statistics.last_ms);
     }
     put_number(metrics, OVERDUE, &labels, now_ms >= view->overdue_ms);
-    put_number(metrics, FROZEN, &labels, lock_table_is_frozen(table, view->schedule_id));
+    put_number(metrics, FAILURES, &labels, statistics.n_failures);
+    if (statistics.has_expired) {
+        put_wall(metrics, LAST_EXPIRY, &labels, statistics.last_expired_wall_ms);
+    }
+    put_number(metrics, ESTIMATE_RISKY, &labels, schedule_estimate_is_risky(&view->policy, &statistics));
+    lock_table_view(table, view->schedule_id, &now);
+    put_number(metrics, FROZEN, &labels, now.frozen);
+    put_locks(metrics, &labels, &now, view->policy.margin_ms);
 }
 
 bool schedule_metrics_gather(struct schedule_metrics *metrics, struct lock_table *table, const struct permit *permit,

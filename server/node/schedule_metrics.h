@@ -16,7 +16,7 @@
 #include "core/lock_table.h"
 #include "core/permit.h"
 
-#define SCHEDULE_METRICS_FAMILIES 4u
+#define SCHEDULE_METRICS_FAMILIES 9u
 #define SCHEDULE_METRICS_PORTION  250u /* schedules */
 
 struct schedule_metrics {

@@ -77,6 +77,8 @@ static bool request_parse(struct request *request, struct api_answer *problem)
         .n_query = n_query,
         .body = exchange_body(request->exchange),
     };
+    input.has_fleetlock = request->service->options.has_fleetlock;
+    input.fleet_lock_protocol = exchange_header(request->exchange, "fleet-lock-protocol", NULL);
     input.last_event_id = exchange_header(request->exchange, "Last-Event-ID", NULL);
     input.idempotency_key = exchange_header(request->exchange, "Idempotency-Key", &input.n_idempotency_keys);
     return api_parse(&input, &request->arena, &request->parsed, problem);
@@ -89,12 +91,14 @@ static const char *request_refuse_browser(const struct request *request)
     size_t hosts;
     size_t origins;
     size_t sites;
+    struct slice mode = exchange_header(exchange, "Sec-Fetch-Mode", NULL);
     struct browser_headers headers = {
         .host = exchange_header(exchange, "Host", &hosts),
         .origin = exchange_header(exchange, "Origin", &origins),
         .sec_fetch_site = exchange_header(exchange, "Sec-Fetch-Site", &sites),
         .user_agent = exchange_header(exchange, "User-Agent", NULL),
         .has_sec_fetch = exchange_count_headers(exchange, "Sec-Fetch-") > 0,
+        .opens_page = api_route_kind(request->parsed.route) == API_KIND_FILE && slice_equal(mode, slice_of("navigate")),
     };
     headers.ambiguous = hosts > 1 || origins > 1 || sites > 1;
     const struct service *service = request->service;
@@ -132,6 +136,8 @@ static void request_dispatch(struct request *request)
     enum api_kind kind = api_route_kind(request->parsed.route);
     if (kind == API_KIND_LOCAL) {
         request_answer_locally(request);
+    } else if (kind == API_KIND_FILE) {
+        request_hand_out(request);
     } else if (service->stopping || service->replica == NULL) {
         request_refuse_closed(request);
     } else if (request->parsed.route == API_BACKUP) {

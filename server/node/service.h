@@ -28,6 +28,7 @@ struct service_options {
     const char *node;
     const struct slice *hosts; /* names by which browsers may reach this node (browser.h); kept by the caller */
     size_t n_hosts;
+    bool has_fleetlock;            /* it takes part in the FleetLock protocol */
     size_t requests;               /* LIMIT_REQUESTS; past it 503 overloaded */
     struct storage *storage;       /* for its figures; outlives the service */
     const struct journal *journal; /* as well; NULL: none */

@@ -97,7 +97,7 @@ static void request_send(struct request *request, const struct api_answer *answe
 void service_refuse(struct service *service, struct exchange *exchange, enum api_code code, const char *detail)
 {
     struct api_answer answer;
-    api_answer_init(&answer);
+    api_answer_init_for(&answer, exchange_path(exchange));
     api_render_problem(code, NULL, detail, &answer);
     struct metrics_answer counted = {
         .route = API_ROUTE_NONE,
@@ -120,7 +120,7 @@ void request_answer(struct request *request, struct api_answer *answer)
 void request_refuse(struct request *request, enum api_code code, const char *detail)
 {
     struct api_answer answer;
-    api_answer_init(&answer);
+    api_answer_init_for(&answer, exchange_path(request->exchange));
     api_render_problem(code, NULL, detail, &answer);
     request_answer(request, &answer);
 }
@@ -128,7 +128,7 @@ void request_refuse(struct request *request, enum api_code code, const char *det
 void request_send_unknown(struct request *request, struct slice idempotency_key)
 {
     struct api_answer answer;
-    api_answer_init(&answer);
+    api_answer_init_for(&answer, exchange_path(request->exchange));
     api_render_unknown(&request->parsed, idempotency_key, &answer);
     request_send(request, &answer);
     api_answer_close(&answer);

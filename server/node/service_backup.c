@@ -87,6 +87,7 @@ static void backup_send(struct backup *backup)
     if (backup->is_last) {
         backup->is_over = true;
         exchange_end(backup->exchange);
+        metrics_count_backup(backup->service->metrics, loop_wall_ms(backup->service->options.loop));
         log_info(backup->service->options.log, "backup read", LOG_U64("bytes", backup->total));
     } else {
         backup->is_encoding = true;

@@ -1,4 +1,4 @@
-/* What this node answers by itself, also while it starts or stops: how it is, and the contract. */
+/* What this node answers by itself, also while it starts or stops: how it is. */
 #include "base/check.h"
 #include "node/health.h"
 #include "node/request.h"
@@ -43,9 +43,6 @@ void request_answer_locally(struct request *request)
         break;
     case API_HEALTH_LIVE:
         api_render_live(&answer);
-        break;
-    case API_OPENAPI:
-        api_render_openapi(&answer);
         break;
     default:
         CHECK(false); /* no other route is answered here */

@@ -122,6 +122,8 @@ bool request_authorize(struct request *request)
 {
     const struct tokens *tokens = request->service->tokens;
     if (tokens == NULL || api_route_access(request->parsed.route) == API_ACCESS_OPEN) {
+        /* Whoever has no token must not fill the state: a lock without an end is never forgotten, and each name is one more. */
+        request->parsed.command.acquire.needs_policy = tokens != NULL && request->parsed.route == API_FLEETLOCK_LOCK;
         return true;
     }
     struct slice secret = request_secret(request);
@@ -139,6 +141,20 @@ bool request_authorize(struct request *request)
         request_refuse(request, API_FORBIDDEN, refused);
     }
     return refused == NULL;
+}
+
+/* Whoever speaks the FleetLock protocol has no token. The leader asks for one all the same, and reboots are all that this one
+ * is good for. */
+static const struct slice reboots = {.base = (const uint8_t *)API_REBOOT_PREFIX, .len = sizeof API_REBOOT_PREFIX - 1};
+static const struct permit fleetlock_permit = {.name = {.base = (const uint8_t *)"fleetlock", .len = 9},
+                                               .role = PERMIT_LOCK,
+                                               .prefixes = &reboots,
+                                               .n_prefixes = 1};
+
+const struct permit *request_permit(const struct request *request)
+{
+    bool is_fleetlock = request->parsed.route == API_FLEETLOCK_LOCK || request->parsed.route == API_FLEETLOCK_UNLOCK;
+    return is_fleetlock && request->service->tokens != NULL ? &fleetlock_permit : token_permit(request->token);
 }
 
 /* ---- what it is shown ---- */

@@ -126,6 +126,18 @@ static size_t drop_surplus_runs(struct run_view *runs, size_t n_runs)
     return n;
 }
 
+/* A page has a bound of what is looked at, so that it costs no more where few are overdue: there may be none on it. */
+static size_t keep_overdue(struct policy_view *policies, size_t n_policies, uint64_t now_ms)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < n_policies; i++) {
+        if (now_ms >= policies[i].overdue_ms) {
+            policies[n++] = policies[i];
+        }
+    }
+    return n;
+}
+
 static void render_read(struct request *request, struct lock_table *table, struct api_answer *answer)
 {
     const struct api_request *parsed = &request->parsed;
@@ -133,6 +145,7 @@ static void render_read(struct request *request, struct lock_table *table, struc
     union page *page = &request->service->page;
     bool more = false;
     enum list_rest rest = LIST_REST_NONE;
+    struct slice next;
     size_t n;
     switch (parsed->route) {
     case API_LOCK_STATUS:
@@ -148,7 +161,11 @@ static void render_read(struct request *request, struct lock_table *table, struc
         return;
     case API_SCHEDULE_LIST:
         n = covered_policies(table, permit, &parsed->list, page->policies, &more);
-        api_render_schedules(page->policies, n, more, answer);
+        next = more && n > 0 ? page->policies[n - 1].schedule_id : (struct slice){0};
+        if (parsed->only_overdue) {
+            n = keep_overdue(page->policies, n, replica_now_estimate_ms(request->service->replica));
+        }
+        api_render_schedules(page->policies, n, next, answer);
         return;
     case API_SCHEDULE_RUNS:
         n = lock_table_runs(table, parsed->schedule_id, parsed->list.limit, page->runs);

@@ -1,6 +1,10 @@
 /* GET /metrics. What this node counted is rendered in one go; what is said of each schedule is gathered in portions before
- * (schedule_metrics.h), so that a scrape of thousands holds the loop no longer than another request. */
+ * (schedule_metrics.h), so that a scrape of thousands holds the loop no longer than another request.
+ *
+ * What the replicated state says is the same on every node, so only the leader tells it: sums over all nodes are right, there is
+ * each series once, and a node that is cut off raises no alarm about what it hasn't heard of. */
 #include "base/check.h"
+#include "node/covered.h"
 #include "node/request.h"
 
 /* ---- a queue ---- */
@@ -34,6 +38,16 @@ static struct lock_table *service_table(const struct service *service)
     return service->replica == NULL ? NULL : replica_table(service->replica);
 }
 
+/* NULL: another node tells of the schedules, or nobody can. */
+static struct lock_table *table_to_tell(const struct service *service)
+{
+    struct replica_status status = {.role = REPLICA_STARTING};
+    if (service->replica != NULL) {
+        replica_status(service->replica, &status);
+    }
+    return status.role == REPLICA_LEADER ? service_table(service) : NULL;
+}
+
 static void scrape_answer(struct request *request, const struct schedule_metrics *schedules)
 {
     struct service *service = request->service;
@@ -51,6 +65,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
         .schedules = schedules,
         .connections = service->http == NULL ? 0 : http_connections(service->http),
         .requests_in_flight = service->in_use,
+        .certificate_expiry_s = service->http == NULL ? 0 : http_certificate_expiry_s(service->http),
         .log_lines_dropped = service->options.journal == NULL ? 0 : service->options.journal->dropped_total,
     };
     storage_figures(service->options.storage, &storage);
@@ -63,6 +78,13 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
         lock_table_count(table, &counts);
         facts.counts = &counts;
     }
+    if (table_to_tell(service) != NULL) {
+        const struct list_query all = {.limit = LIMIT_LIST};
+        bool more = false;
+        reboots_look(table, service->page.locks, &facts.reboots);
+        facts.freezes = service->page.freezes;
+        facts.n_freezes = covered_freezes(table, token_permit(request->token), &all, service->page.freezes, &more);
+    }
     struct api_answer answer;
     api_answer_init(&answer);
     metrics_render(service->metrics, &facts, &answer);
@@ -73,7 +95,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
 
 static bool scrape_gather(struct service *service)
 {
-    struct lock_table *table = service_table(service);
+    struct lock_table *table = table_to_tell(service);
     const struct permit *permit = token_permit(service->scrapes.now.first->token);
     return table != NULL && schedule_metrics_gather(&service->scrapes.schedules, table, permit,
                                                     replica_now_estimate_ms(service->replica), service->page.policies);
@@ -121,7 +143,7 @@ void request_scrape(struct request *request)
 {
     struct service *service = request->service;
     struct scrapes *scrapes = &service->scrapes;
-    struct lock_table *table = service_table(service);
+    struct lock_table *table = table_to_tell(service);
     struct lock_table_counts counts = {.policies = 0};
     if (table != NULL) {
         lock_table_count(table, &counts);

@@ -50,6 +50,9 @@ static void count_and_log_revoked(const struct service *service, const struct re
         if (run->is_newly_revoked) {
             metrics_count_revoked(service->metrics);
         }
+        if (run->is_newly_freed) {
+            metrics_count_freed(service->metrics);
+        }
         if (!run->is_newly_revoked && !run->is_newly_freed) {
             continue;
         }
@@ -110,7 +113,7 @@ static void log_outcome(const struct request *request, const struct outcome *out
 
 static void tell_readers(const struct request *request, const struct outcome *outcome)
 {
-    if (request->parsed.route == API_ACQUIRE && outcome->code != OUTCOME_DONE) {
+    if (request->parsed.command.kind == COMMAND_ACQUIRE && outcome->code != OUTCOME_DONE) {
         event_readers_refused(request->service->readers, &request->parsed, outcome);
     }
 }
@@ -138,7 +141,7 @@ static void operation_done(struct operation *operation, enum operation_status st
         return;
     }
     struct api_answer answer;
-    api_answer_init(&answer);
+    api_answer_init_for(&answer, exchange_path(request->exchange));
     request_render_outcome(request, outcome, &answer);
     request_answer(request, &answer);
 }
@@ -182,7 +185,7 @@ static bool request_keep_key(struct request *request)
 void request_propose(struct request *request)
 {
     uint64_t wait_ms = request->parsed.wait_ms;
-    if (request->parsed.route == API_ACQUIRE) {
+    if (request->parsed.command.kind == COMMAND_ACQUIRE) {
         request_make_key(request);
     }
     if (wait_ms > 0 && request_keep_key(request)) {
@@ -190,7 +193,7 @@ void request_propose(struct request *request)
     }
     request->operation = (struct operation){.command = request->parsed.command,
                                             .wait_ms = wait_ms,
-                                            .permit = token_permit(request->token),
+                                            .permit = request_permit(request),
                                             .done = operation_done,
                                             .data = request};
     replica_submit(request->service->replica, &request->operation);

@@ -361,6 +361,7 @@ void founding_tell(const struct founding_tool *tool, unsigned kept)
     }
     report_word(&report, "next", "start it, and let others join it (--join) with empty directories");
     report_print(&report);
+    founding_tell_reboots(tool);
 }
 
 int founding_end(struct founding_tool *tool, enum error error)

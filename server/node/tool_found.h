@@ -53,5 +53,6 @@ enum error founding_look(struct founding_tool *tool, const struct disk *disk, st
 enum error founding_make(struct founding_tool *tool, unsigned kept) MUST_CHECK;
 enum error founding_go_on(struct founding_tool *tool, unsigned kept) MUST_CHECK; /* after an interruption */
 void founding_tell(const struct founding_tool *tool, unsigned kept);
+void founding_tell_reboots(const struct founding_tool *tool); /* tool_reboots.c */
 
 #endif

@@ -26,16 +26,22 @@ void set_enter(struct peer_set *set)
     set->depth++;
 }
 
+static void key_free(struct buffer *key)
+{
+    if (key->len > 0) {
+        explicit_bzero(key->base, key->len);
+    }
+    buffer_close(key);
+}
+
 static void set_free(struct peer_set *set)
 {
     free(set->name);
     free(set->http_address);
     free(set->raft_address);
     free(set->version);
-    if (set->cluster_key.len > 0) {
-        explicit_bzero(set->cluster_key.base, set->cluster_key.len);
-    }
-    buffer_close(&set->cluster_key);
+    key_free(&set->cluster_key);
+    key_free(&set->cluster_key_also);
     buffer_close(&set->scratch);
     arena_close(&set->arena);
     free(set);
@@ -87,6 +93,8 @@ enum error peer_set_open(const struct peer_set_options *options, struct peer_set
     opened->version = text_copy(options->version);
     buffer_init(&opened->cluster_key);
     buffer_append_slice(&opened->cluster_key, options->cluster_key);
+    buffer_init(&opened->cluster_key_also);
+    buffer_append_slice(&opened->cluster_key_also, options->cluster_key_also);
     buffer_init(&opened->scratch);
     arena_init(&opened->arena, LIMIT_FRAME_DECODED_BYTES);
     const struct network *network = options->network;
@@ -100,7 +108,8 @@ enum error peer_set_open(const struct peer_set_options *options, struct peer_set
     opened->options.http_address = opened->http_address;
     opened->options.raft_address = opened->raft_address;
     opened->options.version = opened->version;
-    opened->options.cluster_key = (struct slice){0}; /* ours is in cluster_key; these two pointers aren't ours */
+    opened->options.cluster_key = (struct slice){0}; /* ours is in cluster_key; these pointers aren't ours */
+    opened->options.cluster_key_also = (struct slice){0};
     opened->options.listen_host = NULL;
     *set = opened;
     return ERROR_NONE;

@@ -78,7 +78,9 @@ struct peer_set_options {
     uint8_t incarnation[16];
     uint8_t run_id[16];
     struct slice cluster_key; /* absent: frames carry checksums; else at least 32 bytes; copied */
-    uint64_t stall_ms; /* a link with bytes queued and no progress for this long is closed: 2 election time-outs */
+    struct slice
+        cluster_key_also; /* another one by which members that we dial may prove themselves; absent: none; copied */
+    uint64_t stall_ms;    /* a link with bytes queued and no progress for this long is closed: 2 election time-outs */
     const struct peer_handlers *handlers;
     void *arg;
 };

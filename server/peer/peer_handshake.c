@@ -6,7 +6,8 @@
  *   proof, then frames        →     checked, then the stream is up
  *
  * Without a cluster key there are no proofs. The acceptor's proof goes first, so the dialler is up only when the acceptor
- * has what it needs to accept it. Until its proof is checked a connection takes nobody's place: replaying an old hello
+ * has what it needs to accept it. It also tells the dialler by which key: while keys are changed there is another one that
+ * the dialler takes, too, and then uses itself. Until its proof is checked a connection takes nobody's place: replaying an old hello
  * does nothing, since the acceptor's nonce is new.
  *
  * What goes wrong: a hello that doesn't fit is refused with a note that says why. Where the dialler can see the reason
@@ -301,19 +302,31 @@ static bool hello_check(struct stream *stream)
 
 /* ---- proofs ---- */
 
+static struct slice handshake_key(const struct stream *stream)
+{
+    return buffer_slice(stream->keyed_also ? &stream->set->cluster_key_also : &stream->set->cluster_key);
+}
+
 static void handshake_send_proof(struct stream *stream)
 {
     struct auth_transcript transcript = handshake_transcript(stream);
     struct frame frame = {.kind = FRAME_PROOF};
-    auth_prove(buffer_slice(&stream->set->cluster_key), stream->dialled ? AUTH_DIALER : AUTH_ACCEPTOR, &transcript,
-               frame.proof.mac);
+    auth_prove(handshake_key(stream), stream->dialled ? AUTH_DIALER : AUTH_ACCEPTOR, &transcript, frame.proof.mac);
     stream_send_frame(stream, &frame);
+}
+
+static bool handshake_proves(const struct stream *stream, const uint8_t mac[AUTH_MAC_BYTES])
+{
+    uint8_t expected[AUTH_MAC_BYTES];
+    struct auth_transcript transcript = handshake_transcript(stream);
+    auth_prove(handshake_key(stream), stream->dialled ? AUTH_ACCEPTOR : AUTH_DIALER, &transcript, expected);
+    return auth_equal(mac, expected, sizeof expected);
 }
 
 /* From the next frame on, both directions are tagged, each with its own key and its own numbers from 0. */
 static void handshake_take_keys(struct stream *stream)
 {
-    struct slice key = buffer_slice(&stream->set->cluster_key);
+    struct slice key = handshake_key(stream);
     struct auth_transcript transcript = handshake_transcript(stream);
     enum auth_side own = stream->dialled ? AUTH_DIALER : AUTH_ACCEPTOR;
     enum auth_side theirs = stream->dialled ? AUTH_ACCEPTOR : AUTH_DIALER;
@@ -382,11 +395,12 @@ void handshake_take_proof(struct stream *stream, struct slice body)
     arena_init(&arena, LIMIT_FRAME_HANDSHAKE_BYTES);
     enum error error = frame_decode(FRAME_PROOF, body, &arena, &frame, &text);
     arena_close(&arena);
-    uint8_t expected[AUTH_MAC_BYTES];
-    struct auth_transcript transcript = handshake_transcript(stream);
-    auth_prove(buffer_slice(&stream->set->cluster_key), stream->dialled ? AUTH_ACCEPTOR : AUTH_DIALER, &transcript,
-               expected);
-    if (error != ERROR_NONE || !auth_equal(frame.proof.mac, expected, sizeof expected)) {
+    bool is_right = error == ERROR_NONE && handshake_proves(stream, frame.proof.mac);
+    if (error == ERROR_NONE && !is_right && stream->dialled && stream->set->cluster_key_also.len > 0) {
+        stream->keyed_also = true;
+        is_right = handshake_proves(stream, frame.proof.mac);
+    }
+    if (!is_right) {
         stream_refuse(stream, NOTE_REFUSED, "its proof is wrong: it has another cluster key, or its hello was altered");
         return;
     }

@@ -59,7 +59,8 @@ struct stream {
     enum stream_state state;
     bool dialled;
     bool founding;
-    bool half_open; /* accepted, and not up yet: counted */
+    bool half_open;  /* accepted, and not up yet: counted */
+    bool keyed_also; /* dialled: the other has proved itself by set->cluster_key_also, which both use from then on */
     char remote[80];
     uint64_t connection_number; /* a dialled one's */
 
@@ -122,7 +123,8 @@ struct peer_set {
     char *raft_address;
     char *version;
     uint64_t node_id;
-    struct buffer cluster_key; /* empty: none */
+    struct buffer cluster_key;      /* empty: none */
+    struct buffer cluster_key_also; /* likewise */
     struct listener *listener;
     bool joined;
     uint8_t cluster_id[16];

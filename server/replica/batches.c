@@ -142,6 +142,7 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
         .commands = commands,
         .n_commands = n,
     };
+    replica->clock.told_reserve = figures.reserve_ok;
     memcpy(entry.run_id, replica->run_id, sizeof entry.run_id);
     struct buffer bytes;
     buffer_init(&bytes);

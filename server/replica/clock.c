@@ -6,8 +6,9 @@
  * earlier, entries of the leader before could still be behind the sample; sampled again, time would jump. */
 #include "replica/inside.h"
 
-#define TICK_PENDING_NS (1000ull * NS_PER_MS)  /* while the deadline of a lock is pending */
-#define TICK_IDLE_NS    (60000ull * NS_PER_MS) /* else */
+#define TICK_PENDING_NS                                                                                                \
+    (1000ull * NS_PER_MS)                   /* while the deadline of a lock is pending, or the members are to be told */
+#define TICK_IDLE_NS (60000ull * NS_PER_MS) /* else */
 
 void clock_start(struct replica *replica)
 {
@@ -57,16 +58,16 @@ uint64_t replica_now_estimate_ms(struct replica *replica)
 }
 
 /* Any entry moves the state's time; a tick is proposed only when none was for long enough, or when a lock or a freeze ends.
- * Only locks make it a short while: a freeze may last for a year. And whoever forgets after 40 days may be late by a
- * minute. */
+ * Only locks that end make it a short while: a freeze may last for a year. And whoever forgets after 40 days may be late by a
+ * minute. So does a disk reserve that has gone or come back, for the members know of it by entries only. */
 bool clock_tick_due(const struct replica *replica)
 {
     const struct clock *clock = &replica->clock;
     uint64_t deadline_ms = lock_table_next_lock_deadline(replica->table);
     uint64_t quiet_ns = replica_now_ns(replica) - clock->proposed_mono_ns;
     bool passed = clock_now_ms(replica) >= deadline_ms && clock->proposed_ms < deadline_ms;
-    bool locked = count(replica).held > 0;
-    return passed || quiet_ns >= (locked ? TICK_PENDING_NS : TICK_IDLE_NS);
+    bool hurries = count(replica).ending > 0 || clock->told_reserve != replica->seen_reserve;
+    return passed || quiet_ns >= (hurries ? TICK_PENDING_NS : TICK_IDLE_NS);
 }
 
 void clock_proposed(struct replica *replica, uint64_t now_ms)

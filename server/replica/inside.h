@@ -163,6 +163,7 @@ struct clock {
     uint64_t base_mono_ns;     /* … and what the monotonic clock said then */
     uint64_t proposed_ms;      /* cluster time of the newest entry that this leader proposed */
     uint64_t proposed_mono_ns; /* … and when */
+    bool told_reserve;         /* … and whether it says that this node has its disk reserve */
 };
 
 void clock_start(struct replica *replica);
@@ -579,6 +580,7 @@ struct replica {
     bool seen_ready;
     bool seen_reserve;
     bool seen_space_low;
+    bool no_growth; /* the newest applied entry says so */
     uint64_t leader_changes;
     bool has_ready_index;
     raft_index ready_index; /* committed when this process first heard of a leader */

@@ -114,7 +114,7 @@ static uint64_t count_ending(struct replica *replica, struct wait_queue *queue)
     for (size_t i = 0; i < view.n_holders; i++) {
         ending += state_ms + view.holders[i].remaining_ms <= now_ms;
     }
-    if (ending == 0 && view.n_holders > 0) { /* the one that ends first is at [0] */
+    if (ending == 0 && view.n_holders > 0 && !grant_is_endless(&view.holders[0])) { /* who ends first is at [0] */
         look_again_at(replica, queue, state_ms + view.holders[0].remaining_ms);
     }
     return ending;

@@ -70,6 +70,7 @@ static void apply_commands(struct replica *replica, const struct entry *entry, r
         .no_growth = entry->no_growth,
     };
     replica->applied_ns = replica_now_ns(replica);
+    replica->no_growth = entry->no_growth;
     lock_table_advance(replica->table, &context);
     for (size_t i = 0; i < entry->n_commands; i++) {
         struct outcome outcome = {0};

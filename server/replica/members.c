@@ -553,6 +553,7 @@ enum error members_open_peers(struct replica *replica, struct error_text *text)
         .raft_address = (const char *)raft_address.base,
         .version = options->version,
         .cluster_key = options->cluster_key,
+        .cluster_key_also = options->cluster_key_also,
         .stall_ms = 2ull * options->election_timeout_ms,
         .handlers = &handlers,
         .arg = replica,

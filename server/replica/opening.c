@@ -65,6 +65,7 @@ static void copy_options(struct replica *replica, const struct replica_options *
     replica->options.advertise_http = copy_text(replica, options->advertise_http);
     replica->options.version = copy_text(replica, options->version);
     replica->options.cluster_key = arena_copy(&replica->arena, options->cluster_key);
+    replica->options.cluster_key_also = arena_copy(&replica->arena, options->cluster_key_also);
 }
 
 static const struct replica_member *own_spec(const struct replica *replica)

@@ -330,8 +330,12 @@ void replica_free(struct replica *replica, bool crash)
     arena_close(&replica->apply_arena);
     arena_close(&replica->answer_arena);
     buffer_close(&replica->spec);
-    if (slice_is_present(replica->options.cluster_key)) { /* the copy in the arena */
-        explicit_bzero((void *)replica->options.cluster_key.base, replica->options.cluster_key.len);
+    const struct slice keys[] = {replica->options.cluster_key,
+                                 replica->options.cluster_key_also}; /* the copies in the arena */
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        if (slice_is_present(keys[i])) {
+            explicit_bzero((void *)keys[i].base, keys[i].len);
+        }
     }
     arena_close(&replica->arena);
     free(replica);

@@ -51,11 +51,12 @@ struct replica_options {
     size_t n_members;
     const char *listen_host; /* for peers */
     uint16_t listen_port;
-    const char *advertise_http; /* HOST:PORT told to others */
-    const char *version;        /* of this build, told to others; NULL: it isn't */
-    struct slice cluster_key;   /* absent: none */
-    unsigned founding_wait_ms;  /* a member that founds alone listens so long whether others know it already */
-    bool wants_permits;         /* what others pass on is forbidden without one */
+    const char *advertise_http;    /* HOST:PORT told to others */
+    const char *version;           /* of this build, told to others; NULL: it isn't */
+    struct slice cluster_key;      /* absent: none */
+    struct slice cluster_key_also; /* another one that is taken while keys are changed; absent: none */
+    unsigned founding_wait_ms;     /* a member that founds alone listens so long whether others know it already */
+    bool wants_permits;            /* what others pass on is forbidden without one */
     unsigned election_timeout_ms;
     unsigned heartbeat_ms;
     unsigned commit_timeout_ms; /* submitted, but undecided after this long: OPERATION_UNKNOWN */
@@ -210,6 +211,7 @@ struct replica_status {
     bool snapshot_busy;  /* a snapshot was due for a minute and could not be taken */
     bool reserve_ok;     /* the disk reserve is there */
     bool space_low;      /* but maybe not for long */
+    bool no_growth;      /* the leader has none, so that nothing that grows is accepted: as its newest entry says */
     uint64_t free_bytes; /* of the disk */
     const struct replica_member_status *members;
     size_t n_members;

@@ -156,6 +156,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->snapshot_busy = replica->snapshots.busy_reported;
     status->reserve_ok = figures.reserve_ok;
     status->space_low = figures.space_low;
+    status->no_growth = replica->no_growth;
     status->free_bytes = figures.free_bytes;
     status->leader_changes = replica->leader_changes;
     status->last_snapshot_index = newest.index;

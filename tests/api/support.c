@@ -156,6 +156,11 @@ void assert_value_taken(const char *line, const char *field, const char *json)
     assert_taken(line, NULL, body);
 }
 
+bool row_is_fleetlock(const struct api_route_row *row)
+{
+    return strncmp(row->path, "/v1/", 4) == 0;
+}
+
 void line_of(char *line, size_t size, const struct api_route_row *row)
 {
     size_t len = strcspn(row->path, "{");

@@ -51,6 +51,8 @@ void assert_value_taken(const char *line, const char *field, const char *json);
 
 /* A row of the table as a request: "GET /locks/a", and the least body that it takes (NULL: none). */
 void line_of(char *line, size_t size, const struct api_route_row *row);
+/* Another protocol's, which has other requests: test_fleetlock.c. */
+bool row_is_fleetlock(const struct api_route_row *row);
 const char *body_of(char *body, size_t size, const struct api_route_row *row);
 
 /* xorshift64: any sequence does, as long as it is the same each time. */

@@ -217,9 +217,11 @@ static void a_reader_says_what_it_wants(void **state)
     assert_slice(events->schedule, NULL);
     assert_slice(events->prefix, NULL);
     assert_false(events->renewals || events->has_last_id || events->last_id_is_readable);
+    assert_int_equal(events->recent, 0);
     parsed_close(&parsed);
-    parsed_request(&parsed, "GET /events", "renewals=true&schedule=a.b&prefix=.b-", NULL);
+    parsed_request(&parsed, "GET /events", "renewals=true&schedule=a.b&prefix=.b-&recent=65536", NULL);
     assert_true(parsed.ok && events->renewals);
+    assert_int_equal(events->recent, LIMIT_EVENTS);
     assert_slice(events->schedule, "a.b");
     assert_slice(events->prefix, ".b-");
     assert_slice(parsed.request.list.prefix, NULL);
@@ -239,6 +241,7 @@ static void what_it_asks_for_is_checked(void **state)
         {"renewals=True", "renewals"}, {"renewals=yes", "renewals"}, {"schedule", "schedule"},
         {"schedule=", "schedule"},     {"schedule=.a", "schedule"},  {"schedule=a*", "schedule"},
         {"schedule=a b", "schedule"},  {"prefix=a*", "prefix"},      {"prefix=\xff", "prefix"},
+        {"recent=0", "recent"},        {"recent=65537", "recent"},   {"recent=", "recent"},
     };
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         assert_refused("GET /events", wrong[i][0], NULL, 400, "invalid_field", wrong[i][1]);

@@ -233,12 +233,12 @@ static void schedules_are_listed_with_the_next_page(void **state)
     policies[1].schedule_id = slice_of("z");
     struct api_answer answer;
     api_answer_init(&answer);
-    api_render_schedules(policies, 1, false, &answer);
+    api_render_schedules(policies, 1, (struct slice){0}, &answer);
     assert_answer(&answer, 200, "application/json", "{\"schedules\":[" FULL_POLICY "],\"next\":null}");
-    api_render_schedules(policies, 2, true, &answer);
+    api_render_schedules(policies, 2, policies[1].schedule_id, &answer);
     assert_true(answer.body.len > 14);
     assert_memory_equal(answer.body.base + answer.body.len - 14, "}],\"next\":\"z\"}", 14);
-    api_render_schedules(NULL, 0, false, &answer);
+    api_render_schedules(NULL, 0, (struct slice){0}, &answer);
     assert_answer(&answer, 200, "application/json", "{\"schedules\":[],\"next\":null}");
     api_answer_close(&answer);
 }

@@ -12,6 +12,9 @@ static void every_route_is_found(void **state)
     for (size_t i = 0; i < n; i++) {
         char line[128];
         char body[256];
+        if (row_is_fleetlock(&rows[i])) {
+            continue;
+        }
         line_of(line, sizeof line, &rows[i]);
         struct parsed parsed;
         parsed_request(&parsed, line, rows[i].route == API_RELEASE ? "token=1" : NULL,
@@ -31,7 +34,6 @@ static void unknown_paths_are_not_found(void **state)
 {
     (void)state;
     static const char *const lines[] = {
-        "GET /",
         "GET ",
         "GET /lock/a",
         "GET /locks/",
@@ -69,7 +71,11 @@ static void unknown_paths_are_not_found(void **state)
         "GET /metrics/",
         "GET /openapi.yml",
         "GET /openapi",
-        "PUT /",
+        "GET /docs/",
+        "GET /assets",
+        "GET /assets/",
+        "GET /assets/a/b",
+        "GET /index.html",
     };
     for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
         assert_refused(lines[i], NULL, NULL, 404, "not_found", NULL);
@@ -122,6 +128,9 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         {"/metrics", "GET, HEAD"},
         {"/openapi.yaml", "GET, HEAD"},
         {"/cluster/backup", "GET, HEAD"},
+        {"/", "GET, HEAD"},
+        {"/docs", "GET, HEAD"},
+        {"/assets/style.css", "GET, HEAD"},
     };
     static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "get", "X", ""};
     size_t working = 0;
@@ -145,11 +154,13 @@ static void allow_names_exactly_the_methods_that_work(void **state)
     }
     size_t n;
     size_t gets = 0;
+    size_t others = 0;
     const struct api_route_row *rows = api_route_rows(&n);
     for (size_t i = 0; i < n; i++) {
         gets += strcmp(rows[i].method, "GET") == 0;
+        others += row_is_fleetlock(&rows[i]);
     }
-    assert_int_equal(working, n + gets); /* HEAD works where GET does */
+    assert_int_equal(working, n - others + gets); /* HEAD works where GET does */
 }
 
 /* RFC 9110: HEAD is answered like GET; that the body stays away is up to who sends it. */
@@ -227,10 +238,11 @@ static void requests_without_a_body_refuse_one(void **state)
         char body[256];
         line_of(line, sizeof line, &rows[i]);
         const char *query = rows[i].route == API_RELEASE ? "token=1" : NULL;
-        if (body_of(body, sizeof body, &rows[i]) == NULL) {
+        if (!row_is_fleetlock(&rows[i]) && body_of(body, sizeof body, &rows[i]) == NULL) {
             assert_refused(line, query, "{}", 400, "invalid_field", "body");
             assert_refused(line, query, " ", 400, "invalid_field", "body");
-        } else if (rows[i].route != API_TRANSFER) { /* whose only member may be left out, and the body with it */
+        } else if (rows[i].route != API_TRANSFER &&
+                   !row_is_fleetlock(&rows[i])) { /* whose only member may be left out, and the body with it */
             assert_refused(line, query, "", 400, "malformed_json", "body");
         }
     }

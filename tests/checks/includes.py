@@ -19,7 +19,8 @@ ROOMS = {
     "replica": {"storage", "peer", "codec", "core", "base"},
     "http": {"base"},
     "api": {"core", "base"},
-    "node": {"base", "core", "codec", "storage", "peer", "replica", "http", "api"},
+    "web": {"base"},
+    "node": {"base", "core", "codec", "storage", "peer", "replica", "http", "api", "web"},
 }
 
 # Likewise for the client, which shares nothing with the server. baton.h is for every room but job, which knows no locks.
@@ -58,7 +59,7 @@ LIBC = set(
 LIBC_FOLDERS = ("arpa/", "linux/", "net/", "netinet/", "sys/")
 
 # What these rooms may not have though it is the C library's: they know no clock, file, socket or thread.
-PURE = {"core", "codec", "api"}
+PURE = {"core", "codec", "api", "web"}
 IMPURE = re.compile(
     r"(dirent|fcntl|netdb|poll|pthread|sched|signal|spawn|syslog|termios|time|unistd)\.h|(arpa|linux|net|netinet|sys)/.*"
 )

@@ -124,6 +124,8 @@ void assert_command_equal(const struct command *a, const struct command *b)
         assert_int_equal(a->acquire.ttl_ms, b->acquire.ttl_ms);
         assert_int_equal(a->acquire.has_estimate, b->acquire.has_estimate);
         assert_int_equal(a->acquire.estimate_ms, b->acquire.estimate_ms);
+        assert_int_equal(a->acquire.is_endless, b->acquire.is_endless);
+        assert_int_equal(a->acquire.needs_policy, b->acquire.needs_policy);
         break;
     case COMMAND_RENEW:
         assert_renew_equal(&a->renew, &b->renew);
@@ -134,6 +136,7 @@ void assert_command_equal(const struct command *a, const struct command *b)
         assert_int_equal(a->release.has_outcome, b->release.has_outcome);
         assert_int_equal(a->release.outcome, b->release.outcome);
         assert_slice_equal(a->release.bound_holder, b->release.bound_holder);
+        assert_int_equal(a->release.is_endless, b->release.is_endless);
         break;
     case COMMAND_RULES:
         assert_int_equal(a->rules.version, b->rules.version);

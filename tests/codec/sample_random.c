@@ -230,6 +230,9 @@ void sample_command(struct sample_random *random, struct arena *arena, struct co
         acquire->ttl_ms = acquire->has_ttl ? 1 + sample_number(random) % LIMIT_NUMBER_MAX : 0;
         acquire->has_estimate = sample_coin(random);
         acquire->estimate_ms = acquire->has_estimate ? sample_number(random) % (LIMIT_NUMBER_MAX + 1) : 0;
+        acquire->is_endless = !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence) &&
+                              sample_coin(random);
+        acquire->needs_policy = sample_coin(random);
         break;
     }
     case COMMAND_RENEW:
@@ -243,6 +246,9 @@ void sample_command(struct sample_random *random, struct arena *arena, struct co
         command->release.has_outcome = sample_coin(random);
         if (command->release.has_outcome) {
             command->release.outcome = (enum run_outcome)(RUN_SUCCEEDED + sample_below(random, 3));
+        } else if (slice_is_present(command->release.bound_holder) && sample_coin(random)) {
+            command->release.token = 0;
+            command->release.is_endless = true;
         }
         break;
     case COMMAND_RULES:

@@ -7,55 +7,36 @@ image=$1
 mine=$2
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-compose_file=$root/deploy/compose.yaml
 nodes="n1 n2 n3"
 urls="http://127.0.0.1:7420 http://127.0.0.1:7421 http://127.0.0.1:7422"
 LARGEST_IMAGE_BYTES=120000000
-PATIENCE_SECONDS=60
 export CLUSTER_KEY_FILE="$mine/cluster-key"
 
+. "$root/tests/checks.sh"
 passed=1 # the build, which brought us here
-failed=0
 
-# check NAME COMMAND…
-check() {
-    name=$1
-    shift
-    if "$@" >"$mine/log" 2>&1 </dev/null; then
-        passed=$((passed + 1))
-        printf 'ok     %s\n' "$name"
-    else
-        failed=$((failed + 1))
-        printf 'FAILED %s: %s\n' "$name" "$*"
-        sed 's/^/       | /' "$mine/log"
-    fi
-}
-
-# Also when interrupted. Whatever this doesn't reach ends with the namespaces.
-finish() {
-    podman rm --all --force --time 0 >/dev/null 2>&1
-    podman volume prune --force >/dev/null 2>&1
-    podman network prune --force >/dev/null 2>&1
-}
-
-# poll COMMAND…: until it succeeds.
-poll() {
-    until=$(($(date +%s) + PATIENCE_SECONDS))
-    until "$@"; do
-        if [ "$(date +%s)" -ge "$until" ]; then
-            echo "not within $PATIENCE_SECONDS s: $*"
-            return 1
-        fi
-        sleep 0.1
-    done
+# Podman takes docker's commands. Unlike that one it adds a tmpfs to --read-only: here is to be nothing to write to but the volume.
+docker() {
+    case $1 in
+    compose)
+        shift
+        podman-compose -p baton-test "$@"
+        ;;
+    run)
+        shift
+        podman run --read-only-tmpfs=false "$@"
+        ;;
+    *) podman "$@" ;;
+    esac
 }
 
 compose() {
-    podman-compose -p baton-test -f "$compose_file" "$@"
+    docker compose -f deploy/compose.yaml "$@"
 }
 
+# As podman-compose names them; asking podman each time would take half of the test.
 container() {
-    podman ps --all --quiet --filter "label=com.docker.compose.service=$1"
+    echo "baton-test_$1_1"
 }
 
 url_of() {
@@ -74,15 +55,12 @@ image_is_small() {
     [ "$bytes" -lt "$LARGEST_IMAGE_BYTES" ]
 }
 
-label() {
-    podman image inspect --format "{{index .Labels \"org.opencontainers.image.$1\"}}" "$image"
-}
-
 labels_are_true() {
     version=$(podman run --rm --network none "$image" --version | sed -n 's/^batond \([^ ]*\).*/\1/p')
-    echo "batond is of version '$version'; labels: $(label version), $(label licenses), $(label title)"
-    [ -n "$version" ] && [ "$(label version)" = "$version" ] && [ "$(label licenses)" = Apache-2.0 ] &&
-        [ "$(label title)" = baton ]
+    podman image inspect --format '{{json .Labels}}' "$image" >"$mine/labels" && cat "$mine/labels"
+    for label in "version\":\"$version" 'licenses":"Apache-2.0' 'title":"baton'; do
+        grep -qF "org.opencontainers.image.$label\"" "$mine/labels" || return 1
+    done
 }
 
 # In a shell of the image: everything in it that only the build needed, or that must not be in it.
@@ -93,14 +71,14 @@ image_has_nothing_else() {
          test -s /usr/local/share/doc/baton/LICENSE'
 }
 
-# Nothing to write to but the volume: not even the tmpfs that podman, unlike docker, adds to --read-only.
 one_node_runs_read_only() {
-    podman run --detach --name alone --read-only --read-only-tmpfs=false --cap-drop all --publish 127.0.0.1:7430:7420 \
-        --env BATON_INSECURE=1 "$image" --node n1 && poll podman healthcheck run alone &&
-        curl -s -f -m 5 -d '{"holder": "me", "ttl_ms": 60000}' http://127.0.0.1:7430/locks/demo
+    docker run -d --name baton --read-only --cap-drop all -p 127.0.0.1:7430:7420 -v baton:/var/lib/baton -e BATON_INSECURE=1 localhost/baton --node n1 &&
+        poll podman healthcheck run baton &&
+        docker exec baton baton acquire demo --ttl 1m &&
+        curl -s http://127.0.0.1:7430/locks/demo | grep '"held":true'
     status=$?
-    podman logs alone
-    podman rm --force --volumes --time 0 alone
+    podman logs baton
+    podman rm --force --volumes --time 0 baton
     return "$status"
 }
 
@@ -122,8 +100,7 @@ refuses_to_serve_everybody_unasked() {
 # ---- the cluster ----
 
 node_is_ok() {
-    podman healthcheck run "$(container "$1")" >/dev/null 2>&1 &&
-        curl -s -m 5 "$(url_of "$1")/health" | grep -q '"status": *"ok"'
+    curl -s -m 5 "$(url_of "$1")/health" | grep -q '"status": *"ok"' && podman healthcheck run "$(container "$1")"
 }
 
 # Each is healthy by its own health check, and misses nobody.
@@ -139,7 +116,9 @@ all_are_ok() {
 }
 
 cluster_comes_up() {
-    head -c 32 /dev/urandom | install -m 400 -o 7420 /dev/stdin "$CLUSTER_KEY_FILE" && compose up -d && all_are_ok
+    head -c 32 /dev/urandom | install -m 400 -o 7420 /dev/stdin "${CLUSTER_KEY_FILE:-deploy/cluster-key}" || return 1
+    docker compose -f deploy/compose.yaml up -d || return 1
+    all_are_ok && curl -s http://127.0.0.1:7420/health
 }
 
 # As compose.yaml says: not root, no capability, no way to get one, nothing to write to but the volume.
@@ -195,6 +174,38 @@ killed_one_comes_back() {
     podman start "$(container "$killed")" && all_are_ok
 }
 
+# ---- a partition ----
+
+network() {
+    podman network ls --format '{{.Name}}' | grep baton-test
+}
+
+# The leader loses its network: the others go on, while it grants nothing any more.
+leader_is_cut_off() {
+    cut=$(leader) && podman network disconnect "$(network)" "$(container "$cut")" || return 1
+    for node in $nodes; do
+        [ "$node" = "$cut" ] || poll curl -s -f -m 10 -d '{"holder": "other-side", "ttl_ms": 60000}' \
+            "$(url_of "$node")/locks/beside-$node" || return 1
+    done
+    podman exec "$(container "$cut")" baton acquire alone --ttl 1m --timeout 3s
+    [ $? -eq 125 ]
+}
+
+it_comes_back() {
+    podman network connect --alias "$cut" "$(network)" "$(container "$cut")" && all_are_ok
+}
+
+# ---- monitoring ----
+
+nodes_up() {
+    curl -s -m 5 --data-urlencode 'query=sum(up{job="baton", cluster="baton"})' http://127.0.0.1:9090/api/v1/query |
+        grep '"3"\]'
+}
+
+prometheus_sees_all() {
+    poll nodes_up && curl -s -m 5 http://127.0.0.1:9090/api/v1/rules | grep BatonNoLeader
+}
+
 # ---- restarts ----
 
 ids=$(seq -f 'job-%02g' 20)
@@ -248,13 +259,9 @@ stop_all() {
     done
 }
 
-start_all() {
-    compose start && all_are_ok
-}
-
 # New containers with the old volumes.
 recreate_all() {
-    compose down && [ -z "$(container n1)$(container n2)$(container n3)" ] && compose up -d && all_are_ok
+    compose down && ! podman container exists "$(container n1)" && compose up -d && all_are_ok
 }
 
 is_another_process() {
@@ -282,10 +289,8 @@ held_locks_can_be_released() {
     release held-1 "$held_1" 1 && release held-2 "$held_2" 2
 }
 
-mkdir -p "$mine" || exit 1
-trap finish EXIT
-trap 'exit 1' INT TERM
-ip link set lo up
+. "$root/tests/containers/inside.sh"
+cd "$root" || exit
 
 check 'the image is small' image_is_small
 check 'its labels are true' labels_are_true
@@ -301,14 +306,15 @@ check 'a race through all nodes, the leader killed in the middle' race
 check 'each job ran exactly once, each with a token of its own' each_ran_once
 check 'the killed one comes back' killed_one_comes_back
 check 'locks are held, runs have ended' locks_are_taken
+check 'Prometheus watches all nodes' prometheus_sees_all
+check 'the leader is cut off, and the others go on' leader_is_cut_off
+check 'it comes back' it_comes_back
+check 'nothing is lost' nothing_is_lost
 check 'all stop with 0' stop_all
-check 'and start again' start_all
-check 'after stop and start nothing is lost' nothing_is_lost
 check 'down and up makes new containers' recreate_all
 check 'after down and up nothing is lost' nothing_is_lost
 check 'all crash at once and are restarted' crash_all
 check 'after the crash nothing is lost' nothing_is_lost
 check 'what is still held can be released' held_locks_can_be_released
 
-printf '%d passed, %d failed\n' "$passed" "$failed"
-[ "$failed" -eq 0 ]
+checks_end

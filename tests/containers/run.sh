@@ -1,8 +1,8 @@
 #!/bin/sh
-# Builds the image of deploy/Dockerfile and runs deploy/compose.yaml with it: real containers, a race, a killed node,
-# restarts. Ends with a line `N passed, N failed`, and with 0 when none failed.
+# Builds the image of deploy/Dockerfile and runs deploy/compose.yaml with it: real containers, a race, a killed node, one that is
+# cut off, restarts. Ends with a line `N passed, N failed`, and with 0 when none failed.
 #
-#   tests/containers/run.sh
+#   tests/containers/run.sh [SCRIPT]    SCRIPT: another test for the image, in place of cluster.sh; called as that one is
 #
 # Wants root. Debian's base image is made here by mmdebstrap instead of pulled; that and the image's packages need the
 # network, once: they are kept below build/containers. Everything else is gone at the end, however it ends: it happens in
@@ -15,7 +15,7 @@ work=$root/build/containers
 image=localhost/baton
 transient=/run/baton-containers # short, because sockets are in it
 KEPT_MIB=4096       # older layers of the build's cache are dropped beyond this
-DEADLINE_SECONDS=540 # the build included
+DEADLINE_SECONDS=${DEADLINE_SECONDS:-540} # the build included
 
 fail() {
     printf 'FAILED %s\n0 passed, 1 failed\n' "$*"
@@ -28,10 +28,12 @@ fail() {
 }
 
 if [ "${1:-}" != --inside ]; then
+    script=$(realpath "${1:-$here/cluster.sh}")
     mkdir -p "$transient"
     exec timeout -k 5 "$DEADLINE_SECONDS" \
-        unshare --mount --pid --fork --kill-child --mount-proc "$here/run.sh" --inside
+        unshare --mount --pid --fork --kill-child --mount-proc "$here/run.sh" --inside "$script"
 fi
+script=$2
 
 # What only this run needs is on a tmpfs that nobody else sees: podman finds the state of a machine that has just booted.
 mount -t tmpfs tmpfs "$transient"
@@ -69,28 +71,55 @@ mirror() {
         awk '$2 == "Debian" && NF == 2 { print $1; exit }' | grep -v '//deb\.debian\.org/'
 }
 
-# base NAME: makes the image that the Dockerfile begins FROM, as small as the one of that name: without manuals and the like.
+# base NAME: makes the image that the Dockerfile begins FROM. Like the one of that name it has no manuals and the like, and a
+# dpkg that doesn't wait for the disk after each file. They are removed at the end, since filtering each package takes longer.
 base() {
     suite=${1##*:}
     archive=$work/$suite.tar
     if [ ! -f "$archive" ]; then
-        # shellcheck disable=SC2046 # none or one
-        mmdebstrap --quiet --variant=minbase --dpkgopt='path-exclude=/usr/share/man/*' \
-            --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/doc/*' \
-            --dpkgopt='path-include=/usr/share/doc/*/copyright' "${suite%-slim}" "$work/part.tar" $(mirror) &&
+        cat >"$transient/slim" <<END
+force-unsafe-io
+path-exclude=/usr/share/man/*
+path-exclude=/usr/share/locale/*
+path-exclude=/usr/share/doc/*
+path-include=/usr/share/doc/*/copyright
+END
+        # shellcheck disable=SC2016,SC2046 # the hook's $1; no mirror, or one
+        TMPDIR=$transient mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io \
+            --customize-hook="copy-in $transient/slim /etc/dpkg/dpkg.cfg.d" \
+            --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/locale/*' \
+            --customize-hook='find "$1/usr/share/doc" ! -type d ! -name copyright -delete' \
+            "${suite%-slim}" "$work/part.tar" $(mirror) &&
             mv "$work/part.tar" "$archive"
     fi && podman import "$archive" "$1"
 }
 
-build() {
-    # What another run left that was killed.
-    podman rm --all --force --time 0 && podman volume prune --force && buildah rm --all || return 1
-    from=docker.io/library/$(sed -n 's/^FROM \([^ ]*\).*/\1/p' "$root/deploy/Dockerfile" | sort -u)
-    podman image exists "$from" || base "$from" || return 1
-    buildah bud --layers --isolation chroot --format docker -f "$root/deploy/Dockerfile" -t "$image" "$root"
+# Prometheus as Debian packages it, under the name and with the paths of the image that compose.yaml wants.
+monitor() {
+    name=$(sed -n 's/^ *image: \(.*prometheus.*\)/\1/p' "$root/deploy/compose.yaml")
+    podman image exists "$name" && return
+    container=$(buildah from --pull-never "$from") && buildah copy "$container" "$(command -v prometheus)" /bin/prometheus &&
+        buildah run --isolation chroot "$container" install -d -o nobody -g nogroup /prometheus &&
+        buildah config --user nobody --entrypoint '["/bin/prometheus"]' --volume /prometheus "$container" &&
+        buildah commit --rm "$container" "$name"
 }
 
-if [ -d "$work/storage" ] && [ "$(du -sm "$work/storage" | cut -f 1)" -gt "$KEPT_MIB" ]; then
+# As buildah does it without a daemon, and without a container for each step.
+docker() {
+    shift
+    buildah bud --layers --isolation chroot --format docker "$@"
+}
+
+build() {
+    # What another run left that was killed.
+    podman pod rm --all --force --time 0 && podman rm --all --force --time 0 && podman volume prune --force && buildah rm --all || return 1
+    from=docker.io/library/$(sed -n 's/^FROM \([^ ]*\).*/\1/p' "$root/deploy/Dockerfile" | sort -u)
+    podman image exists "$from" || base "$from" || return 1
+    monitor || return 1
+    (cd "$root" && docker build -f deploy/Dockerfile -t localhost/baton .)
+}
+
+if [ -d "$work/storage" ] && [ "$(du -sm "$work/storage" 2>/dev/null | cut -f 1)" -gt "$KEPT_MIB" ]; then
     rm -rf "$work/storage"
 fi
 build >"$work/build.log" 2>&1 </dev/null || {
@@ -98,4 +127,4 @@ build >"$work/build.log" 2>&1 </dev/null || {
     fail "the image is built from the checkout ($work/build.log)"
 }
 echo "ok     the image is built from the checkout"
-exec unshare --net "$here/cluster.sh" "$image" "$transient/test"
+exec unshare --net "$script" "$image" "$transient/test"

@@ -48,6 +48,7 @@ struct model_ask {
     uint64_t ttl_ms;
     bool has_estimate;
     uint64_t estimate_ms;
+    bool is_endless;
 };
 
 struct model_policy {
@@ -92,7 +93,7 @@ struct model_run {
     uint64_t token;
     uint64_t granted_ms;
     uint64_t ended_ms;
-    uint64_t deadline_ms;
+    uint64_t deadline_ms; /* UINT64_MAX: never */
     uint64_t ttl_ms;
     uint64_t granted_ttl_ms;
     uint64_t estimate_ms;
@@ -142,6 +143,8 @@ void model_renew(struct model *model, int schedule, uint64_t token, bool has_ttl
                  struct model_answer *answer);
 void model_release(struct model *model, int schedule, uint64_t token, bool has_outcome, enum run_outcome outcome,
                    struct model_answer *answer);
+/* What the holder has without an end. */
+void model_release_endless(struct model *model, int schedule, int holder, struct model_answer *answer);
 void model_put(struct model *model, int schedule, const struct model_policy *policy, bool no_growth,
                struct model_answer *answer);
 void model_delete(struct model *model, int schedule, struct model_answer *answer);

@@ -70,14 +70,46 @@ static void answer_group_holders(struct model_answer *answer, const struct model
 /* As it was sent: another spelling of the same instant is another body. */
 static bool same_body(const struct model_ask *a, const struct model_ask *b)
 {
-    return a->holder == b->holder && a->metadata == b->metadata && a->has_ttl == b->has_ttl &&
-           (!a->has_ttl || a->ttl_ms == b->ttl_ms) && a->has_estimate == b->has_estimate &&
+    return a->holder == b->holder && a->is_endless == b->is_endless && a->metadata == b->metadata &&
+           a->has_ttl == b->has_ttl && (!a->has_ttl || a->ttl_ms == b->ttl_ms) && a->has_estimate == b->has_estimate &&
            (!a->has_estimate || a->estimate_ms == b->estimate_ms) && same_occurrence(&a->occurrence, &b->occurrence) &&
            (a->occurrence.kind != MODEL_INSTANT || a->spelling == b->spelling);
 }
 
-static bool answer_repeat(struct model_schedule *schedule, const struct model_ask *ask, struct model_answer *answer)
+static struct model_run *find_endless(struct model_schedule *schedule, int holder)
 {
+    for (int i = 0; i < schedule->n_runs; i++) {
+        struct model_run *run = &schedule->runs[i];
+        if (run->has_slot && run->ask.is_endless && run->ask.holder == holder) {
+            return run;
+        }
+    }
+    return NULL;
+}
+
+static bool refuse_frozen(const struct model *model, const struct model_ask *ask, struct model_answer *answer)
+{
+    int scope = scope_over(model, ask->schedule);
+    if (scope < 0) {
+        return false;
+    }
+    answer->code = OUTCOME_FROZEN;
+    answer_freeze(answer, model, scope);
+    return true;
+}
+
+static bool answer_repeat(const struct model *model, struct model_schedule *schedule, const struct model_ask *ask,
+                          struct model_answer *answer)
+{
+    const struct model_run *endless = ask->is_endless ? find_endless(schedule, ask->holder) : NULL;
+    if (endless != NULL && refuse_frozen(model, ask, answer)) {
+        return true;
+    }
+    if (endless != NULL) {
+        answer->repeated = true;
+        answer_grant(answer, endless);
+        return true;
+    }
     for (int i = 0; i < schedule->n_runs; i++) {
         const struct model_run *run = &schedule->runs[i];
         if (run->ask.key != ask->key) {
@@ -110,6 +142,9 @@ static uint64_t ttl_of(const struct model_policy *policy, const struct model_ask
 
 static bool refuse_ttl(const struct model_policy *policy, const struct model_ask *ask, struct model_answer *answer)
 {
+    if (ask->is_endless) {
+        return false;
+    }
     uint64_t estimate_ms = estimate_of(policy, ask);
     if (!ask->has_ttl && estimate_ms == 0) {
         answer->code = OUTCOME_INVALID_FIELD;
@@ -190,17 +225,6 @@ static bool refuse_slot(const struct model *model, struct model_schedule *schedu
     return false;
 }
 
-static bool refuse_frozen(const struct model *model, const struct model_ask *ask, struct model_answer *answer)
-{
-    int scope = scope_over(model, ask->schedule);
-    if (scope < 0) {
-        return false;
-    }
-    answer->code = OUTCOME_FROZEN;
-    answer_freeze(answer, model, scope);
-    return true;
-}
-
 static bool refuse_group(const struct model *model, int group, struct model_answer *answer)
 {
     if (group == 0 || group_held(model, group) < model->groups[group].slots) {
@@ -232,7 +256,7 @@ void model_acquire(struct model *model, const struct model_ask *ask, bool no_gro
     struct model_schedule *schedule = &model->schedules[ask->schedule];
     const struct model_policy *policy = policy_of(schedule);
     memset(answer, 0, sizeof *answer);
-    if (answer_repeat(schedule, ask, answer) || refuse_ttl(policy, ask, answer) ||
+    if (answer_repeat(model, schedule, ask, answer) || refuse_ttl(policy, ask, answer) ||
         refuse_occurrence(schedule, ask, answer) || refuse_frozen(model, ask, answer) ||
         refuse_slot(model, schedule, ask, answer) || refuse_group(model, policy->group, answer)) {
         return;
@@ -241,12 +265,12 @@ void model_acquire(struct model *model, const struct model_ask *ask, bool no_gro
         answer->code = OUTCOME_CAPACITY;
         return;
     }
-    uint64_t ttl_ms = ttl_of(policy, ask);
+    uint64_t ttl_ms = ask->is_endless ? 0 : ttl_of(policy, ask);
     struct model_run *run = &schedule->runs[schedule->n_runs++];
     *run = (struct model_run){.ask = *ask,
                               .token = model->next_token++,
                               .granted_ms = model->now_ms,
-                              .deadline_ms = model->now_ms + ttl_ms,
+                              .deadline_ms = ask->is_endless ? UINT64_MAX : model->now_ms + ttl_ms,
                               .ttl_ms = ttl_ms,
                               .granted_ttl_ms = ttl_ms,
                               .estimate_ms = estimate_of(policy, ask),
@@ -272,6 +296,10 @@ void model_renew(struct model *model, int number, uint64_t token, bool has_ttl, 
     memset(answer, 0, sizeof *answer);
     if (run == NULL || run->outcome != RUN_RUNNING) {
         answer_lost(answer, schedule, token);
+        return;
+    }
+    if (run->ask.is_endless) {
+        answer_grant(answer, run);
         return;
     }
     uint64_t elapsed_ms = model->now_ms - run->granted_ms;
@@ -334,6 +362,21 @@ void model_release(struct model *model, int number, uint64_t token, bool has_out
     }
 }
 
+void model_release_endless(struct model *model, int number, int holder, struct model_answer *answer)
+{
+    struct model_schedule *schedule = &model->schedules[number];
+    struct model_run *run = find_endless(schedule, holder);
+    memset(answer, 0, sizeof *answer);
+    answer->repeated = run == NULL;
+    if (run != NULL) {
+        uint64_t token = run->token;
+        release_slot(model, schedule, run, RUN_SUCCEEDED);
+        answer_run(answer, run);
+        tell_run(model, run, EVENT_RELEASED);
+        forget_more(schedule, token);
+    }
+}
+
 void model_revoke(struct model *model, const struct model_revocation *revocation, struct model_answer *answer)
 {
     struct model_schedule *schedule = &model->schedules[revocation->schedule];
@@ -355,6 +398,7 @@ void model_revoke(struct model *model, const struct model_revocation *revocation
             continue;
         }
         bool is_running = run->outcome == RUN_RUNNING;
+        bool frees = revocation->force || run->ask.is_endless;
         if (is_running || revocation->force) {
             changed = true;
             run->actor = revocation->actor;
@@ -370,9 +414,9 @@ void model_revoke(struct model *model, const struct model_revocation *revocation
                                              .late_outcome = run->late_outcome,
                                              .group = run->group,
                                              .is_newly_revoked = is_running,
-                                             .is_newly_freed = revocation->force});
+                                             .is_newly_freed = frees});
         }
-        if (revocation->force) {
+        if (frees) {
             free_slot(model, schedule, run);
         }
         answer->revoked[answer->n_revoked++] = *run;

@@ -76,6 +76,7 @@ struct command write_acquire(const struct model_ask *ask, struct written *writte
         .ttl_ms = ask->ttl_ms,
         .has_estimate = ask->has_estimate,
         .estimate_ms = ask->estimate_ms,
+        .is_endless = ask->is_endless,
     };
     return command;
 }
@@ -221,16 +222,21 @@ void expect_probe(struct random_test *test, const struct probe *probe)
     test->probes++;
 }
 
+static uint64_t remaining_until(const struct random_test *test, uint64_t deadline_ms)
+{
+    return deadline_ms == UINT64_MAX ? GRANT_ENDLESS_MS : deadline_ms - test->f.now_ms;
+}
+
 static void expect_grant(struct random_test *test)
 {
     const struct grant_view *grant = &test->f.outcome.grant;
     const struct model_run *model = &test->answer.grant;
-    uint64_t remaining_ms = model->deadline_ms - test->f.now_ms;
+    uint64_t remaining_ms = remaining_until(test, model->deadline_ms);
     SAME(grant->token, model->token);
     SAME(grant->ttl_ms, model->ttl_ms);
     SAME(grant->remaining_ms, remaining_ms);
     SAME(grant->attempt, model->attempt);
-    SAME(grant->expires_wall_ms, test->f.context.wall_ms + (int64_t)remaining_ms);
+    SAME(grant->expires_wall_ms, grant_is_endless(grant) ? 0 : test->f.context.wall_ms + (int64_t)remaining_ms);
     SAME(grant->is_revoking, false);
     expect_name(grant->schedule_id, "schedule.", model->ask.schedule);
     expect_name(grant->holder, "holder-", model->ask.holder);
@@ -257,7 +263,7 @@ static void expect_holders(struct random_test *test)
     SAME(table->n_holders, test->answer.n_holders);
     if (table->n_holders > 0) {
         SAME(table->holders[0].token, test->answer.holder_token);
-        SAME(table->holders[0].remaining_ms, test->answer.holder_deadline_ms - test->f.now_ms);
+        SAME(table->holders[0].remaining_ms, remaining_until(test, test->answer.holder_deadline_ms));
     }
     for (size_t i = 1; i < table->n_holders; i++) {
         const struct grant_view *holder = &table->holders[i];

@@ -52,6 +52,9 @@ struct random_test {
     unsigned grants_in_groups;
     unsigned probes;
     unsigned overdue;
+    unsigned endless; /* granted, repeated, released */
+    unsigned endless_repeated;
+    unsigned endless_released;
 };
 
 uint64_t draw_below(struct random_test *test, uint64_t bound);

@@ -87,6 +87,35 @@ static void only_runs_that_say_how_long_count(void **state)
     fixture_close(&f);
 }
 
+static void failures_count_since_the_newest_success(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open(&f);
+    run_for(&f, 10, RUN_FAILED);
+    run_for(&f, 10, RUN_FAILED);
+    assert_int_equal(statistics_of(&f).n_failures, 2);
+    run_for(&f, 10, RUN_SUCCEEDED);
+    assert_int_equal(statistics_of(&f).n_failures, 0);
+    run_for(&f, 10, RUN_FAILED);
+    run_for(&f, 10, RUN_ABANDONED); /* neither of these says anything of the job */
+    run_for(&f, 10, RUN_REVOKED);
+    assert_int_equal(statistics_of(&f).n_failures, 1);
+    assert_false(statistics_of(&f).has_expired);
+    uint64_t token = fixture_expire(&f, "o");
+    fixture_tick(&f);
+    const struct schedule_statistics expired = statistics_of(&f);
+    assert_int_equal(expired.n_failures, 2);
+    assert_true(expired.has_expired);
+    struct schedule_view view;
+    lock_table_view(f.table, slice_of("job"), &view);
+    assert_int_equal(expired.last_expired_wall_ms, view.last_run.ended_wall_ms);
+    expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST); /* late, but it did its work */
+    assert_int_equal(statistics_of(&f).n_failures, 0);
+    assert_true(statistics_of(&f).has_expired);
+    fixture_close(&f);
+}
+
 /* A view of all slots at once. */
 static void as_many_runs_as_there_can_be(void **state)
 {
@@ -179,6 +208,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(percentiles_are_those_of_the_nearest_rank),
         cmocka_unit_test(only_runs_that_say_how_long_count),
+        cmocka_unit_test(failures_count_since_the_newest_success),
         cmocka_unit_test(as_many_runs_as_there_can_be),
         cmocka_unit_test(a_schedule_is_overdue_after_its_last_success),
         cmocka_unit_test(a_new_policy_counts_from_its_creation),

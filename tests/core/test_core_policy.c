@@ -289,6 +289,10 @@ static void the_first_rules_can_apply_everything(void **state)
         uint32_t needed = kind < COMMAND_RENEW_BATCH ? RULES_VERSION_FIRST : RULES_VERSION_GROUPS;
         assert_int_equal(rules_version_needed(&command), kind == COMMAND_RULES ? 0 : needed);
     }
+    const struct command acquire = {.kind = COMMAND_ACQUIRE, .acquire.is_endless = true};
+    const struct command release = {.kind = COMMAND_RELEASE, .release.is_endless = true};
+    assert_int_equal(rules_version_needed(&acquire), RULES_VERSION_ENDLESS);
+    assert_int_equal(rules_version_needed(&release), RULES_VERSION_ENDLESS);
     const struct policy policy = policy_default();
     const struct policy_view view = {.policy = *rules_default_policy(RULES_VERSION_FIRST)};
     expect_policy(&view, &policy);

@@ -71,7 +71,12 @@ static struct model_ask draw_ask(struct random_test *test)
     ask.occurrence = draw_occurrence(test, ask.schedule);
     ask.spelling = (int)draw_below(test, 5);
     ask.metadata = (int)draw_below(test, 3);
-    draw_durations(test, &ask);
+    ask.is_endless = draw_percent(test, 5);
+    if (ask.is_endless) {
+        ask.occurrence.kind = MODEL_NO_OCCURRENCE;
+    } else {
+        draw_durations(test, &ask);
+    }
     return ask;
 }
 
@@ -92,6 +97,8 @@ static void do_acquire(struct random_test *test)
     expect_probe(test, &probe);
     test->grants_in_groups += test->answer.code == OUTCOME_DONE && !test->answer.repeated && test->answer.grant.group;
     if (test->answer.code == OUTCOME_DONE) {
+        test->endless += ask.is_endless && !test->answer.repeated;
+        test->endless_repeated += ask.is_endless && test->answer.repeated;
         if (test->answer.repeated) {
             test->repeated_acquires++;
         } else {
@@ -197,6 +204,30 @@ static void do_release(struct random_test *test)
     test->revoked_released += answer->code == OUTCOME_DONE && was_revoked;
     test->late_successes += answer->code == OUTCOME_LOCK_LOST && answer->run.late_outcome == RUN_SUCCEEDED;
     test->late_releases_of_revoked += answer->code == OUTCOME_LOCK_LOST && was_revoked;
+}
+
+/* Mostly of somebody who has one. */
+static void do_release_endless(struct random_test *test)
+{
+    int schedule = (int)draw_below(test, MODEL_SCHEDULES);
+    int holder = (int)draw_below(test, 40);
+    const struct model_run *runs;
+    int n = model_runs(test->model, schedule, &runs);
+    for (int i = 0; i < n && draw_percent(test, 90); i++) {
+        holder = runs[i].has_slot && runs[i].ask.is_endless ? runs[i].ask.holder : holder;
+    }
+    char id[16];
+    char name[16];
+    (void)snprintf(id, sizeof id, "schedule.%d", schedule);
+    (void)snprintf(name, sizeof name, "holder-%d", holder);
+    const struct command command = {
+        .kind = COMMAND_RELEASE,
+        .release = {.schedule_id = slice_of(id), .bound_holder = slice_of(name), .is_endless = true}};
+    lock_table_apply(test->f.table, &test->f.context, &command, &test->f.outcome);
+    model_release_endless(test->model, schedule, holder, &test->answer);
+    expect_answer(test);
+    assert_true(outcome_answers(&test->f.outcome, &command));
+    test->endless_released += !test->answer.repeated;
 }
 
 static void do_revoke(struct random_test *test)
@@ -413,6 +444,9 @@ static void expect_enough_of_everything(const struct random_test *test)
         {"below a floor", test->below_floor, 500},
         {"policies set", test->policies_set, 3000},
         {"policies deleted", test->policies_deleted, 1000},
+        {"granted without an end", test->endless, 300},
+        {"without an end, granted again", test->endless_repeated, 30},
+        {"without an end, released", test->endless_released, 100},
         {"revoked", test->revoked, 2000},
         {"revoked again", test->revoked_again, 200},
         {"released after they were revoked", test->revoked_released, 500},
@@ -449,8 +483,10 @@ static void do_anything(struct random_test *test)
     uint64_t kind = draw_below(test, 100);
     if (kind < 50) {
         do_acquire(test);
-    } else if (kind < 67) {
+    } else if (kind < 65) {
         do_release(test);
+    } else if (kind < 67) {
+        do_release_endless(test);
     } else if (kind < 79) {
         do_renew(test);
     } else if (kind < 82) {

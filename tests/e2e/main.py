@@ -28,6 +28,8 @@ MODULES = [
     "test_health",
     "test_wrong_input",
     "test_openapi",
+    "test_generated",
+    "test_pages",
     "test_process",
     "test_identity",
     "test_members",
@@ -36,6 +38,7 @@ MODULES = [
     "test_partitions",
     "test_frames",
     "test_tokens",
+    "test_fleetlock",
     "test_tls",
     "test_disk",
     "test_faults",
@@ -55,9 +58,10 @@ MODULES = [
     "test_client_fence",
     "test_client_run",
     "test_client_agent",
+    "test_examples",
 ]
-# Only when it is named: tests/full.sh does.
-LONG_MODULES = ["test_capacity", "test_million"]
+# Only when they are named: tests/full.sh does, and tests/monitoring/run.sh the last one.
+LONG_MODULES = ["test_capacity", "test_million", "test_monitoring"]
 
 
 def collect(names):
@@ -103,6 +107,8 @@ def main():
     signal.signal(signal.SIGHUP, signal.SIG_DFL)  # nohup leaves it ignored, and everything that is started here would inherit that
     passed = failed = 0
     tests = collect(sys.argv[2:])
+    if not tests:
+        sys.exit(f"no test has a name with {' or '.join(sys.argv[2:])} in it")
     for name, function in tests:
         if run_one(name, function):
             passed += 1

@@ -15,7 +15,7 @@ import urllib.parse
 
 import jsonschema
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "openapi"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "openapi"))
 
 from contract import COMPONENT, Contract  # noqa: E402
 
@@ -27,6 +27,11 @@ REFUSED_EARLIER = {400, 413, 414, 431, 501, 505}
 # What no run has to see, with the reason: (operation or None for all, status, code).
 NEED_NOT_BE_SEEN = {
     (None, 503, "overloaded"): "takes 12 000 requests under way; tests/node/test_service.c reaches it in a smaller pool",
+    **{
+        (name, status, None): "each comes from the same place as for a lock, and is written like the other errors"
+        for name in ("fleetlockLock", "fleetlockUnlock")
+        for status in (503, 504, 507)
+    },
 }
 
 UNKNOWN = object()  # the code of an answer whose body isn't there
@@ -102,6 +107,8 @@ def _check_name(operation, path):
 
 
 def _check_query(operation, query):
+    if operation.body is not None and operation.body["additionalProperties"]:
+        return  # another protocol, in which what isn't known is left alone
     seen = set()
     for piece in query.split("&") if query else []:
         name, _, value = piece.replace("+", " ").partition("=")
@@ -137,7 +144,7 @@ def _check_request_body(operation, body):
     _expect(complaint is None, f"body: {complaint}")
 
 
-def _objection(operation, target, headers, body):
+def objection(operation, target, headers, body):
     """Why the file doesn't allow this request; None when it does."""
     path, _, query = target.partition("?")
     try:
@@ -204,6 +211,8 @@ def _check_answer_body(response, answer):
         code = value.get("code") if isinstance(value, dict) else None
         _expect(code in response.problems, f"code {code!r} instead of one of {list(response.problems)}")
         schema = response.problems[code]
+    elif schema.get(COMPONENT) == "FleetlockError":
+        code = value.get("kind") if isinstance(value, dict) else None
     complaint = _complaint(schema, value)
     _expect(complaint is None, f"body: {complaint}")
     with _lock:
@@ -239,6 +248,11 @@ def _check_outside(method, here, answer):
     _expect(answer.status != 404 or not here, f"404, but the file knows the path, though not {method}")
 
 
+def _codes_of(operation, status):
+    response = operation.responses.get(status)
+    return () if response is None else {*response.problems, *(f"event {kind}" for kind in response.events)}
+
+
 def _check_exchange(method, target, headers, body, answer):
     if "baton-node" not in answer.headers and answer.status in REFUSED_EARLIER:
         return
@@ -247,14 +261,14 @@ def _check_exchange(method, target, headers, body, answer):
         _check_outside(method, here, answer)
         return
     code = _check_answer(method, operation.responses, answer)
-    objection = _objection(operation, target, headers, body)
-    if objection is not None:
-        _expect(400 <= answer.status < 500 or code == "overloaded", f"the file doesn't allow this request ({objection})")
+    wrong = objection(operation, target, headers, body)
+    if wrong is not None:
+        _expect(400 <= answer.status < 500 or code == "overloaded", f"the file doesn't allow this request ({wrong})")
     else:
         _expect(code not in ("unknown_field", "invalid_name"), "the file allows this request")
     if code is not UNKNOWN:
         with _lock:
-            _answers.add((operation.name, answer.status, code))
+            _answers.add((operation.name, answer.status, code if code in _codes_of(operation, answer.status) else None))
 
 
 def exchanged(method, target, headers, body, answer):

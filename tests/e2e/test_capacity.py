@@ -4,11 +4,12 @@ runs it. One follower is away meanwhile and gets all of it as a snapshot.
 What fills fastest is what is longest: sixteen live grants of a schedule, each with the longest names, metadata, key and
 occurrence, and then one soft revocation, whose actor and reason are kept with each of the sixteen."""
 
+import threading
 import time
 
 from crowd import Crowd
 from harness import Cluster, check, equal, post_bytes, unique, wait_for
-from test_bounds import LIMIT, MIB, put_bytes, resident
+from test_bounds import LIMIT, MIB, bytes_on_disk, put_bytes, resident
 from test_contract import problem
 from test_freezes import freeze, thaw
 from test_groups import put_group
@@ -16,6 +17,7 @@ from test_metrics import Scrape
 from test_schedules import get, put
 
 SLOTS = 16
+DISK_MIB = 5 * 1024  # what docs/operations.md calls enough, and the chart asks for
 LONG = {"ttl_ms": 7 * 86400000, "occurrence": "o" * LIMIT["OCCURRENCE_BYTES"], "metadata": {"m": "m" * (LIMIT["METADATA_BYTES"] - 8)}}
 REVOKE = {"actor": "a" * LIMIT["NAME_BYTES"], "reason": "r" * LIMIT["REASON_BYTES"]}
 POLICY = {"slots": SLOTS, "max_attempts": 1000000, "description": "d" * LIMIT["REASON_BYTES"]}
@@ -85,10 +87,29 @@ def goes_on(node, number):
     equal(node.request("DELETE", f"/schedules/{schedule}").status, 200, "delete")
 
 
+class Disks(threading.Thread):
+    """Looks all the time how much the nodes have on disk; `most` is the largest data directory that there ever was."""
+
+    def __init__(self, nodes):
+        super().__init__(daemon=True)
+        self.nodes, self.most, self.ended = nodes, 0, threading.Event()
+
+    def run(self):
+        while not self.ended.wait(0.2):
+            self.most = max(self.most, *(bytes_on_disk(node.directory)[0] for node in self.nodes))
+
+    def end(self):
+        self.ended.set()
+        self.join()
+        return self.most
+
+
 def test_a_full_state():
     most, reserve = LIMIT["STATE_BYTES"], LIMIT["STATE_RESERVE_BYTES"]
     with Cluster(flags=["--election-timeout", "2000", "--heartbeat", "100", "--commit-timeout", "60000"]) as cluster:
         cluster.start()
+        disks = Disks(cluster.nodes)
+        disks.start()
         leader, away = cluster.leader(), cluster.followers()[1]
         away.kill()
         began = time.monotonic()
@@ -150,6 +171,8 @@ def test_a_full_state():
             goes_on(node, 10 + number)
             equal(len(get(node, f"/locks?prefix={schedule_name(5)}")["locks"]), SLOTS, "what was held is held")
         equal(cluster.stop(), [0, 0, 0], "exit codes")
+        disk = disks.end() / MIB
+        check(2 * disk < DISK_MIB, f"{disk:.0f} MiB on disk, and as much has to be free, or it counts as low")
         memory = " ".join(f"{size:.0f}" for size in memory)
         return (f"{sizes[0]} bytes counted in {count} schedules after {filled:.0f} s ({at_reserve:.0f} s to the reserve, {rate:.0f} operations a "
-                f"second); {memory} MiB resident; snapshot to the third node {caught_up:.0f} s; restart of all {restarted:.0f} s")  # fmt: skip
+                f"second); {memory} MiB resident, at most {disk:.0f} on disk; snapshot to the third node {caught_up:.0f} s; restart of all {restarted:.0f} s")  # fmt: skip

@@ -169,6 +169,13 @@ def test_freezes():
 # ---- lists, pipes, terminals ----
 
 
+def test_members():
+    leader, follower = leader_and_follower()
+    client = Client(follower)
+    equal(client.refused("member", "rm", "nobody"), "there is no member nobody", "one that isn't there")
+    check("fewer than" in client.refused("member", "rm", leader.name), "one that is needed")
+
+
 def test_lists_are_whole_and_head_is_quiet():
     leader, _ = leader_and_follower()
     client, prefix = Client(leader), unique("many") + "."

@@ -30,6 +30,7 @@ COMMANDS = {
     "unfreeze": ["x"],
     "freezes": [],
     "cluster": [],
+    "member rm": ["n9"],
     "health": [],
     "token new": ["web-1"],
     "fence-check": ["/nowhere/fence", "1"],

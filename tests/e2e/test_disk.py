@@ -21,6 +21,33 @@ def fill(path, leave, name="filler"):
                     raise
 
 
+class LedFromSmallDisk(Cluster):
+    """n1 leads, and has a small disk to itself."""
+
+    def __init__(self, **named):
+        self.disk = mount_tmpfs("160m")
+        super().__init__(directories={"n1": os.path.join(self.disk, "n1")}, **named)
+
+    def __exit__(self, *_):
+        super().__exit__()
+        unmount(self.disk)
+
+    def start(self, **named):
+        super().start(**named)
+        n1 = self["n1"]
+        if self.leader() is not n1:
+            wait_for(lambda: n1.request("POST", "/cluster/transfer", {"to": "n1"}).status == 202, "n1 may lead")
+            wait_for(lambda: self.leader() is n1, "n1 leads")
+            self.wait_ready()
+        return self
+
+    def fill(self):
+        fill(self.disk, 4096 * 100)
+
+    def free(self):
+        os.unlink(os.path.join(self.disk, "filler"))
+
+
 def test_a_leader_without_reserve_refuses_what_grows_and_keeps_what_it_has():
     mount = mount_tmpfs("160m")
     http_port, raft_port = free_port(), free_port()

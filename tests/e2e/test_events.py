@@ -182,6 +182,19 @@ def test_who_comes_back_goes_on_where_it_was():
             equal(reader.events[0].data["schedule_id"], f"{name}new.0", "nothing old")
 
 
+def test_who_comes_late_may_hear_what_happened_last():
+    with Cluster(size=1) as cluster:  # nothing else happens there
+        node = cluster.start().nodes[0]
+        with Reader(node) as reader:
+            numbered(node, "recent.", 6)
+            told = reader.wait_kind(*["granted"] * 6)
+        for count in (1, 5, 65536):
+            with Reader(node, f"prefix=recent&recent={count}") as late:
+                equal(late.wait_kind(*["granted"] * min(count, 6)), told[-count:], f"the last {count}")
+        with Reader(node, "prefix=recent&recent=65536", last_id=told[3].id) as late:
+            equal(late.wait_kind("granted", "granted"), told[4:], "an id goes before it")
+
+
 def test_an_id_that_is_gone_gets_a_reset_first():
     for node in leader_and_follower():
         name = unique("gone") + "."

@@ -11,7 +11,7 @@ import harness
 from harness import (
     Cluster, Node, blast, check, equal, free_port, mount_tmpfs, post_bytes, unique, unmount, wait_for, wait_proposed,
 )  # fmt: skip
-from test_disk import fill
+from test_disk import LedFromSmallDisk, fill
 
 LOG_WRITES = "pwrite64,pwritev,pwritev2"
 
@@ -167,6 +167,20 @@ def test_disk_reserve():
     finally:
         node.kill()
         unmount(mount)
+
+
+def test_leader_disk():
+    """Whoever is asked, nobody gets a lock: so every node says it."""
+    with LedFromSmallDisk() as cluster:
+        cluster.start().fill()
+        for node in cluster.nodes:
+            sentence = wait_reason(node, "leader_disk", 200, "degraded")
+            check(sentence.startswith("n1 leads"), sentence)
+            equal(node.acquire(unique("full")).status, 507, "a lock")
+        cluster.free()
+        for node in cluster.nodes:
+            wait_gone(node, "leader_disk")
+            equal(node.acquire(unique("free")).status, 201, "a lock")
 
 
 def test_stalled_loop():

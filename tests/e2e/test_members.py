@@ -130,6 +130,37 @@ def test_a_founder_that_lost_its_data_does_not_found_again():
         equal(n1.status("kept").json["holders"][0]["token"], token, "the lock")
 
 
+def test_founders_that_always_have_rejoin_come_back_by_themselves():
+    """The same flags found the cluster, start a node again, and bring it back when its disk is lost: what a StatefulSet needs."""
+    with Growing(3, key=True) as cluster:
+        for node in cluster.nodes:
+            node.flags += ["--rejoin", urls(*(other for other in cluster.nodes if other is not node))]
+        cluster.start()
+        token = cluster.leader().acquire("kept").json["token"]
+        for victim in (cluster.leader(), cluster.followers()[0]):
+            victim.kill()
+            victim.wipe()
+            victim.start()
+            wait_voters(["n1", "n2", "n3"], cluster.nodes)
+            check("starting again, to join" in victim.log, "it says what it does")
+            equal(victim.stop(), 0, "the same process stops when asked")
+            victim.start()
+            cluster.wait_ready()
+        last = next(node for node in cluster.nodes if node is not victim)
+        last.kill()
+        victim.kill()
+        victim.wipe()
+        for _ in range(2):  # stopped while it waits for a majority that could take it in
+            said = victim.log.count("not joined yet")
+            victim.start()
+            wait_for(lambda said=said: victim.log.count("not joined yet") > said, "it asks")
+            victim.kill()
+        victim.start()
+        last.start()
+        wait_voters(["n1", "n2", "n3"], cluster.nodes)
+        equal(victim.status("kept").json["holders"][0]["token"], token, "the lock")
+
+
 def test_who_is_removed_ends_and_says_so_at_each_start():
     with Growing(5, key=True) as cluster:
         cluster.start()

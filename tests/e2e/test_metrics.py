@@ -1,43 +1,40 @@
 """GET /metrics: read line by line, checked by promtool, and scraped by a real Prometheus."""
 
-import json
-import os
 import re
-import shutil
 import signal
 import socket
 import subprocess
 import time
-import urllib.parse
-import urllib.request
 
-from harness import (
-    PROCESSES, ROOT, RULES, Cluster, blast, check, equal, free_port, leader_and_follower, post_bytes, unique, wait_for,
-)  # fmt: skip
+from harness import RULES, Cluster, blast, check, equal, leader_and_follower, post_bytes, unique, wait_for
+from prometheus import Prometheus, tool
 
 SAMPLE = re.compile(r'^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (-?[0-9.e+]+|\+Inf|NaN)$')
 LABEL = re.compile(r'([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)')
 
+# Of every node; "baton_tls_certificate_expiry_timestamp_seconds" as well where there is one: test_tls.
 FAMILIES = {
     "baton_build_info", "baton_raft_has_leader", "baton_raft_is_leader", "baton_raft_term", "baton_raft_commit_index",
     "baton_raft_applied_index", "baton_raft_leader_changes_total", "baton_raft_peer_last_contact_seconds",
-    "baton_disk_write_duration_seconds", "baton_disk_io_info", "baton_disk_free_bytes", "baton_disk_low", "baton_disk_log_bytes",
+    "baton_disk_write_duration_seconds", "baton_disk_io_info", "baton_disk_free_bytes", "baton_disk_low", "baton_disk_full", "baton_disk_log_bytes",
     "baton_lock_acquire_total", "baton_lock_renewals_total", "baton_lock_releases_total", "baton_lock_expirations_total",
-    "baton_lock_revocations_total", "baton_locks_held", "baton_schedules", "baton_policies", "baton_state_bytes",
+    "baton_lock_revocations_total", "baton_lock_forced_releases_total", "baton_last_backup_timestamp_seconds", "baton_state_bytes",
     "baton_http_requests_total", "baton_http_request_duration_seconds", "baton_http_connections",
     "baton_requests_in_flight", "baton_operations_queued", "baton_loop_stall_seconds", "baton_rules_version",
     "baton_log_lines_dropped_total", "process_cpu_seconds_total", "process_resident_memory_bytes",
     "process_virtual_memory_bytes", "process_open_fds", "process_max_fds", "process_start_time_seconds",
-    "baton_waiting_requests", "baton_groups", "baton_freezes", "baton_events_total", "baton_event_readers",
-    "baton_schedule_last_success_timestamp_seconds", "baton_schedule_last_run_duration_seconds", "baton_schedule_overdue",
-    "baton_schedule_frozen", "baton_schedules_left_out",
+    "baton_event_readers",
 }  # fmt: skip
 
-
-def tool(name):
-    path = shutil.which(name)
-    check(path, f"{name} is needed: tests/deps.sh installs it")
-    return path
+# What all nodes know alike, and the leader tells.
+LEADER_FAMILIES = {
+    "baton_raft_voters", "baton_raft_voters_reachable", "baton_waiting_requests", "baton_locks_held", "baton_schedules",
+    "baton_policies", "baton_groups", "baton_freezes", "baton_freeze_created_timestamp_seconds", "baton_events_total",
+    "baton_schedule_last_success_timestamp_seconds", "baton_schedule_last_run_duration_seconds", "baton_schedule_overdue",
+    "baton_schedule_frozen", "baton_schedule_consecutive_failures", "baton_schedule_last_expiry_timestamp_seconds",
+    "baton_schedule_estimate_risky", "baton_schedule_oldest_lock_timestamp_seconds", "baton_schedule_near_deadline",
+    "baton_schedules_left_out", "baton_reboot_locks", "baton_reboot_lock_oldest_timestamp_seconds",
+}  # fmt: skip
 
 
 class Scrape:
@@ -82,8 +79,9 @@ def test_every_family_is_there_and_promtool_finds_nothing():
     for node in leader_and_follower():
         node.acquire(unique("metrics"))  # so that there are series of HTTP
         scrape = Scrape(node)
-        equal(set(scrape.types), FAMILIES, "families")
-        equal(set(scrape.helps), FAMILIES, "each with its help")
+        leads = scrape.get("baton_raft_is_leader") == 1
+        equal(set(scrape.types), FAMILIES | LEADER_FAMILIES if leads else FAMILIES, "families")
+        equal(set(scrape.helps), set(scrape.types), "each with its help")
         result = subprocess.run([promtool, "check", "metrics"], input=scrape.text, capture_output=True, text=True, check=False)
         equal((result.returncode, result.stdout + result.stderr), (0, ""), "promtool")
 
@@ -150,8 +148,18 @@ def test_what_is_answered_moves_its_counters():
             equal(moved("baton_http_requests_total", method="POST", route="none", code=404), 1, "nowhere")
             for name in ("baton_lock_renewals_total", "baton_lock_releases_total", "baton_lock_revocations_total"):
                 equal(Scrape(other).get(name), elsewhere.get(name), f"{name} of a node that answered nothing")
+            equal(moved("baton_lock_forced_releases_total"), 0, "nothing was forced")
             equal(node.request("POST", f"/locks/{schedule}/revoke", {**revoke, "force": True}).status, 200, "by force")
             equal(Scrape(node).get("baton_lock_revocations_total"), after.get("baton_lock_revocations_total"), "by force, too")
+            equal(Scrape(node).get("baton_lock_forced_releases_total"), after.get("baton_lock_forced_releases_total") + 1, "forced")
+
+
+def test_a_backup_is_remembered_by_the_node_that_gave_it():
+    with Cluster(size=1) as cluster:
+        node = cluster.start().nodes[0]
+        equal(Scrape(node).get("baton_last_backup_timestamp_seconds"), 0, "none yet")
+        equal(node.request("GET", "/cluster/backup").status, 200, "backup")
+        check(abs(Scrape(node).get("baton_last_backup_timestamp_seconds") - time.time()) < 600, "when it was read")
 
 
 def test_a_deadline_that_passes_is_counted_once_in_the_cluster():
@@ -162,13 +170,11 @@ def test_a_deadline_that_passes_is_counted_once_in_the_cluster():
             equal(node.request("PUT", f"/schedules/short-{i}", {"safety_margin_ms": 0}).status, 200, "policy")
             equal(node.acquire(f"short-{i}", ttl_ms=1000).status, 201, "acquire")
         equal(node.acquire("long").status, 201, "acquire")
-        wait_for(lambda: Scrape(node).get("baton_locks_held") == 1, "only the long one is held")
+        wait_for(lambda: total(cluster.nodes, "baton_locks_held") == 1, "only the long one is held, and one node says so")
         equal(total(cluster.nodes, "baton_lock_expirations_total"), 7, "expirations of all nodes")
-        wait_for(lambda: all(Scrape(each).get("baton_locks_held") == 1 for each in cluster.nodes), "all nodes agree")
-        for each in cluster.nodes:
-            scrape = Scrape(each)
-            equal((scrape.get("baton_schedules"), scrape.get("baton_policies")), (8, 7), "schedules and policies")
-            check(scrape.get("baton_state_bytes") > 0, "the state has a size")
+        equal((total(cluster.nodes, "baton_schedules"), total(cluster.nodes, "baton_policies")), (8, 7), "schedules and policies")
+        check(Scrape(node).get("baton_state_bytes") > 0, "the state has a size")
+        wait_for(lambda: len({Scrape(each).get("baton_state_bytes") for each in cluster.nodes}) == 1, "all nodes agree")
 
 
 def test_raft_and_disk_are_shown():
@@ -286,64 +292,26 @@ def test_a_scrape_costs_the_same_with_many_locks():
         return f"{each * 1000:.2f} ms for each scrape, {len(after.text)} bytes"
 
 
-class Prometheus:
-    """A real one, that scrapes `nodes` five times a second."""
-
-    def __init__(self, nodes):
-        self.home = os.path.join(ROOT, unique("prometheus"))
-        os.makedirs(self.home)
-        self.port = free_port()
-        config = {
-            "global": {"scrape_interval": "200ms", "scrape_timeout": "200ms"},
-            "scrape_configs": [
-                {"job_name": "baton", "static_configs": [{"targets": [f"127.0.0.1:{node.http_port}" for node in nodes]}]}
-            ],
-        }
-        path = os.path.join(self.home, "prometheus.yml")
-        with open(path, "w", encoding="utf-8") as file:
-            json.dump(config, file)  # JSON is YAML
-        with open(os.path.join(self.home, "log"), "wb") as log:
-            self.process = subprocess.Popen(
-                [tool("prometheus"), f"--config.file={path}", f"--storage.tsdb.path={self.home}/data",
-                 f"--web.listen-address=127.0.0.1:{self.port}"],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
-            )  # fmt: skip
-        PROCESSES.append(self.process)
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.kill()
-        self.process.wait(20)
-
-    def query(self, expression):
-        """{instance: value}, empty while it doesn't answer."""
-        query = urllib.parse.urlencode({"query": expression})
-        try:
-            with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/api/v1/query?{query}", timeout=5) as answer:
-                result = json.load(answer)["data"]["result"]
-        except OSError:
-            return {}
-        return {item["metric"].get("instance", ""): float(item["value"][1]) for item in result}
-
-
 def test_prometheus_scrapes_three_nodes():
     with Cluster() as cluster:
         cluster.start()
         nodes = {f"127.0.0.1:{node.http_port}": node for node in cluster.nodes}
         for i in range(5):
             equal(cluster.followers()[0].acquire(f"p-{i}").status, 201, "acquire")
-        with Prometheus(cluster.nodes) as prometheus:
-            wait_for(lambda: prometheus.query("up") == {name: 1 for name in nodes}, "all three are up", 60)
-            wait_for(lambda: prometheus.query("baton_locks_held") == {name: 5 for name in nodes}, "five locks, on each node")
-            equal(prometheus.query("sum(baton_raft_is_leader)"), {"": 1}, "leaders")
-            equal(prometheus.query('sum(baton_lock_acquire_total{result="granted"})'), {"": 5}, "grants of all nodes")
+        config = {
+            "global": {"scrape_interval": "200ms", "scrape_timeout": "200ms"},
+            "scrape_configs": [{"job_name": "baton", "static_configs": [{"targets": list(nodes)}]}],
+        }
+        with Prometheus(config) as prometheus:
+            wait_for(lambda: prometheus.by_instance("up") == {name: 1 for name in nodes}, "all three are up", 60)
+            wait_for(lambda: prometheus.by_instance("sum(baton_locks_held)") == {"": 5}, "five locks in all")
+            equal(prometheus.by_instance("sum(baton_raft_is_leader)"), {"": 1}, "leaders")
+            equal(prometheus.by_instance('sum(baton_lock_acquire_total{result="granted"})'), {"": 5}, "grants of all nodes")
             quantile = "histogram_quantile(0.99, sum by (le) (rate(baton_disk_write_duration_seconds_bucket[1m])))"
-            wait_for(lambda: prometheus.query(quantile), "a quantile can be computed")
+            wait_for(lambda: prometheus.by_instance(quantile), "a quantile can be computed")
             gone = cluster.followers()[0]
             gone.kill()
             address = f"127.0.0.1:{gone.http_port}"
-            wait_for(lambda: prometheus.query("up").get(address) == 0, "one is down")
-            wait_for(lambda: prometheus.query(f'max(baton_raft_peer_last_contact_seconds{{peer="{gone.name}"}})').get("", 0) > 1,
+            wait_for(lambda: prometheus.by_instance("up").get(address) == 0, "one is down")
+            wait_for(lambda: prometheus.by_instance(f'max(baton_raft_peer_last_contact_seconds{{peer="{gone.name}"}})').get("", 0) > 1,
                      "the others tell of its silence")

@@ -28,8 +28,8 @@ def turn_of(log, text):
     return max((longest_turn("\n".join(lines[i : i + 4])) for i, line in enumerate(lines) if text in line), default=0)
 
 
-def held(node):
-    return int(Scrape(node).get("baton_locks_held"))
+def state_bytes(node):
+    return int(Scrape(node).get("baton_state_bytes"))
 
 
 def acquires(ttl_ms):
@@ -78,7 +78,8 @@ def test_a_million_held_locks():
         sending, installing = longest_turn(leader.log[seen:]), turn_of(away.log, "snapshot installed")
 
         restarted = restart(away)
-        equal(held(away), HELD, "locks held after the restart")
+        equal(int(Scrape(leader).get("baton_locks_held")), HELD, "locks held")
+        equal(state_bytes(away), state_bytes(leader), "the state after the restart")
         each = (resident(away) - empty) / HELD - STRINGS_BYTES
         return (f"{HELD} locks ({rate:.0f}/s), {each:.0f} B each beyond their strings; longest turns of the loop: {filling:.1f} ms of CPU while "
                 f"they are granted, {taking:.1f} when a snapshot was taken, {sending:.1f} while it is sent, {installing:.1f} when it is installed (0: below "

@@ -2,10 +2,12 @@
 looked at by the harness, here as everywhere (openapi.py)."""
 
 import concurrent.futures
+import html
 import json
 import os
 import re
 import signal
+import subprocess
 
 import openapi
 from harness import (
@@ -16,14 +18,18 @@ from test_bounds import LIMIT
 from test_contract import problem
 from test_disk import fill
 
-READS_AND_WRITES = [operation for operation in CONTRACT.operations if "no_leader" in operation.responses[503].problems]
-WRITES = [operation for operation in CONTRACT.operations if 504 in operation.responses]
+# Another protocol's have another form: test_fleetlock.py.
+OPERATIONS = [operation for operation in CONTRACT.operations if not operation.path.startswith("/v1/")]
+READS_AND_WRITES = [operation for operation in OPERATIONS if "no_leader" in operation.responses[503].problems]
+WRITES = [operation for operation in OPERATIONS if 504 in operation.responses]
 # Not to be tried on the cluster that all share: test_members.py has its own.
 OF_MEMBERS = ("addMember", "removeMember", "transferLeadership")
 
 
 def path_of(operation, name):
-    """With `name` for what the path names: a schedule, a group, a scope."""
+    """With `name` for what the path names: a schedule, a group, a scope; but a file has to be one that there is."""
+    if operation.name == "getAsset" and not name.startswith("-"):
+        name = operation.path_parameters[0]["example"]
     return re.sub("{[^}]*}", name, operation.path)
 
 
@@ -115,9 +121,30 @@ def test_the_file_is_served_as_it_is():
         check(answer.status == 200 and answer.body.decode() == CONTRACT.text, "another file is served: build again")
 
 
+def test_the_commands_of_the_page_work_when_they_are_pasted():
+    """In the order of the page, on a node that has given six tokens: the examples go on with the seventh."""
+    with Cluster(size=1) as cluster:
+        node = cluster.start().nodes[0]
+        for _ in range(6):
+            equal(node.acquire(unique("earlier")).status, 201, "an earlier lock")
+        page = node.request("GET", "/docs").body.decode()
+        commands = [html.unescape(text) for text in re.findall("<pre[^>]*><code>(curl .*?)</code>", page, re.DOTALL)]
+        equal(len(commands), len(CONTRACT.operations), "one command for each operation")
+        said = {}
+        for command in commands:
+            command = command.replace("127.0.0.1:7420", f"127.0.0.1:{node.http_port}")
+            command = re.sub(r"n4\.example\.org:742(.)", r"127.0.0.1:1\1", command)  # nobody is asked for an address
+            shown = command.replace("curl", "curl -s -m 2 -w '%{stderr}%{http_code}'", 1)
+            ran = subprocess.run(["sh", "-c", shown], cwd=cluster.home, capture_output=True, timeout=20)
+            said[command] = ran.stderr.decode()
+        refused = [re.search(r":\d+(/[^' ]*)", command)[1] for command, code in said.items() if code not in ("200", "201", "202")]
+        refused = [path for path in refused if not path.startswith("/v1/")]  # off unless they are asked for
+        equal(refused, ["/locks/nightly-backup/renew", "/cluster/transfer"], "what isn't done: it was released before, and there is nobody else")
+
+
 def test_every_operation_refuses_what_no_request_may_have():
     for node in leader_and_follower():
-        for operation in CONTRACT.operations:
+        for operation in OPERATIONS:
             method, where, sent = operation.method, target(operation), body(operation)
             problem(node.request(method, where, sent, {"Origin": "http://evil.example"}), 403, "forbidden")
             most = LIMIT["BATCH_BODY_BYTES" if operation.name == "renewLocks" else "BODY_BYTES"]
@@ -133,7 +160,7 @@ def test_every_operation_refuses_what_no_request_may_have():
 
 def test_every_body_is_refused_when_it_is_wrong():
     for node in leader_and_follower():
-        for operation in CONTRACT.operations:
+        for operation in OPERATIONS:
             method, where = operation.method, target(operation)
             if operation.body is None:
                 equal(problem(node.request(method, where, {}), 400, "invalid_field")["field"], "body", operation.name)
@@ -157,7 +184,7 @@ def value_for(operation, name):
 
 def test_every_field_and_parameter_and_example_is_taken():
     for node in leader_and_follower():
-        for operation in (operation for operation in CONTRACT.operations if operation.name not in OF_MEMBERS):
+        for operation in (operation for operation in OPERATIONS if operation.name not in OF_MEMBERS):
             for example in operation.examples:
                 answer = node.request(operation.method, target(operation), example)
                 check(answer.status != 400, f"{operation.name} with {example}: {answer!r}")
@@ -171,8 +198,8 @@ def test_every_field_and_parameter_and_example_is_taken():
 
 
 def test_other_methods_are_not_allowed():
-    for path in dict.fromkeys(operation.path for operation in CONTRACT.operations):
-        taken = {operation.method for operation in CONTRACT.operations if operation.path == path}
+    for path in dict.fromkeys(operation.path for operation in OPERATIONS):
+        taken = {operation.method for operation in OPERATIONS if operation.path == path}
         for method in {"GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS"} - taken:
             answer = shared_cluster().nodes[0].request(method, re.sub("{[^}]*}", "a", path))
             problem(answer, 405, "method_not_allowed")
@@ -182,7 +209,7 @@ def test_a_node_that_waits_for_its_cluster_says_so_to_everybody():
     with Cluster() as cluster:
         node = cluster["n1"].start()
         wait_for(node.health, "HTTP is open", nodes=[node])
-        for operation, answer in ask_all(node, CONTRACT.operations):
+        for operation, answer in ask_all(node, OPERATIONS):
             if operation in READS_AND_WRITES or operation.responses[200].events:
                 problem(answer, 503, "not_ready")
             else:

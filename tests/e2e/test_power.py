@@ -91,17 +91,18 @@ def test_a_full_disk_is_announced_and_then_loses_nothing():
             codes = (reason.split(":")[0] for reason in node.health()["reasons"])
             return [code for code in codes if code.startswith("disk_")]  # on a busy machine there may be others
 
-        def shows(value):
-            return f"\nbaton_disk_low {value}\n" in node.request("GET", "/metrics").body.decode()
+        def shows(low, full):
+            return f"\nbaton_disk_low {low}\n" in (text := node.request("GET", "/metrics").body.decode()) and f"\nbaton_disk_full {full}\n" in text
 
         granted = {"first": node.acquire("first").json["token"]}
-        check(reasons() == [] and shows(0), f"with space nothing is said: {node.health()}")
+        check(reasons() == [] and shows(0, 0), f"with space nothing is said: {node.health()}")
         filler = fill(disk.path, 60 * MIB)
         wait_for(lambda: reasons() == ["disk_low"], "it warns", nodes=[node])
-        wait_for(lambda: shows(1) and "disk space is low" in node.log, "so do the metric and the log", nodes=[node])
+        wait_for(lambda: shows(1, 0) and "disk space is low" in node.log, "so do the metric and the log", nodes=[node])
         granted["second"] = node.acquire("second").json["token"]
         more = fill(disk.path, 0, "more")
         wait_for(lambda: reasons() == ["disk_reserve"], "the reserve is gone", nodes=[node])
+        check(shows(1, 1), "the metrics say so")
         equal(node.acquire("third").code, "capacity", "nothing that grows")
         equal(node.renew("first", granted["first"]).status, 200, "a renewal")
         try:
@@ -113,6 +114,6 @@ def test_a_full_disk_is_announced_and_then_loses_nothing():
         os.unlink(more)
         os.unlink(filler)
         node.start().wait_ready()
-        wait_for(lambda: reasons() == [] and shows(0), "all is well again", nodes=[node])
+        wait_for(lambda: reasons() == [] and shows(0, 0), "all is well again", nodes=[node])
         check_held(node, granted)
         equal(node.stop(), 0, "exit")

@@ -1,11 +1,13 @@
 """batond as a process: flags, exit codes, signals, logs, the first start."""
 
+import fcntl
 import json
 import os
 import re
 import signal
 import socket
 import subprocess
+import termios
 import threading
 
 import harness
@@ -317,3 +319,39 @@ def test_without_a_quorum_nothing_is_granted():
         equal(survivor.status("alone", "?consistency=stale").status, 200, "but for stale ones")
         cluster["n2"].start()
         survivor.wait_ready("a quorum is back")
+
+
+def test_sighup_ends_only_a_node_with_a_terminal_and_nothing_to_read_again():
+    with Cluster(size=1) as cluster:
+        node = cluster.start().nodes[0]
+        node.signal(signal.SIGHUP)
+        wait_for(lambda: "nothing to read again" in node.log, "it says so", nodes=[node])
+        check(node.ready, "and goes on")
+        node.stop()
+        master, terminal = os.openpty()
+        node.start(preexec_fn=lambda: fcntl.ioctl(terminal, termios.TIOCSCTTY, 0)).wait_ready()
+        node.signal(signal.SIGHUP)
+        equal(node.wait_exit(), -signal.SIGHUP, "exit code")
+        os.close(terminal)
+        os.close(master)
+
+
+def test_a_service_manager_hears_how_a_node_is():
+    with Cluster() as cluster, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
+        path = os.path.join(cluster.home, "notify")
+        manager.bind(path)
+        manager.settimeout(20)
+
+        def hear(wanted):
+            said = manager.recv(4096).decode()
+            while wanted not in said:
+                said = manager.recv(4096).decode()
+
+        node = cluster["n1"].start(env={"NOTIFY_SOCKET": path})
+        hear("READY=1")  # though it has no cluster yet
+        hear("STATUS=waits for ")
+        cluster["n2"].start()
+        cluster["n3"].start()
+        hear("STATUS=serves in term ")
+        equal(node.stop(), 0, "exit code")
+        hear("STOPPING=1")

@@ -7,7 +7,8 @@ from crowd import Crowd
 from harness import Cluster, check, equal, post_bytes, unique, wait_for
 from test_bounds import put_bytes
 from test_contract import problem
-from test_metrics import Scrape, tool
+from prometheus import tool
+from test_metrics import Scrape
 from test_schedules import get, put, revoke, runs, ways
 
 FIELDS = ("duration_p50_ms", "duration_p95_ms", "duration_p99_ms")
@@ -119,6 +120,22 @@ def test_a_schedule_is_overdue_when_nothing_succeeds():
         equal(shown(other, schedule)["overdue"], False, "a new policy")
 
 
+def test_the_overdue_are_listed_by_themselves():
+    for node, other in ways():
+        prefix = unique("dues")
+        for number in range(5):
+            put(node, f"{prefix}.{number}", expected_every_ms=1 if number in (1, 4) else None)
+        wait_for(lambda: shown(other, f"{prefix}.4")["overdue"], "the last one is overdue")  # noqa: B023: used at once
+        pages, after = [], ""
+        while after is not None:
+            page = other.request("GET", f"/schedules?overdue=true&prefix={prefix}&limit=1{after and '&after=' + after}").json
+            pages.append([schedule["schedule_id"] for schedule in page["schedules"]])
+            after = page["next"]
+        equal(pages, [[], [f"{prefix}.1"], [], [], [f"{prefix}.4"]], "what is overdue, of one schedule a page")
+        page = other.request("GET", f"/schedules?overdue=false&prefix={prefix}").json
+        equal(len(page["schedules"]), 5, "all")
+
+
 def test_what_may_be_expected():
     for node, _ in ways():
         schedule = unique("due")
@@ -168,20 +185,26 @@ def test_metrics_tell_of_each_schedule_with_a_policy():
         run = run_once(leader, "plain", lasts_ms=40)
         equal(leader.request("PUT", "/freezes/frozen*", {"actor": "a", "reason": "r", "ttl_ms": 600000}).status, 200, "freeze")
         wait_for(lambda: shown(leader, "late")["overdue"], "overdue")
-        for node in (leader, follower):
-            wait_for(lambda node=node: Scrape(node).get("baton_schedule_overdue", schedule="late") == 1, f"{node.name} tells it")
-            scrape = Scrape(node)
+        wait_for(lambda: Scrape(leader).get("baton_schedule_overdue", schedule="late") == 1, "the leader tells it")
+        scrape = Scrape(leader)
 
-            def values(name, scrape=scrape):
-                return {dict(labels)["schedule"]: value for (found, labels), value in scrape.values.items() if found == name}
+        def values(name, label="schedule"):
+            return {dict(labels)[label]: value for (found, labels), value in scrape.values.items() if found == name}
 
-            equal(values("baton_schedule_overdue"), {"late": 1, "frozen:one~@1": 0, "plain": 0}, "overdue")
-            equal(values("baton_schedule_frozen"), {"late": 0, "frozen:one~@1": 1, "plain": 0}, "frozen")
-            equal(values("baton_schedule_last_run_duration_seconds"), {"plain": run["duration_ms"] / 1000}, "durations")
-            check(abs(values("baton_schedule_last_success_timestamp_seconds")["plain"] - time.time()) < 600, "last success")
-            equal((scrape.get("baton_schedules_left_out"), scrape.get("baton_groups"), scrape.get("baton_freezes")), (0, 0, 1), "counts")
-            result = subprocess.run([promtool, "check", "metrics"], input=scrape.text, capture_output=True, text=True, check=False)
-            equal((result.returncode, result.stdout + result.stderr), (0, ""), "promtool")
+        equal(values("baton_schedule_overdue"), {"late": 1, "frozen:one~@1": 0, "plain": 0}, "overdue")
+        equal(values("baton_schedule_frozen"), {"late": 0, "frozen:one~@1": 1, "plain": 0}, "frozen")
+        equal(values("baton_schedule_consecutive_failures"), {"late": 0, "frozen:one~@1": 0, "plain": 0}, "failures")
+        equal(values("baton_schedule_last_run_duration_seconds"), {"plain": run["duration_ms"] / 1000}, "durations")
+        check(abs(values("baton_schedule_last_success_timestamp_seconds")["plain"] - time.time()) < 600, "last success")
+        check(abs(values("baton_freeze_created_timestamp_seconds", "scope")["frozen*"] - time.time()) < 600, "the freeze")
+        equal((scrape.get("baton_schedules_left_out"), scrape.get("baton_groups"), scrape.get("baton_freezes")), (0, 0, 1), "counts")
+        result = subprocess.run([promtool, "check", "metrics"], input=scrape.text, capture_output=True, text=True, check=False)
+        equal((result.returncode, result.stdout + result.stderr), (0, ""), "promtool")
+        check('schedule="' not in Scrape(follower).text, "a follower leaves it to the leader")
+        token = leader.acquire("plain").json["token"]
+        check(Scrape(leader).has("baton_schedule_oldest_lock_timestamp_seconds", schedule="plain"), "held")
+        equal(leader.release("plain", token, "failed").status, 200, "release")
+        equal(Scrape(leader).get("baton_schedule_consecutive_failures", schedule="plain"), 1, "failures")
         equal(leader.request("DELETE", "/schedules/plain").status, 200, "delete")
         check(not Scrape(leader).has("baton_schedule_overdue", schedule="plain"), "gone with its policy")
 

@@ -9,10 +9,12 @@ import socket
 import ssl
 import subprocess
 
+import harness
 from harness import ROOT, Cluster, Node, check, check_held, end_load, equal, free_port, raw_exchange, run_load, unique, wait_for
 from peerwire import hello_body, seal
-from test_backup import tool
+from test_backup import inspect, tool
 from test_members import ask_until_decided, wait_voters
+from test_metrics import Scrape
 from test_tokens import TokenFile
 
 MAKE_CERTS = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "make-certs.sh"
@@ -35,6 +37,14 @@ class Authority:
         for ending in ("pem", "key"):
             shutil.copy(self.file(f"{name}.{ending}"), self.file(f"{to}.{ending}.new"))
             os.replace(self.file(f"{to}.{ending}.new"), self.file(f"{to}.{ending}"))
+
+    def guard(self, cluster):
+        """Mutual TLS: each node gets a certificate of its own."""
+        self.make(*(f"{node.name},127.0.0.1" for node in cluster.nodes))
+        for node in cluster.nodes:
+            node.tls = self.context()
+            node.flags += ["--tls-ca", self.file("ca.pem"), "--tls-cert", self.file(f"{node.name}.pem"),
+                           "--tls-key", self.file(f"{node.name}.key")]  # fmt: skip
 
     def context(self):
         return ssl.create_default_context(cafile=self.file("ca.pem"))
@@ -87,6 +97,9 @@ def test_a_certificate_is_renewed_without_dropping_anyone():
     authority.make("n1,127.0.0.1", "newer,127.0.0.1")
     node = single(authority).start().wait_ready()
     before = certificate_of(node)
+    shown = subprocess.run(["openssl", "x509", "-noout", "-enddate", "-in", authority.file("n1.pem")], capture_output=True, text=True, check=True)
+    ends = ssl.cert_time_to_seconds(shown.stdout.strip().removeprefix("notAfter="))
+    equal(Scrape(node).get("baton_tls_certificate_expiry_timestamp_seconds"), ends, "when it expires, in the metrics")
     with socket.create_connection(("127.0.0.1", node.http_port), timeout=20) as plain:
         with node.tls.wrap_socket(plain, server_hostname="127.0.0.1") as reader:
             reader.sendall(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n")
@@ -119,19 +132,45 @@ def test_files_that_are_wrong_end_the_start():
     equal(half.start().wait_exit(), 64, "exit code without a key")
 
 
+def test_the_nightly_backup_is_whole_or_not_there():
+    authority, tokens = Authority(), TokenFile()
+    authority.make("n1,127.0.0.1")
+    node = single(authority, "--tokens", tokens.path)
+    node.secret = tokens.secrets["root"]
+    node.start().wait_ready()
+    home = pathlib.Path(ROOT, unique("nightly"))
+    (home / "bin").mkdir(parents=True)
+    secret = home / "secret"
+    kept = ["baton-2026-01-02.backup", "baton-2026-01-03.backup"]
+    for name in ["baton-2026-01-01.backup", *kept]:
+        (home / name).touch()
+    environment = {"PATH": f"{home}/bin:{os.environ['PATH']}", "BATON_CA_FILE": authority.file("ca.pem"), "BATON_TOKEN_FILE": str(secret),
+                   "BATON_ENDPOINT": f"https://127.0.0.1:{free_port()},https://127.0.0.1:{node.http_port}"}  # fmt: skip
+
+    def run(code, batond, token):
+        (home / "bin/batond").unlink(missing_ok=True)
+        (home / "bin/batond").symlink_to(batond)
+        secret.write_text(token, encoding="ascii")
+        done = subprocess.run([MAKE_CERTS.with_name("backup.sh"), home, "3"], env=environment, capture_output=True, text=True, check=False)
+        equal(done.returncode, code, f"exit code: {done.stderr}")
+        return sorted(path.name for path in home.glob("baton-*"))
+
+    equal(run(1, harness.BATOND, "of nobody"), ["baton-2026-01-01.backup", *kept], "with a wrong token")
+    equal(run(1, "/bin/false", node.secret), ["baton-2026-01-01.backup", *kept], "when inspect finds damage")
+    *older, newest = run(0, harness.BATOND, node.secret)
+    equal(older, kept, "the oldest has gone")
+    equal(inspect(str(home / newest))["kind"], "backup", newest)
+
+
 # ---- between nodes ----
 
 
 class Guarded(Cluster):
-    """Three nodes behind mutual TLS, each with a certificate of its own."""
+    """Three nodes behind mutual TLS."""
 
     def __init__(self, authority):
         super().__init__()
-        authority.make(*(f"{node.name},127.0.0.1" for node in self.nodes))
-        for node in self.nodes:
-            node.tls = authority.context()
-            node.flags += ["--tls-ca", authority.file("ca.pem"), "--tls-cert", authority.file(f"{node.name}.pem"),
-                           "--tls-key", authority.file(f"{node.name}.key")]  # fmt: skip
+        authority.guard(self)
 
 
 def test_a_cluster_behind_tls():

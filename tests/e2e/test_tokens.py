@@ -41,8 +41,8 @@ class TokenFile:
 class Guarded(Cluster):
     """A cluster with tokens; requests bring the admin's unless they say otherwise."""
 
-    def __init__(self, tokens, **named):
-        super().__init__(flags=["--tokens", tokens.path], **named)
+    def __init__(self, tokens, flags=(), **named):
+        super().__init__(flags=["--tokens", tokens.path, *flags], **named)
         self.tokens = tokens
         for node in self.nodes:
             node.secret = tokens.secrets["root"]
@@ -156,7 +156,8 @@ def test_prefixes_cover_what_is_done_and_shown():
             for path in (f"/locks/db.{prefix}", f"/schedules/db.{prefix}", f"/schedules/db.{prefix}/runs", "/groups/db",
                          "/freezes/db.*", f"/events?schedule=db.{prefix}"):  # fmt: skip
                 equal(node.request("GET", path, headers=as_app).code, "forbidden", path)
-            metrics = node.request("GET", "/metrics", headers=as_app).body.decode()
+            metrics = cluster.leader().request("GET", "/metrics", headers=as_app).body.decode()
+            equal(set(re.findall(r'scope="([^"]*)"', metrics)), {"*", "app.x*", "we*"}, "freezes in the metrics")
             equal(set(re.findall(r'schedule="([^"]*)"', metrics)), {f"app.{prefix}", f"web.{prefix}"}, "in the metrics")
             check("\nbaton_schedules_left_out 1\n" in metrics, "the others are counted")
 

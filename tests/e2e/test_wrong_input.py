@@ -136,7 +136,7 @@ def test_wrong_types_and_sizes():
 
 def test_unknown_methods_and_paths():
     for method, path, status, code in (
-        ("GET", "/", 404, "not_found"), ("GET", "/nothing", 404, "not_found"), ("GET", "/locks/a/b/c", 404, "not_found"),
+        ("GET", "/nothing", 404, "not_found"), ("GET", "/locks/a/b/c", 404, "not_found"),
         ("POST", "/locks/a/renews", 404, "not_found"), ("GET", "//locks/a", 404, "not_found"),
         ("PATCH", "/locks/a", 405, "method_not_allowed"), ("PUT", "/locks/a", 405, "method_not_allowed"),
         ("BREW", "/locks/a", 405, "method_not_allowed"), ("head", "/health", 405, "method_not_allowed"), ("GET", "/locks/a/renew", 405, "method_not_allowed"),

@@ -11,5 +11,5 @@ foreach(part covered service routes health metrics events waiting groups schedul
 endforeach()
 set(tool ${PROJECT_SOURCE_DIR}/server/node)
 baton_test(test_node_tool SOURCES test_tool.c ${tool}/tool.c ${tool}/tool_found.c ${tool}/tool_health_curl.c
-                   ${tool}/tool_inspect.c ${tool}/tool_restore.c ${tool}/report.c
+                   ${tool}/tool_inspect.c ${tool}/tool_reboots.c ${tool}/tool_restore.c ${tool}/report.c
            LINK baton_node baton_replica baton_storage PkgConfig::CMOCKA PkgConfig::CURL LABELS node)

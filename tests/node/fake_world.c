@@ -319,6 +319,11 @@ size_t http_connections(const struct http_server *server)
     return server->connections;
 }
 
+int64_t http_certificate_expiry_s(const struct http_server *server)
+{
+    return server->certificate_expiry_s;
+}
+
 /* ---- the loop ---- */
 
 struct timer {

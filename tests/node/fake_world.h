@@ -82,6 +82,7 @@ struct storage {
 
 struct http_server {
     size_t connections;
+    int64_t certificate_expiry_s;
 };
 
 /* Takes the oldest operation from the queue and calls its done. */

@@ -149,6 +149,24 @@ static void a_host_of_any_length_and_bytes_is_looked_at_safely(void **state)
     assert_non_null(browser_refuse(&headers, names, 1));
 }
 
+/* Somebody clicks a link to a page of ours, wherever that link stands; names are looked at all the same. */
+static void a_link_of_another_site_may_open_a_page(void **state)
+{
+    (void)state;
+    struct browser_headers headers = {
+        .host = slice_of("localhost:7420"),
+        .sec_fetch_site = slice_of("cross-site"),
+        .has_sec_fetch = true,
+        .opens_page = true,
+    };
+    assert_null(browser_refuse(&headers, no_hosts, 0));
+    headers.host = slice_of("evil.example");
+    assert_non_null(browser_refuse(&headers, no_hosts, 0));
+    headers.host = slice_of("localhost:7420");
+    headers.origin = slice_of("http://evil.example"); /* what is only opened has none */
+    assert_non_null(browser_refuse(&headers, no_hosts, 0));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -158,6 +176,7 @@ int main(void)
         cmocka_unit_test(browsers_may_use_no_name_that_is_not_ours),
         cmocka_unit_test(headers_that_stand_twice_are_refused_for_browsers_only),
         cmocka_unit_test(any_name_will_do_when_tokens_are_on),
+        cmocka_unit_test(a_link_of_another_site_may_open_a_page),
         cmocka_unit_test(a_host_of_any_length_and_bytes_is_looked_at_safely),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

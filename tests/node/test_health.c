@@ -106,6 +106,8 @@ static void what_should_be_looked_at_is_degraded(void **state)
     status->reserve_ok = false; /* all are named, */
     assert_health(&rig, (struct wanted){200, "degraded", "\"member_unreachable: "});
     assert_health(&rig, (struct wanted){200, "degraded", "\"disk_reserve: "});
+    status->no_growth = true; /* the worst of them first */
+    assert_health(&rig, (struct wanted){200, "degraded", "[\"leader_disk: n2 leads and has no disk reserve left"});
     status->ready = false; /* also those that are not why it can't serve */
     assert_health(&rig, (struct wanted){503, "unavailable", "\"disk_reserve: "});
     rig_close(&rig);

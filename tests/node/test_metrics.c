@@ -59,6 +59,13 @@ static uint64_t number_of(struct rig *rig, const char *series)
     return strtoull(value, NULL, 10);
 }
 
+/* What every node knows alike is told by the leader. */
+static void rig_open_leading(struct rig *rig)
+{
+    rig_open(rig, LIMIT_REQUESTS);
+    rig->replica.status.role = REPLICA_LEADER;
+}
+
 static void ask_applied(struct rig *rig, const char *const request[3], const struct outcome *outcome)
 {
     struct exchange exchange;
@@ -95,6 +102,7 @@ static void every_family_is_there_from_the_start(void **state)
         {"baton_disk_io_info", "gauge"},
         {"baton_disk_free_bytes", "gauge"},
         {"baton_disk_low", "gauge"},
+        {"baton_disk_full", "gauge"},
         {"baton_disk_log_bytes", "gauge"},
         {"baton_lock_acquire_total", "counter"},
         {"baton_lock_renewals_total", "counter"},
@@ -108,6 +116,8 @@ static void every_family_is_there_from_the_start(void **state)
         {"baton_groups", "gauge"},
         {"baton_freezes", "gauge"},
         {"baton_state_bytes", "gauge"},
+        {"baton_reboot_locks", "gauge"},
+        {"baton_reboot_lock_oldest_timestamp_seconds", "gauge"},
         {"baton_events_total", "counter"},
         {"baton_event_readers", "gauge"},
         {"baton_http_requests_total", "counter"},
@@ -129,11 +139,24 @@ static void every_family_is_there_from_the_start(void **state)
         {"baton_schedule_overdue", "gauge"},
         {"baton_schedule_frozen", "gauge"},
         {"baton_schedules_left_out", "gauge"},
+        {"baton_schedule_consecutive_failures", "gauge"},
+        {"baton_schedule_last_expiry_timestamp_seconds", "gauge"},
+        {"baton_schedule_estimate_risky", "gauge"},
+        {"baton_schedule_oldest_lock_timestamp_seconds", "gauge"},
+        {"baton_schedule_near_deadline", "gauge"},
+        {"baton_raft_voters", "gauge"},
+        {"baton_raft_voters_reachable", "gauge"},
+        {"baton_freeze_created_timestamp_seconds", "gauge"},
+        {"baton_lock_forced_releases_total", "counter"},
+        {"baton_last_backup_timestamp_seconds", "gauge"},
+        {"baton_tls_certificate_expiry_timestamp_seconds", "gauge"},
     };
     struct rig rig;
     struct exchange exchange;
-    struct replica_member_status members[] = {{.name = "n1", .is_self = true}, {.name = "n2"}};
-    rig_open(&rig, LIMIT_REQUESTS);
+    struct replica_member_status members[] = {{.name = "n1", .role = "voter", .is_self = true},
+                                              {.name = "n2", .role = "voter"}};
+    rig_open_leading(&rig);
+    rig.http.certificate_expiry_s = 2000000000;
     rig.replica.status.members = members;
     rig.replica.status.n_members = 2;
     rig_ask(&rig, &exchange, "GET", "/metrics", "");
@@ -308,6 +331,7 @@ static void a_revoked_run_is_counted_once(void **state)
     struct outcome lost = {.code = OUTCOME_LOCK_LOST};
     ask_applied(&rig, revoke, &lost);
     assert_series(&rig, "baton_lock_revocations_total", "2");
+    assert_series(&rig, "baton_lock_forced_releases_total", "2");
     rig_close(&rig);
 }
 
@@ -335,7 +359,7 @@ static void the_table_is_counted(void **state)
 {
     (void)state;
     struct rig rig;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     assert_series(&rig, "baton_locks_held", "0");
     struct command put = {
         .kind = COMMAND_PUT_SCHEDULE,
@@ -367,6 +391,11 @@ static void the_table_is_counted(void **state)
     rig_apply(&rig, 4, &freeze);
     assert_series(&rig, "baton_groups", "1");
     assert_series(&rig, "baton_freezes", "1");
+    assert_series(&rig, "baton_freeze_created_timestamp_seconds{scope=\"*\"}", "1700000000.004000000");
+    rig.replica.status.role = REPLICA_FOLLOWER;
+    assert_series(&rig, "baton_groups", "");
+    assert_series(&rig, "baton_freeze_created_timestamp_seconds{scope=\"*\"}", "");
+    assert_true(number_of(&rig, "baton_state_bytes") > before); /* of its own copy */
     rig_close(&rig);
 }
 
@@ -379,7 +408,7 @@ static void events_and_who_listens_are_counted(void **state)
         .kind = EVENT_EXPIRED,
         .index = 1,
         .run = {.schedule_id = slice_of("a"), .holder = slice_of("h"), .late_outcome = RUN_OUTCOME_NONE}};
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     assert_series(&rig, "baton_events_total{kind=\"expired\"}", "0");
     assert_series(&rig, "baton_events_total{kind=\"freeze\"}", "0");
     service_record_event(rig.service, &event);
@@ -422,6 +451,8 @@ static void the_replica_is_shown(void **state)
     assert_series(&rig, "baton_rules_version", "2");
     assert_series(&rig, "baton_operations_queued", "9");
     assert_series(&rig, "baton_waiting_requests", "8");
+    status->role = REPLICA_FOLLOWER;
+    assert_series(&rig, "baton_waiting_requests", "");
     status->leader = NULL;
     assert_series(&rig, "baton_raft_has_leader", "0");
     rig_close(&rig);
@@ -448,6 +479,26 @@ static void each_other_member_has_its_last_contact(void **state)
     rig_close(&rig);
 }
 
+static void the_leader_counts_the_voters_that_it_reaches(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct replica_member_status members[] = {
+        {.name = "n1", .role = "voter", .is_self = true, .reachable = true},
+        {.name = "n2", .role = "voter", .reachable = true},
+        {.name = "n3", .role = "voter"},
+        {.name = "n4", .role = "spare", .reachable = true},
+    };
+    rig_open_leading(&rig);
+    rig.replica.status.members = members;
+    rig.replica.status.n_members = 4;
+    assert_series(&rig, "baton_raft_voters", "3");
+    assert_series(&rig, "baton_raft_voters_reachable", "2");
+    rig.replica.status.role = REPLICA_FOLLOWER;
+    assert_series(&rig, "baton_raft_voters_reachable", "");
+    rig_close(&rig);
+}
+
 static void the_disk_is_shown(void **state)
 {
     (void)state;
@@ -458,6 +509,7 @@ static void the_disk_is_shown(void **state)
                                                    .log_mode = "pool",
                                                    .free_bytes = 1000,
                                                    .space_low = true,
+                                                   .reserve_ok = true,
                                                    .log_bytes_since_snapshot = 4096};
     histogram_add(&writes, 50000);
     histogram_add(&writes, 2000000);
@@ -466,6 +518,9 @@ static void the_disk_is_shown(void **state)
     assert_series(&rig, "baton_disk_io_info{mode=\"aio\"}", "");
     assert_series(&rig, "baton_disk_free_bytes", "1000");
     assert_series(&rig, "baton_disk_low", "1");
+    assert_series(&rig, "baton_disk_full", "0");
+    rig.storage.figures.reserve_ok = false;
+    assert_series(&rig, "baton_disk_full", "1");
     assert_series(&rig, "baton_disk_log_bytes", "4096");
     assert_series(&rig, "baton_disk_write_duration_seconds_bucket{le=\"0.00005\"}", "1");
     assert_series(&rig, "baton_disk_write_duration_seconds_bucket{le=\"0.001\"}", "1");
@@ -494,7 +549,7 @@ static void requests_are_counted_by_method_route_and_code(void **state)
         {"PUT", "/locks/x", "", "{method=\"PUT\",route=\"/locks/{schedule_id}\",code=\"405\"}"},
         {"BREW", "/health", "", "{method=\"other\",route=\"/health\",code=\"405\"}"},
         {"GET", "/some/client's/name", "", "{method=\"GET\",route=\"none\",code=\"404\"}"},
-        {"BREW", "/", "", "{method=\"other\",route=\"none\",code=\"404\"}"},
+        {"BREW", "/nowhere", "", "{method=\"other\",route=\"none\",code=\"404\"}"},
     };
     rig_open(&rig, LIMIT_REQUESTS);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -567,6 +622,9 @@ static void the_node_itself_is_shown(void **state)
     service_note_turn(rig.service, UINT64_C(1500000000));
     assert_series(&rig, "baton_build_info{version=\"" BATON_VERSION "\"}", "1");
     assert_series(&rig, "baton_http_connections", "17");
+    assert_series(&rig, "baton_tls_certificate_expiry_timestamp_seconds", "");
+    rig.http.certificate_expiry_s = 1800000000;
+    assert_series(&rig, "baton_tls_certificate_expiry_timestamp_seconds", "1800000000");
     assert_series(&rig, "baton_log_lines_dropped_total", "3");
     assert_series(&rig, "baton_requests_in_flight", "1"); /* the scrape itself */
     assert_series(&rig, "baton_loop_stall_seconds_bucket{le=\"0.0001\"}", "1");
@@ -652,6 +710,7 @@ int main(void)
         cmocka_unit_test(events_and_who_listens_are_counted),
         cmocka_unit_test(the_replica_is_shown),
         cmocka_unit_test(each_other_member_has_its_last_contact),
+        cmocka_unit_test(the_leader_counts_the_voters_that_it_reaches),
         cmocka_unit_test(the_disk_is_shown),
         cmocka_unit_test(requests_are_counted_by_method_route_and_code),
         cmocka_unit_test(what_never_becomes_a_request_is_counted_as_well),

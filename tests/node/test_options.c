@@ -186,6 +186,7 @@ static void what_is_not_understood_is_refused_by_name(void **state)
         {"--join h:7420", "--join"},
         {"--join http://h:7420,", "--join"},
         {"--join http://", "--join"},
+        {"--rejoin h:7420", "--rejoin"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct options options;
@@ -386,6 +387,28 @@ static void a_key_file_must_be_long_enough_and_private(void **state)
     }
 }
 
+static void another_key_goes_with_the_first(void **state)
+{
+    (void)state;
+    struct options options;
+    struct error_text error;
+    char path[64];
+    char line[192];
+    key_file_make(path, 32, 0600);
+    (void)snprintf(line, sizeof line, "--cluster-key-also %s", path);
+    assert_int_equal(parse(&options, line, &error), OPTIONS_WRONG);
+    assert_non_null(strstr(error.text, "--cluster-key-file"));
+    options_close(&options);
+    (void)snprintf(line, sizeof line, "--cluster-key-also %s --cluster-key-file %s", path, path);
+    assert_int_equal(parse(&options, line, &error), OPTIONS_RUN);
+    assert_int_equal(options.cluster_key_also_len, 32);
+    options_close(&options);
+    for (size_t at = 0; at < sizeof options.cluster_key_also; at++) {
+        assert_int_equal(options.cluster_key_also[at], 0);
+    }
+    assert_int_equal(unlink(path), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -398,6 +421,7 @@ int main(void)
         cmocka_unit_test(who_joins_others_can_be_found_by_them),
         cmocka_unit_test(beyond_loopback_protection_is_demanded),
         cmocka_unit_test(a_key_file_must_be_long_enough_and_private),
+        cmocka_unit_test(another_key_goes_with_the_first),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -13,6 +13,13 @@
 #include "node/schedule_metrics.h"
 #include "service_rig.h"
 
+/* Only the leader tells of schedules. */
+static void rig_open_leading(struct rig *rig)
+{
+    rig_open(rig, LIMIT_REQUESTS);
+    rig->replica.status.role = REPLICA_LEADER;
+}
+
 static void put_policy(struct rig *rig, const char *schedule, uint64_t expected_every_ms)
 {
     struct command command = {
@@ -33,7 +40,7 @@ static void put_policies(struct rig *rig, size_t n)
     }
 }
 
-static void run_succeeds(struct rig *rig, const char *schedule, uint64_t took_ms)
+static uint64_t grant(struct rig *rig, const char *schedule, uint64_t at_ms)
 {
     struct lock_table_counts counts;
     struct command acquire = {
@@ -45,13 +52,16 @@ static void run_succeeds(struct rig *rig, const char *schedule, uint64_t took_ms
                     .ttl_ms = 60000},
     };
     lock_table_count(rig->replica.table, &counts);
-    rig_apply(rig, 2000, &acquire);
+    rig_apply(rig, at_ms, &acquire);
+    return counts.next_token;
+}
+
+static void run_succeeds(struct rig *rig, const char *schedule, uint64_t took_ms)
+{
+    uint64_t token = grant(rig, schedule, 2000);
     struct command release = {
         .kind = COMMAND_RELEASE,
-        .release = {.schedule_id = slice_of(schedule),
-                    .token = counts.next_token,
-                    .has_outcome = true,
-                    .outcome = RUN_SUCCEEDED},
+        .release = {.schedule_id = slice_of(schedule), .token = token, .has_outcome = true, .outcome = RUN_SUCCEEDED},
     };
     rig_apply(rig, 2000 + took_ms, &release);
 }
@@ -89,7 +99,7 @@ static void a_schedule_with_a_policy_is_told_of(void **state)
     (void)state;
     struct rig rig;
     struct exchange exchange;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     rig.replica.now_ms = 2000;
     rig_use_newest_rules(&rig);
     put_policy(&rig, "a:b@c~d-e.f_g", 5000);
@@ -119,13 +129,66 @@ static void a_schedule_with_a_policy_is_told_of(void **state)
     rig_close(&rig);
 }
 
+static void a_lock_is_near_its_deadline_in_the_last_fifth_of_its_time(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct exchange exchange;
+    static const struct command tick = {.kind = COMMAND_NOOP};
+    static const struct {
+        uint64_t at_ms;
+        const char *near;
+    } rows[] = {{1000, "0"}, {49000, "0"}, {49001, "1"}, {60999, "1"}, {61000, "0"}};
+    rig_open_leading(&rig);
+    put_policy(&rig, "a", 0);
+    struct command put = {
+        .kind = COMMAND_PUT_SCHEDULE,
+        .put_schedule = {.schedule_id = slice_of("a"),
+                         .policy = {.margin_ms = 30000, .max_ttl_ms = 90000, .slots = 1, .max_attempts = 3}},
+    };
+    rig_apply(&rig, 1000, &put);
+    scrape(&rig, &exchange);
+    assert_line(&exchange, "baton_schedule_near_deadline{schedule=\"a\"} 0", true);
+    assert_int_equal(samples(&exchange, "baton_schedule_oldest_lock_timestamp_seconds"), 0);
+    exchange_close(&exchange);
+    (void)grant(&rig, "a", 1000);
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        char line[128];
+        rig_apply(&rig, rows[i].at_ms, &tick);
+        scrape(&rig, &exchange);
+        (void)snprintf(line, sizeof line, "baton_schedule_near_deadline{schedule=\"a\"} %s", rows[i].near);
+        assert_line(&exchange, line, true);
+        assert_line(&exchange, "baton_schedule_oldest_lock_timestamp_seconds{schedule=\"a\"} 1700000001.000000000",
+                    rows[i].at_ms < 61000);
+        exchange_close(&exchange);
+    }
+    scrape(&rig, &exchange);
+    assert_line(&exchange, "baton_schedule_last_expiry_timestamp_seconds{schedule=\"a\"} 1700000061.000000000", true);
+    assert_line(&exchange, "baton_schedule_consecutive_failures{schedule=\"a\"} 1", true);
+    exchange_close(&exchange);
+    rig_close(&rig);
+}
+
+static void a_follower_leaves_it_to_the_leader(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct exchange exchange;
+    rig_open(&rig, LIMIT_REQUESTS);
+    put_policy(&rig, "a", 0);
+    scrape(&rig, &exchange);
+    assert_int_equal(samples(&exchange, "baton_schedule_overdue"), 0);
+    exchange_close(&exchange);
+    rig_close(&rig);
+}
+
 static void a_scrape_of_many_takes_many_turns(void **state)
 {
     (void)state;
     struct rig rig;
     struct exchange exchange;
     size_t turns = 0;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     put_policies(&rig, 4 * SCHEDULE_METRICS_PORTION);
     rig_ask(&rig, &exchange, "GET", "/metrics", "");
     while (exchange.answers == 0) {
@@ -148,7 +211,7 @@ static void scrapes_at_the_same_time_are_gathered_for_once(void **state)
     struct rig rig;
     struct exchange exchanges[3];
     struct exchange late;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     put_policies(&rig, 2 * SCHEDULE_METRICS_PORTION);
     rig_ask(&rig, &exchanges[0], "GET", "/metrics", "");
     assert_true(fake_loop_turn(&rig.world));
@@ -175,7 +238,7 @@ static void past_the_bound_of_schedules_they_are_counted(void **state)
     (void)state;
     struct rig rig;
     struct exchange exchange;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     put_policies(&rig, LIMIT_METRIC_SCHEDULES);
     scrape(&rig, &exchange);
     assert_line(&exchange, "baton_schedules_left_out 0", true);
@@ -199,7 +262,7 @@ static void the_table_may_be_replaced_or_gone_meanwhile(void **state)
     (void)state;
     struct rig rig;
     struct exchange exchange;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     put_policies(&rig, 3 * SCHEDULE_METRICS_PORTION);
     rig_ask(&rig, &exchange, "GET", "/metrics", "");
     assert_true(fake_loop_turn(&rig.world));
@@ -228,7 +291,7 @@ static void a_node_that_stops_answers_with_what_is_gathered(void **state)
     struct rig rig;
     struct exchange exchanges[2];
     struct exchange late;
-    rig_open(&rig, LIMIT_REQUESTS);
+    rig_open_leading(&rig);
     put_policies(&rig, 3 * SCHEDULE_METRICS_PORTION);
     rig_ask(&rig, &exchanges[0], "GET", "/metrics", "");
     rig_ask(&rig, &exchanges[1], "GET", "/metrics", "");
@@ -252,6 +315,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_schedule_with_a_policy_is_told_of),
+        cmocka_unit_test(a_lock_is_near_its_deadline_in_the_last_fifth_of_its_time),
+        cmocka_unit_test(a_follower_leaves_it_to_the_leader),
         cmocka_unit_test(a_scrape_of_many_takes_many_turns),
         cmocka_unit_test(scrapes_at_the_same_time_are_gathered_for_once),
         cmocka_unit_test(past_the_bound_of_schedules_they_are_counted),

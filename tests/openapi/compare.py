@@ -10,10 +10,15 @@ itself: every kind of difference has to be noticed.
 
 import copy
 import json
+import pathlib
 import subprocess
 import sys
 
-from contract import Contract, schemas_below
+import jsonschema
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "openapi"))
+
+from contract import COMPONENT, Contract, schemas_below  # noqa: E402
 
 # Codes of the server's table that no answer of this version has.
 ANSWERED_BY_NOTHING = {"internal": "would be a bug"}
@@ -25,7 +30,11 @@ CODES_OF_KIND = {
     "read": {"overloaded", "not_ready", "no_leader"},
     "write": {"overloaded", "not_ready", "no_leader", "outcome_unknown"},
     "stream": {"overloaded", "not_ready"},
+    "file": {"overloaded"},
 }
+# Another protocol's, whose errors and bodies have a form of their own: tests/api/test_fleetlock.c and tests/e2e/test_fleetlock.py.
+OTHERS = {"/v1/pre-reboot", "/v1/steady-state"}
+PROBLEM = "application/problem+json"
 DOUBTS = set().union(*CODES_OF_KIND.values())
 
 
@@ -63,6 +72,8 @@ def compare_route(route, operation):
         yield f"query parameter {name} is only {'built' if name in parameters else 'described'}"
     if route["access"] != (operation.role or "open"):
         yield f"it is for {route['access']} as it is built, for {operation.role or 'open'} as it is described"
+    if operation.path in OTHERS:
+        return
     refusals = {(401, "unauthenticated"), (429, "too_many_failures")} & codes_of(operation)
     if len(refusals) != (0 if operation.role is None else 2):
         yield "401 and 429 go with a role"
@@ -126,6 +137,25 @@ def compare_codes(server, contract):
         yield f"outcome {outcome} of core has no code"
 
 
+def answers(contract):
+    """(where it is, answer) of every answer there is."""
+    for operation in contract.operations:
+        yield from ((f"{operation.name}: answer {status}", response) for status, response in operation.responses.items())
+    yield from ((f"outside: answer {status}", response) for status, response in contract.outside.items())
+
+
+def compare_examples(server, contract):
+    """Each code is shown, under the title that the server gives it."""
+    titles = {row["code"]: row["title"] for row in server["codes"]}
+    for place, response in answers(contract):
+        shown = {example["value"]["code"]: example["value"]["title"] for example in response.examples.get(PROBLEM, {}).values()}
+        for code in sorted(shown.keys() ^ response.problems.keys()):
+            yield f"{place}: {code} {'has no example' if code in response.problems else 'is only an example'}"
+        for code, title in shown.items():
+            if title != titles.get(code):
+                yield f"{place}: the title of {code} is {titles.get(code)!r} as it is built, {title!r} in its example"
+
+
 def compare_events(server, contract):
     """Each kind, with the members of its data: that these are all required is complained of below."""
     streams = [response for operation in contract.operations for response in operation.responses.values() if response.events]
@@ -169,6 +199,8 @@ def complain_of_problem(status, code, schema):
 
 
 def complain_of_operation(operation):
+    if operation.path in OTHERS:
+        return
     places = [(f"parameter {name}", name, parameter["schema"])
               for name, parameter in [*operation.query.items(), *operation.headers.items()]]  # fmt: skip
     if operation.body is not None:
@@ -191,10 +223,23 @@ def complain_of_operation(operation):
             yield from (f"{where} {text}" for text in complain_of_schema(last, described))
 
 
+def complain_of_examples(contract):
+    """Each is what its schema asks for."""
+    for place, response in answers(contract):
+        for kind, examples in response.examples.items():
+            if kind == "application/json" and COMPONENT in response.content[kind] and response.status < 300 and not examples:
+                yield f"{place} has no example"
+            validator = jsonschema.Draft202012Validator(response.content[kind])
+            for name, example in examples.items():
+                error = jsonschema.exceptions.best_match(validator.iter_errors(example["value"]))
+                if error is not None:
+                    yield f"{place}, example {name}: {error.json_path}: {error.message}"[:400]
+
+
 def compare(server, contract):
     return [
         *compare_versions(server, contract), *compare_routes(server, contract), *compare_codes(server, contract),
-        *compare_events(server, contract),
+        *compare_examples(server, contract), *compare_events(server, contract),
         *(f"{operation.name}: {text}" for operation in contract.operations for text in complain_of_operation(operation)),
     ]  # fmt: skip
 
@@ -241,8 +286,9 @@ def differences(server):
     yield changed(lambda other: other["events"]["granted"]["data"].update(x=1))
     yield changed(lambda other: other["events"]["policy"]["data"].pop("group"))
     yield changed(lambda other: other["codes"].pop())
-    yield changed(lambda other: other["codes"].append({"code": "x", "status": 400}))
+    yield changed(lambda other: other["codes"].append({"code": "x", "status": 400, "title": "x"}))
     yield changed(lambda other: other["codes"][0].update(status=499))
+    yield changed(lambda other: other["codes"][0].update(title="x"))
     yield changed(lambda other: other["outcomes"].append("x"))
 
 
@@ -259,7 +305,10 @@ GAPS = (
     "\n              token: {$ref: \"#/components/schemas/Token\"}",
     "\n          default: null",
     ", schedules, deleted",
+    "\n            lock_lost: {$ref: \"#/components/examples/lock_lost\"}",
 )
+# What no example may have, instead of what it has.
+WRONG = (("\n        holder: host-b", "\n        holder: host b"), ("\n        remaining_ms: 540000", ""), ("\n        maximum_ms:", "\n        most_ms:"))
 
 
 def self_test(server, contract):
@@ -269,13 +318,15 @@ def self_test(server, contract):
     for gap in GAPS:
         other = Contract(contract.text.replace(gap, "", 1))
         assert len(compare(server, other)) > len(known), f"nobody missed {gap.strip()!r}"
+    for right, wrong in WRONG:
+        assert any(complain_of_examples(Contract(contract.text.replace(right, wrong, 1)))), f"{wrong!r} wasn't noticed"
 
 
 def main():
     contract = Contract()
     server = json.loads(subprocess.run([sys.argv[1]], stdout=subprocess.PIPE, check=True).stdout)
     self_test(server, contract)
-    wrong = compare(server, contract)
+    wrong = [*compare(server, contract), *complain_of_examples(contract)]
     for text in wrong:
         print(text)
     print(f"{len(contract.operations)} operations, {len(wrong)} differences")

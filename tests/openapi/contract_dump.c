@@ -17,6 +17,8 @@ static const char *kind_name(enum api_kind kind)
         return "write";
     case API_KIND_STREAM:
         return "stream";
+    case API_KIND_FILE:
+        return "file";
     }
     return "unknown";
 }
@@ -74,7 +76,8 @@ static void print_codes(void)
     const struct api_code_row *rows = api_code_rows(&n);
     printf("\"codes\": [");
     for (size_t i = 0; i < n; i++) {
-        printf("%s\n  {\"code\": \"%s\", \"status\": %u}", i == 0 ? "" : ",", rows[i].code, rows[i].status);
+        printf("%s\n  {\"code\": \"%s\", \"status\": %u, \"title\": \"%s\"}", i == 0 ? "" : ",", rows[i].code,
+               rows[i].status, rows[i].title);
     }
     printf("],\n");
 }

@@ -154,6 +154,7 @@ void member_open(struct member *member, const struct member_options *options)
         .http_address = http_address,
         .raft_address = options->introduces ? raft_address : NULL,
         .cluster_key = slice_of(options->key),
+        .cluster_key_also = slice_of(options->key_also),
         .stall_ms = 600,
         .handlers = &handlers,
         .arg = member,

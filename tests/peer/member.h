@@ -30,6 +30,7 @@ struct member_options {
     unsigned number;
     uint8_t run;                /* of its process */
     const char *key;            /* NULL: none */
+    const char *key_also;       /* likewise */
     const char *name;           /* NULL: n<number> */
     const uint8_t *incarnation; /* NULL: its own */
     bool introduces;            /* its hello says its id, which is its number, and where it is */

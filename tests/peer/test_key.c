@@ -447,6 +447,37 @@ static void test_wrong_key_is_refused(void **state)
     different_keys(TEST_KEY, TEST_KEY "and more", "its proof is wrong: it has another cluster key", NULL);
 }
 
+/* Three rounds over all members: the next key is taken as well, it is used while the last one still is taken, and it is the only
+ * one. Whoever is at most a round apart hears the other, whichever of them dials. */
+static void test_keys_change_one_member_after_the_other(void **state)
+{
+    (void)state;
+    static const char next[] = "fedcba9876543210fedcba9876543210";
+    static const struct {
+        const char *key, *also;
+    } rounds[] = {{TEST_KEY, NULL}, {TEST_KEY, next}, {next, TEST_KEY}, {next, NULL}};
+    for (size_t i = 0; i < 4; i++) {
+        for (size_t j = i > 0 ? i - 1 : 0; j < 4 && j <= i + 1; j++) {
+            struct world world;
+            struct member members[2];
+            const struct member_options first = {
+                .world = &world, .number = 1, .key = rounds[i].key, .key_also = rounds[i].also};
+            const struct member_options second = {
+                .world = &world, .number = 2, .key = rounds[j].key, .key_also = rounds[j].also};
+            world_open(&world);
+            member_open_half(&members[0], &first);
+            member_open_half(&members[1], &second);
+            world_advance(&world, 1000); /* the first dial may have found nobody */
+            assert_true(peer_is_up(members[0].peers[2]) && peer_is_up(members[1].peers[1]));
+            buffer_clear(&members[1].events);
+            assert_true(member_send_vote(&members[0], 2, 7));
+            world_run(&world);
+            expect_events(&members[1], "n1 request_vote 7\n");
+            members_close(members, 2);
+        }
+    }
+}
+
 /* A frame that comes back to its sender is refused for its kind already; were it not, the tag would be another one. */
 static void test_each_direction_has_a_key_of_its_own(void **state)
 {
@@ -504,6 +535,7 @@ int main(void)
         cmocka_unit_test(test_a_whole_recorded_session_is_worth_nothing),
         cmocka_unit_test(test_key_against_no_key_is_refused_and_both_say_so),
         cmocka_unit_test(test_wrong_key_is_refused),
+        cmocka_unit_test(test_keys_change_one_member_after_the_other),
         cmocka_unit_test(test_each_direction_has_a_key_of_its_own),
         cmocka_unit_test(test_key_of_less_than_32_bytes_is_no_key),
     };

@@ -267,6 +267,44 @@ static void quiet_cluster_ticks_each_minute_and_a_busy_one_each_second(void **st
     cluster_close(&cluster);
 }
 
+static bool all_say(struct cluster *cluster, bool no_growth)
+{
+    for (unsigned i = 0; i < cluster->n; i++) {
+        if (node_status(&cluster->nodes[i]).no_growth != no_growth) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool all_know_that_nothing_grows(void *arg)
+{
+    return all_say(arg, true);
+}
+
+static bool all_know_that_it_grows(void *arg)
+{
+    return all_say(arg, false);
+}
+
+/* Though nobody asks for anything: what the leader's disk is like comes with entries only. */
+static void every_member_soon_knows_that_the_leaders_disk_is_full(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = begin(&cluster, 435);
+    struct sim_disk *disk = leader->sim->disk;
+    assert_true(all_say(&cluster, false));
+    sim_disk_set_capacity(disk, sim_disk_used(disk));
+    cluster_wait(&cluster, 5000, all_know_that_nothing_grows, &cluster, "all to know of the full disk");
+    uint64_t applied = leader->applied;
+    cluster_run(&cluster, 50000);
+    assert_in_range(leader->applied - applied, 0, 1); /* once is enough */
+    sim_disk_set_capacity(disk, sim_disk_used(disk) + (UINT64_C(1) << 30));
+    cluster_wait(&cluster, 5000, all_know_that_it_grows, &cluster, "all to know of its space");
+    cluster_close(&cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -278,6 +316,7 @@ int main(void)
         cmocka_unit_test(expirations_are_counted_once),
         cmocka_unit_test(locks_that_end_together_end_in_portions),
         cmocka_unit_test(quiet_cluster_ticks_each_minute_and_a_busy_one_each_second),
+        cmocka_unit_test(every_member_soon_knows_that_the_leaders_disk_is_full),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,7 +1,7 @@
 """openapi/baton.yaml as Python values: its operations, with every reference resolved.
 
-`Contract` belongs to whoever holds something against the file: compare.py the server's tables, tests/e2e/openapi.py what
-real nodes are asked and answer.
+page.py makes the page at /docs of it. Tests hold something against it: tests/openapi/compare.py the server's tables,
+tests/e2e/openapi.py what real nodes are asked and answer.
 """
 
 import pathlib
@@ -9,7 +9,7 @@ import re
 
 import yaml
 
-FILE = pathlib.Path(__file__).resolve().parents[2] / "openapi" / "baton.yaml"
+FILE = pathlib.Path(__file__).resolve().with_name("baton.yaml")
 METHODS = ("get", "put", "post", "delete", "options", "head", "patch", "trace")
 COMPONENT = "x-component"  # in a resolved schema: the name of the component that it came from
 
@@ -20,7 +20,11 @@ class Response:
     def __init__(self, status, node):
         self.status = int(status)
         self.headers = node.get("headers", {})
-        self.content = {kind: media["schema"] for kind, media in node.get("content", {}).items()}
+        content = node.get("content", {})
+        self.description = node["description"]
+        self.content = {kind: media["schema"] for kind, media in content.items()}
+        # of each kind of content: name to example, which has a summary and a value
+        self.examples = {kind: media.get("examples") or {} for kind, media in content.items()}
 
     @property
     def events(self):
@@ -40,6 +44,8 @@ class Operation:
         self.method = method.upper()
         self.path = path
         self.name = node["operationId"]
+        self.tag = node["tags"][0]
+        self.summary, self.description = node["summary"], node["description"]
         self.pattern = re.compile(re.sub(r"\{[^}]*\}", "([^/]+)", re.escape(path).replace(r"\{", "{").replace(r"\}", "}")))
         parameters = [*shared, *node.get("parameters", [])]
         self.path_parameters = [parameter for parameter in parameters if parameter["in"] == "path"]
@@ -69,9 +75,8 @@ class Contract:
         self.operations = []
         for path, item in self.document["paths"].items():
             item = self._resolve(item)
-            for method in METHODS:
-                if method in item:
-                    self.operations.append(Operation(method, path, item.get("parameters", []), item[method]))
+            for method in (name for name in item if name in METHODS):
+                self.operations.append(Operation(method, path, item.get("parameters", []), item[method]))
         # answers to what no operation is for
         outside = self._resolve(self.document["x-outside"])
         self.outside = {int(status): Response(status, response) for status, response in outside.items()}
@@ -85,6 +90,8 @@ class Contract:
         if "$ref" in node:
             resolved.update(self._target(node["$ref"]))
         resolved.update({name: self._resolve(value) for name, value in node.items() if name != "$ref"})
+        if isinstance(resolved.get("pattern"), str):  # in Python `$` would let a newline follow
+            resolved["pattern"] = re.sub(r"\$$", r"\\Z", resolved["pattern"])
         return resolved
 
     def _target(self, pointer):

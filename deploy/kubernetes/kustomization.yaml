@@ -1,0 +1,13 @@
+# baton without helm: docs/kubernetes.md. First push the image, and write its name here; then
+#
+#   kubectl apply -k deploy/kubernetes
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: baton
+resources:
+  - namespace.yaml
+  - baton.yaml
+images:
+  - name: localhost/baton
+    newName: localhost/baton
+    newTag: 0.2.0

@@ -1,0 +1,11 @@
+# Jobs of this host, for /etc/baton/agent.yaml: the same on every host, and each firing runs on one of them. docs/agent.md has all
+# keys; `baton agent --config FILE --check` prints the next firings.
+endpoints: ["https://10.0.0.1:7420", "https://10.0.0.2:7420", "https://10.0.0.3:7420"]
+ca_file: /etc/baton/ca.pem
+token_file: /etc/baton/agent-token
+jobs:
+  - schedule: compaction
+    cron: "0 3 * * *"
+    command: ["/usr/bin/compact", "--all"]
+    window: 4h
+    estimate: 45m

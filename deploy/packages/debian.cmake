@@ -1,0 +1,61 @@
+# What CPack's DEB generator wants to know.
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEB_COMPONENT_INSTALL ON)
+set(CPACK_DEBIAN_PACKAGE_SOURCE baton)
+set(CPACK_DEBIAN_PACKAGE_RELEASE ${BATON_PACKAGE_RELEASE})
+set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(scripts ${CMAKE_CURRENT_SOURCE_DIR}/debian)
+
+set(CPACK_DEBIAN_BATOND_PACKAGE_NAME batond)
+set(CPACK_DEBIAN_BATOND_PACKAGE_SECTION admin)
+# batond works around defects of exactly this libraft, and refuses any other.
+set(CPACK_DEBIAN_BATOND_PACKAGE_DEPENDS "libraft0 (>= ${RAFT_HEADER_VERSION}~), libraft0 (<< ${RAFT_HEADER_VERSION}.0~)")
+set(CPACK_DEBIAN_BATOND_PACKAGE_RECOMMENDS baton)
+set(CPACK_DEBIAN_BATOND_DESCRIPTION
+    "lock service that gives each firing of a job to one node
+A small, durable lock service over HTTP and JSON, replicated by Raft over
+three or more nodes. Every machine may have the same timer: each asks baton
+first, and only the one that gets the lock runs.
+.
+This package has the server.")
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/batond/conffiles "/etc/baton/batond.env\n")
+set(CPACK_DEBIAN_BATOND_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/batond/conffiles)
+
+set(CPACK_DEBIAN_BATON_PACKAGE_NAME baton)
+set(CPACK_DEBIAN_BATON_PACKAGE_SECTION admin)
+set(CPACK_DEBIAN_BATON_PACKAGE_SUGGESTS "bash-completion, batond")
+set(CPACK_DEBIAN_BATON_DESCRIPTION
+    "runs jobs of many hosts on one of them, under the locks of batond
+Runs a command while it holds a lock, and never beyond it: from cron, from a
+timer, or by a timetable of its own. Also shows and changes what the lock
+service knows.")
+
+foreach(package batond baton)
+    string(TOUPPER ${package} upper)
+    foreach(script postinst prerm postrm)
+        configure_file(debian/${package}.${script} ${package}/${script} COPYONLY)
+        list(APPEND CPACK_DEBIAN_${upper}_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/${package}/${script})
+    endforeach()
+endforeach()
+
+set(CPACK_DEBIAN_LIBBATON0_PACKAGE_NAME libbaton0)
+set(CPACK_DEBIAN_LIBBATON0_PACKAGE_SECTION libs)
+set(CPACK_DEBIAN_LIBBATON0_DESCRIPTION
+    "locks of batond for programs in C and C++ (shared library)
+Asks the lock service for a lock before a job, and keeps it while the job
+runs.")
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/shlibs "libbaton 0 libbaton0 (>= ${PROJECT_VERSION})\n")
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/triggers "activate-noawait ldconfig\n")
+set(CPACK_DEBIAN_LIBBATON0_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/shlibs ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/triggers)
+
+set(CPACK_DEBIAN_LIBBATON_PACKAGE_NAME libbaton-dev)
+set(CPACK_DEBIAN_LIBBATON_PACKAGE_SECTION libdevel)
+# The archive wants the other two, and so does `pkg-config` even where the shared library is taken.
+set(CPACK_DEBIAN_LIBBATON_PACKAGE_DEPENDS
+    "libbaton0 (= ${PROJECT_VERSION}-${BATON_PACKAGE_RELEASE}), libcurl4-gnutls-dev, libjansson-dev")
+set(CPACK_DEBIAN_LIBBATON_DESCRIPTION
+    "locks of batond for programs in C and C++ (development files)
+Asks the lock service for a lock before a job, and keeps it while the job
+runs. This package has the headers, a static library, and what pkg-config and
+CMake need to find them.")

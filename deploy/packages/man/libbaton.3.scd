@@ -1,0 +1,66 @@
+LIBBATON(3)
+
+# NAME
+
+libbaton - locks of batond for programs in C and C\+\+
+
+# SYNOPSIS
+
+```
+#include <baton.h>        /* C */
+#include <baton.hpp>      // C++17: baton::DistributedLock
+
+cc job.c $(pkg-config --cflags --libs baton)
+```
+
+# DESCRIPTION
+
+libbaton asks the lock service *batond*(8) for a lock before a job, and keeps it while the job runs. _baton.h_ says for each function what it
+does, who owns what, and on which thread callbacks come.
+
+*baton_open*, *baton_close*
+	a client, which may be shared by threads
+
+*baton_acquire*
+	asks for the lock of a schedule; only *BATON_OK* means that the job may run
+
+*baton_keep*, *baton_observe*
+	tell when the job has to stop; the first one also renews the lock in the background
+
+*baton_renew*
+	renews it once
+
+*baton_release*, *baton_forget*
+	give the lock back and say how the job ended; or leave it to its end
+
+*baton_lock_left_ms*, *baton_lock_deadline_ns*, *baton_lock_token*
+	how long the lock is good for, and the fencing token for what the job writes to
+
+*baton_show*, *baton_list*
+	who holds locks
+
+*baton_holder*, *baton_version*
+	what this client and this library call themselves
+
+# EXAMPLE
+
+```
+struct baton *client;
+struct baton_lock *lock;
+struct baton_result result;
+struct baton_options options = {.endpoints = "http://10.0.0.1:7420,http://10.0.0.2:7420"};
+struct baton_request request = {.schedule = "compaction", .ttl_ms = 900000};
+
+if (baton_open(&options, &client, &result) == BATON_OK) {
+	if (baton_acquire(client, &request, &lock, &result) == BATON_OK) {
+		baton_keep(lock, told, NULL);
+		compact();
+		baton_release(lock, BATON_SUCCEEDED, &result);
+	}
+	baton_close(client);
+}
+```
+
+# SEE ALSO
+
+*baton*(1), *batond*(8)

@@ -1,0 +1,229 @@
+# What somebody should look at, for Prometheus. docs/monitoring.md has a paragraph for each alert: what it means, what to look
+# at, what to do.
+#
+# severity `critical`: jobs stand still now, or one more failure away from it. `warning`: look at it today.
+#
+# The rules rely on two labels of the nodes: job="baton", and `cluster`, which may be missing where there is only one. The
+# runbook_url of each is a path in baton's repository; put the address of your copy in front of it:
+#
+#   sed -i 's|runbook_url: |&https://git.example.org/baton/|' alerts.yaml
+
+groups:
+  - name: baton-cluster
+    rules:
+      # A node that can't be scraped says nothing of a leader: when none can, BatonNotWatched tells of it.
+      - alert: BatonNoLeader
+        expr: max by (cluster) (baton_raft_has_leader) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has no leader: no lock can be granted, renewed or released"
+          runbook_url: docs/monitoring.md#batonnoleader
+
+      - alert: BatonNotWatched
+        expr: max by (cluster) (up{job="baton"}) == 0 or absent(up{job="baton"})
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Prometheus hears of no node of {{ with $labels.cluster }}cluster {{ . }}{{ else }}baton{{ end }}: either none runs, or its
+            configuration, token or certificates are wrong
+          runbook_url: docs/monitoring.md#batonnotwatched
+
+      - alert: BatonQuorumAtRisk
+        expr: |
+          max by (cluster) (
+            baton_raft_voters_reachable <= floor(baton_raft_voters / 2) + 1 and baton_raft_voters > 1
+          )
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Only {{ $value }} voters of cluster {{ $labels.cluster }} are up: when one more fails, no lock is granted"
+          runbook_url: docs/monitoring.md#batonquorumatrisk
+
+      # What the leader says counts: a node that is cut off has lost everybody.
+      - alert: BatonMemberUnreachable
+        expr: |
+          max by (cluster, peer) (
+            baton_raft_peer_last_contact_seconds > 60 and on (instance) baton_raft_is_leader == 1
+          )
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The leader of cluster {{ $labels.cluster }} has heard nothing of {{ $labels.peer }} for {{ $value | humanizeDuration }}"
+          runbook_url: docs/monitoring.md#batonmemberunreachable
+
+      # An upgrade of three nodes, one after the other, is three changes at most.
+      - alert: BatonLeaderFlapping
+        expr: max by (cluster) (increase(baton_raft_leader_changes_total[15m])) > 4
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has changed its leader {{ $value | humanize }} times in 15 minutes"
+          runbook_url: docs/monitoring.md#batonleaderflapping
+
+      - alert: BatonRequestsFailing
+        expr: |
+          sum by (cluster) (rate(baton_http_requests_total{code=~"5..", route!~"/health.*|/metrics"}[5m]))
+            / sum by (cluster) (rate(baton_http_requests_total{route!~"/health.*|/metrics"}[5m])) > 0.05
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} refuses {{ $value | humanizePercentage }} of all requests for reasons of its own"
+          runbook_url: docs/monitoring.md#batonrequestsfailing
+
+      # One burst is enough: a night's jobs come all at once, and aren't tried again. This counter is there from the start, other than
+      # those of requests, of which a code's first burst is no increase.
+      - alert: BatonLocksRefused
+        expr: sum by (cluster) (increase(baton_lock_acquire_total{result="capacity"}[15m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has no room, and refused {{ $value | humanize }} locks in 15 minutes: their jobs didn't run"
+          runbook_url: docs/monitoring.md#batonlocksrefused
+
+  - name: baton-node
+    rules:
+      - alert: BatonDiskSlow
+        expr: |
+          histogram_quantile(0.99,
+            sum by (cluster, instance, le) (rate(baton_disk_write_duration_seconds_bucket[5m]))) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} for the slowest hundredth of its writes to the log"
+          runbook_url: docs/monitoring.md#batondiskslow
+
+      - alert: BatonDiskFilling
+        expr: max by (cluster, instance) (baton_disk_low) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full: once it is, new locks are refused"
+          runbook_url: docs/monitoring.md#batondiskfilling
+
+      - alert: BatonDiskFull
+        expr: max by (cluster, instance) (baton_disk_full == 1 and baton_raft_is_leader == 1) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full, and it leads: no new lock is granted"
+          runbook_url: docs/monitoring.md#batondiskfull
+
+      - alert: BatonCertificateExpiring
+        expr: min by (cluster, instance) (baton_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} is good for {{ $value | humanizeDuration }} only"
+          runbook_url: docs/monitoring.md#batoncertificateexpiring
+
+      # Past 1 GiB of state, or 1,000,000 schedules, nothing new is taken: docs/limits.md.
+      - alert: BatonNearCapacity
+        expr: |
+          max by (cluster) (baton_state_bytes) / 1024 ^ 3 > 0.8
+            or max by (cluster) (baton_schedules) / 1000000 > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has used {{ $value | humanizePercentage }} of what it can remember"
+          runbook_url: docs/monitoring.md#batonnearcapacity
+
+      # A node forgets when it is started again, Prometheus doesn't. A cluster that isn't a day old yet is left alone.
+      - alert: BatonBackupStale
+        expr: |
+          time() - max by (cluster) (max_over_time(baton_last_backup_timestamp_seconds[26h])) > 26 * 3600
+            and on (cluster) max by (cluster) (baton_last_backup_timestamp_seconds offset 26h) >= 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Nobody has taken a backup of cluster {{ $labels.cluster }} for more than a day"
+          runbook_url: docs/monitoring.md#batonbackupstale
+
+  # By name for schedules that have a policy.
+  - name: baton-schedules
+    rules:
+      - alert: BatonScheduleOverdue
+        expr: max by (cluster, schedule) (baton_schedule_overdue) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.schedule }} is overdue: it hasn't succeeded for longer than its policy expects"
+          runbook_url: docs/monitoring.md#batonscheduleoverdue
+
+      # A failed attempt that is repeated with success in the meantime is nobody's business.
+      - alert: BatonScheduleFailing
+        expr: max by (cluster, schedule) (baton_schedule_consecutive_failures) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.schedule }} fails: {{ $value }} runs one after the other, and none has succeeded since"
+          runbook_url: docs/monitoring.md#batonschedulefailing
+
+      # By name where that is known; else only that there was one.
+      - alert: BatonLockExpired
+        expr: |
+          max by (cluster, schedule) (time() - baton_schedule_last_expiry_timestamp_seconds < 900)
+            or on (cluster) sum by (cluster) (increase(baton_lock_expirations_total[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ if $labels.schedule }}The lock of {{ $labels.schedule }}{{ else }}A lock of cluster {{ $labels.cluster }}{{ end }}
+            ended during a run: its holder was late, cut off or dead, and another one may run the job now
+          runbook_url: docs/monitoring.md#batonlockexpired
+
+      - alert: BatonLockNearDeadline
+        expr: max by (cluster, schedule) (baton_schedule_near_deadline) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "A run of {{ $labels.schedule }} still goes on, and its lock is about to end"
+          runbook_url: docs/monitoring.md#batonlockneardeadline
+
+      - alert: BatonEstimateTooShort
+        expr: max by (cluster, schedule) (baton_schedule_estimate_risky) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.schedule }} takes longer than its estimate: its lock may end before the job does"
+          runbook_url: docs/monitoring.md#batonestimatetooshort
+
+      - alert: BatonForcedRelease
+        expr: sum by (cluster, instance) (increase(baton_lock_forced_releases_total[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Somebody freed a lock by force through {{ $labels.instance }}: make sure that its job is dead"
+          runbook_url: docs/monitoring.md#batonforcedrelease
+
+      - alert: BatonFreezeTooLong
+        expr: time() - max by (cluster, scope) (baton_freeze_created_timestamp_seconds) > 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.scope }} has been frozen for {{ $value | humanizeDuration }}: its jobs don't run"
+          runbook_url: docs/monitoring.md#batonfreezetoolong
+
+      # Locks of the FleetLock protocol have no end of their own.
+      - alert: BatonRebootLockOld
+        expr: time() - min by (cluster) (baton_reboot_lock_oldest_timestamp_seconds) > 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "A host of cluster {{ $labels.cluster }} began to reboot {{ $value | humanizeDuration }} ago, and others wait for it"
+          runbook_url: docs/monitoring.md#batonrebootlockold

@@ -1,0 +1,466 @@
+# Each alert fires when it should, with the words that people will read, and is quiet when it should be:
+#
+#   promtool test rules alerts_test.yaml alerts_days_test.yaml
+#
+# Those that are about days are in the other file. tests/monitoring/check.py holds that each alert has both.
+
+rule_files:
+  - alerts.yaml
+
+evaluation_interval: 1m
+
+tests:
+  # ---- the cluster ----
+
+  - name: two of three have died, and the third knows no leader
+    interval: 1m
+    input_series:
+      - series: up{job="baton", cluster="c", instance="n1"}
+        values: "1x10"
+      - series: up{job="baton", cluster="c", instance="n2"}
+        values: "1 1 1 0x7"
+      - series: up{job="baton", cluster="c", instance="n3"}
+        values: "1 1 1 0x7"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n1"}
+        values: "1 1 1 0x7"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n2"}
+        values: "1 1 1 stale"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n3"}
+        values: "1 1 1 stale"
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: BatonNoLeader
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c}
+            exp_annotations:
+              summary: "Cluster c has no leader: no lock can be granted, renewed or released"
+              runbook_url: docs/monitoring.md#batonnoleader
+
+  - name: no scrape succeeds any more, whether the nodes have died or not
+    interval: 1m
+    input_series:
+      - series: up{job="baton", cluster="c", instance="n1"}
+        values: "1 0x10"
+      - series: up{job="baton", cluster="c", instance="n2"}
+        values: "1 0x10"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n1"}
+        values: "1 stale"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n2"}
+        values: "1 stale"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: BatonNoLeader
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: BatonNotWatched
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: BatonNotWatched
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c}
+            exp_annotations:
+              summary: "Prometheus hears of no node of cluster c: either none runs, or its configuration, token or certificates are wrong"
+              runbook_url: docs/monitoring.md#batonnotwatched
+
+  - name: one has died, and one is cut off from the leader
+    interval: 1m
+    input_series:
+      - series: up{job="baton", cluster="c", instance="n1"}
+        values: "1x10"
+      - series: up{job="baton", cluster="c", instance="n2"}
+        values: "1x10"
+      - series: up{job="baton", cluster="c", instance="n3"}
+        values: "0x10"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n1"}
+        values: "1x10"
+      - series: baton_raft_has_leader{job="baton", cluster="c", instance="n2"}
+        values: "0x10"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: BatonNoLeader
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BatonNotWatched
+        exp_alerts: []
+
+  - name: Prometheus was told of other things only
+    interval: 1m
+    input_series:
+      - series: up{job="node", instance="n1"}
+        values: "1x10"
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BatonNotWatched
+        exp_alerts:
+          - exp_labels: {severity: critical, job: baton}
+            exp_annotations:
+              summary: "Prometheus hears of no node of baton: either none runs, or its configuration, token or certificates are wrong"
+              runbook_url: docs/monitoring.md#batonnotwatched
+
+  - name: of three voters two are left, of five four, and one cluster has one only
+    interval: 1m
+    input_series:
+      - series: baton_raft_voters{cluster="three", instance="a1"}
+        values: "3x15"
+      - series: baton_raft_voters_reachable{cluster="three", instance="a1"}
+        values: "3 2x14"
+      - series: baton_raft_voters{cluster="five", instance="b1"}
+        values: "5x15"
+      - series: baton_raft_voters_reachable{cluster="five", instance="b1"}
+        values: "5 4x14"
+      - series: baton_raft_voters{cluster="one", instance="c1"}
+        values: "1x15"
+      - series: baton_raft_voters_reachable{cluster="one", instance="c1"}
+        values: "1x15"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: BatonQuorumAtRisk
+        exp_alerts: []
+      - eval_time: 11m
+        alertname: BatonQuorumAtRisk
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: three}
+            exp_annotations:
+              summary: "Only 2 voters of cluster three are up: when one more fails, no lock is granted"
+              runbook_url: docs/monitoring.md#batonquorumatrisk
+
+  - name: n3 is cut off, and so has heard of nobody
+    interval: 1m
+    input_series:
+      - series: baton_raft_is_leader{cluster="c", instance="n1"}
+        values: "1x10"
+      - series: baton_raft_is_leader{cluster="c", instance="n3"}
+        values: "0x10"
+      - series: baton_raft_peer_last_contact_seconds{cluster="c", instance="n1", peer="n2"}
+        values: "0.04x10"
+      - series: baton_raft_peer_last_contact_seconds{cluster="c", instance="n1", peer="n3"}
+        values: "0+60x10"
+      - series: baton_raft_peer_last_contact_seconds{cluster="c", instance="n3", peer="n2"}
+        values: "0+60x10"
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: BatonMemberUnreachable
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonMemberUnreachable
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, peer: n3}
+            exp_annotations:
+              summary: "The leader of cluster c has heard nothing of n3 for 4m 0s"
+              runbook_url: docs/monitoring.md#batonmemberunreachable
+
+  - name: one cluster is upgraded, and another one changes its leader each minute
+    interval: 1m
+    input_series:
+      - series: baton_raft_leader_changes_total{cluster="upgraded", instance="a1"}
+        values: "1x20 2 3 4x10"
+      - series: baton_raft_leader_changes_total{cluster="flapping", instance="b1"}
+        values: "1x20 2+1x10"
+    alert_rule_test:
+      - eval_time: 28m
+        alertname: BatonLeaderFlapping
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: flapping}
+            exp_annotations:
+              summary: "Cluster flapping has changed its leader 8 times in 15 minutes"
+              runbook_url: docs/monitoring.md#batonleaderflapping
+
+  - name: a quarter of the clients' requests fails here, and there only the health check
+    interval: 1m
+    input_series:
+      - series: baton_http_requests_total{cluster="bad", instance="a1", route="/locks/{schedule_id}", code="201"}
+        values: "0+75x15"
+      - series: baton_http_requests_total{cluster="bad", instance="a2", route="/locks/{schedule_id}", code="503"}
+        values: "0+25x15"
+      - series: baton_http_requests_total{cluster="good", instance="b1", route="/locks/{schedule_id}", code="409"}
+        values: "0+75x15"
+      - series: baton_http_requests_total{cluster="bad", instance="a2", route="/metrics", code="200"}
+        values: "0+5000x15"
+      - series: baton_http_requests_total{cluster="good", instance="b1", route="/health", code="503"}
+        values: "0+75x15"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: BatonRequestsFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: bad}
+            exp_annotations:
+              summary: "Cluster bad refuses 25% of all requests for reasons of its own"
+              runbook_url: docs/monitoring.md#batonrequestsfailing
+
+  - name: a hundred jobs of one moment are refused, and elsewhere somebody else has the lock
+    interval: 15s
+    input_series:
+      - series: baton_lock_acquire_total{cluster="full", instance="a1", result="capacity"}
+        values: "0x40 100x100"
+      - series: baton_lock_acquire_total{cluster="full", instance="a1", result="granted"}
+        values: "1000x140"
+      - series: baton_lock_acquire_total{cluster="good", instance="b1", result="capacity"}
+        values: "0x140"
+      - series: baton_lock_acquire_total{cluster="good", instance="b1", result="lock_held"}
+        values: "0x40 100x100"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: BatonLocksRefused
+        exp_alerts: []
+      - eval_time: 11m
+        alertname: BatonLocksRefused
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: full}
+            exp_annotations:
+              summary: "Cluster full has no room, and refused 100 locks in 15 minutes: their jobs didn't run"
+              runbook_url: docs/monitoring.md#batonlocksrefused
+      - eval_time: 30m
+        alertname: BatonLocksRefused
+        exp_alerts: []
+
+  # ---- nodes ----
+
+  - name: one disk needs more than 100 ms for every tenth write, the other one never
+    interval: 1m
+    input_series:
+      - series: baton_disk_write_duration_seconds_bucket{cluster="c", instance="n1", le="0.1"}
+        values: "0+90x20"
+      - series: baton_disk_write_duration_seconds_bucket{cluster="c", instance="n1", le="0.25"}
+        values: "0+100x20"
+      - series: baton_disk_write_duration_seconds_bucket{cluster="c", instance="n1", le="+Inf"}
+        values: "0+100x20"
+      - series: baton_disk_write_duration_seconds_bucket{cluster="c", instance="n2", le="0.1"}
+        values: "0+100x20"
+      - series: baton_disk_write_duration_seconds_bucket{cluster="c", instance="n2", le="+Inf"}
+        values: "0+100x20"
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BatonDiskSlow
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: BatonDiskSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1}
+            exp_annotations:
+              summary: "n1 needs 235ms for the slowest hundredth of its writes to the log"
+              runbook_url: docs/monitoring.md#batondiskslow
+
+  - name: n2 warns of its disk
+    interval: 1m
+    input_series:
+      - series: baton_disk_low{cluster="c", instance="n1"}
+        values: "0x10"
+      - series: baton_disk_low{cluster="c", instance="n2"}
+        values: "0 1x9"
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: BatonDiskFilling
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: BatonDiskFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n2}
+            exp_annotations:
+              summary: "The disk of n2 is nearly full: once it is, new locks are refused"
+              runbook_url: docs/monitoring.md#batondiskfilling
+
+  - name: a leader's disk is full, and a follower's
+    interval: 1m
+    input_series:
+      - series: baton_disk_full{cluster="c", instance="n1"}
+        values: "0 1x9"
+      - series: baton_raft_is_leader{cluster="c", instance="n1"}
+        values: "1x10"
+      - series: baton_disk_full{cluster="c", instance="n2"}
+        values: "1x10"
+      - series: baton_raft_is_leader{cluster="c", instance="n2"}
+        values: "0x10"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonDiskFull
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: BatonDiskFull
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, instance: n1}
+            exp_annotations:
+              summary: "The disk of n1 is full, and it leads: no new lock is granted"
+              runbook_url: docs/monitoring.md#batondiskfull
+
+  - name: one certificate is good for ten days, the other one for a month
+    interval: 1m
+    input_series:
+      - series: baton_tls_certificate_expiry_timestamp_seconds{cluster="c", instance="n1"}
+        values: "867600x70"
+      - series: baton_tls_certificate_expiry_timestamp_seconds{cluster="c", instance="n2"}
+        values: "2592000x70"
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: BatonCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n1}
+            exp_annotations:
+              summary: "The certificate of n1 is good for 10d 0h 0m 0s only"
+              runbook_url: docs/monitoring.md#batoncertificateexpiring
+
+  - name: much state, many schedules, and little of both
+    interval: 1m
+    input_series:
+      - series: baton_state_bytes{cluster="large", instance="a1"}
+        values: "966367641x15"
+      - series: baton_schedules{cluster="large", instance="a1"}
+        values: "1000x15"
+      - series: baton_state_bytes{cluster="many", instance="b1"}
+        values: "1000x15"
+      - series: baton_schedules{cluster="many", instance="b1"}
+        values: "850000x15"
+      - series: baton_state_bytes{cluster="small", instance="c1"}
+        values: "1000x15"
+      - series: baton_schedules{cluster="small", instance="c1"}
+        values: "1000x15"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: BatonNearCapacity
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: large}
+            exp_annotations:
+              summary: "Cluster large has used 90% of what it can remember"
+              runbook_url: docs/monitoring.md#batonnearcapacity
+          - exp_labels: {severity: warning, cluster: many}
+            exp_annotations:
+              summary: "Cluster many has used 85% of what it can remember"
+              runbook_url: docs/monitoring.md#batonnearcapacity
+
+  # ---- schedules ----
+
+  - name: one is overdue and fails, one does its work, and one is tried twice
+    interval: 1m
+    input_series:
+      - series: baton_schedule_overdue{cluster="c", instance="n1", schedule="nightly"}
+        values: "0 1x30"
+      - series: baton_schedule_overdue{cluster="c", instance="n1", schedule="hourly"}
+        values: "0x30"
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="nightly"}
+        values: "0 3x30"
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="hourly"}
+        values: "0x30"
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="flaky"}
+        values: "0 1x10 0x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonScheduleOverdue
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: BatonScheduleOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
+            exp_annotations:
+              summary: "nightly is overdue: it hasn't succeeded for longer than its policy expects"
+              runbook_url: docs/monitoring.md#batonscheduleoverdue
+      - eval_time: 15m
+        alertname: BatonScheduleFailing
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: BatonScheduleFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
+            exp_annotations:
+              summary: "nightly fails: 3 runs one after the other, and none has succeeded since"
+              runbook_url: docs/monitoring.md#batonschedulefailing
+
+  - name: a lock with a policy expires, one without, and none
+    interval: 1m
+    input_series:
+      - series: baton_schedule_last_expiry_timestamp_seconds{cluster="named", instance="a1", schedule="nightly"}
+        values: "_x10 600x30"
+      - series: baton_lock_expirations_total{cluster="named", instance="a1"}
+        values: "0x10 1x30"
+      - series: baton_lock_expirations_total{cluster="nameless", instance="b1"}
+        values: "0x10 1x30"
+      - series: baton_lock_expirations_total{cluster="quiet", instance="c1"}
+        values: "7x40"
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: BatonLockExpired
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: BatonLockExpired
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: named, schedule: nightly}
+            exp_annotations:
+              summary: "The lock of nightly ended during a run: its holder was late, cut off or dead, and another one may run the job now"
+              runbook_url: docs/monitoring.md#batonlockexpired
+          - exp_labels: {severity: warning, cluster: nameless}
+            exp_annotations:
+              summary: "A lock of cluster nameless ended during a run: its holder was late, cut off or dead, and another one may run the job now"
+              runbook_url: docs/monitoring.md#batonlockexpired
+      - eval_time: 35m
+        alertname: BatonLockExpired
+        exp_alerts: []
+
+  - name: one comes near its deadline, and takes longer than it was thought to
+    interval: 1m
+    input_series:
+      - series: baton_schedule_near_deadline{cluster="c", instance="n1", schedule="nightly"}
+        values: "0 0 1 0x20"
+      - series: baton_schedule_near_deadline{cluster="c", instance="n1", schedule="hourly"}
+        values: "0x20"
+      - series: baton_schedule_estimate_risky{cluster="c", instance="n1", schedule="nightly"}
+        values: "0 0 1x20"
+      - series: baton_schedule_estimate_risky{cluster="c", instance="n1", schedule="hourly"}
+        values: "0x20"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonLockNearDeadline
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: BatonLockNearDeadline
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
+            exp_annotations:
+              summary: "A run of nightly still goes on, and its lock is about to end"
+              runbook_url: docs/monitoring.md#batonlockneardeadline
+      - eval_time: 16m
+        alertname: BatonEstimateTooShort
+        exp_alerts: []
+      - eval_time: 17m
+        alertname: BatonEstimateTooShort
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
+            exp_annotations:
+              summary: "nightly takes longer than its estimate: its lock may end before the job does"
+              runbook_url: docs/monitoring.md#batonestimatetooshort
+
+  - name: a lock is freed by force through n2
+    interval: 1m
+    input_series:
+      - series: baton_lock_forced_releases_total{cluster="c", instance="n1"}
+        values: "3x40"
+      - series: baton_lock_forced_releases_total{cluster="c", instance="n2"}
+        values: "0x10 1x30"
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: BatonForcedRelease
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n2}
+            exp_annotations:
+              summary: "Somebody freed a lock by force through n2: make sure that its job is dead"
+              runbook_url: docs/monitoring.md#batonforcedrelease
+      - eval_time: 35m
+        alertname: BatonForcedRelease
+        exp_alerts: []
+
+  - name: a host doesn't come back from its reboot
+    interval: 1m
+    input_series:
+      - series: baton_reboot_lock_oldest_timestamp_seconds{cluster="c", instance="n1"}
+        values: "0x100"
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: BatonRebootLockOld
+        exp_alerts: []
+      - eval_time: 70m
+        alertname: BatonRebootLockOld
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: "A host of cluster c began to reboot 1h 10m 0s ago, and others wait for it"
+              runbook_url: docs/monitoring.md#batonrebootlockold

@@ -1,0 +1,270 @@
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Runs a command on one machine only, under a lock of baton:
+ *
+ * <pre>java Guard.java SCHEDULE -- COMMAND…</pre>
+ *
+ * Java 17 on Linux, standard library only. README.md beside it has the settings and the exit codes.
+ */
+public final class Guard {
+    static final String[] ENDPOINTS = setting("BATON_ENDPOINT", "http://127.0.0.1:7420").split(",");
+    static final long TTL_MS = Long.parseLong(setting("BATON_TTL_MS", "60000"));
+    static final long PATIENCE_MS = Math.min(10_000, TTL_MS / 4); // until the service counts as unavailable
+    static final long GRACE_MS = 5_000; // for the command to end, before the lock does
+    static final int SKIPPED = 75, LOST = 76, UNAVAILABLE = 125; // exit codes; any other one is the command's
+
+    static HttpClient client;
+    static final AtomicInteger TURN = new AtomicInteger(); // which endpoint is asked
+
+    record Lock(String schedule_id, String holder, long token, long ttl_ms, long remaining_ms, Instant acquired_at,
+                Instant expires_at, String occurrence, Integer attempt) {
+        static Lock parse(String json) {
+            String attempt = member(json, "attempt");
+            return new Lock(member(json, "schedule_id"), member(json, "holder"), Long.parseLong(member(json, "token")),
+                    Long.parseLong(member(json, "ttl_ms")), Long.parseLong(member(json, "remaining_ms")),
+                    Instant.parse(member(json, "acquired_at")), Instant.parse(member(json, "expires_at")),
+                    member(json, "occurrence"), attempt == null ? null : Integer.valueOf(attempt));
+        }
+    }
+
+    record Problem(String type, String title, int status, String code, String detail) {
+        static Problem parse(String json) {
+            return new Problem(member(json, "type"), member(json, "title"), Integer.parseInt(member(json, "status")),
+                    member(json, "code"), member(json, "detail"));
+        }
+    }
+
+    /** What a node answered, and when it was asked. */
+    record Answer(int status, String body, long sent) {}
+
+    /**
+     * A text or number of the outermost object, null for null. Java's library reads no JSON; where Jackson or Gson is at hand, let
+     * that fill the records instead.
+     */
+    static String member(String json, String name) {
+        Matcher found = Pattern.compile("\"" + name + "\"\\s*:\\s*(?:\"((?:[^\"\\\\]|\\\\.)*)\"|([-0-9]+|null))").matcher(json);
+        if (!found.find()) {
+            throw new IllegalArgumentException("no " + name + " in " + json);
+        }
+        String text = found.group(1) != null ? found.group(1).replaceAll("\\\\(.)", "$1") : found.group(2);
+        return text.equals("null") ? null : text;
+    }
+
+    static String setting(String name, String otherwise) {
+        String value = System.getenv(name);
+        return value == null || value.isEmpty() ? otherwise : value;
+    }
+
+    /** By a clock that nobody sets and that goes on while the machine sleeps; System.nanoTime() doesn't. */
+    static long nowMs() {
+        try {
+            return (long) (Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ")[0]) * 1000);
+        } catch (IOException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** A client to which the authorities in the file vouch for a node; without a file, those that Java knows. */
+    static HttpClient connect(String caFile) throws IOException, GeneralSecurityException {
+        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        if (caFile != null) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            try (var file = Files.newInputStream(Path.of(caFile))) {
+                for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
+                    store.setCertificateEntry("authority " + store.size(), authority);
+                }
+            }
+            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            builder.sslContext(context);
+        }
+        return builder.build();
+    }
+
+    /** Asks one node after the other until one decides. All requests here may be repeated. */
+    static Answer ask(String method, String path, String key, String body, long patienceMs)
+            throws IOException, InterruptedException {
+        for (long untilMs = nowMs() + patienceMs;; Thread.sleep(200)) {
+            long sent = nowMs();
+            String url = ENDPOINTS[TURN.get() % ENDPOINTS.length] + path, why;
+            var request = HttpRequest.newBuilder(URI.create(url))
+                    .method(method, body == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));
+            if (key != null) {
+                request.header("Idempotency-Key", key);
+            }
+            String tokenFile = setting("BATON_TOKEN_FILE", null);
+            if (tokenFile != null) {
+                request.header("Authorization", "Bearer " + Files.readString(Path.of(tokenFile)).strip());
+            }
+            try {
+                var response = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).get(3, TimeUnit.SECONDS);
+                if (!Set.of(429, 502, 503, 504).contains(response.statusCode())) {
+                    return new Answer(response.statusCode(), response.body(), sent);
+                }
+                why = response.body();
+            } catch (ExecutionException | TimeoutException error) {
+                why = url + ": " + error;
+            }
+            if (nowMs() > untilMs) {
+                throw new IOException(why);
+            }
+            TURN.incrementAndGet();
+        }
+    }
+
+    /** A lock that is ours, and is renewed as long as the process lives. */
+    static final class Held {
+        final String path;
+        final long token;
+        volatile long stopAt; // when the command has to be stopped
+
+        Held(String path, Lock lock, long firstSent, long sent) {
+            this.path = path;
+            this.token = lock.token;
+            count(lock, firstSent, sent);
+            Thread keeper = new Thread(this::keep);
+            keeper.setDaemon(true);
+            keeper.start();
+        }
+
+        /** From before the question, and a thousandth less: two clocks may differ by as much. */
+        void count(Lock lock, long firstSent, long sent) {
+            stopAt = Math.min(firstSent + lock.ttl_ms * 999 / 1000, sent + lock.remaining_ms * 999 / 1000) - GRACE_MS;
+        }
+
+        void keep() {
+            while (true) {
+                try {
+                    Thread.sleep(TTL_MS / 3);
+                    long firstSent = nowMs();
+                    Answer answer = ask("POST", path + "/renew", null, "{\"token\": " + token + "}", TTL_MS);
+                    if (answer.status == 200) {
+                        count(Lock.parse(answer.body), firstSent, answer.sent);
+                    } else if (answer.status == 409) { // revoked, or over
+                        stopAt = 0;
+                    }
+                } catch (IOException | InterruptedException | IllegalArgumentException unavailable) {
+                    // until it is time to stop
+                }
+            }
+        }
+
+        void release(String outcome) throws InterruptedException {
+            try {
+                ask("DELETE", path + "?token=" + token + "&outcome=" + outcome, null, null, PATIENCE_MS);
+            } catch (IOException error) {
+                System.err.println("the lock isn't released, and ends by itself: " + error.getMessage());
+            }
+        }
+    }
+
+    /** Tells the command and all that it started to end. */
+    static void end(Process process, boolean byForce) {
+        List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
+        all.forEach(byForce ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+    }
+
+    /** The exit code of the command, or LOST when it had to be stopped. */
+    static int run(List<String> command, Held held) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("BATON_TOKEN", "" + held.token); // let what it writes to refuse a smaller one
+        Process process = builder.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> { // SIGHUP, SIGINT and SIGTERM
+            end(process, false);
+            try {
+                new CountDownLatch(1).await(PATIENCE_MS + GRACE_MS, TimeUnit.MILLISECONDS); // main() halts before
+            } catch (InterruptedException over) {
+                // then it is
+            }
+        }));
+        while (!process.waitFor(100, TimeUnit.MILLISECONDS)) {
+            if (nowMs() >= held.stopAt) {
+                end(process, false);
+                if (!process.waitFor(GRACE_MS / 2, TimeUnit.MILLISECONDS)) {
+                    end(process, true);
+                }
+                return LOST;
+            }
+        }
+        return process.exitValue();
+    }
+
+    static int guard(String schedule, List<String> command) throws InterruptedException, IOException {
+        // Which firing this is, by a name that every machine gives it. Here there is one a day.
+        String occurrence = setting("BATON_OCCURRENCE", Instant.now().truncatedTo(ChronoUnit.DAYS).toString());
+        String holder = setting("BATON_HOLDER", Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
+        String wanted = "{\"holder\": \"%s\", \"ttl_ms\": %d, \"occurrence\": \"%s\"}".formatted(holder, TTL_MS, occurrence);
+        String path = "/locks/" + schedule;
+        long firstSent = nowMs();
+        Answer answer;
+        try {
+            client = connect(setting("BATON_CA_FILE", null));
+            answer = ask("POST", path, UUID.randomUUID().toString(), wanted, PATIENCE_MS);
+            if (answer.status != 201 && answer.status != 409) {
+                throw new IOException(answer.body);
+            }
+        } catch (IOException | GeneralSecurityException why) {
+            System.err.println("schedule " + schedule + " skipped — lock service unavailable: " + why.getMessage());
+            return UNAVAILABLE;
+        }
+        if (answer.status == 409) {
+            Problem problem = Problem.parse(answer.body);
+            boolean isHeld = problem.code.equals("lock_held"); // "schedule … skipped — lock held by peer …"
+            System.err.println(isHeld ? problem.detail : "schedule " + schedule + " skipped — " + problem.detail);
+            return SKIPPED;
+        }
+        Held held = new Held(path, Lock.parse(answer.body), firstSent, answer.sent);
+        int code;
+        try {
+            code = run(command, held);
+        } catch (IOException error) {
+            System.err.println(error.getMessage());
+            held.release("abandoned");
+            return 127;
+        }
+        if (code == LOST) {
+            System.err.println("schedule " + schedule + ": the lock is lost, and the command was stopped");
+        }
+        held.release(code == 0 ? "succeeded" : "failed");
+        return code;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        if (arguments.length < 3 || !arguments[1].equals("--")) {
+            System.err.println("usage: Guard SCHEDULE -- COMMAND…");
+            System.exit(64);
+        }
+        int code = guard(arguments[0], Arrays.asList(arguments).subList(2, arguments.length));
+        Runtime.getRuntime().halt(code); // also when a signal already asked for the end
+    }
+}

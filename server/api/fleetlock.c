@@ -1,0 +1,118 @@
+/* fleetlock: the two requests of the FleetLock protocol, by which machines ask whether they may reboot, and tell that they are
+ * back. (Described in Zincati's documentation, "FleetLock protocol".)
+ *
+ * A group of machines is the schedule reboot.GROUP, whose slots say how many may reboot at once; a machine holds its lock as its
+ * id. It never says for how long, so the lock has no end. The protocol is others': what it doesn't name in a body is left
+ * alone, and its errors are a kind and a value. */
+#include "api/fleetlock.h"
+
+#include <string.h>
+
+#include "api/json.h"
+#include "api/request.h"
+#include "base/limits.h"
+
+#define GROUP_MAX (LIMIT_NAME_BYTES - (sizeof API_REBOOT_PREFIX - 1))
+
+bool fleetlock_is_path(struct slice path)
+{
+    return slice_equal(path, slice_of(FLEETLOCK_LOCK_PATH)) || slice_equal(path, slice_of(FLEETLOCK_UNLOCK_PATH));
+}
+
+static bool group_is_valid(struct slice group)
+{
+    for (size_t i = 0; i < group.len; i++) {
+        uint8_t c = group.base[i];
+        bool is_alphanumeric = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+        if (!is_alphanumeric && c != '.' && c != '-') {
+            return false;
+        }
+    }
+    return group.len >= 1 && group.len <= GROUP_MAX;
+}
+
+/* An id is any text; a holder has no spaces, controls or other alphabets. Those bytes, and the '%' itself, so that no two
+ * ids become one, are written as %XX. */
+static bool escape_id(struct slice id, struct arena *arena, struct slice *holder)
+{
+    static const char digits[] = "0123456789ABCDEF";
+    uint8_t escaped[LIMIT_NAME_BYTES];
+    size_t len = 0;
+    for (size_t i = 0; i < id.len; i++) {
+        uint8_t c = id.base[i];
+        bool is_plain = c > ' ' && c < 0x7f && c != '%';
+        if (len + (is_plain ? 1 : 3) > sizeof escaped) {
+            return false;
+        }
+        if (is_plain) {
+            escaped[len++] = c;
+        } else {
+            escaped[len++] = '%';
+            escaped[len++] = (uint8_t)digits[c >> 4];
+            escaped[len++] = (uint8_t)digits[c & 15];
+        }
+    }
+    *holder = arena_copy(arena, (struct slice){.base = escaped, .len = len});
+    return len > 0 && slice_is_present(*holder);
+}
+
+static struct slice text_of(const json_t *object, const char *key)
+{
+    const json_t *value = json_object_get(object, key);
+    return json_is_string(value)
+               ? (struct slice){.base = (const uint8_t *)json_string_value(value), .len = json_string_length(value)}
+               : (struct slice){0};
+}
+
+static bool take_params(const json_t *params, struct arena *arena, struct api_request *request,
+                        struct api_answer *answer)
+{
+    struct slice group = text_of(params, "group");
+    struct slice holder = {0};
+    if (!group_is_valid(group)) {
+        return refuse(answer, API_INVALID_FIELD, (struct slice){0},
+                      "client_params.group must be 1 to %zu letters, digits, dots and hyphens.", GROUP_MAX);
+    }
+    if (!escape_id(text_of(params, "id"), arena, &holder)) {
+        return refuse(answer, API_INVALID_FIELD, (struct slice){0},
+                      "client_params.id must be a text of 1 to %u bytes, of which spaces and what isn't ASCII count as "
+                      "three.",
+                      LIMIT_NAME_BYTES);
+    }
+    uint8_t name[LIMIT_NAME_BYTES];
+    size_t prefix = sizeof API_REBOOT_PREFIX - 1;
+    memcpy(name, API_REBOOT_PREFIX, prefix);
+    memcpy(name + prefix, group.base, group.len);
+    request->schedule_id = arena_copy(arena, (struct slice){.base = name, .len = prefix + group.len});
+    if (request->route == API_FLEETLOCK_LOCK) {
+        request->command =
+            (struct command){.kind = COMMAND_ACQUIRE,
+                             .acquire = {.schedule_id = request->schedule_id, .holder = holder, .is_endless = true}};
+    } else {
+        request->command = (struct command){
+            .kind = COMMAND_RELEASE,
+            .release = {.schedule_id = request->schedule_id, .bound_holder = holder, .is_endless = true}};
+    }
+    return slice_is_present(request->schedule_id) ||
+           refuse(answer, API_INVALID_FIELD, (struct slice){0}, "The body is too large: send less.");
+}
+
+bool fleetlock_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
+                     struct api_answer *answer)
+{
+    if (!input->has_fleetlock) {
+        return refuse(answer, API_NOT_FOUND, (struct slice){0},
+                      "This node doesn't take part in the FleetLock protocol. Start batond with --fleetlock.");
+    }
+    if (!slice_equal(input->fleet_lock_protocol, slice_of("true"))) {
+        return refuse(answer, API_INVALID_FIELD, (struct slice){0},
+                      "Send the header fleet-lock-protocol: true, which says that this request is meant.");
+    }
+    json_t *root = body_load(input->body, NULL, answer);
+    if (root == NULL) {
+        return false;
+    }
+    bool is_taken = take_params(json_object_get(root, "client_params"), arena, request, answer);
+    json_decref(root);
+    return is_taken;
+}

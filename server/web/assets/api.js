@@ -1,0 +1,83 @@
+// Requests to the node that this page came from. The token is kept in this module's memory only: it is gone with the page.
+import { noteDate } from "./clock.js";
+
+const TIMEOUT_MS = 12000;
+
+let secret = "";
+let tell = () => {};
+
+/** What the node refused, or that nobody answered (status 0). */
+class Problem extends Error {
+    constructor(status, body) {
+        super(body.detail ?? "Nobody answers.");
+        this.status = status;
+        this.code = body.code ?? "unreachable";
+        this.wantsToken = status === 401 || status === 429; // none, an unknown one, or too many unknown ones
+    }
+}
+
+export function hasToken() {
+    return secret !== "";
+}
+
+export function useToken(token) {
+    secret = token.trim();
+}
+
+/** `listener(problem)` hears that this node wants another token. */
+export function onToken(listener) {
+    tell = listener;
+}
+
+export function headers(more = {}) {
+    return secret === "" ? more : { ...more, Authorization: `Bearer ${secret}` };
+}
+
+/** Path and query; what is "" or null is left out. */
+export function where(path, query = {}) {
+    const given = Object.entries(query).filter(([, value]) => value !== "" && value !== null);
+    return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
+}
+
+export async function refusal(response) {
+    const body = await response.json().catch(() => ({ detail: `The answer is ${response.status}.` }));
+    const problem = new Problem(response.status, body);
+    if (problem.wantsToken) {
+        tell(problem);
+    }
+    return problem;
+}
+
+/** The answer's body; `began` is when it was asked for, by this machine's monotonic clock. */
+export async function ask(method, path, body = null) {
+    const began = performance.now();
+    let response;
+    try {
+        response = await fetch(path, {
+            method,
+            headers: headers(body === null ? {} : { "Content-Type": "application/json" }),
+            body: body === null ? null : JSON.stringify(body),
+            signal: AbortSignal.timeout(TIMEOUT_MS),
+        });
+    } catch {
+        throw new Problem(0, { detail: `${location.host} doesn't answer.` });
+    }
+    noteDate(response.headers.get("Date"));
+    const kind = response.headers.get("Content-Type") ?? "";
+    if (!response.ok && !(response.status === 503 && kind === "application/json")) {
+        throw await refusal(response); // 503 with plain JSON is the health of a node that can't serve
+    }
+    return { began, value: kind.includes("json") ? await response.json() : await response.text() };
+}
+
+/** A read that is also answered without a leader: then by what this node knows, and `isOld` is true. */
+export async function read(path, query) {
+    try {
+        return { ...(await ask("GET", where(path, query))), isOld: false };
+    } catch (problem) {
+        if (problem.code !== "no_leader" && problem.code !== "not_ready") {
+            throw problem;
+        }
+        return { ...(await ask("GET", where(path, { ...query, consistency: "stale" }))), isOld: true };
+    }
+}

@@ -1,0 +1,63 @@
+// Elements are made here and nowhere else. What servers and jobs say becomes text, never markup.
+
+/** el("p", {class: "x", title: "y", on: {click: f}}, "text", element, null) */
+export function el(tag, attributes = {}, ...children) {
+    const element = document.createElement(tag);
+    for (const [name, value] of Object.entries(attributes)) {
+        if (name === "on") {
+            for (const [kind, listener] of Object.entries(value)) {
+                element.addEventListener(kind, listener);
+            }
+        } else if (value !== null && value !== undefined && value !== false) {
+            element.setAttribute(name, value === true ? "" : value);
+        }
+    }
+    put(element, ...children);
+    return element;
+}
+
+/** Replaces what is in `parent`; null and false are left out. */
+export function put(parent, ...children) {
+    parent.replaceChildren(...children.flat().filter((child) => child !== null && child !== undefined && child !== false));
+}
+
+export function setText(element, text) {
+    if (element.textContent !== text) {
+        element.textContent = text;
+    }
+}
+
+/**
+ * One child for each item, in their order. A child is kept as long as its key is there, so that the focus, and what a screen
+ * reader is at, stay where they are. `make(item)` gives {element, fill(item)}.
+ */
+export class Rows {
+    constructor(parent, make) {
+        this.parent = parent;
+        this.make = make;
+        this.rows = new Map();
+    }
+
+    show(items, keyOf) {
+        const before = this.rows;
+        const wanted = new Set(items.map(keyOf));
+        this.rows = new Map();
+        for (const [key, row] of before) { // first, so that what stays needn't move
+            if (!wanted.has(key)) {
+                row.element.remove();
+            }
+        }
+        let place = this.parent.firstElementChild;
+        for (const item of items) {
+            const key = keyOf(item);
+            const row = before.get(key) ?? this.make(item);
+            row.fill(item);
+            this.rows.set(key, row);
+            if (row.element === place) {
+                place = place.nextElementSibling;
+            } else {
+                this.parent.insertBefore(row.element, place);
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// What is frozen, by whom, why, and for how much longer.
+import { askUnfreeze } from "./actions.js";
+import { read } from "./api.js";
+import { countdown } from "./clock.js";
+import { el, put, Rows, setText } from "./dom.js";
+
+export class Freezes {
+    constructor(place, { changed }) {
+        this.changed = changed;
+        this.note = el("p", { class: "quiet" });
+        this.list = el("ul", { class: "freezes" });
+        this.rows = new Rows(this.list, (freeze) => this.makeRow(freeze));
+        put(place, this.note, this.list);
+        setInterval(() => this.tick(), 1000);
+    }
+
+    async load() {
+        const { value, began } = await read("/freezes", { limit: 100 });
+        const freezes = value.freezes.map((freeze) => ({ ...freeze, deadline: began + freeze.remaining_ms }));
+        this.rows.show(freezes, (freeze) => freeze.scope);
+        setText(this.note, freezes.length === 0 ? "Nothing is frozen."
+            : value.next === null ? "" : "These are the first hundred.");
+        this.note.hidden = this.note.textContent === "";
+        this.tick();
+        return freezes;
+    }
+
+    makeRow(first) {
+        let freeze = first;
+        const why = el("span", { class: "why" });
+        const left = el("span", { class: "left" });
+        const end = el("button", {
+            type: "button", "aria-label": `End the freeze of ${freeze.scope}`,
+            on: { click: () => askUnfreeze(freeze, this.changed) },
+        }, "End…");
+        const element = el("li", {}, el("span", { class: "scope" }, freeze.scope), left, end, why);
+        const fill = (newer) => {
+            freeze = newer;
+            setText(why, `${freeze.reason} (${freeze.actor})`);
+        };
+        return { element, fill, tick: (now) => setText(left, `${countdown(freeze.deadline - now)} left`) };
+    }
+
+    tick() {
+        const now = performance.now();
+        for (const row of this.rows.rows.values()) {
+            row.tick(now);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+// Who holds a lock now, and how long it lasts if nobody renews it.
+import { askRevoke } from "./actions.js";
+import { hasToken, read } from "./api.js";
+import { countdown, endOf, moment } from "./clock.js";
+import { el, put, Rows, setText } from "./dom.js";
+import { holderName } from "./holders.js";
+import { Pager } from "./pager.js";
+
+const PAGE = 50;
+const SOON = 0.2; // of its length: a job that lives renews before
+
+export class Locks {
+    /** `open(id)` shows a schedule; `changed()` is called after something was done here. */
+    constructor(place, { open, changed }) {
+        Object.assign(this, { open, changed, locks: [], isOld: false });
+        this.pager = new Pager(() => changed());
+        this.note = el("p", { class: "quiet", role: "status" });
+        this.body = el("div", { role: "rowgroup" });
+        this.table = el("div", { class: "table locks", role: "table", "aria-labelledby": "locks-title", hidden: true },
+            el("div", { role: "rowgroup", class: "head" }, el("div", { role: "row" },
+                ...["Schedule", "Holder", "Left", "Since", ""].map((name) =>
+                    el("span", { role: "columnheader" }, name === "" ? el("span", { class: "hidden" }, "Action") : name)))),
+            this.body);
+        this.rows = new Rows(this.body, (lock) => this.makeRow(lock));
+        put(place, this.note, this.table, this.pager.element);
+        setInterval(() => this.tick(), 250);
+    }
+
+    async load() {
+        const { value, began, isOld } = await read("/locks", { limit: PAGE, after: this.pager.after });
+        this.locks = value.locks.map((lock) => ({ ...lock, deadline: endOf(lock, began) }));
+        this.pager.found(value.next);
+        this.rows.show(this.locks, (lock) => lock.token);
+        this.table.hidden = this.locks.length === 0;
+        if (this.locks.length === 0) {
+            put(this.note, ...this.nothing());
+        } else {
+            put(this.note, isOld && "There is no leader: this is what this node knew last.");
+        }
+        this.tick();
+        return this.locks;
+    }
+
+    nothing() {
+        const token = hasToken() ? " -H \"Authorization: Bearer $TOKEN\"" : "";
+        return ["No job runs under a lock now. This takes one for a minute:",
+            el("code", { class: "block" }, `curl${token} -d '{"holder": "host-a", "ttl_ms": 60000}' ${location.origin}/locks/first`)];
+    }
+
+    makeRow(first) {
+        let lock = first;
+        const left = el("span", { class: "left" });
+        const bar = el("span", { class: "bar", "aria-hidden": "true" }, el("span", {}));
+        const since = el("span", { role: "cell", class: "since" });
+        const state = el("span", { class: "chip warn" }, "revoked, ends by itself");
+        const revoke = el("button", {
+            type: "button", "aria-label": `Revoke ${lock.schedule_id}, held by ${lock.holder}`,
+            on: { click: () => askRevoke(lock, lock.deadline - performance.now(), this.changed) },
+        }, "Revoke…");
+        const element = el("div", { role: "row" },
+            el("span", { role: "cell" },
+                el("button", { type: "button", class: "name", on: { click: () => this.open(lock.schedule_id) } }, lock.schedule_id), state),
+            el("span", { role: "cell" }, holderName(lock.holder)),
+            el("span", { role: "cell", class: "remaining" }, left, bar),
+            since, el("span", { role: "cell", class: "do" }, revoke));
+        const tick = (now) => {
+            const remaining = lock.deadline - now;
+            setText(left, countdown(remaining));
+            bar.hidden = remaining === Infinity;
+            bar.firstElementChild.style.width = `${Math.min(100, Math.max(0, (100 * remaining) / lock.ttl_ms))}%`;
+            element.classList.toggle("late", remaining < SOON * lock.ttl_ms);
+        };
+        const fill = (newer) => {
+            lock = newer;
+            state.hidden = !lock.revoking;
+            setText(since, moment(lock.acquired_at));
+            since.title = `Token ${lock.token}${lock.occurrence === null ? "" : `, occurrence ${lock.occurrence}`}`;
+        };
+        return { element, fill, tick };
+    }
+
+    tick() {
+        const now = performance.now();
+        let isOver = false;
+        for (const row of this.rows.rows.values()) {
+            row.tick(now);
+        }
+        for (const lock of this.locks) {
+            isOver ||= !lock.isTold && lock.deadline < now;
+            lock.isTold ||= lock.deadline < now;
+        }
+        if (isOver) {
+            this.changed(); // renewed, or gone
+        }
+    }
+}

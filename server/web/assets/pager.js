@@ -1,0 +1,35 @@
+// Through a list of the server's, a page at a time.
+import { el } from "./dom.js";
+
+export class Pager {
+    constructor(changed) {
+        this.passed = []; // what each page before this one began behind
+        this.after = "";
+        this.next = null;
+        this.back = el("button", { type: "button", on: { click: () => this.go(this.passed.pop()) } }, "Previous page");
+        this.forth = el("button", { type: "button", on: { click: () => this.go(this.next, true) } }, "Next page");
+        this.element = el("nav", { class: "pager", "aria-label": "Pages", hidden: true }, this.back, this.forth);
+        this.changed = changed;
+    }
+
+    go(after, isForth = false) {
+        if (isForth) {
+            this.passed.push(this.after);
+        }
+        this.after = after;
+        this.changed();
+    }
+
+    reset() {
+        this.passed = [];
+        this.after = "";
+    }
+
+    /** The page is there; `next` is what the server says follows. */
+    found(next) {
+        this.next = next;
+        this.back.disabled = this.passed.length === 0;
+        this.forth.disabled = next === null;
+        this.element.hidden = this.back.disabled && this.forth.disabled;
+    }
+}

@@ -1,0 +1,114 @@
+// GET /events, read with fetch: an EventSource can't send a token. It comes back by itself, later and later, and goes on
+// behind the last event that it has seen.
+import { headers, refusal, where } from "./api.js";
+
+const RECENT = 2000; // events of the past, so that a page that was just opened knows what happened
+const SILENCE_MS = 40000; // the node says something each 15 s
+const FIRST_PAUSE_MS = 400;
+const LONGEST_PAUSE_MS = 5000;
+
+/** Cuts text/event-stream into events, whatever pieces it arrives in. */
+class Parser {
+    constructor(tell) {
+        this.tell = tell;
+        this.rest = "";
+        this.event = {};
+    }
+
+    feed(text) {
+        const lines = (this.rest + text).split("\n");
+        this.rest = lines.pop();
+        for (const line of lines) {
+            if (line === "") {
+                if (this.event.data !== undefined) {
+                    this.tell(this.event);
+                }
+                this.event = {};
+            } else if (!line.startsWith(":")) {
+                const colon = line.indexOf(": ");
+                this.event[line.slice(0, colon)] = line.slice(colon + 2);
+            }
+        }
+    }
+}
+
+/**
+ * `heard(kind, data)` for each event, `changed(isLive, problem)` when the connection is there or gone.
+ */
+export class Stream {
+    constructor({ heard, changed }) {
+        Object.assign(this, { heard, changed, last: null, attempt: 0, cut: null, timer: null });
+    }
+
+    /** At once, also when it runs or waits: the token is another one. */
+    start() {
+        this.stop();
+        this.attempt = 0;
+        this.run();
+    }
+
+    /** Nothing more is heard or told until it is started again; then it goes on where it was. */
+    stop() {
+        this.cut?.abort();
+        this.cut = null;
+        clearTimeout(this.timer);
+    }
+
+    get isOn() {
+        return this.cut !== null;
+    }
+
+    async run() {
+        const cut = new AbortController();
+        this.cut = cut;
+        let problem = null;
+        try {
+            await this.follow(cut);
+        } catch (error) {
+            problem = error;
+        }
+        cut.abort();
+        if (this.cut !== cut) {
+            return; // it was stopped, and perhaps started again
+        }
+        this.changed(false, problem);
+        if (!problem?.wantsToken) {
+            const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.attempt++);
+            this.timer = setTimeout(() => this.run(), pause * (0.5 + Math.random() / 2));
+        }
+    }
+
+    async follow(cut) {
+        let watch = setTimeout(() => cut.abort(), SILENCE_MS);
+        try {
+            const response = await fetch(where("/events", { recent: RECENT }), {
+                headers: headers(this.last === null ? {} : { "Last-Event-ID": this.last }),
+                signal: cut.signal,
+            });
+            if (!response.ok) {
+                throw await refusal(response);
+            }
+            this.attempt = 0;
+            this.changed(true, null);
+            const parser = new Parser((event) => this.take(event));
+            const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+            for (let part = await reader.read(); !part.done; part = await reader.read()) {
+                clearTimeout(watch);
+                watch = setTimeout(() => cut.abort(), SILENCE_MS);
+                parser.feed(part.value);
+            }
+        } finally {
+            clearTimeout(watch);
+        }
+    }
+
+    take(event) {
+        const data = JSON.parse(event.data);
+        if (event.event === "reset") {
+            this.last = `${data.generation}-${data.index}-0`;
+        } else if (event.id !== undefined) {
+            this.last = event.id;
+        }
+        this.heard(event.event, data);
+    }
+}

@@ -1,0 +1,89 @@
+/* The table of files. The assembler takes their bytes in when this is built (.incbin), so that no generated C is needed. */
+#include "web/web.h"
+
+#define HTML   "text/html; charset=utf-8"
+#define STYLE  "text/css; charset=utf-8"
+#define SCRIPT "text/javascript; charset=utf-8"
+#define IMAGE  "image/svg+xml"
+
+/* One of server/web/assets. */
+#define ASSET(FILE, name, ending, type)                                                                                \
+    FILE(name##_##ending, "/assets/" #name "." #ending, type, "server/web/assets/" #name "." #ending)
+
+/* FILE(symbol, path, content type, file below the repository) */
+#define FILES(FILE)                                                                                                    \
+    FILE(page, "/", HTML, "server/web/index.html")                                                                     \
+    FILE(docs, "/docs", HTML, BATON_DOCS_FILE)                                                                         \
+    FILE(openapi, "/openapi.yaml", "application/yaml", "openapi/baton.yaml")                                           \
+    ASSET(FILE, actions, js, SCRIPT)                                                                                   \
+    ASSET(FILE, activity, js, SCRIPT)                                                                                  \
+    ASSET(FILE, api, js, SCRIPT)                                                                                       \
+    ASSET(FILE, attention, js, SCRIPT)                                                                                 \
+    ASSET(FILE, axis, js, SCRIPT)                                                                                      \
+    ASSET(FILE, clock, js, SCRIPT)                                                                                     \
+    ASSET(FILE, cluster, js, SCRIPT)                                                                                   \
+    ASSET(FILE, connection, js, SCRIPT)                                                                                \
+    ASSET(FILE, dashboard, css, STYLE)                                                                                 \
+    ASSET(FILE, details, js, SCRIPT)                                                                                   \
+    ASSET(FILE, dialog, js, SCRIPT)                                                                                    \
+    ASSET(FILE, docs, css, STYLE)                                                                                      \
+    ASSET(FILE, dom, js, SCRIPT)                                                                                       \
+    ASSET(FILE, freezes, js, SCRIPT)                                                                                   \
+    ASSET(FILE, holders, js, SCRIPT)                                                                                   \
+    ASSET(FILE, icon, svg, IMAGE)                                                                                      \
+    ASSET(FILE, lane, js, SCRIPT)                                                                                      \
+    ASSET(FILE, locks, js, SCRIPT)                                                                                     \
+    ASSET(FILE, main, js, SCRIPT)                                                                                      \
+    ASSET(FILE, overdue, js, SCRIPT)                                                                                   \
+    ASSET(FILE, pace, js, SCRIPT)                                                                                      \
+    ASSET(FILE, pager, js, SCRIPT)                                                                                     \
+    ASSET(FILE, row, js, SCRIPT)                                                                                       \
+    ASSET(FILE, schedules, js, SCRIPT)                                                                                 \
+    ASSET(FILE, stream, js, SCRIPT)                                                                                    \
+    ASSET(FILE, style, css, STYLE)                                                                                     \
+    ASSET(FILE, timeline, css, STYLE)                                                                                  \
+    ASSET(FILE, token, js, SCRIPT)
+
+#define TAKE_IN(symbol, path, type, file)                                                                              \
+    __asm__(".pushsection .rodata\n"                                                                                   \
+            ".hidden web_" #symbol "_begin\n"                                                                          \
+            ".hidden web_" #symbol "_end\n"                                                                            \
+            ".global web_" #symbol "_begin\n"                                                                          \
+            ".global web_" #symbol "_end\n"                                                                            \
+            "web_" #symbol "_begin:\n"                                                                                 \
+            ".incbin \"" BATON_SOURCE_DIR "/" file "\"\n"                                                              \
+            "web_" #symbol "_end:\n"                                                                                   \
+            ".byte 0\n"                                                                                                \
+            ".popsection\n");                                                                                          \
+    extern const uint8_t web_##symbol##_begin[];                                                                       \
+    extern const uint8_t web_##symbol##_end[];
+FILES(TAKE_IN)
+
+#define ROW(symbol, path, type, file) {path, type, web_##symbol##_begin, web_##symbol##_end},
+static const struct {
+    const char *path;
+    const char *content_type;
+    const uint8_t *begin;
+    const uint8_t *end;
+} rows[] = {FILES(ROW)};
+
+bool web_file(size_t i, struct web_file *file)
+{
+    if (i >= sizeof rows / sizeof rows[0]) {
+        return false;
+    }
+    file->path = rows[i].path;
+    file->content_type = rows[i].content_type;
+    file->bytes = (struct slice){.base = rows[i].begin, .len = (uintptr_t)rows[i].end - (uintptr_t)rows[i].begin};
+    return true;
+}
+
+bool web_find(struct slice path, struct web_file *file)
+{
+    for (size_t i = 0; web_file(i, file); i++) {
+        if (slice_equal(path, slice_of(file->path))) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,185 @@
+/* Grants without an end: only their holder and an admin end them, and nothing that counts time trips over them. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "fixture.h"
+
+#include <stdio.h>
+
+#define YEAR_MS (365 * 24 * HOUR_MS)
+
+static const struct outcome *hold(struct fixture *f, const char *holder)
+{
+    char key[16];
+    (void)snprintf(key, sizeof key, "held-%u", f->keys++);
+    const struct command command = {.kind = COMMAND_ACQUIRE,
+                                    .acquire = {.schedule_id = slice_of("job"),
+                                                .holder = slice_of(holder),
+                                                .idempotency_key = slice_of(key),
+                                                .is_endless = true}};
+    return fixture_apply(f, &command);
+}
+
+static const struct outcome *let_go(struct fixture *f, const char *holder)
+{
+    const struct command command = {
+        .kind = COMMAND_RELEASE,
+        .release = {.schedule_id = slice_of("job"), .bound_holder = slice_of(holder), .is_endless = true}};
+    return fixture_apply(f, &command);
+}
+
+static void it_outlasts_every_ttl(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    expect_code(hold(&f, "m1"), OUTCOME_DONE);
+    uint64_t token = f.outcome.grant.token;
+    assert_true(grant_is_endless(&f.outcome.grant));
+    assert_int_equal(lock_table_next_deadline(f.table), UINT64_MAX);
+    f.now_ms += 10 * YEAR_MS;
+    fixture_tick(&f);
+    expect_code(fixture_acquire(&f, (struct ask){.holder = "h2", .ttl_ms = MINUTE_MS}), OUTCOME_LOCK_HELD);
+    assert_int_equal(f.outcome.holders[0].token, token);
+    fixture_close(&f);
+}
+
+static void its_holder_is_its_key(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    uint64_t token = hold(&f, "m1")->grant.token;
+    assert_true(hold(&f, "m1")->repeated);
+    assert_int_equal(f.outcome.grant.token, token);
+    expect_code(hold(&f, "m2"), OUTCOME_LOCK_HELD);
+    expect_code(let_go(&f, "m2"), OUTCOME_DONE); /* who has none is free of it */
+    assert_false(f.outcome.has_run);
+    expect_code(let_go(&f, "m1"), OUTCOME_DONE);
+    assert_int_equal(f.outcome.run.token, token);
+    assert_int_equal(f.outcome.run.outcome, RUN_SUCCEEDED);
+    assert_true(let_go(&f, "m1")->repeated);
+    expect_code(hold(&f, "m2"), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+/* A lock that ends isn't taken for one that doesn't, nor ended as one. */
+static void its_holder_may_have_another_that_ends(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    uint64_t token = fixture_grant(&f, (struct ask){.holder = "m1", .ttl_ms = MINUTE_MS});
+    expect_code(hold(&f, "m1"), OUTCOME_LOCK_HELD);
+    assert_true(let_go(&f, "m1")->repeated);
+    expect_code(fixture_renew(&f, "job", token, 0), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void a_revocation_frees_it_at_once(void **state)
+{
+    (void)state;
+    for (int force = 0; force < 2; force++) {
+        struct fixture f;
+        fixture_open_newest(&f);
+        (void)hold(&f, "m1");
+        expect_code(fixture_revoke(&f, (struct revoke_ask){.force = force}), OUTCOME_DONE);
+        assert_true(f.outcome.runs[0].is_newly_revoked && f.outcome.runs[0].is_newly_freed);
+        assert_int_equal(fixture_count(&f).held, 0);
+        expect_code(hold(&f, "m2"), OUTCOME_DONE);
+        fixture_close(&f);
+    }
+}
+
+static void a_renewal_leaves_it_as_it_is(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    uint64_t token = hold(&f, "m1")->grant.token;
+    for (uint64_t ttl_ms = 0; ttl_ms <= MINUTE_MS; ttl_ms += MINUTE_MS) {
+        expect_code(fixture_renew(&f, "job", token, ttl_ms), OUTCOME_DONE);
+        assert_true(grant_is_endless(&f.outcome.grant));
+    }
+    fixture_close(&f);
+}
+
+/* Who shows the first to end has to show somebody. */
+static void a_lost_token_is_told_who_has_it(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    (void)hold(&f, "m1");
+    expect_code(fixture_renew(&f, "job", 77, MINUTE_MS), OUTCOME_LOCK_LOST);
+    assert_int_equal(f.outcome.n_holders, 1);
+    expect_text(f.outcome.holders[0].holder, "m1");
+    fixture_close(&f);
+}
+
+/* After a restore the state may be behind: who seems to have it may have given it back, and another one have it. */
+static void a_freeze_refuses_its_holder_too(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    (void)hold(&f, "m1");
+    expect_code(fixture_put_freeze(&f, "*", MINUTE_MS), OUTCOME_DONE);
+    expect_code(hold(&f, "m1"), OUTCOME_FROZEN);
+    expect_code(let_go(&f, "m1"), OUTCOME_DONE);
+    assert_true(f.outcome.has_run);
+    fixture_close(&f);
+}
+
+static void a_schedule_may_have_to_be_known(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    const struct command command = {.kind = COMMAND_ACQUIRE,
+                                    .acquire = {.schedule_id = slice_of("job"),
+                                                .holder = slice_of("m1"),
+                                                .idempotency_key = slice_of("k"),
+                                                .is_endless = true,
+                                                .needs_policy = true}};
+    expect_code(fixture_apply(&f, &command), OUTCOME_FORBIDDEN);
+    assert_int_equal(fixture_count(&f).schedules, 0);
+    fixture_join(&f, "job", NULL, 1);
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void one_that_ends_is_shown_first(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    fixture_join(&f, "job", NULL, 2);
+    (void)hold(&f, "m1");
+    uint64_t token = fixture_grant(&f, (struct ask){.holder = "h2", .ttl_ms = MINUTE_MS});
+    expect_code(hold(&f, "m3"), OUTCOME_LOCK_HELD);
+    assert_int_equal(f.outcome.holders[0].token, token);
+    f.now_ms += MINUTE_MS;
+    expect_code(hold(&f, "m3"), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(it_outlasts_every_ttl),
+        cmocka_unit_test(its_holder_is_its_key),
+        cmocka_unit_test(its_holder_may_have_another_that_ends),
+        cmocka_unit_test(a_revocation_frees_it_at_once),
+        cmocka_unit_test(a_renewal_leaves_it_as_it_is),
+        cmocka_unit_test(a_lost_token_is_told_who_has_it),
+        cmocka_unit_test(a_freeze_refuses_its_holder_too),
+        cmocka_unit_test(a_schedule_may_have_to_be_known),
+        cmocka_unit_test(one_that_ends_is_shown_first),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,57 @@
+"""What a command printed against what the page says. In both, before they are compared,
+
+- an instant is any instant, a duration any duration, a version of baton any version, and a long random text (a key, a secret, an
+  id) any other;
+- a field that depends on the moment (NUMBERS) has any number;
+- who wins is chance: the leader among nodes n1, n2, …, and with it roles, terms, lags and the members' order, and a race among hosts web-1, web-2, …;
+- this machine may be so busy that a node stands still, and says so;
+- white space doesn't count: long lines may be wrapped, and columns have the width that they need.
+
+`…` on the page stands for anything, also for nothing.
+"""
+
+import re
+
+NUMBERS = r"remaining_ms|duration_(p\d\d_)?ms|uptime_ms|term|last_term|index|[a-z]+_index|Content-Length"
+
+VOLATILE = [
+    (r"\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?)?", "<instant>"),
+    (r"\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT", "<instant>"),
+    (r"\b(\d+(\.\d+)? ?(ms|s|m|h|d))+\b", "<duration>"),
+    (r"(?<![\d.])\d+\.\d+\.\d+(?![\d.])", "<version>"),
+    (r"[0-9A-Za-z+/_-]{40,}=*|\b[0-9a-f]{16,}\b|\b\d+-\d+-\d+\b", "<random>"),
+    (rf'\b({NUMBERS})"?: *(\d+|null)', r"\1<number>"),
+    (r'(?i)(leader"?:?\s*"?)(n\d\b|127\.0\.0\.1:\d+)', r"\1<leader>"),
+    (r'(?s)"?stalled_loop: .*?CPU time\."?|\bREASONS\b|\s+-$', ""),
+    (r'\b(leader|follower) +(ok|degraded) +\d+ +\d+|\bterm +\d+|\bmembers( +n\d)+|"status":"(ok|degraded)"', "<member>"),
+    (r"\bweb-\d\b", "<racer>"),
+    (r"\s+", ""),
+]
+
+WIDTH = 120
+
+
+def normal(text):
+    for pattern, name in VOLATILE:
+        text = re.sub(pattern, name, text, flags=re.MULTILINE)
+    return text
+
+
+def agrees(printed: str, page: str):
+    parts = [re.escape(normal(part)) for part in page.split("…")]
+    return re.fullmatch(".*".join(parts), normal(printed), re.DOTALL) is not None
+
+
+def as_written(printed: str):
+    """Lines for a page: JSON, which has no lines of its own, is wrapped behind commas."""
+    lines = []
+    for line in printed.rstrip("\n").split("\n") if printed else []:
+        line = line.rstrip()
+        while len(line) > WIDTH and line.lstrip()[:1] in ("{", '"'):
+            ends = [found.end() - 1 for found in re.finditer(r',["{]', line)]
+            cut = max((end for end in ends if end <= WIDTH), default=min(ends, default=len(line)))
+            lines.append(line[:cut])
+            line = " " + line[cut:]
+        if line.strip() or not lines or lines[-1].strip():
+            lines.append(line)
+    return lines

@@ -1,0 +1,42 @@
+#!/bin/sh
+# A machine for one page, which forgets everything: this one's files below a layer that is thrown away, networks, processes and a
+# host name of its own. baton is installed there as docs/server.md says, and the command runs in the repository.
+#
+#   sandbox.sh COMMAND…
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+repository=$(cd "$here/../.." && pwd)
+
+if [ "${1:-}" != --inside ]; then
+    exec unshare --mount --pid --net --uts --ipc --fork --kill-child -- "$here/sandbox.sh" --inside "$@"
+fi
+shift
+
+# over FOLDER: puts a layer over it, below $machine. The repository may be on a disk of its own.
+over() {
+    layer=$(mktemp -d "$layers/XXXXXX")
+    mkdir "$layer/upper" "$layer/work"
+    mount -t overlay overlay -o "lowerdir=$1,upperdir=$layer/upper,workdir=$layer/work" "$machine$1"
+}
+
+layers=/mnt
+machine=/mnt/machine
+mount -t tmpfs tmpfs "$layers"
+mkdir "$machine"
+over /
+over "$repository"
+mount --rbind /dev "$machine/dev"
+mount --rbind /sys "$machine/sys"
+mount -t proc proc "$machine/proc"
+for folder in /tmp /root /run; do
+    mount -t tmpfs tmpfs "$machine$folder"
+done
+ip link set lo up
+ip address add 10.0.0.1/24 dev lo # the hosts of the examples
+hostname host-a
+
+# shellcheck disable=SC2016 # the inner shell's
+exec chroot "$machine" /usr/bin/env -i HOME=/root USER=root TERM=dumb LANG=C.UTF-8 \
+    PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
+    sh -c 'cd "$1" && shift && cmake --install build/release --prefix /usr/local >/dev/null && ldconfig && exec "$@"' \
+    sh "$repository" "$@"

@@ -1,0 +1,265 @@
+"""The programs of openapi/examples: each guards a command on a real cluster, with tokens and certificates. All languages at once, as most of the
+time is waiting."""
+
+import concurrent.futures
+import datetime
+import functools
+import os
+import re
+import shutil
+import signal
+import subprocess
+
+import harness
+from harness import ROOT, check, equal, unique, wait_for
+from openapi import CONTRACT
+from test_tls import Authority
+from test_tokens import Guarded, TokenFile
+
+HERE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../openapi/examples"))
+SKIPPED, LOST, UNAVAILABLE = 75, 76, 125
+TTL_MS = 20000  # the least that README.md allows
+
+
+BUILT = os.path.abspath(os.path.join(HERE, "../../build/examples"))
+PROGRAMS = {
+    "sh": ["sh", "guard.sh"],
+    "python": ["/usr/bin/python3", "-B", "guard.py"],
+    "node": ["node", "guard.mjs"],
+    "go": [os.path.join(BUILT, "guard")],
+    "java": ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", BUILT, "Guard"],
+}
+
+
+GO = {"GOCACHE": os.path.join(BUILT, "go"), "GO111MODULE": "off"}
+
+
+@functools.lru_cache(maxsize=None)
+def build():
+    """What has to be compiled, both at once; the Go tool keeps what it has compiled."""
+    environment = {**os.environ, **GO}
+    compilers = [
+        subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        for command in (["go", "build", "-o", os.path.join(BUILT, "guard"), os.path.join(HERE, "guard.go")],
+                        ["javac", "-Xlint:all", "-Werror", "-d", BUILT, os.path.join(HERE, "Guard.java")])
+    ]  # fmt: skip
+    for compiler in compilers:
+        said = compiler.communicate(timeout=300)[0]
+        equal((compiler.returncode, said), (0, b""), f"{compiler.args[0]}")
+
+
+class Guard:
+    """One guarded command, `script`, which finds a directory of its own in $HERE."""
+
+    def __init__(self, language, program, nodes, secret, authority, script, holder="me"):
+        self.language = language
+        self.schedule = unique(f"example-{language}")
+        self.directory = os.path.join(ROOT, self.schedule)
+        os.mkdir(self.directory)
+        os.mkfifo(self.path("go"))
+        with open(os.path.join(self.directory, "token"), "w", encoding="ascii") as file:
+            file.write(f"{secret}\n")
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("BATON_")}
+        environment.update(
+            HERE=self.directory, BATON_TTL_MS=str(TTL_MS), BATON_HOLDER=holder, BATON_OCCURRENCE="2026-03-01T02:00:00Z",
+            BATON_TOKEN_FILE=os.path.join(self.directory, "token"), BATON_CA_FILE=authority.file("ca.pem"),
+            BATON_ENDPOINT=",".join(f"https://127.0.0.1:{node.http_port}" for node in nodes),
+        )  # fmt: skip
+        self.command = [*program, self.schedule, "--", "sh", "-c", script]
+        self.environment = environment
+        self.process = None
+
+    def start(self):
+        with open(self.path("error"), "wb") as error:
+            self.process = subprocess.Popen(
+                self.command, cwd=HERE, env=self.environment, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=error,
+                start_new_session=True,
+            )  # fmt: skip
+        harness.PROCESSES.append(self.process)
+        return self
+
+    def path(self, name):
+        return os.path.join(self.directory, name)
+
+    def read(self, name):
+        """What the command, or its guard, wrote; None when there is no such file."""
+        try:
+            with open(self.path(name), encoding="utf-8") as file:
+                return file.read()
+        except FileNotFoundError:
+            return None
+
+    def let_go(self):
+        """Of a command that waits."""
+        with open(self.path("go"), "w", encoding="ascii") as file:
+            file.write("\n")
+
+    def end(self, code):
+        """What it said, when it ended with `code`."""
+        said = self.process.wait(60), self.read("error")
+        equal(said[0], code, f"{self.language}, which said {said[1]!r}")
+        return said[1]
+
+
+def last_run(node, guard):
+    return node.status(guard.schedule).json["last_run"]
+
+
+class Scene:
+    """A cluster with tokens and certificates, and guards that may use it; its tests run beside one another."""
+
+    def __init__(self, cluster, secret, authority):
+        self.cluster, self.secret, self.authority = cluster, secret, authority
+        self.node = cluster.nodes[-1]
+
+    def guards(self, script):
+        made = [Guard(language, program, self.cluster.nodes, self.secret, self.authority, script) for language, program in PROGRAMS.items()]
+        for guard in made:
+            policy = {"safety_margin_ms": 0, "max_attempts": 2}  # so that a TTL may be this short
+            equal(self.node.request("PUT", f"/schedules/{guard.schedule}", policy).status, 200, "policy")
+        return made
+
+    # ---- short ones ----
+
+    def is_granted(self, guard):
+        equal(guard.start().end(0), "", f"what {guard.language} says")
+        run = last_run(self.node, guard)
+        equal((guard.read("ran"), run["outcome"]), (f"{run['token']}\n", "succeeded"), f"{guard.language}: token and outcome")
+        said = guard.start().end(SKIPPED)
+        check(said.startswith(f"schedule {guard.schedule} skipped — This occurrence has already run"), f"{guard.language}: {said!r}")
+
+    def is_held_by_a_peer(self, guard):
+        equal(self.node.acquire(guard.schedule, holder="peer").status, 201, "the peer's lock")
+        equal(guard.start().end(SKIPPED), f"schedule {guard.schedule} skipped — lock held by peer peer\n", guard.language)
+        equal(guard.read("ran"), None, f"what ran with {guard.language}")
+
+    def is_unavailable(self, guard):
+        guard.environment["BATON_ENDPOINT"] = "http://127.0.0.1:1,http://127.0.0.1:2"
+        said = guard.start().end(UNAVAILABLE)
+        check(said.startswith(f"schedule {guard.schedule} skipped — lock service unavailable: "), f"{guard.language}: {said!r}")
+        equal(guard.read("ran"), None, f"what ran with {guard.language}")
+
+    def trusts_no_stranger(self, guard):
+        del guard.environment["BATON_CA_FILE"]
+        guard.start().end(UNAVAILABLE)
+        equal(guard.read("ran"), None, f"what ran with {guard.language}")
+
+    def fails(self, guard):
+        guard.start().end(7)
+        equal(last_run(self.node, guard)["outcome"], "failed", guard.language)
+
+    def is_not_there(self, guard):
+        guard.command[-3:] = ["/nowhere/to/be/found"]
+        guard.start().end(127)
+        equal(last_run(self.node, guard)["outcome"], "abandoned", guard.language)
+
+    # ---- those whose command waits ----
+
+    def is_told_to_end(self, guard):
+        guard.process.send_signal(signal.SIGTERM)
+        guard.end(1)
+        equal((guard.read("ended"), last_run(self.node, guard)["outcome"]), ("TERM\n", "failed"), guard.language)
+
+    def is_revoked(self, guard):
+        revoke = {"actor": "alice", "reason": "wanted"}
+        equal(self.node.request("POST", f"/locks/{guard.schedule}/revoke", revoke).status, 200, "revoke")
+        guard.end(LOST)
+        equal(guard.read("ended"), "TERM\n", guard.language)
+        equal(self.node.status(guard.schedule).json["held"], False, f"{guard.language} gave its slot back")
+
+    def survives_a_node(self, guard):
+        """It is renewed after the node that it asked first has gone."""
+        first = self.expiry(guard)
+        wait_for(lambda: self.expiry(guard) > first, f"{guard.language} renews its lock")
+        guard.let_go()
+        guard.end(0)
+        equal(last_run(self.node, guard)["outcome"], "succeeded", guard.language)
+
+    def expiry(self, guard, query=""):
+        return self.node.status(guard.schedule, query).json["holders"][0]["expires_at"]
+
+    def is_stopped_in_time(self, guard, expires_at):
+        said = guard.end(LOST)
+        check(f"schedule {guard.schedule}: the lock is lost" in said, f"{guard.language}: {said!r}")
+        equal(guard.read("ended"), "TERM\n", guard.language)
+        ended = datetime.datetime.fromtimestamp(os.stat(guard.path("ended")).st_mtime, datetime.timezone.utc)
+        check(ended < datetime.datetime.fromisoformat(expires_at), f"{guard.language} stopped it at {ended}, and the lock ended at {expires_at}")
+
+
+RUN = 'echo "$BATON_TOKEN" >>"$HERE/ran"'
+WAIT = 'trap \'echo TERM >"$HERE/ended"; exit 1\' TERM; exec 3<>"$HERE/go"; echo >"$HERE/ran"; read -r _ <&3'
+
+
+# Where a language says what the members of Lock and Problem are: (the type, by its name; each member in it).
+TYPES = {
+    "guard.py": (r"class {}\(TypedDict\):\n((?: .*\n)+)", r"^ +(\w+):"),
+    "guard.go": (r"type {} struct \{{\n((?:\t.*\n)+)", r'json:"(\w+)'),
+    "guard.mjs": (r"@typedef \{{object\}} {}\n((?: \* @property .*\n)+)", r" (\w+)$"),
+    "Guard.java": (r"record {}\(([^)]*)\)", r"(\w+)(?:,|$)"),
+}
+
+
+def test_types_of_the_examples_are_those_of_the_contract():
+    schemas = CONTRACT.document["components"]["schemas"]
+    wanted = {name: set(schemas[name]["properties"]) for name in ("Lock", "AcquireRequest", "RenewRequest")}
+    wanted["Problem"] = set.intersection(*(set(schema["properties"]) for schema in schemas.values()
+                                           if str(schema.get("properties", {}).get("type")).startswith("{'const': 'urn:")))  # fmt: skip
+    for file, (of_type, of_member) in TYPES.items():
+        with open(os.path.join(HERE, file), encoding="utf-8") as source:
+            text = source.read()
+        for name, members in wanted.items():
+            found = re.search(of_type.format(name), text)
+            check(found or name.endswith("Request"), f"{file} has a {name}")
+            if found:
+                less = {"metadata"} if file == "Guard.java" else set()  # its few lines read no nested object
+                equal(set(re.findall(of_member, found[1], re.MULTILINE)), members - less, f"{name} in {file}")
+
+
+def test_the_commands_of_the_readme():
+    """As they stand there, with what they say there; the first one runs the command, and the others hear of it."""
+    with open(os.path.join(HERE, "README.md"), encoding="utf-8") as file:
+        shown = re.search(r"tested by tests/e2e/test_examples.py -->\n```console\n(.*?)```", file.read(), re.DOTALL)[1]
+    endpoints = ",".join(f"http://127.0.0.1:{node.http_port}" for node in harness.shared_cluster().nodes)
+    environment = {**os.environ, **GO, "BATON_ENDPOINT": endpoints}
+    folder = shutil.copytree(HERE, os.path.join(ROOT, unique("readme")))
+    said = ""
+    for command in (
+        "./guard.sh nightly -- echo it runs here", "./guard.py nightly -- echo it runs here", "./guard.mjs nightly -- echo it runs here",
+        "go build guard.go && ./guard nightly -- echo it runs here", "java Guard.java nightly -- echo it runs here",
+    ):  # fmt: skip
+        run = subprocess.run(command, shell=True, cwd=folder, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300)
+        said += f"$ {command}\n{run.stdout.decode()}"
+    equal(said, shown, "what they say")
+
+
+def at_once(*steps):
+    """Each step (a method, its guards, and what else it takes) for all its guards, all beside one another."""
+    calls = [(method, guard, more) for method, guards, *more in steps for guard in guards]
+    with concurrent.futures.ThreadPoolExecutor(len(calls)) as pool:
+        for future in [pool.submit(method, guard, *more) for method, guard, more in calls]:
+            future.result()
+
+
+def test_each_example_guards_a_command():
+    build()
+    tokens, authority = TokenFile(), Authority()
+    secret = tokens.add("jobs", "lock", "example-*")
+    with Guarded(tokens) as cluster:
+        authority.guard(cluster)
+        scene = Scene(cluster.start(), secret, authority)
+        told, revoked, surviving, stopped = (scene.guards(WAIT) for _ in range(4))
+        everybody = [*told, *revoked, *surviving, *stopped]
+        for guard in everybody:
+            guard.start()
+        for guard in everybody:
+            wait_for(lambda: guard.read("ran"), f"{guard.language} runs it")  # noqa: B023: used at once
+        cluster.nodes[0].kill()
+        cluster.wait_ready(cluster.nodes[1:])
+        at_once((scene.is_told_to_end, told), (scene.is_revoked, revoked), (scene.survives_a_node, surviving),
+                (scene.is_granted, scene.guards(RUN)), (scene.is_held_by_a_peer, scene.guards(RUN)), (scene.fails, scene.guards("exit 7")),
+                (scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)), (scene.is_not_there, scene.guards(RUN)))  # fmt: skip
+        cluster.nodes[1].kill()
+        expiries = [scene.expiry(guard, "?consistency=stale") for guard in stopped]
+        cluster.kill()
+        for guard, expires_at in zip(stopped, expiries):
+            scene.is_stopped_in_time(guard, expires_at)

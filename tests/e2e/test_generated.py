@@ -1,0 +1,184 @@
+"""Requests made by chance out of openapi/baton.yaml (generate.py), at three real nodes. What the file allows isn't
+refused as malformed, what it doesn't allow is refused with a problem that it describes, and every answer is as it says: the
+harness holds each exchange against the file (openapi.py).
+
+BATON_SEED=N gives the same requests again; tests/full.sh takes fresh ones."""
+
+import http.client
+import os
+import random
+import secrets
+
+import openapi
+from generate import allowed, probes, spoil
+from harness import Cluster, Failure, check, unique
+
+SEED = os.environ.get("BATON_SEED", "1")
+ROUNDS = int(os.environ.get("BATON_ROUNDS", "12"))
+# Values that requests share, so that they meet one another: locks that are held, occurrences that have run, keys that repeat.
+SHARED = {
+    "schedule_id": ("a", "b", "nightly-backup", "c.d:e@f~g-h_i"),
+    "holder": ("host-a", "host-b"),
+    "occurrence": ("2026-03-01T02:00:00Z", "2026-03-01T03:00:00+01:00", "first"),
+    "name": ("db", "disk"),
+    "group": ("db", "disk", None),
+    "Idempotency-Key": ("one", "two"),
+}
+WEEK_MS = 604800000
+# Most values at random are too short or too long for one another, and no schedule could be locked any more.
+USUAL = {
+    "acquireLock": {"ttl_ms": 600000, "estimated_duration_ms": 0},
+    "putSchedule": {"estimated_duration_ms": 0, "safety_margin_ms": 30000, "max_ttl_ms": WEEK_MS},
+}
+OFTEN = {"acquireLock": 5, "releaseLock": 2}
+RARELY = {"addMember", "removeMember", "transferLeadership", "getBackup"}
+
+
+class Players:
+    """What makes requests of one another's answers, and keeps the rules that only the file's prose has."""
+
+    def __init__(self, cluster, seed):
+        self.nodes, self.chance = cluster.nodes, random.Random(seed)
+        self.tokens = {}  # the last of each schedule
+        self.sent, self.statuses = 0, set()
+
+    def allowed(self, operation):
+        request = allowed(self.chance, operation)
+        for fields in (request.names, request.headers, request.body if isinstance(request.body, dict) else {}):
+            for name in sorted(fields.keys() & SHARED.keys()):
+                if self.chance.random() < 0.8:
+                    fields[name] = self.chance.choice(SHARED[name])
+        token = self.tokens.get(request.names.get("schedule_id"))
+        if token is not None and self.chance.random() < 0.7:
+            request.query = [(name, str(token) if name == "token" else text) for name, text in request.query]
+            if operation.body is not None and "token" in request.body:
+                request.body["token"] = token
+        if operation.name in USUAL and self.chance.random() < 0.8:
+            request.body.update(USUAL[operation.name])
+        return self.mended(request, operation)
+
+    def mended(self, request, operation):
+        mend = getattr(self, f"mend_{operation.name}", None)
+        if mend is not None:
+            mend(request)
+        return request
+
+    def mend_acquireLock(self, request):  # noqa: N802: named like the operation
+        if not request.body.get("estimated_duration_ms"):
+            request.body.setdefault("ttl_ms", 600000)
+        if request.body.get("wait_ms"):  # it must not have to wait
+            request.names["schedule_id"] = unique("alone")
+
+    def mend_putSchedule(self, request):  # noqa: N802
+        body = request.body
+        estimate, margin = body.get("estimated_duration_ms", 0), body.get("safety_margin_ms", 30000)
+        longest = body.get("max_ttl_ms", WEEK_MS)
+        if estimate + margin > longest and max(estimate, margin, longest) <= WEEK_MS:
+            body.update(safety_margin_ms=0, estimated_duration_ms=estimate if estimate <= longest else 0)
+
+    def mend_releaseLock(self, request):  # noqa: N802
+        if "outcome" not in dict(request.query):  # needed where there is an occurrence
+            request.query.append(("outcome", "succeeded"))
+
+    def mend_renewLocks(self, request):  # noqa: N802
+        request.body["locks"] = list({(lock["schedule_id"], lock["token"]): lock for lock in request.body["locks"]}.values())
+
+    def mend_addMember(self, request):  # noqa: N802
+        request.body.update(name="extra", http="127.0.0.1:1", raft="127.0.0.1:2")  # nobody is asked for an address
+
+    def mend_removeMember(self, request):  # noqa: N802
+        request.names["member"] = self.chance.choice(("extra", "nobody"))
+
+    def send(self, request, operation):
+        node = self.chance.choice(self.nodes)
+        self.sent += 1
+        try:
+            answer = node.request(request.method, request.target, request.bytes, request.headers)
+        except (OSError, http.client.HTTPException) as error:
+            raise Failure(f"{request.method} {request.target[:900]} {(request.bytes or b'')[:300]!r} wasn't answered: {error!r}") from None
+        self.statuses.add((operation.name, answer.status, answer.code))
+        if answer.status == 201:
+            self.tokens[answer.json["schedule_id"]] = answer.json["token"]
+        return answer
+
+    def judge(self, request, operation):
+        """What the file allows isn't refused as malformed; that the rest is refused is looked at by the harness."""
+        answer = self.send(request, operation)
+        if openapi.objection(operation, request.target, request.headers, request.bytes) is None:
+            sent = f"{request.method} {request.target[:900]} {(request.bytes or b'')[:300]!r}"
+            check(answer.status not in (400, 413), f"the file allows {sent}: {answer!r}")
+
+    def probe(self, operation):
+        for request in probes(operation, self.allowed):
+            self.judge(self.mended(request, operation), operation)
+
+    def play(self, operation):
+        """One request that the file allows, and some with something wrong."""
+        self.judge(self.allowed(operation), operation)
+        for _ in range(2):
+            request = self.allowed(operation)
+            spoil(self.chance, request, operation)
+            self.send(request, operation)
+
+    def thaw(self):
+        for freeze in self.nodes[0].request("GET", "/freezes").json.get("freezes", []):
+            self.nodes[0].request("DELETE", f"/freezes/{freeze['scope']}")
+
+
+def run(cluster, seed, rounds, operations):
+    players = Players(cluster, seed)
+    try:
+        for operation in operations:
+            players.probe(operation)
+        for number in range(rounds):
+            for operation in players.chance.sample(operations, len(operations)):
+                if operation.name not in RARELY or number % 8 == 0:
+                    for _ in range(OFTEN.get(operation.name, 1)):
+                        players.play(operation)
+            players.thaw()
+    except Failure as failure:
+        raise Failure(f"BATON_SEED={seed}, request {players.sent}: {failure}") from None
+    return players
+
+
+def test_requests_made_by_chance():
+    seed = secrets.randbits(32) if SEED == "fresh" else int(SEED)
+    with Cluster(flags=["--fleetlock"]) as cluster:
+        players = run(cluster.start(), seed, ROUNDS, openapi.CONTRACT.operations)
+        codes = {code for _, _, code in players.statuses if code is not None}
+        return f"seed {seed}: {players.sent} requests, {len(players.statuses)} kinds of answers, {len(codes)} codes"
+
+
+# Differences between file and server, one at a time: (which operation shows it, what stands there, what instead).
+PLANTED = (
+    ("acquireLock", "maximum: 3600000\n", "maximum: 7200000\n"),  # refused, though allowed
+    ("acquireLock", "maximum: 3600000\n", "maximum: 1800000\n"),  # taken, though not allowed
+    ("acquireLock", "required: [holder]\n", "required: [holder, occurrence]\n"),
+    ("acquireLock", "        wait_ms:\n", "        waits_ms:\n"),
+    ("listLocks", "maximum: 1000\n        default: 1000", "maximum: 1001\n        default: 1000"),
+    ("putGroup", "required: [name, slots, held, schedules]", "required: [name, slots, held, schedules, free]"),
+    ("getLock", "        waiting:\n", "        waiters:\n"),
+    ("deleteGroup", '"404": {$ref: "#/components/responses/NoGroup"}', '"410": {$ref: "#/components/responses/NoGroup"}'),
+    ("putFreeze", "[actor, reason, ttl_ms]", "[actor, ttl_ms]"),
+)
+
+
+def test_planted_differences_are_found():
+    right, kept = openapi.CONTRACT, []
+    with Cluster() as cluster:
+        cluster.start()
+        try:
+            for name, text, instead in PLANTED:
+                check(text in right.text, f"{text!r} stands in the file")
+                openapi.CONTRACT = type(right)(right.text.replace(text, instead))
+                kept.append(openapi.CONTRACT)  # its validators are known by its schemas' addresses
+                operations = [operation for operation in openapi.CONTRACT.operations if operation.name == name]
+                try:
+                    players = run(cluster, 1, 200, operations)
+                except Failure as failure:
+                    check("the file" in str(failure) or "openapi/baton.yaml" in str(failure), f"it is what was noticed: {failure}")
+                    openapi.MISMATCHES.clear()
+                else:
+                    raise Failure(f"{instead!r} instead of {text!r} wasn't noticed by {players.sent} requests of {name}")
+        finally:
+            openapi.CONTRACT = right

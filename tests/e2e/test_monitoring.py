@@ -1,0 +1,141 @@
+"""A real Prometheus with the files of deploy/ watches three real nodes behind TLS and tokens; and what docs/monitoring.md says of
+metrics. tests/monitoring/run.sh runs this, and checks the files themselves."""
+
+import json
+import os
+import pathlib
+import re
+
+import yaml
+
+from harness import ROOT, check, equal, unique, wait_for
+from prometheus import Prometheus
+from test_fleetlock import LOCK, ask
+from test_metrics import Scrape
+from test_schedules import put
+from test_tls import Authority, Guarded
+from test_tokens import TokenFile
+
+TOP = pathlib.Path(__file__).resolve().parents[2]
+PAGE = (TOP / "docs/monitoring.md").read_text(encoding="utf-8")
+
+
+class Watched(Guarded):
+    """Three nodes with TLS and tokens, a Prometheus, and what it says.
+
+    Its files are the shipped ones but for this: what comments offer is switched on, paths and addresses are those of the test,
+    the nodes are asked four times a second instead of four times a minute, and a minute of `for:` is a second."""
+
+    def __init__(self):
+        self.authority, self.tokens = Authority(), TokenFile()
+        self.reader = self.tokens.add("prometheus", "read")
+        super().__init__(self.authority)
+        for node in self.nodes:
+            node.flags += ["--tokens", self.tokens.path, "--fleetlock"]
+            node.secret = self.tokens.secrets["root"]
+
+    @staticmethod
+    def secret_file(secret):
+        path = os.path.join(ROOT, unique("secret"))
+        with open(os.open(path, os.O_CREAT | os.O_WRONLY, 0o600), "w", encoding="ascii") as file:
+            file.write(secret)
+        return path
+
+    def watch(self):
+        shipped = TOP / "deploy/prometheus"
+        text = (shipped / "prometheus.yaml").read_text(encoding="utf-8")
+        config = yaml.safe_load(re.sub(r"^( *)#   ( *\S+:.*|   *- .*)$", r"\1\2", text, flags=re.MULTILINE))
+        job = config["scrape_configs"][0]
+        equal((job["scheme"], set(config)), ("https", {"global", "rule_files", "alerting", "scrape_configs"}), "what comments offer")
+        job["authorization"]["credentials_file"] = self.secret_file(self.reader)
+        job["tls_config"]["ca_file"] = self.authority.file("ca.pem")
+        job["static_configs"][0]["targets"] = [f"127.0.0.1:{node.http_port}" for node in self.nodes]
+        config["global"] = {name: "250ms" for name in config["global"]}
+        rules = (shipped / "alerts.yaml").read_text(encoding="utf-8")
+        home = os.path.join(ROOT, unique("prometheus"))
+        os.makedirs(home)
+        with open(os.path.join(home, *config["rule_files"]), "w", encoding="utf-8") as file:
+            file.write(re.sub(r"^( *for: \d+)m$", r"\1s", rules, flags=re.MULTILINE))
+        return Prometheus(config, home)
+
+
+def firing(prometheus):
+    """{(alert, what it names)}, None while nobody says."""
+    data = prometheus.ask("alerts")
+    if data is None:
+        return None
+    found = [alert["labels"] for alert in data["alerts"] if alert["state"] == "firing"]
+    return {(labels["alertname"], labels.get("schedule") or labels.get("instance") or labels.get("cluster")) for labels in found}
+
+
+def table(scrape, families):
+    """Rows as docs/monitoring.md has them."""
+    for name in sorted(families):
+        kind, text = scrape.types[name], scrape.helps[name]
+        members = {f"{name}{ending}" for ending in ("", "_bucket", "_sum", "_count")}
+        series = [dict(labels) for (found, labels) in scrape.values if found in members]
+        labels = dict.fromkeys(label for one in series for label in one if label != "le")
+        unit = (
+            "Unix time" if "since 1970" in text else "s" if "_seconds" in name else "bytes" if name.endswith("_bytes")
+            else "0 or 1" if text.startswith("Whether") else "1" if name.endswith("_info") else "number"
+        )  # fmt: skip
+        text = text.replace(", since 1970-01-01T00:00:00Z", "")
+        yield f"| `{name}` | {kind} | {unit} | {', '.join(f'`{label}`' for label in labels)} | {text} |"
+
+
+def check_page(title, rows):
+    """The page has exactly these rows under its heading."""
+    section = PAGE.split(f"\n### {title}\n")[1].split("\n#")[0]
+    found = [line for line in section.splitlines() if line.startswith("| `")]
+    check(found == list(rows), f"docs/monitoring.md has under {title} other rows than these:\n" + "\n".join(rows))
+
+
+def check_metrics(cluster):
+    """On a leader that had one of everything."""
+    leader, follower = Scrape(cluster.leader()), Scrape(cluster.followers()[0])
+    check_page("Of each node", list(table(leader, follower.types)))
+    check_page("Of the leader", list(table(leader, set(leader.types) - set(follower.types))))
+
+
+def check_board(prometheus):
+    """Every query of the dashboard finds something, but for those that look for trouble which there wasn't."""
+    board = json.loads((TOP / "deploy/grafana/baton.json").read_text(encoding="utf-8"))
+    quiet = {"Requests that failed"}
+    for panel in board["panels"]:
+        for target in panel["targets"]:
+            query = target["expr"].replace("$cluster", "baton").replace("$__rate_interval", "5s")
+            wait_for(lambda query=query, panel=panel: prometheus.query(query) or panel["title"] in quiet, f"{panel['title']} finds {query}")
+
+
+def test_alerts_come_and_go_with_their_causes():
+    with Watched() as cluster, cluster.start().watch() as prometheus:
+        wait_for(lambda: prometheus.query('sum(up{job="baton", cluster="baton"})') == [({}, 3)], "all three are scraped")
+        wait_for(lambda: firing(prometheus) == set(), "nothing is wrong")
+        node, away = cluster.followers()
+        away.kill()
+        put(node, "late", expected_every_ms=1)
+        equal(node.release("late", node.acquire("late").json["token"]).status, 200, "it ran once")
+        equal(node.acquire("late").status, 201, "and runs")
+        put(node, "short", safety_margin_ms=0)
+        equal(node.acquire("short", ttl_ms=200).status, 201, "a lock that nobody renews")
+        equal(node.acquire("forced").status, 201, "a lock")
+        equal(node.request("POST", "/locks/forced/revoke", {"reason": "r", "actor": "a", "force": True}).status, 200, "by force")
+        equal(node.request("PUT", "/freezes/x*", {"reason": "r", "actor": "a", "ttl_ms": 600000}).status, 200, "a freeze")
+        equal(node.request("GET", "/cluster/backup").status, 200, "a backup")
+        equal(ask(node, LOCK, "workers", "m1").status, 200, "a reboot")
+        wanted = {("BatonScheduleOverdue", "late"), ("BatonLockExpired", "short"), ("BatonForcedRelease", f"127.0.0.1:{node.http_port}")}
+        wait_for(lambda: wanted <= (firing(prometheus) or set()), f"these fire: {wanted}")
+        check_board(prometheus)
+
+        put(node, "late", expected_every_ms=3600000)
+        wait_for(lambda: ("BatonScheduleOverdue", "late") not in firing(prometheus), "it isn't overdue any more")
+        check_metrics(cluster)
+
+        wait_for(lambda: ("BatonQuorumAtRisk", "baton") in firing(prometheus), "one of three is dead")
+        node.kill()
+        wait_for(lambda: ("BatonNoLeader", "baton") in firing(prometheus), "a majority is dead")
+        for each in (node, away):
+            each.start()
+        cluster.wait_ready()
+        solved = {("BatonNoLeader", "baton"), ("BatonQuorumAtRisk", "baton")}
+        wait_for(lambda: not solved & firing(prometheus), "all are back")

@@ -1,0 +1,33 @@
+# All that can be switched on, and fewer replicas than before.
+replicas: 5
+scaleDownFrom: 7
+image:
+  repository: registry.example.org/baton
+  pullSecrets: [registry]
+tls:
+  secretName: baton-tls
+settings:
+  BATON_LOG_FORMAT: json
+  BATON_ELECTION_TIMEOUT: 1000
+storage:
+  className: fast
+spread: required
+service:
+  type: LoadBalancer
+  annotations: {example.org/internal: "true"}
+networkPolicy:
+  clients:
+    - namespaceSelector: {matchLabels: {jobs: "yes"}}
+    - ipBlock: {cidr: 10.0.0.0/8}
+serviceMonitor:
+  enabled: true
+  labels: {release: prometheus}
+  tokenSecret: {name: baton-metrics}
+prometheusRule:
+  enabled: true
+podAnnotations: {example.org/owner: ops}
+podLabels: {team: ops}
+nodeSelector: {disk: ssd}
+tolerations:
+  - {key: dedicated, operator: Exists}
+priorityClassName: system-cluster-critical

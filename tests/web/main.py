@@ -1,0 +1,81 @@
+"""Starts the clusters that the browser looks at (with the harness of tests/e2e), and node with the tests themselves.
+
+Those ask for what only this side can do, a line each on their output, `> ORDER {…}`, and read the answer, JSON, from their input.
+All other lines are for people.
+"""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "e2e"))
+
+import harness  # noqa: E402
+import scene  # noqa: E402
+from test_disk import LedFromSmallDisk  # noqa: E402
+from test_tokens import Guarded, TokenFile  # noqa: E402
+
+
+class Orders:
+    """One method for each order; what it returns is the answer."""
+
+    def __init__(self):
+        self.clusters = []
+
+    def _begin(self, cluster):
+        self.clusters.append(cluster)
+        cluster.start()
+        nodes = {node.name: f"http://127.0.0.1:{node.http_port}" for node in cluster.nodes}
+        return {"cluster": len(self.clusters) - 1, "nodes": nodes, "leader": cluster.leader().name}
+
+    def cluster(self, plays):
+        begun = self._begin(harness.Cluster(key=True, flags=["--fleetlock"]))
+        if plays:
+            scene.play(self.clusters[-1].leader())
+        return begun
+
+    def guarded(self):
+        tokens = TokenFile()
+        reader = tokens.add("reader", "read")
+        return {**self._begin(Guarded(tokens, size=1)), "admin": tokens.secrets["root"], "reader": reader}
+
+    def small_disk(self):
+        return self._begin(LedFromSmallDisk())
+
+    def fill_disk(self, cluster):
+        self.clusters[cluster].fill()
+
+    def free_disk(self, cluster):
+        self.clusters[cluster].free()
+
+    def many(self, cluster, count):
+        scene.many_policies(self.clusters[cluster].leader(), count)
+
+    def kill(self, cluster, name):
+        self.clusters[cluster][name].kill()
+
+    def start(self, cluster, name):
+        self.clusters[cluster][name].start().wait_ready()
+
+
+def main():
+    harness.BATOND = os.path.abspath(sys.argv[1])
+    orders = Orders()
+    command = ["node", str(HERE / "tests.mjs"), *sys.argv[2:]]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, encoding="utf-8") as tests:
+        harness.PROCESSES.append(tests)
+        for line in tests.stdout:
+            if line.startswith("> "):
+                name, _, named = line[2:].partition(" ")
+                answer = getattr(orders, name)(**json.loads(named))
+                print(json.dumps(answer), file=tests.stdin, flush=True)
+            else:
+                print(line, end="", flush=True)
+    sys.exit(tests.returncode)
+
+
+if __name__ == "__main__":
+    main()

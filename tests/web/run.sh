@@ -1,0 +1,13 @@
+#!/bin/sh
+# The dashboard in a real Chromium, against real clusters. Ends with a line `N passed, N failed`, and with 0 when none failed.
+#
+#   tests/web/run.sh BATOND [NAME…]    only tests whose names contain one of NAME
+#   tests/web/run.sh --install         only see to it that the packages are there
+#
+# Wants Debian's chromium and node. The packages that drive the browser and look for what keeps people out are npm's, at the versions,
+# and with the checksums, of package-lock.json; they are installed below build/. Screenshots: build/tests/web.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+
+"$here/../npm.sh" "$here" "$here/../../build/web"
+[ "$1" = --install ] || exec /usr/bin/python3 -B "$here/main.py" "$@"

@@ -1,0 +1,140 @@
+// What is shown while things happen, and when nothing is heard any more.
+import { shared, unique } from "./shared.mjs";
+import { check, close, equal, live, open, order, request, shoot, until } from "./world.mjs";
+
+const row = (page, schedule) => page.locator(".locks [role=rowgroup]:not(.head) [role=row]", { hasText: schedule });
+
+function seconds(text) {
+    return text.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+}
+
+export async function a_lock_appears_counts_down_truly_and_goes() {
+    const { at } = await shared();
+    const schedule = unique("appears");
+    const page = await open(at);
+    await live(page);
+    const { json: lock } = await request("POST", `${at}/locks/${schedule}`, { holder: "host-live", ttl_ms: 600000 });
+    await row(page, schedule).waitFor();
+    const left = row(page, schedule).locator(".left");
+    const first = seconds(await left.innerText());
+    await until(async () => seconds(await left.innerText()) < first, "it goes down");
+    const shown = seconds(await left.innerText());
+    const { json: status } = await request("GET", `${at}/locks/${schedule}`);
+    const really = status.holders[0].remaining_ms / 1000;
+    check(shown > really - 10, `${shown} s are shown, ${really} s are left`);
+    await page.locator(".activity li", { hasText: schedule }).waitFor();
+    const lane = page.locator(".lanes li", { hasText: schedule });
+    await lane.locator(".run.running").waitFor(); // it has no policy, and a lane
+    await request("POST", `${at}/locks/${schedule}/renew`, { token: lock.token, ttl_ms: 7200000 });
+    await until(async () => seconds(await left.innerText()) > 7000, "a renewal is seen");
+    await request("DELETE", `${at}/locks/${schedule}?token=${lock.token}&outcome=failed`);
+    await row(page, schedule).waitFor({ state: "detached" });
+    await lane.locator(".run.failed").waitFor();
+    await page.locator("#attention", { hasText: schedule }).waitFor();
+    await close(page);
+}
+
+export async function an_empty_cluster_says_what_to_do_next() {
+    const { nodes, leader } = await order("cluster", { plays: false });
+    const page = await open(nodes[leader]);
+    await live(page);
+    await page.locator("#attention", { hasText: "Nothing needs you." }).waitFor();
+    const command = await page.locator("#locks code").innerText();
+    await shoot(page, "empty");
+    const body = /-d '([^']*)' (\S+)$/.exec(command);
+    check(body !== null, `a command with curl: ${command}`);
+    equal((await request("POST", body[2], JSON.parse(body[1]))).status, 201, "it makes the first lock");
+    await row(page, "first").waitFor();
+    await close(page);
+}
+
+export async function a_node_that_dies_is_missed_and_its_return_seen() {
+    const { cluster, nodes, leader } = await order("cluster", { plays: true });
+    const follower = Object.keys(nodes).find((name) => name !== leader);
+    const page = await open(nodes[follower]);
+    const other = await open(nodes[leader]);
+    await live(page);
+    await live(other);
+    await page.locator(".nodes a", { hasText: leader }).or(page.locator("#cluster a", { hasText: leader })).waitFor();
+    await order("kill", { cluster, name: follower });
+    await page.locator("#attention", { hasText: "doesn’t answer: what you see is old" }).waitFor();
+    await page.locator("#attention").getByRole("link", { name: `${leader}’s page` }).waitFor(); // where to look instead
+    await row(page, "vacuum").waitFor(); // what was known stays
+    await shoot(page, "gone");
+    await other.locator("#attention", { hasText: `${follower} can't be reached` }).waitFor();
+    const schedule = unique("meanwhile");
+    await request("POST", `${nodes[leader]}/locks/${schedule}`, { holder: "h", ttl_ms: 600000 });
+    await order("start", { cluster, name: follower });
+    await live(page);
+    await row(page, schedule).waitFor();
+    const others = page.faults.filter((fault) => !/ERR_CONNECTION|ERR_INCOMPLETE_CHUNKED|ERR_EMPTY_RESPONSE|503/.test(fault));
+    equal(others, [], "faults of the page, but for the connection");
+    await close(other);
+}
+
+async function look(page, isLooking) {
+    await page.evaluate((hidden) => {
+        Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+        document.dispatchEvent(new Event("visibilitychange"));
+    }, !isLooking);
+}
+
+/** A browser has few connections for one node, and each open page has one for itself. */
+export async function a_page_that_nobody_looks_at_rests() {
+    const { at } = await shared();
+    const readers = async () => Number(/^baton_event_readers (\d+)$/m.exec(await (await fetch(`${at}/metrics`)).text())[1]);
+    const page = await open(at);
+    await page.clock.install();
+    await page.reload();
+    await live(page);
+    await until(async () => (await readers()) === 1, "it listens");
+    await look(page, false);
+    await page.clock.fastForward(31000);
+    await until(async () => (await readers()) === 0, "it doesn't listen any more");
+    const asked = page.asked.length;
+    const schedule = unique("unseen");
+    await request("POST", `${at}/locks/${schedule}`, { holder: "h", ttl_ms: 600000 });
+    await page.clock.fastForward(60000);
+    equal(page.asked.length, asked, "requests while nobody looks");
+    await look(page, true);
+    await row(page, schedule).waitFor();
+    await until(async () => (await readers()) === 1, "it listens again");
+    await close(page);
+}
+
+export async function without_a_leader_it_shows_what_was_known_last() {
+    const { cluster, nodes, leader } = await order("cluster", { plays: true });
+    const [left, other] = Object.keys(nodes).filter((name) => name !== leader);
+    await order("kill", { cluster, name: other });
+    await order("kill", { cluster, name: leader });
+    const page = await open(nodes[left]); // it is opened only now
+    await page.locator("#attention li", { hasText: "No leader is known" }).waitFor();
+    await row(page, "vacuum").waitFor();
+    await page.locator("#locks", { hasText: "There is no leader: this is what this node knew last." }).waitFor();
+    await page.locator(".lanes .run").first().waitFor();
+    await page.locator(".freezes li", { hasText: "db-*" }).waitFor();
+    await shoot(page, "no-leader");
+    equal(page.faults.filter((fault) => !fault.includes("503")), [], "faults of the page, but for refusals");
+}
+
+/** Whichever node's page it is; and a job that got no lock stays named until it gets one. */
+export async function a_full_disk_of_the_leader_is_told_first_and_in_red() {
+    const { cluster, nodes, leader } = await order("small_disk");
+    const at = nodes[Object.keys(nodes).find((name) => name !== leader)];
+    const page = await open(at);
+    await live(page);
+    const attention = page.locator("#attention");
+    await attention.getByText("Nothing needs you.").waitFor();
+    await order("fill_disk", { cluster });
+    await attention.locator("li.bad:first-child", { hasText: `${leader} leads and has no disk reserve left` }).waitFor();
+    const acquire = () => request("POST", `${at}/locks/nightly`, { holder: "h", ttl_ms: 60000 });
+    equal((await acquire()).status, 507, "a lock");
+    await attention.locator("li.bad", { hasText: "One schedule got no lock for want of room: nightly" }).waitFor();
+    await shoot(page, "full-disk");
+    await order("free_disk", { cluster });
+    await attention.locator("li", { hasText: "no disk reserve" }).waitFor({ state: "detached" });
+    equal(await attention.locator("li").count(), 1, "what is left: nightly");
+    equal((await acquire()).status, 201, "a lock");
+    await attention.getByText("Nothing needs you.").waitFor();
+    await close(page);
+}

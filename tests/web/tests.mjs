@@ -1,0 +1,10 @@
+// What the dashboard promises, tried in a real browser against real clusters.
+import * as access from "./test_access.mjs";
+import * as actions from "./test_actions.mjs";
+import * as docs from "./test_docs.mjs";
+import * as live from "./test_live.mjs";
+import * as many from "./test_many.mjs";
+import * as views from "./test_views.mjs";
+import { runAll } from "./world.mjs";
+
+await runAll({ ...views, ...live, ...actions, ...many, ...access, ...docs });

@@ -1,0 +1,134 @@
+// What the tests have at hand: clusters (by main.py), a browser whose every page is watched, and conditions to wait for.
+import fs from "node:fs";
+import { createRequire } from "node:module";
+import path from "node:path";
+import readline from "node:readline";
+import { fileURLToPath } from "node:url";
+
+const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), "../..");
+const packages = createRequire(`${root}/build/web/`);
+const { chromium } = packages("playwright-core");
+const axe = fs.readFileSync(packages.resolve("axe-core/axe.min.js"), "utf8");
+const shots = `${root}/build/tests/web`;
+
+export class Failure extends Error {}
+
+export function check(condition, message) {
+    if (!condition) {
+        throw new Failure(message);
+    }
+}
+
+export function equal(got, wanted, what) {
+    check(JSON.stringify(got) === JSON.stringify(wanted), `${what}: ${JSON.stringify(got)} instead of ${JSON.stringify(wanted)}`);
+}
+
+/** Polls until `condition()` is true; its value. */
+export async function until(condition, what, seconds = 20) {
+    const end = performance.now() + seconds * 1000;
+    for (;;) {
+        const value = await condition();
+        if (value) {
+            return value;
+        }
+        check(performance.now() < end, `after ${seconds} s still not so: ${what}`);
+        await new Promise((resolve) => setTimeout(resolve, 50));
+    }
+}
+
+const answers = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+
+export async function order(name, named = {}) {
+    process.stdout.write(`> ${name} ${JSON.stringify(named)}\n`);
+    return JSON.parse((await answers.next()).value);
+}
+
+/** A request of no browser's. */
+export async function request(method, url, body, headers = {}) {
+    const response = await fetch(url, { method, headers, body: body === undefined ? undefined : JSON.stringify(body) });
+    return { status: response.status, json: await response.json() };
+}
+
+let browser = null;
+
+/**
+ * A page in a profile of its own. `page.faults` are errors of the console and of scripts, and requests to anywhere else;
+ * `page.asked` the paths that it asked for.
+ */
+export async function open(url, { width = 1280, height = 900, scheme = "light" } = {}) {
+    browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
+    const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce" });
+    const page = await context.newPage();
+    page.faults = [];
+    page.asked = [];
+    page.on("console", (message) => ["error", "warning"].includes(message.type()) && page.faults.push(message.text()));
+    page.on("pageerror", (error) => page.faults.push(String(error.stack)));
+    page.on("request", (asked) => {
+        const { origin, pathname, search } = new URL(asked.url());
+        page.asked.push(pathname + search);
+        if (origin !== new URL(url).origin) {
+            page.faults.push(`a request to ${asked.url()}`);
+        }
+    });
+    await page.goto(url);
+    return page;
+}
+
+export async function close(page) {
+    equal(page.faults, [], "faults of the page");
+    await page.context().close();
+}
+
+export async function live(page) {
+    await page.locator("#link", { hasText: /^Live$/ }).waitFor();
+}
+
+export async function shoot(page, name) {
+    fs.mkdirSync(shots, { recursive: true });
+    await page.screenshot({ path: `${shots}/${name}.png`, fullPage: true });
+}
+
+/**
+ * Nothing that WCAG 2.2 AA, or good practice, forbids. Contrast takes by far the longest: of a page that is long and made of
+ * parts that are alike, `sample` names some.
+ */
+export async function lookForBarriers(page, what, sample = "html") {
+    await page.evaluate(`${axe}; 0`); // by the debugger: the page's policy would refuse a script
+    const violations = await page.evaluate(async (parts) => {
+        const contrast = "color-contrast";
+        const all = await window.axe.run(document, { resultTypes: ["violations"], rules: { [contrast]: { enabled: false } } });
+        const some = await window.axe.run(parts, { resultTypes: ["violations"], runOnly: [contrast] });
+        return [...all.violations, ...some.violations];
+    }, sample);
+    const found = violations.flatMap(({ id, nodes }) => nodes.slice(0, 3).map((node) => `${id}: ${node.html} ${node.failureSummary}`));
+    equal(found, [], `barriers in ${what}`);
+}
+
+/** Runs what `tests` exports, and ends with the usual line. */
+export async function runAll(tests) {
+    fs.rmSync(shots, { recursive: true, force: true });
+    const wanted = process.argv.slice(2);
+    const counts = [0, 0];
+    for (const [name, test] of Object.entries(tests)) {
+        const text = name.replaceAll("_", " ");
+        if (wanted.length > 0 && !wanted.some((part) => name.includes(part))) {
+            continue;
+        }
+        const began = performance.now();
+        let why = "";
+        try {
+            await test();
+        } catch (error) {
+            why = `: ${error instanceof Failure ? error.message : error.stack}`;
+            for (const [number, page] of (browser?.contexts() ?? []).flatMap((context) => context.pages()).entries()) {
+                await shoot(page, `FAILED ${text} ${number}`).catch(() => {});
+            }
+        }
+        await Promise.all((browser?.contexts() ?? []).map((context) => context.close()));
+        counts[why === "" ? 0 : 1]++;
+        console.log(`${why === "" ? "ok    " : "FAILED"} web: ${text} (${((performance.now() - began) / 1000).toFixed(1)} s)${why}`);
+    }
+    await browser?.close();
+    console.log(`${counts[0]} passed, ${counts[1]} failed`);
+    process.exit(counts[1] === 0 && counts[0] > 0 ? 0 : 1);
+}
