@@ -1,0 +1,67 @@
+"""baton, its peers and the probes, in turns. Each figure is a list with one value for each round."""
+
+import collections
+import json
+import os
+import pathlib
+import random
+
+import harness
+import systems
+from test_bounds import resident
+
+CONNECTIONS = (1, 16, 64, 256)
+OPEN_RATE = 1000  # requests a second, which every peer keeps up with
+OPEN = f"{OPEN_RATE}/s"  # stands where a closed loop has the number of its connections
+
+
+def flushes():
+    """What the disk was told to make durable, by all nodes; nothing where the file system has no disk of its own."""
+    device = os.stat(harness.ROOT).st_dev
+    path = pathlib.Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}")
+    path = path / ".." if (path / "partition").exists() else path
+    return {"flushes": int((path / "stat").read_text().split()[15])} if path.exists() else {}
+
+
+def measure_one(system, row, role, load, seconds):
+    servers = system.by_role()
+
+    def counters():
+        return {f"{name}_cpu_us": server.cpu_s() * 1e6 for name, server in servers.items()} | flushes()
+
+    connections, rate = (64, OPEN_RATE) if load == OPEN else (load, 0)
+    result = systems.load(system.protocols[row], servers[role].port, connections, seconds, rate, counters=counters)
+    del result["count"]
+    return result | {"rss_mb": resident(servers[role]) / 1e6}
+
+
+def measure(rounds, seconds, peers, against):
+    """{case: {figure: [value, …]}}, where a case is "SYSTEM, ROLE THAT IS ASKED, LOAD"."""
+    results = collections.defaultdict(lambda: collections.defaultdict(list))
+
+    def note(case, figures):
+        for name, value in figures.items():
+            results[case][name].append(round(value, 4))
+
+    running = [systems.Baton(), *(systems.Baton(os.path.basename(program), program) for program in against),
+               *(systems.start_peers() if peers else []), systems.Empty()]  # fmt: skip
+    rows = [(system, row) for system in running for row in system.protocols]
+    for system, row in rows:
+        note(f"{row}, leader, idle", {"rss_mb": resident(system.by_role()["leader"]) / 1e6})
+    for system, row in rows:
+        for role in system.roles:
+            measure_one(system, row, role, 16, system.warm_up_s / len(system.roles))
+    for number in range(rounds):
+        print(f"round {number + 1} of {rounds}", flush=True)
+        for system in running:
+            system.tidy()
+        for processes in (1, 3):
+            probe = json.loads(systems.output(systems.BUILD / "tests/bench/bench_disk", harness.ROOT, processes))
+            note(f"disk, probe, {processes}", {name: probe[name] for name in ("p50_ms", "p99_ms")})
+        for load in (*CONNECTIONS, OPEN):
+            # Nobody always comes behind the same one, whose disk may still be busy.
+            for system, row in random.Random(f"{number} {load}").sample(rows, len(rows)):
+                for role in ("leader",) if load == OPEN else system.roles:
+                    note(f"{row}, {role}, {load}", measure_one(system, row, role, load, seconds))
+    harness.kill_everything()
+    return results

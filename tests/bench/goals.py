@@ -1,0 +1,66 @@
+"""What baton is meant to reach, against what was measured. A ratio is taken within each round, and the median of these is judged."""
+
+import collections
+import operator
+import statistics
+
+
+class Goal(collections.namedtuple("Goal", "what relation bound values")):
+    @property
+    def is_met(self):
+        return {"≥": operator.ge, "≤": operator.le}[self.relation](statistics.median(self.values), self.bound)
+
+
+def ratios(above, below):
+    return list(map(operator.truediv, above, below))
+
+
+def against_etcd(results):
+    """Each goal twice: against the version and protocol that make it hardest, which is the claim, and against the hardest gateway."""
+    etcds = sorted({case.split(", ")[0] for case in results if case.startswith("etcd")})
+    wanted = [(f"requests/s at {load}, baton ÷ {{}}", bound, load, "per_s") for load, bound in ((1, 5), (16, 10), (64, 11), (256, 14))]
+    wanted += [("p99 at 64, {} ÷ baton", 10, 64, "p99_ms"), ("leader's CPU a request at 64, {} ÷ baton", 14, 64, "leader_cpu_us"),
+               ("RSS at 256, {} ÷ baton", 2, 256, "rss_mb")]  # fmt: skip
+    for what, bound, load, figure in wanted if etcds else []:
+        ours = results[f"baton, leader, {load}"][figure]
+        leads = {}
+        for etcd in etcds:
+            theirs = results[f"{etcd}, leader, {load}"][figure]
+            leads[etcd] = ratios(ours, theirs) if figure == "per_s" else ratios(theirs, ours)
+        hardest_first = sorted(etcds, key=lambda etcd: statistics.median(leads[etcd]))
+        yield Goal(what.format(hardest_first[0]), "≥", bound, leads[hardest_first[0]])
+        gateway = next(etcd for etcd in hardest_first if etcd.endswith("JSON"))
+        if gateway != hardest_first[0]:
+            yield Goal(f"… with {gateway}", "≥", bound, leads[gateway])
+
+
+def of_comparison(results):
+    def ours(role, load, figure):
+        return results[f"baton, {role}, {load}"][figure]
+
+    yield from against_etcd(results)
+    yield Goal("p50 at 1 ÷ the second of three durable writes", "≤", 1.5, ratios(ours("leader", 1, "p50_ms"), results["disk, probe, 3"]["p50_ms"]))
+    yield Goal("requests/s at 256 ÷ the empty answer's", "≥", 0.5, ratios(ours("leader", 256, "per_s"), results["empty answer, leader, 256"]["per_s"]))
+    for load in (1, 16, 64, 256):
+        yield Goal(f"requests/s at {load}, to a follower ÷ to the leader", "≥", 0.7, ratios(ours("follower", load, "per_s"), ours("leader", load, "per_s")))
+    yield Goal("p50 at 1, to a follower − to the leader, ms", "≤", 0.15, list(map(operator.sub, ours("follower", 1, "p50_ms"), ours("leader", 1, "p50_ms"))))
+    yield Goal("RSS idle, MB", "≤", 12, ours("leader", "idle", "rss_mb"))
+
+
+def of_growth(results):
+    for kind, what in (("alone", "instructions of an acquire, 1 to 10⁶ held, most ÷ least"), ("among_64", "… of one of 64 that come at once")):
+        costs = [held[kind] for held in results["held"].values()]
+        yield Goal(what, "≤", 1.15, [max(costs) / min(costs)])
+    yield Goal("bytes of a lock in the table, beyond its strings", "≤", 160, [results["table_bytes"]])
+    yield Goal("1,000 renewals in a batch ÷ a single one", "≤", 3, ratios(results["renewals"]["batch_ms"], results["renewals"]["single_ms"]))
+
+
+def of_stalls(results):
+    yield Goal("longest turn while 100,000 locks expire in a second, ms", "≤", 10, results["expiry"]["longest_ms"])
+    yield Goal("longest turn with 10,000 waiters on one lock, ms", "≤", 10, results["waiters"]["longest_ms"])
+    yield Goal("p99.9 of turns with snapshot, handshakes, dashboards, readers, ms", "≤", 5, results["everything"]["p999_ms"])
+
+
+def judge(results):
+    parts = {"compare": of_comparison, "growth": of_growth, "stalls": of_stalls}
+    return [goal for part, of in parts.items() if part in results for goal in of(results[part])]

@@ -1,0 +1,89 @@
+"""What more locks cost: the next acquire, memory, and renewing many at once."""
+
+import http.client
+import json
+import re
+import statistics
+import time
+
+import callgrind
+import systems
+from crowd import Crowd
+from harness import Cluster, equal, post_bytes, wait_for
+from test_bounds import resident
+
+HELD = (1, 1000, 100000, 999000)  # the last leaves room below the limit of a million for what is measured
+HOUR_MS = 3600000
+STRINGS_BYTES = 16 + 16 + 32  # id, holder, and the key that the node makes
+
+
+def hold(node, numbers, ttl_ms=lambda number: HOUR_MS):
+    requests = (post_bytes(f"/locks/schedule-{i:07}", {"holder": f"schedule-{i:07}", "ttl_ms": ttl_ms(i)}) for i in numbers)
+    with Crowd(node.http_port, 64) as crowd:
+        equal(crowd.ask(requests, depth=16), {201: len(numbers)}, "answers")
+
+
+def acquire_instructions(node, meter, held, size):
+    """Of 64 new names that lie evenly among those that are held, `size` at a time."""
+    names = [f"schedule-{held * i // 64:07}.{size:02}.{i:02}" for i in range(64)]
+    burst = callgrind.Burst(node, size)
+    meter.begin()
+    granted = [burst.acquire(names[i : i + size]) for i in range(0, len(names), size)]
+    instructions = meter.end(len(names))["instructions"]
+    for locks in granted:
+        burst.release(locks)
+    return instructions
+
+
+def with_held(held):
+    """A node alone: what the others of a cluster would add to each request would only make the rest look flatter."""
+    with Cluster(size=1, flags=callgrind.PATIENT) as cluster:
+        node = cluster.start().leader()
+        empty = resident(node)
+        hold(node, range(held))
+        grown = resident(node) - empty
+        node.stop(60)
+        callgrind.start(node, counting=False)
+        node.wait_ready(seconds=600)
+        callgrind.tell(node, "instrumentation", "on")
+        warm = callgrind.Burst(node, 64)
+        warm.release(warm.acquire([f"warm-{i}" for i in range(64)]))
+        wait_for(lambda: callgrind.take(node)["instructions"] < 2e6, "no snapshot is being written", 600, pause=0.3)
+        meter = callgrind.Meter(node)
+        return {"alone": acquire_instructions(node, meter, held, 1), "among_64": acquire_instructions(node, meter, held, 64),
+                "process_bytes": round(grown / held - STRINGS_BYTES)}  # fmt: skip
+
+
+def table_bytes():
+    """For a lock, beyond its strings; the most of several kinds of names."""
+    said = systems.output("sh", "-c", '"$0" 2>&1', systems.BUILD / "tests/core/test_core_memory")
+    return max(float(each) for each in re.findall(r"([\d.]+) bytes each", said))
+
+
+def renewals(rounds):
+    """Median milliseconds of each round, until the answer is read, on three nodes."""
+    with Cluster() as cluster:
+        node = cluster.start().leader()
+        hold(node, range(1000))
+        locks = [{"schedule_id": lock["schedule_id"], "token": lock["token"]} for lock in node.request("GET", "/locks").json["locks"]]
+        connection = http.client.HTTPConnection("127.0.0.1", node.http_port)
+
+        def took_ms(path, body, n):
+            began = time.perf_counter()
+            connection.request("POST", path, body)
+            answer = connection.getresponse().read()
+            ended = time.perf_counter()
+            equal(answer.count(b'"expires_at"'), n, "renewed")
+            return (ended - began) * 1000
+
+        kinds = {"single_ms": (f"/locks/{locks[0]['schedule_id']}/renew", json.dumps({"token": locks[0]["token"]}).encode(), 1),
+                 "batch_ms": ("/renew", json.dumps({"locks": locks}).encode(), len(locks))}  # fmt: skip
+        results = {name: [] for name in kinds}
+        for _ in range(rounds):
+            for name, request in kinds.items():
+                results[name].append(round(statistics.median(took_ms(*request) for _ in range(100)), 4))
+        return results
+
+
+def measure(rounds):
+    return {"held": {str(held): with_held(held) for held in HELD}, "table_bytes": table_bytes(), "renewals": renewals(rounds)}

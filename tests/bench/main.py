@@ -1,0 +1,79 @@
+"""Measures baton, prints tables, and writes them to build/bench/results.md, with results.json and results.svg beside it."""
+
+import argparse
+import json
+import os
+import pathlib
+import platform
+import re
+import signal
+import sys
+import time
+
+import compare
+import counts
+import growth
+import harness
+import report
+import stalls
+import systems
+
+PARTS = ("compare", "growth", "stalls")
+
+
+def parse():
+    parser = argparse.ArgumentParser(prog="tests/bench/run.sh", description=__doc__)
+    parser.add_argument("--quick", action="store_true", help="only count what a request costs, and fail when it is more than counts.json says")
+    parser.add_argument("--record", action="store_true", help="the same, and write it to counts.json")
+    parser.add_argument("--only", choices=PARTS, action="append", help="this part; may be repeated")
+    parser.add_argument("--rounds", type=int, default=5, help="default: 5")
+    parser.add_argument("--seconds", type=float, default=1, help="of each load in each round; default: 1")
+    parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, action="append", default=[],
+                        help="another build takes part, under the name of its file: for before and after")  # fmt: skip
+    parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
+    options = parser.parse_args()
+    if options.rounds < 1 or options.seconds < 0.01:
+        parser.error("at least one round, and 0.01 seconds")
+    return options
+
+
+def describe(options):
+    model = re.search(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text())
+    return {
+        "date": time.strftime("%Y-%m-%d", time.gmtime()),
+        "commit": systems.output("sh", "-c", 'git -C "$0" describe --always --dirty || echo unknown', systems.REPOSITORY).strip(),
+        "machine": f"{len(os.sched_getaffinity(0))} × {model[1] if model else platform.machine()}, {platform.freedesktop_os_release()['PRETTY_NAME']}, "
+                   + systems.output("findmnt", "-no", "FSTYPE", "-T", harness.ROOT).strip(),
+        "rounds": f"{options.rounds}, {options.seconds:g} s for each load",
+    }  # fmt: skip
+
+
+def main():
+    options = parse()
+    harness.BATOND = str(systems.BUILD / "server/node/batond")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the harness ends what it has started
+    if options.quick or options.record:
+        sys.exit(1 if counts.guard(options.record) else 0)
+    parts = {
+        "compare": lambda: compare.measure(options.rounds, options.seconds, not options.no_peers, options.against),
+        "growth": lambda: growth.measure(options.rounds),
+        "stalls": lambda: stalls.measure(options.rounds),
+    }
+    results = {"run": describe(options)}
+    (systems.HOME / "results.svg").unlink(missing_ok=True)
+    for part in options.only or PARTS:
+        print(f"measuring: {part}", flush=True)
+        results[part] = parts[part]()
+        indented = json.dumps(results, indent=1, ensure_ascii=False)
+        (systems.HOME / "results.json").write_text(re.sub(r"\[[^\]]*\]", lambda found: json.dumps(json.loads(found[0])), indented) + "\n")
+        (systems.HOME / "results.md").write_text(report.text(results))
+        if part == "compare":
+            (systems.HOME / "results.svg").write_text(report.picture(results[part]))
+    print(f"\n{report.text(results)}\nAll of it is in {systems.HOME}/results.*")
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except harness.Failure as failure:
+        sys.exit(f"FAILED {failure}\n{failure.report}")

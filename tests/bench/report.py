@@ -1,0 +1,92 @@
+"""Results as tables (Markdown, which a terminal shows as well) and as a picture."""
+
+import statistics
+
+import goals
+from compare import CONNECTIONS, OPEN
+
+FIGURES = {"per_s": "requests/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms", "leader_cpu_us": "leader CPU µs", "follower_cpu_us": "follower CPU µs",
+           "flushes": "flushes", "rss_mb": "RSS MB"}  # fmt: skip
+SCENES = {"expiry": "100,000 locks expire in a second", "waiters": "10,000 wait for one lock",
+          "everything": "load, snapshot, handshakes, dashboards, readers"}  # fmt: skip
+
+
+def number(value):
+    return f"{value:,.0f}" if abs(value) >= 100 else f"{value:.3g}"
+
+
+def spread(values):
+    if not values or len(values) == 1:
+        return number(values[0]) if values else ""
+    return " – ".join(number(of(values)) for of in (min, statistics.median, max))
+
+
+def table(title, head, rows):
+    rows = [list(head), *map(list, rows)]
+    widths = [max(map(len, column)) for column in zip(*rows)]
+    rows.insert(1, ["-" * width for width in widths])
+    return f"## {title}\n\n" + "".join(f"| {' | '.join(map(str.ljust, row, widths))} |\n" for row in rows)
+
+
+def rows_of(results):
+    return [case.split(", ")[0] for case in results if case.endswith(", idle")]
+
+
+def of_comparison(results):
+    rows = rows_of(results)
+    for load in (*CONNECTIONS, OPEN):
+        cases = [(row, role, results.get(f"{row}, {role}, {load}")) for role in ("leader", "follower") for row in rows]
+        yield table(f"Open loop, {load}" if load == OPEN else f"{load} connection{'s' * (load > 1)}", ["", "asked", *FIGURES.values()],
+                    ([row, role, *(spread(case.get(figure)) for figure in FIGURES)] for row, role, case in cases if case))  # fmt: skip
+    yield table("Idle, after the start", ["", "RSS MB"], ([row, spread(results[f"{row}, leader, idle"]["rss_mb"])] for row in rows))
+    yield table("A durable write of 4 KiB", ["", "p50 ms", "p99 ms"],
+                ([what, *map(spread, results[f"disk, probe, {n}"].values())] for n, what in ((1, "one process"), (3, "the second of three"))))  # fmt: skip
+    yield table("Requests/s to the leader, baton ÷ the other", ["connections", *map(str, CONNECTIONS)],
+                ([row, *(spread(goals.ratios(*(results[f"{one}, leader, {load}"]["per_s"] for one in ("baton", row)))) for load in CONNECTIONS)]
+                 for row in rows[1:]))  # fmt: skip
+
+
+def of_growth(results):
+    yield table("Growth", ["locks held", "instructions of an acquire", "… of one of 64", "RSS for a lock beyond its strings, bytes"],
+                ([number(int(held)), number(one["alone"]), number(one["among_64"]), number(one["process_bytes"]) if int(held) > 1000 else ""]
+                 for held, one in results["held"].items()))  # fmt: skip
+    yield table("Renewal", ["one, ms", "1,000 in a batch, ms"], [map(spread, results["renewals"].values())])
+
+
+def of_stalls(results):
+    yield table("Turns of the leader's loop", ["", "turns", "p99.9 ms, at most", "longest ms, at most", "… of CPU time", "snapshots"],
+                ([SCENES[scene], *map(spread, figures.values())] for scene, figures in results.items()))  # fmt: skip
+
+
+def text(results):
+    parts = {"compare": of_comparison, "growth": of_growth, "stalls": of_stalls}
+    head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
+    head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
+    verdicts = table("Goals", ["", "goal", "measured", ""], ([goal.what, f"{goal.relation} {goal.bound}", spread(goal.values),
+                                                              "met" if goal.is_met else "MISSED"] for goal in goals.judge(results)))  # fmt: skip
+    return "\n".join([head, *(one for part, of in parts.items() if part in results for one in of(results[part])), verdicts])
+
+
+def panel(results, rows, load, figure):
+    """Bars from zero to the medians, each with a line from the least to the most."""
+    values = [results[f"{row}, leader, {load}"][figure] for row in rows]
+    scale = 230 / max(map(max, values))
+    yield f'<text font-weight="bold">{load} connection{"s" * (load > 1)}: {FIGURES[figure]}, {"more" if figure == "per_s" else "less"} is better</text>'
+    for i, (row, seen) in enumerate(zip(rows, values)):
+        y, median = 20 * (i + 1), statistics.median(seen)
+        yield (f'<text x="124" y="{y}" text-anchor="end">{row}</text>'
+               f'<rect x="130" y="{y - 11}" width="{median * scale:.1f}" height="14" fill="{"#1f6feb" if row == "baton" else "#b6bec8"}"/>'
+               f'<path d="M{130 + min(seen) * scale:.1f} {y - 4}H{130 + max(seen) * scale:.1f}" stroke="#1f2328"/>'
+               f'<text x="{136 + max(seen) * scale:.1f}" y="{y}">{number(median)}</text>')  # fmt: skip
+
+
+def picture(results):
+    rows = [row for row in rows_of(results) if row != "empty answer"]
+    step = 20 * len(rows) + 40
+    lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 880 {step * len(CONNECTIONS) + 30}" font-family="sans-serif" font-size="12">',
+             '<rect width="100%" height="100%" fill="#fff"/>',
+             '<text x="12" y="20">Acquire and release, three durable nodes, to the leader. Bars: the median of the rounds; lines: least to most.</text>']  # fmt: skip
+    for down, load in enumerate(CONNECTIONS):
+        for across, figure in enumerate(("per_s", "p99_ms")):
+            lines += [f'<g transform="translate({12 + 440 * across} {50 + step * down})">', *panel(results, rows, load, figure), "</g>"]
+    return "\n".join([*lines, "</svg>\n"])

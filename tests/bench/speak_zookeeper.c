@@ -1,0 +1,98 @@
+/* ZooKeeper: a session for each connection, which creates an ephemeral node and deletes it. A packet is its length and then
+ * big-endian numbers, and texts behind their lengths. */
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "load.h"
+
+enum {
+    OPERATION_CREATE = 1,
+    OPERATION_DELETE = 2,
+    SESSION_MS = 30000,
+    ALL_PERMISSIONS = 31,
+    EPHEMERAL = 1,
+    ANY_VERSION = -1,
+    ERROR_AT = 16, /* of an answer: behind its length, the request's number and the transaction's */
+};
+
+static void put_number(struct buffer *packet, int32_t number)
+{
+    uint32_t bytes = htonl((uint32_t)number);
+    buffer_append(packet, &bytes, sizeof bytes);
+}
+
+static void put_text(struct buffer *packet, const char *text)
+{
+    put_number(packet, (int32_t)strlen(text));
+    buffer_append_slice(packet, slice_of(text));
+}
+
+/* In the place of its first number. */
+static void set_length(struct buffer *packet)
+{
+    uint32_t bytes = htonl((uint32_t)(packet->len - sizeof bytes));
+    memcpy(packet->base, &bytes, sizeof bytes);
+}
+
+static uint32_t number_at(const struct buffer *packet, size_t at)
+{
+    uint32_t bytes;
+    memcpy(&bytes, packet->base + at, sizeof bytes);
+    return ntohl(bytes);
+}
+
+static bool is_whole(const struct buffer *packet)
+{
+    return packet->len >= ERROR_AT + 4 && packet->len - 4 >= number_at(packet, 0);
+}
+
+static void zookeeper_open(struct client *client)
+{
+    /* Length, version, the last transaction seen (two numbers), time-out, no session (two), and its password of no bytes. */
+    const int32_t hello[] = {0, 0, 0, 0, SESSION_MS, 0, 0, 0};
+    for (size_t i = 0; i < sizeof hello / sizeof hello[0]; i++) {
+        put_number(&client->out, hello[i]);
+    }
+    buffer_append(&client->out, &(uint8_t){0}, 1); /* not only to read */
+    set_length(&client->out);
+    client_send(client);
+    while (!is_whole(&client->in)) {
+        client_receive(client);
+    }
+    buffer_clear(&client->in);
+}
+
+static void zookeeper_ask(struct client *client)
+{
+    struct buffer *packet = &client->out;
+    char path[sizeof client->name + 1];
+    (void)snprintf(path, sizeof path, "/%s", client->name);
+    put_number(packet, 0);
+    put_number(packet, (int32_t)++client->token);
+    put_number(packet, client->holds ? OPERATION_DELETE : OPERATION_CREATE);
+    put_text(packet, path);
+    if (client->holds) {
+        put_number(packet, ANY_VERSION);
+    } else {
+        put_text(packet, client->name);
+        put_number(packet, 1); /* rules of access */
+        put_number(packet, ALL_PERMISSIONS);
+        put_text(packet, "world");
+        put_text(packet, "anyone");
+        put_number(packet, EPHEMERAL);
+    }
+    set_length(packet);
+}
+
+static bool zookeeper_hear(struct client *client)
+{
+    if (!is_whole(&client->in)) {
+        return false;
+    }
+    client_expect(client, number_at(&client->in, ERROR_AT) == 0);
+    return true;
+}
+
+const struct protocol speak_zookeeper = {
+    .name = "zookeeper", .open = zookeeper_open, .ask = zookeeper_ask, .hear = zookeeper_hear};

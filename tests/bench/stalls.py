@@ -1,0 +1,149 @@
+"""How long the leader's loop stands still while much happens at once, by its own baton_loop_stall_seconds."""
+
+import concurrent.futures
+import http.client
+import re
+import threading
+import time
+
+import systems
+from crowd import Crowd, allow_files
+from growth import HOUR_MS, hold
+from harness import Cluster, check, equal, post_bytes, wait_for
+from test_metrics import Scrape
+from test_tls import Authority, certificate_of
+
+TELLING = ["--log-level", "debug"]  # of each turn of 5 ms and more, with its CPU time
+LOCKS = 100000
+WAITERS = 10000
+DASHBOARD = ("/health", "/cluster", "/locks?limit=50", "/freezes?limit=100", "/schedules?limit=1000&consistency=stale", "/metrics")
+
+
+class Turns:
+    """Those of a node from now on."""
+
+    def __init__(self, node):
+        self.node, self.logged = node, len(node.log)
+        self.before = self.buckets()
+
+    def buckets(self):
+        values = Scrape(self.node).values.items()
+        return {float(labels[0][1]) * 1000: count for (name, labels), count in values if name == "baton_loop_stall_seconds_bucket"}
+
+    def end(self):
+        """Times are upper bounds of the histogram's classes, unless the log has them."""
+        counts = {bound_ms: count - self.before[bound_ms] for bound_ms, count in self.buckets().items()}
+        turns = max(counts.values())
+
+        def quantile_ms(share):
+            return min(bound_ms for bound_ms, count in counts.items() if count >= share * turns)
+
+        log = self.node.log[self.logged :]
+        check("leadership ended" not in log, "it led all the time")
+        told = re.findall(r"the loop stood still.* wall_us=(\d+) cpu_us=(\d+)", log)
+        longest_ms, longest_cpu_ms = (max((int(turn[i]) / 1000 for turn in told), default=quantile_ms(1)) for i in (0, 1))
+        return {"turns": turns, "p999_ms": quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
+                "snapshots": log.count("snapshot taken")}  # fmt: skip
+
+
+def expiry(rounds):
+    """The shortest TTL is half a minute, so the locks of all rounds are granted first; each round has a second of its own."""
+    with Cluster(flags=TELLING) as cluster:
+        leader = cluster.start().leader()
+        first = time.monotonic() + 32 + 5 * rounds
+        ends = [first + 3 * number for number in range(rounds)]
+        hold(leader, range(rounds * LOCKS), lambda i: max(30000, int((ends[i // LOCKS] - time.monotonic()) * 1000) + i % 1000))
+        for number, end in enumerate(ends):
+            time.sleep(max(0, end - 0.5 - time.monotonic()))
+            turns = Turns(leader)
+            time.sleep(max(0, end + 1.5 - time.monotonic()))
+            equal(Scrape(leader).get("baton_lock_expirations_total"), (number + 1) * LOCKS, "locks that have ended by now")
+            yield turns.end()
+
+
+def waiters(rounds):
+    """They come, the lock goes from hand to hand a hundred times, and the rest hangs up."""
+    allow_files(WAITERS + 2000)
+    with Cluster(flags=TELLING) as cluster:
+        leader = cluster.start().leader()
+
+        def until_waiting(n):
+            wait_for(lambda: Scrape(leader).get("baton_waiting_requests") == n, f"{n} wait", 60, pause=0.2)
+
+        for number in range(rounds):
+            name = f"wanted-{number}"
+            leader.acquire(name)
+            turns = Turns(leader)
+            with Crowd(leader.http_port, WAITERS, f"127.0.1.{number % 250 + 1}") as crowd:
+                crowd.send(post_bytes(f"/locks/{name}", {"holder": f"h{i}", "ttl_ms": HOUR_MS, "wait_ms": HOUR_MS}) for i in range(WAITERS))
+                until_waiting(WAITERS)
+                for handed in range(100):
+                    equal(leader.release(name, leader.status(name).json["holders"][0]["token"]).status, 200, "release")
+                    crowd.read_until(lambda: crowd.statuses[201] > handed, "the next one has it")
+            until_waiting(0)
+            yield turns.end()
+
+
+def connect(node):
+    return http.client.HTTPSConnection("127.0.0.1", node.http_port, context=node.tls, timeout=30)
+
+
+def shake_hands(node, ending):
+    while not ending.wait(0.01):
+        certificate_of(node)
+
+
+def watch_dashboard(node, ending):
+    connection = connect(node)
+    while not ending.wait(1):
+        for path in DASHBOARD:
+            connection.request("GET", path)
+            answer = connection.getresponse()
+            check(answer.read() and answer.status == 200, f"{path} is answered")
+
+
+def read_events(node, ending):
+    connection = connect(node)
+    connection.request("GET", "/events")
+    while not ending.wait(0.002):
+        check(connection.sock.recv(1 << 16), "a reader of events isn't closed")
+
+
+def everything(rounds):
+    """All behind TLS, with 100,000 locks and 1,000 policies: 5,000 requests a second, up to 100 handshakes, four dashboards and four
+    readers of all events. A round lasts until a snapshot was taken, and two seconds more."""
+    with Cluster(flags=TELLING) as cluster:
+        hold(cluster.start().leader(), range(LOCKS))
+        leader = cluster.leader()
+        for i in range(1000):
+            leader.request("PUT", f"/schedules/schedule-{i:07}", {"expected_every_ms": HOUR_MS})
+        cluster.stop()
+        Authority().guard(cluster)
+        leader = cluster.start().leader()
+        ending = threading.Event()
+
+        def load(seconds=2):
+            systems.load("baton", leader.http_port, 16, seconds, rate=5000, tls=True)
+
+        with concurrent.futures.ThreadPoolExecutor(9) as pool:
+            others = [pool.submit(other, leader, ending) for other in [shake_hands] + 4 * [watch_dashboard, read_events]]
+            try:
+                for _ in range(rounds):
+                    turns = Turns(leader)
+                    wait_for(lambda: load() or "snapshot taken" in leader.log[turns.logged :], "a snapshot is taken", 300)
+                    load()
+                    yield turns.end()
+            finally:
+                ending.set()
+                load(0.1)  # wakes the readers
+        for other in others:
+            other.result()
+
+
+def measure(rounds):
+    """{scene: {figure: [value of each round, …]}}"""
+    results = {}
+    for scene in (expiry, waiters, everything):
+        seen = list(scene(rounds))
+        results[scene.__name__] = {name: [one[name] for one in seen] for name in seen[0]}
+    return results
