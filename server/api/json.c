@@ -95,9 +95,11 @@ static void begin_value(struct json_writer *json, const char *key)
         buffer_append(json->text, ",", 1);
     }
     if (key != NULL) {
-        buffer_append(json->text, "\"", 1);
-        buffer_append(json->text, key, strlen(key));
-        buffer_append(json->text, "\":", 2);
+        size_t len = strlen(key);
+        uint8_t *at = buffer_extend(json->text, len + 3);
+        at[0] = '"';
+        memcpy(at + 1, key, len);
+        memcpy(at + 1 + len, "\":", 2);
     }
     json->follows = true;
 }
@@ -154,9 +156,10 @@ void json_put_number(struct json_writer *json, const char *key, uint64_t number)
 
 void json_put_instant(struct json_writer *json, const char *key, int64_t wall_ms)
 {
-    char text[25];
-    log_render_time(wall_ms, text);
-    json_put_word(json, key, text);
+    begin_value(json, key);
+    char *text = (char *)buffer_extend(json->text, 26);
+    log_render_time(wall_ms, text + 1);
+    text[0] = text[25] = '"';
 }
 
 void json_put_flag(struct json_writer *json, const char *key, bool flag)
@@ -180,11 +183,14 @@ void json_put_null(struct json_writer *json, const char *key)
 
 /* ---- answers ---- */
 
+#define USUAL_ANSWER_BYTES 512u /* a lock or a run, without growing on the way */
+
 struct json_writer answer_begin(struct api_answer *answer, unsigned status)
 {
     answer->status = status;
     answer->content_type = "application/json";
     buffer_clear(&answer->body);
+    buffer_reserve(&answer->body, USUAL_ANSWER_BYTES);
     struct json_writer json = {.text = &answer->body};
     json_begin(&json, NULL, '{');
     return json;

@@ -127,7 +127,9 @@ static bool refuse_too_deep(struct slice field, struct api_answer *answer)
 static bool check_values(struct slice body, const char *array, struct api_answer *answer)
 {
     struct reading reading = {.array = array};
-    read_until(&reading, body, body.len);
+    if (body.len > LIMIT_JSON_VALUES) { /* each takes a byte at least */
+        read_until(&reading, body, body.len);
+    }
     if (reading.n_values <= LIMIT_JSON_VALUES) {
         return true;
     }

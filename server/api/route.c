@@ -80,38 +80,22 @@ size_t api_body_limit(struct slice method, struct slice path)
 
 /* ---- matching ---- */
 
-/* Takes what stands before the next '/' off `rest`, with that '/'. */
-static struct slice take_segment(struct slice *rest)
-{
-    const uint8_t *end = rest->len == 0 ? NULL : memchr(rest->base, '/', rest->len);
-    struct slice segment = {.base = rest->base, .len = end == NULL ? rest->len : (size_t)(end - rest->base)};
-    size_t taken = segment.len + (end == NULL ? 0 : 1);
-    rest->base += taken;
-    rest->len -= taken;
-    return segment;
-}
-
-/* True when `path` has the form of `pattern`. `*name` is what stands for the placeholder, still encoded. */
+/* True when `path` has the form of `pattern`. `*name` is what stands for the placeholder, a whole segment, still encoded. */
 static bool path_matches(struct slice path, const char *pattern, struct slice *name)
 {
-    struct slice form = slice_of(pattern);
-    bool path_ends = false;
-    bool form_ends = false;
-    while (!path_ends && !form_ends) {
-        path_ends = path.len == 0 || memchr(path.base, '/', path.len) == NULL;
-        form_ends = form.len == 0 || memchr(form.base, '/', form.len) == NULL;
-        struct slice segment = take_segment(&path);
-        struct slice expected = take_segment(&form);
-        if (expected.len > 0 && expected.base[0] == '{') {
-            if (segment.len == 0) {
-                return false;
-            }
-            *name = segment;
-        } else if (!slice_equal(segment, expected)) {
+    size_t i = 0;
+    for (; *pattern != 0 && i < path.len; pattern++) {
+        if (*pattern == '{' && path.base[i] != '/') {
+            const uint8_t *begin = path.base + i;
+            const uint8_t *end = memchr(begin, '/', path.len - i);
+            *name = (struct slice){.base = begin, .len = end == NULL ? path.len - i : (size_t)(end - begin)};
+            i += name->len;
+            pattern += strcspn(pattern, "}");
+        } else if (path.base[i++] != (uint8_t)*pattern) {
             return false;
         }
     }
-    return path_ends && form_ends;
+    return *pattern == 0 && i == path.len;
 }
 
 const char *api_route_path(struct slice path)
@@ -132,27 +116,34 @@ static bool takes_method(const struct api_route_row *row, struct slice method)
            (slice_equal(method, slice_of("HEAD")) && strcmp(row->method, "GET") == 0);
 }
 
-/* The row of method and path; NULL when there is none, and then the methods that the path takes are in `allow`. */
-static const struct api_route_row *find_row(const struct api_input *input, struct slice *name,
-                                            char allow[API_ALLOW_BYTES])
+/* The row of method and path; NULL when there is none. */
+static const struct api_route_row *find_row(const struct api_input *input, struct slice *name)
 {
-    size_t len = 0;
-    allow[0] = 0;
     for (size_t i = 0; i < N_ROWS; i++) {
-        struct slice found = {0};
-        if (!path_matches(input->path, rows[i].path, &found)) {
-            continue;
-        }
-        if (takes_method(&rows[i], input->method)) {
-            *name = found;
-            allow[0] = 0;
+        if (takes_method(&rows[i], input->method) && path_matches(input->path, rows[i].path, name)) {
             return &rows[i];
         }
-        len += (size_t)snprintf(allow + len, API_ALLOW_BYTES - len, "%s%s%s", len == 0 ? "" : ", ", rows[i].method,
-                                strcmp(rows[i].method, "GET") == 0 ? ", HEAD" : "");
-        CHECK(len < API_ALLOW_BYTES);
     }
     return NULL;
+}
+
+static bool refuse_route(struct slice path, struct api_answer *answer)
+{
+    size_t len = 0;
+    for (size_t i = 0; i < N_ROWS; i++) {
+        struct slice name;
+        if (path_matches(path, rows[i].path, &name)) {
+            len += (size_t)snprintf(answer->allow + len, API_ALLOW_BYTES - len, "%s%s%s", len == 0 ? "" : ", ",
+                                    rows[i].method, strcmp(rows[i].method, "GET") == 0 ? ", HEAD" : "");
+            CHECK(len < API_ALLOW_BYTES);
+        }
+    }
+    if (len == 0) {
+        return refuse(answer, API_NOT_FOUND, (struct slice){0},
+                      "There is nothing at this path. Look it up in the API's description, which is at /openapi.yaml.");
+    }
+    return refuse(answer, API_METHOD_NOT_ALLOWED, (struct slice){0}, "Use one of the methods that this path takes: %s.",
+                  answer->allow);
 }
 
 /* ---- the request ---- */
@@ -221,14 +212,10 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
 {
     *request = (struct api_request){.route = API_ROUTE_NONE};
     struct slice name = {0};
-    const struct api_route_row *row = find_row(input, &name, answer->allow);
-    if (row == NULL && answer->allow[0] == 0) {
-        return refuse(answer, API_NOT_FOUND, (struct slice){0},
-                      "There is nothing at this path. Look it up in the API's description, which is at /openapi.yaml.");
-    }
+    const struct api_route_row *row = find_row(input, &name);
+    answer->allow[0] = 0;
     if (row == NULL) {
-        return refuse(answer, API_METHOD_NOT_ALLOWED, (struct slice){0},
-                      "Use one of the methods that this path takes: %s.", answer->allow);
+        return refuse_route(input->path, answer);
     }
     request->route = row->route;
     answer->is_fleetlock = fleetlock_is_path(input->path);

@@ -54,6 +54,9 @@
 #define LIMIT_HTTP_SILENT        256u
 /* Rounds of work that the HTTP library gets in one turn of the loop. Past it: the rest is done in the next turn. */
 #define LIMIT_HTTP_ROUNDS        4u
+/* Requests that wait for their answers without being suspended in the HTTP library. Past it: they are suspended, which costs four
+ * system calls each. */
+#define LIMIT_HTTP_HELD          512u
 /* Hang-ups that are looked at, and calls about them and about streams that are made, in one turn of the loop. Past it: the
  * rest comes in the next turn. */
 #define LIMIT_HTTP_CALLS         256u

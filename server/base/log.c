@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
 
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
 
@@ -26,30 +25,44 @@ bool log_level_parse(const char *name, enum log_level *level)
     return false;
 }
 
-static void put_digits(char *text, size_t n, int64_t value)
+static void put_two_digits(char *text, uint32_t value)
 {
-    for (; n > 0; value /= 10) {
-        text[--n] = (char)('0' + value % 10);
-    }
+    text[0] = (char)('0' + value / 10);
+    text[1] = (char)('0' + value % 10);
+}
+
+/* gmtime_r takes a lock and a thousand instructions, and each lock in an answer has two instants. Years are counted from
+ * March here, so that a leap day is the last of its year, and from the year −400, so that no number is negative. */
+static void put_date(char *text, uint32_t days_since_year_0)
+{
+    const uint32_t days_of_400_years = 146097;
+    const uint32_t days_of_4_years = 1461;
+    const uint32_t days_of_5_months = 153; /* March to July, and August to December */
+    uint32_t quarter_days = 4 * (days_since_year_0 + days_of_400_years - 31 - 29) + 3;
+    uint32_t in_century = quarter_days % days_of_400_years | 3;
+    uint32_t fifth_days = 5 * (in_century % days_of_4_years / 4) + 2;
+    uint32_t months = fifth_days / days_of_5_months + 2; /* since January */
+    uint32_t year = 100 * (quarter_days / days_of_400_years) + in_century / days_of_4_years + months / 12 - 400;
+    put_two_digits(text, year / 100);
+    put_two_digits(text + 2, year % 100);
+    put_two_digits(text + 5, months % 12 + 1);
+    put_two_digits(text + 8, fifth_days % days_of_5_months / 5 + 1);
 }
 
 void log_render_time(int64_t wall_ms, char text[25])
 {
     const int64_t first = -62167219200000; /* 0000-01-01T00:00:00.000Z */
     const int64_t last = 253402300799999;  /* 9999-12-31T23:59:59.999Z */
-    int64_t clamped = wall_ms < first ? first : wall_ms > last ? last : wall_ms;
-    int64_t milliseconds = (clamped % 1000 + 1000) % 1000;
-    time_t seconds = (time_t)((clamped - milliseconds) / 1000);
-    struct tm parts;
-    CHECK(gmtime_r(&seconds, &parts) != NULL);
+    const int64_t day_ms = 86400000;
+    int64_t since_ms = (wall_ms < first ? first : wall_ms > last ? last : wall_ms) - first;
+    uint32_t ms = (uint32_t)(since_ms % day_ms);
     memcpy(text, "YYYY-MM-DDThh:mm:ss.mmmZ", 25);
-    put_digits(text, 4, parts.tm_year + 1900);
-    put_digits(text + 5, 2, parts.tm_mon + 1);
-    put_digits(text + 8, 2, parts.tm_mday);
-    put_digits(text + 11, 2, parts.tm_hour);
-    put_digits(text + 14, 2, parts.tm_min);
-    put_digits(text + 17, 2, parts.tm_sec);
-    put_digits(text + 20, 3, milliseconds);
+    put_date(text, (uint32_t)(since_ms / day_ms));
+    put_two_digits(text + 11, ms / 3600000);
+    put_two_digits(text + 14, ms / 60000 % 60);
+    put_two_digits(text + 17, ms / 1000 % 60);
+    put_two_digits(text + 20, ms / 10 % 100);
+    text[22] = (char)('0' + ms % 10);
 }
 
 /* Bytes of the control character that begins at `i`, 0 when none does: one for ASCII's, two for U+0080 to U+009F, which a

@@ -6,22 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct slice slice_of(const char *text)
-{
-    struct slice slice = {.base = (const uint8_t *)text, .len = text == NULL ? 0 : strlen(text)};
-    return slice;
-}
-
-bool slice_is_present(struct slice slice)
-{
-    return slice.base != NULL;
-}
-
-bool slice_equal(struct slice a, struct slice b)
-{
-    return slice_compare(a, b) == 0;
-}
-
 int slice_compare(struct slice a, struct slice b)
 {
     if (a.base == NULL || b.base == NULL) {
@@ -48,7 +32,7 @@ void buffer_clear(struct buffer *buffer)
     buffer->len = 0;
 }
 
-static void buffer_reserve(struct buffer *buffer, size_t more)
+void buffer_reserve(struct buffer *buffer, size_t more)
 {
     CHECK(more <= SIZE_MAX / 4 && buffer->len <= SIZE_MAX / 4);
     size_t wanted = buffer->len + more;
@@ -65,37 +49,21 @@ static void buffer_reserve(struct buffer *buffer, size_t more)
     buffer->capacity = capacity;
 }
 
-uint8_t *buffer_extend(struct buffer *buffer, size_t len)
-{
-    buffer_reserve(buffer, len == 0 ? 1 : len); /* base is never NULL after a growth, even an empty one */
-    uint8_t *at = buffer->base + buffer->len;
-    buffer->len += len;
-    return at;
-}
-
-void buffer_append(struct buffer *buffer, const void *bytes, size_t len)
-{
-    if (len > 0) {
-        memcpy(buffer_extend(buffer, len), bytes, len);
-    }
-}
-
-void buffer_append_slice(struct buffer *buffer, struct slice slice)
-{
-    buffer_append(buffer, slice.base, slice.len);
-}
-
 void buffer_printf(struct buffer *buffer, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
     va_list again;
     va_copy(again, arguments);
-    int len = vsnprintf(NULL, 0, format, arguments);
+    buffer_reserve(buffer, 1);
+    size_t room = buffer->capacity - buffer->len;
+    int len = vsnprintf((char *)buffer->base + buffer->len, room, format, arguments);
     va_end(arguments);
     CHECK(len >= 0);
-    buffer_reserve(buffer, (size_t)len + 1);
-    CHECK(vsnprintf((char *)buffer->base + buffer->len, (size_t)len + 1, format, again) == len);
+    if ((size_t)len >= room) {
+        buffer_reserve(buffer, (size_t)len + 1);
+        CHECK(vsnprintf((char *)buffer->base + buffer->len, (size_t)len + 1, format, again) == len);
+    }
     va_end(again);
     buffer->len += (size_t)len;
 }

@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "base/check.h"
 
@@ -15,9 +16,23 @@ struct slice {
     size_t len;
 };
 
-struct slice slice_of(const char *text); /* NULL gives the absent slice */
-bool slice_is_present(struct slice slice);
-bool slice_equal(struct slice a, struct slice b);  /* absent equals absent only */
+/* What is inline here runs hundreds of times for a request, mostly with lengths that the compiler knows. */
+
+static inline struct slice slice_of(const char *text) /* NULL gives the absent slice */
+{
+    return (struct slice){.base = (const uint8_t *)text, .len = text == NULL ? 0 : strlen(text)};
+}
+static inline bool slice_is_present(struct slice slice)
+{
+    return slice.base != NULL;
+}
+static inline bool slice_equal(struct slice a, struct slice b) /* absent equals absent only */
+{
+    if (a.base == NULL || b.base == NULL) {
+        return a.base == b.base;
+    }
+    return a.len == b.len && memcmp(a.base, b.base, a.len) == 0;
+}
 int slice_compare(struct slice a, struct slice b); /* by unsigned bytes, then by length; absent first */
 
 /* For printf: printf("%.*s", SLICE_PRINT(s)). */
@@ -34,10 +49,27 @@ struct buffer {
 void buffer_init(struct buffer *buffer);
 void buffer_close(struct buffer *buffer); /* frees, and leaves it initialised */
 void buffer_clear(struct buffer *buffer); /* keeps the memory */
-void buffer_append(struct buffer *buffer, const void *bytes, size_t len);
-void buffer_append_slice(struct buffer *buffer, struct slice slice);
-/* Appends `len` bytes, their content undefined, and returns where they begin (valid until the next growth). */
-uint8_t *buffer_extend(struct buffer *buffer, size_t len);
+void buffer_reserve(struct buffer *buffer, size_t more); /* so many bytes can be appended without another growth */
+/* Appends `len` bytes, their content undefined, and returns where they begin (never NULL; valid until the next growth). */
+static inline uint8_t *buffer_extend(struct buffer *buffer, size_t len)
+{
+    if (buffer->base == NULL || len > buffer->capacity - buffer->len) {
+        buffer_reserve(buffer, len == 0 ? 1 : len);
+    }
+    uint8_t *at = buffer->base + buffer->len;
+    buffer->len += len;
+    return at;
+}
+static inline void buffer_append(struct buffer *buffer, const void *bytes, size_t len)
+{
+    if (len > 0) {
+        memcpy(buffer_extend(buffer, len), bytes, len);
+    }
+}
+static inline void buffer_append_slice(struct buffer *buffer, struct slice slice)
+{
+    buffer_append(buffer, slice.base, slice.len);
+}
 void buffer_printf(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 struct slice buffer_slice(const struct buffer *buffer);
 

@@ -104,40 +104,44 @@ static void pack_grant(struct packing *out, struct grant_image *grant)
     }
 }
 
-/* ---- keys that a node made ---- */
+/* ---- keys that a node made ----
+ * A byte holds a digit of the first half and the same one of the second, and no loop has a way out: so compilers do all sixteen
+ * at once. Each command converts the keys of all runs, there and back. */
 
-static int digit_of(uint8_t character)
+#define KEY_HALF (DRAFT_KEY_BYTES / 2)
+
+static inline uint8_t digit_of(uint8_t character)
 {
-    return character >= '0' && character <= '9'   ? character - '0'
-           : character >= 'a' && character <= 'f' ? character - 'a' + 10
-                                                  : -1;
+    return (uint8_t)(character + (character > '9' ? 9 : 0)) & 15;
 }
 
-/* False: it is another one, and stays text. */
-static bool key_to_bytes(struct slice key, uint8_t bytes[DRAFT_KEY_BYTES / 2])
+static inline uint8_t character_of(uint8_t digit)
 {
+    return (uint8_t)(digit + (digit > 9 ? 'a' - 10 : '0'));
+}
+
+static inline struct slice key_of_bytes(const uint8_t packed[KEY_HALF], uint8_t text[DRAFT_KEY_BYTES])
+{
+    uint8_t bytes[KEY_HALF]; /* which the compiler knows to be apart from `text` */
+    memcpy(bytes, packed, sizeof bytes);
+    for (size_t i = 0; i < KEY_HALF; i++) {
+        text[i] = character_of(bytes[i] >> 4);
+        text[KEY_HALF + i] = character_of(bytes[i] & 15);
+    }
+    return (struct slice){.base = text, .len = DRAFT_KEY_BYTES};
+}
+
+/* False: it is another one, which wouldn't come back as it is, and stays text. */
+static inline bool key_to_bytes(struct slice key, uint8_t bytes[KEY_HALF])
+{
+    uint8_t again[DRAFT_KEY_BYTES];
     if (key.len != DRAFT_KEY_BYTES) {
         return false;
     }
-    for (size_t i = 0; i < DRAFT_KEY_BYTES / 2; i++) {
-        int high = digit_of(key.base[2 * i]);
-        int low = digit_of(key.base[2 * i + 1]);
-        if (high < 0 || low < 0) {
-            return false;
-        }
-        bytes[i] = (uint8_t)(high << 4 | low);
+    for (size_t i = 0; i < KEY_HALF; i++) {
+        bytes[i] = (uint8_t)(digit_of(key.base[i]) << 4 | digit_of(key.base[KEY_HALF + i]));
     }
-    return true;
-}
-
-static struct slice key_of_bytes(const uint8_t bytes[DRAFT_KEY_BYTES / 2], uint8_t text[DRAFT_KEY_BYTES])
-{
-    static const char digits[] = "0123456789abcdef";
-    for (size_t i = 0; i < DRAFT_KEY_BYTES / 2; i++) {
-        text[2 * i] = (uint8_t)digits[bytes[i] >> 4];
-        text[2 * i + 1] = (uint8_t)digits[bytes[i] & 15];
-    }
-    return (struct slice){.base = text, .len = DRAFT_KEY_BYTES};
+    return memcmp(key_of_bytes(bytes, again).base, key.base, DRAFT_KEY_BYTES) == 0;
 }
 
 /* What a run has besides its numbers and its holder, in the number that begins with its outcome. */
@@ -153,21 +157,33 @@ static unsigned run_flags(const struct run_image *run)
            (slice_is_present(run->actor) ? RUN_HAS_REVOKER : 0);
 }
 
-/* The token before, or that of the first grant: mostly there is one grant, of the only run or of the newest. */
-static inline uint64_t near_token(const struct schedule_draft *draft, size_t run)
+/* What a run's numbers are near: those of the run before. For the first it is the token of the first grant, since mostly
+ * there is one grant, of the only run or of the newest. */
+struct near {
+    uint64_t token;
+    uint64_t granted_ms;
+    uint64_t wall_ahead_ms; /* of cluster time */
+};
+
+static inline struct near near_of(const struct schedule_draft *draft, size_t position)
 {
-    return run > 0 ? draft->runs[run - 1].token : draft->image.n_grants > 0 ? draft->grants[0].token : 0;
+    if (position == 0) {
+        return (struct near){.token = draft->image.n_grants > 0 ? draft->grants[0].token : 0};
+    }
+    const struct run_image *run = &draft->runs[position - 1];
+    return (struct near){run->token, run->granted_ms, (uint64_t)run->acquired_wall_ms - run->granted_ms};
 }
 
 static void pack_run(struct packing *out, struct schedule_draft *draft, size_t position)
 {
     struct run_image *run = &draft->runs[position];
-    uint8_t key[DRAFT_KEY_BYTES / 2];
+    uint8_t key[KEY_HALF];
     unsigned flags = run_flags(run) | (key_to_bytes(run->idempotency_key, key) ? RUN_HAS_MADE_KEY : 0);
     put_number(out, (uint64_t)run->outcome << RUN_OUTCOME_SHIFT | flags);
-    put_difference(out, run->token, near_token(draft, position));
-    put_number(out, run->granted_ms);
-    put_signed(out, run->acquired_wall_ms);
+    const struct near near = near_of(draft, position);
+    put_difference(out, run->token, near.token);
+    put_number(out, run->granted_ms - near.granted_ms);
+    put_difference(out, (uint64_t)run->acquired_wall_ms, run->granted_ms + near.wall_ahead_ms);
     if (run->outcome != RUN_RUNNING) {
         put_number(out, run->ended_ms - run->granted_ms);
         put_signed(out, run->ended_wall_ms - run->acquired_wall_ms);
@@ -177,7 +193,7 @@ static void pack_run(struct packing *out, struct schedule_draft *draft, size_t p
     put_slice(out, &run->holder);
     if ((flags & RUN_HAS_MADE_KEY) != 0) {
         put_bytes(out, key, sizeof key);
-        run->idempotency_key = key_of_bytes(key, draft->keys[position]);
+        run->idempotency_key.base = memmove(draft->keys[position], run->idempotency_key.base, DRAFT_KEY_BYTES);
     } else {
         put_slice(out, &run->idempotency_key);
     }
@@ -301,24 +317,18 @@ struct packed {
     const uint8_t *end;
 };
 
-static uint64_t take_long_number(struct packed *in)
-{
-    uint64_t value = 0;
-    for (unsigned shift = 0;; shift += 7) {
-        CHECK(in->at < in->end && shift < 64);
-        uint8_t byte = *in->at++;
-        value |= (uint64_t)(byte & 0x7f) << shift;
-        if (byte < 0x80) {
-            return value;
-        }
-    }
-}
-
 /* Most numbers are one byte. */
 static inline uint64_t take_number(struct packed *in)
 {
     CHECK(in->at < in->end);
-    return *in->at < 0x80 ? *in->at++ : take_long_number(in);
+    uint8_t byte = *in->at++;
+    uint64_t value = byte & 0x7f;
+    for (unsigned shift = 7; byte >= 0x80; shift += 7) {
+        CHECK(in->at < in->end && shift < 64);
+        byte = *in->at++;
+        value |= (uint64_t)(byte & 0x7f) << shift;
+    }
+    return value;
 }
 
 static inline int64_t take_signed(struct packed *in)
@@ -373,9 +383,10 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     uint64_t head = take_number(in);
     run->outcome = (int)(head >> RUN_OUTCOME_SHIFT);
     run->is_released = (head & RUN_IS_RELEASED) != 0;
-    run->token = take_difference(in, near_token(draft, position));
-    run->granted_ms = take_number(in);
-    run->acquired_wall_ms = take_signed(in);
+    const struct near near = near_of(draft, position);
+    run->token = take_difference(in, near.token);
+    run->granted_ms = near.granted_ms + take_number(in);
+    run->acquired_wall_ms = (int64_t)take_difference(in, run->granted_ms + near.wall_ahead_ms);
     run->ended_ms = 0;
     run->ended_wall_ms = 0;
     run->late_outcome = RUN_OUTCOME_NONE;
@@ -387,7 +398,7 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     memcpy(run->fingerprint.bytes, take_bytes(in, sizeof run->fingerprint.bytes), sizeof run->fingerprint.bytes);
     run->holder = take_slice(in);
     run->idempotency_key = (head & RUN_HAS_MADE_KEY) != 0
-                               ? key_of_bytes(take_bytes(in, DRAFT_KEY_BYTES / 2), draft->keys[position])
+                               ? key_of_bytes(take_bytes(in, KEY_HALF), draft->keys[position])
                                : take_slice(in);
     bool has_occurrence = (head & RUN_HAS_OCCURRENCE) != 0;
     run->attempt = has_occurrence ? (uint32_t)take_number(in) : 0;

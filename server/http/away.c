@@ -17,7 +17,6 @@
  * none. */
 #include <errno.h>
 #include <fcntl.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -70,14 +69,7 @@ static void exchange_leave(struct exchange *exchange)
         return;
     }
     exchange->answer_end = exchange_answer_end(exchange);
-    exchange->method_copy = strndup((const char *)exchange->method.base, exchange->method.len);
-    CHECK(exchange->method_copy != NULL);
-    exchange->method = slice_of(exchange->method_copy);
-    free(exchange->query);
-    exchange->query = NULL;
-    exchange->n_query = 0;
-    exchange->mhd = NULL;
-    exchange_move(exchange, EXCHANGE_AWAY);
+    exchange_part(exchange, EXCHANGE_AWAY);
     connection->hands = CONNECTION_PARTING;
     MHD_resume_connection(mhd);
 }
@@ -131,7 +123,7 @@ static void connection_return(struct connection *connection)
         connection_end(connection);
         return;
     }
-    connection_move(connection, connection_has_begun(connection) ? CONNECTION_READING : CONNECTION_WAITING);
+    connection_move(connection, CONNECTION_RESTING);
     connection->hands = CONNECTION_WITH_MHD;
     server->returning = connection;
     (void)MHD_add_connection(server->daemon, connection->fd, (struct sockaddr *)&address, len);

@@ -7,7 +7,8 @@
  *                          └────────(owner answers at once)──────────────┘
  *
  * An answer without an end goes other ways behind `answered`; they are in stream.c. While an exchange is parked its owner
- * may have its client watched (watch_uv.c), which ends with the answer. One that is parked for long leaves MHD (away.c).
+ * may have its client watched (watch_uv.c), which ends with the answer. One that is parked for long leaves MHD (away.c);
+ * one whose answer comes soon isn't parked at all (held.c).
  *
  * A body over its bound is answered at the first call when Content-Length says so. Else it is thrown away until it ends,
  * and answered then; if it goes on for too long, the exchange is cut: MHD queues no answer in the middle of a body, so
@@ -37,12 +38,16 @@ static bool exchange_move_is_legal(enum exchange_state from, enum exchange_state
         return from == EXCHANGE_HEAD || from == EXCHANGE_BODY || from == EXCHANGE_DISCARDING;
     case EXCHANGE_CUT:
         return from == EXCHANGE_DISCARDING;
-    case EXCHANGE_PARKED:
+    case EXCHANGE_HELD:
         return from == EXCHANGE_ASKED;
+    case EXCHANGE_ORPHANED:
+        return from == EXCHANGE_HELD;
+    case EXCHANGE_PARKED:
+        return from == EXCHANGE_ASKED || from == EXCHANGE_HELD;
     case EXCHANGE_AWAY:
         return from == EXCHANGE_PARKED;
     case EXCHANGE_ANSWERED:
-        return from == EXCHANGE_ASKED || from == EXCHANGE_PARKED;
+        return from == EXCHANGE_ASKED || from == EXCHANGE_HELD || from == EXCHANGE_ORPHANED || from == EXCHANGE_PARKED;
     case EXCHANGE_STREAMING:
         return from == EXCHANGE_ANSWERED || from == EXCHANGE_QUIET;
     case EXCHANGE_QUIET:
@@ -89,17 +94,16 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
     (void)cls;
     struct connection *connection = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
     CHECK(connection->exchange == NULL);
-    struct exchange *exchange = calloc(1, sizeof *exchange);
+    target = target == NULL ? "" : target;
+    size_t target_bytes = strlen(target) + 1;
+    struct exchange *exchange = malloc(sizeof *exchange + target_bytes);
     CHECK(exchange != NULL);
-    exchange->server = connection->server;
-    exchange->connection = connection;
-    exchange->mhd = mhd;
-    exchange->target = strdup(target == NULL ? "" : target);
-    CHECK(exchange->target != NULL);
+    *exchange = (struct exchange){.server = connection->server, .connection = connection, .mhd = mhd};
+    memcpy(exchange->target, target, target_bytes);
     exchange->path = target_path(exchange->target);
     buffer_init(&exchange->body);
     connection->exchange = exchange;
-    if (connection->place == CONNECTION_WAITING || connection->place == CONNECTION_GREETING) {
+    if (connection->place == CONNECTION_RESTING || connection->place == CONNECTION_WAITING || connection->place == CONNECTION_GREETING) {
         connection_move(connection, CONNECTION_READING); /* one that reads keeps the deadline it has */
     }
     return exchange;
@@ -112,14 +116,29 @@ void exchange_free(struct exchange *exchange)
     exchange_stream_free(exchange->stream);
     free(exchange->query);
     free(exchange->method_copy);
-    free(exchange->target);
     free(exchange);
+}
+
+void exchange_part(struct exchange *exchange, enum exchange_state to)
+{
+    exchange->method_copy = strndup((const char *)exchange->method.base, exchange->method.len);
+    CHECK(exchange->method_copy != NULL);
+    exchange->method = slice_of(exchange->method_copy);
+    free(exchange->query);
+    exchange->query = NULL;
+    exchange->n_query = 0;
+    exchange->mhd = NULL;
+    exchange_move(exchange, to);
 }
 
 void exchange_finish(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;
     CHECK(exchange->state != EXCHANGE_ASKED && exchange->state != EXCHANGE_PARKED && exchange->state != EXCHANGE_AWAY);
+    if (exchange->state == EXCHANGE_HELD) {
+        exchange_orphan(exchange);
+        return;
+    }
     if (exchange->stream != NULL) {
         stream_finish(exchange);
         return;
@@ -147,7 +166,8 @@ void exchange_completed(void *cls, struct MHD_Connection *mhd, void **context, e
             stream_completed(exchange);
         }
         exchange_finish(exchange);
-        connection_move(connection, connection_has_begun(connection) ? CONNECTION_READING : CONNECTION_WAITING);
+        connection_move(connection, CONNECTION_RESTING);
+        connection->server->has_completed = true;
     }
 }
 
@@ -218,8 +238,7 @@ static enum MHD_Result exchange_ask(struct exchange *exchange)
     connection_move(exchange->connection, CONNECTION_BUSY);
     server->options.request(server->options.arg, exchange);
     if (exchange->state == EXCHANGE_ASKED) {
-        exchange_move(exchange, EXCHANGE_PARKED);
-        MHD_suspend_connection(exchange->mhd);
+        exchange_hold_or_park(exchange);
         return MHD_YES;
     }
     return exchange_queue(exchange);
@@ -275,10 +294,10 @@ static void exchange_forget_client(struct exchange *exchange)
 void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_Response *response,
                         const struct http_header *headers, size_t n_headers)
 {
-    bool parked = exchange->state == EXCHANGE_PARKED;
+    const enum exchange_state from = exchange->state;
     exchange_move(exchange, EXCHANGE_ANSWERED);
     exchange_forget_client(exchange);
-    if (exchange->connection->place == CONNECTION_PATIENT) {
+    if (exchange->connection->place == CONNECTION_PATIENT || exchange->connection->place == CONNECTION_HELD) {
         connection_move(exchange->connection, CONNECTION_BUSY);
     }
     exchange->status = status;
@@ -287,8 +306,10 @@ void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_R
     for (size_t i = 0; i < n_headers; i++) {
         CHECK(MHD_add_response_header(exchange->response, headers[i].name, headers[i].value) == MHD_YES);
     }
-    if (parked) {
+    if (from == EXCHANGE_PARKED) {
         MHD_resume_connection(exchange->mhd);
+    }
+    if (from != EXCHANGE_ASKED) {
         server_wake(exchange->server);
     }
 }
@@ -298,6 +319,10 @@ void exchange_answer(struct exchange *exchange, unsigned status, const struct ht
 {
     if (exchange->state == EXCHANGE_CUT) {
         exchange_write_directly(exchange, status, headers, n_headers, body);
+        return;
+    }
+    if (exchange->state == EXCHANGE_ORPHANED) {
+        orphan_answer(exchange);
         return;
     }
     if (exchange->state == EXCHANGE_AWAY) {
@@ -316,6 +341,7 @@ static enum MHD_Result exchange_begin(struct exchange *exchange, const char *url
 {
     struct http_server *server = exchange->server;
     uint64_t length;
+    exchange_read_headers(exchange);
     if (!exchange_line_is_whole(exchange, url, version) || !exchange_read_length(exchange, &length)) {
         log_debug(server->options.log, "request refused", LOG_TEXT("reason", "its extent is ambiguous"));
         return MHD_NO;
@@ -369,10 +395,14 @@ enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const cha
         return *upload_len > 0 ? exchange_collect(exchange, upload, upload_len) : exchange_ask(exchange);
     case EXCHANGE_DISCARDING:
         return *upload_len > 0 ? exchange_collect(exchange, upload, upload_len) : exchange_refuse(exchange);
-    case EXCHANGE_ANSWERED: /* resumed */
+    case EXCHANGE_HELD:
+        exchange_hold_or_park(exchange);
+        return MHD_YES;
+    case EXCHANGE_ANSWERED: /* held until now, or resumed */
         return exchange_queue(exchange);
     case EXCHANGE_ASKED:
     case EXCHANGE_CUT:
+    case EXCHANGE_ORPHANED:
     case EXCHANGE_PARKED:
     case EXCHANGE_AWAY:
     case EXCHANGE_STREAMING:

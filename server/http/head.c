@@ -36,10 +36,35 @@ static enum MHD_Result search_header(void *cls, enum MHD_ValueKind kind, const c
     return MHD_YES;
 }
 
+static uint64_t length_bit(size_t len)
+{
+    return UINT64_C(1) << len % 64;
+}
+
+static enum MHD_Result note_header(void *cls, enum MHD_ValueKind kind, const char *key, size_t key_size,
+                                   const char *value, size_t value_size)
+{
+    (void)kind;
+    (void)key;
+    (void)value;
+    (void)value_size;
+    struct exchange *exchange = cls;
+    exchange->absent_lengths &= ~length_bit(key_size);
+    return MHD_YES;
+}
+
+void exchange_read_headers(struct exchange *exchange)
+{
+    exchange->absent_lengths = UINT64_MAX;
+    (void)MHD_get_connection_values_n(exchange->mhd, MHD_HEADER_KIND, note_header, exchange);
+}
+
 struct slice exchange_raw_header(const struct exchange *exchange, const char *name, size_t *count)
 {
     struct header_search search = {.name = name}; /* nothing is found in a stream that is over */
-    (void)MHD_get_connection_values_n(exchange->mhd, MHD_HEADER_KIND, search_header, &search);
+    if ((exchange->absent_lengths & length_bit(strlen(name))) == 0) {
+        (void)MHD_get_connection_values_n(exchange->mhd, MHD_HEADER_KIND, search_header, &search);
+    }
     if (count != NULL) {
         *count = search.count;
     }

@@ -3,7 +3,7 @@
  *
  * MHD runs without a thread of its own, driven by its epoll descriptor and by its timeout, in one place (a uv_prepare_t).
  * An exchange that isn't answered inside `request` is parked: its connection is suspended until exchange_answer, or, when a
- * long wait is expected, taken from MHD and given back to it behind the answer. */
+ * long wait is expected, taken from MHD and given back to it behind the answer. For a short one it is only held. */
 #ifndef BATON_HTTP_HTTP_H
 #define BATON_HTTP_HTTP_H
 
@@ -89,6 +89,10 @@ bool exchange_is_gone(const struct exchange *exchange);
  * libmicrohttpd forget the exchange after a moment: headers and query parameters are gone once `request` has returned, while
  * method, path and body stay. It gets an answer, and no stream. */
 void exchange_expect_wait(struct exchange *exchange);
+
+/* Says instead that the answer will most likely be there within milliseconds, which makes the wait cheaper. The same things are
+ * gone and stay as above; it gets no stream, and isn't watched. */
+void exchange_expect_soon(struct exchange *exchange);
 
 /* Calls `gone` once, on the loop, when the client closes or resets its connection (the end of its sending half counts)
  * before the exchange is answered or its stream begun; not from inside this call. The exchange is still to be answered, as

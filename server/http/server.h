@@ -12,6 +12,9 @@
  *                    │                         └─(stream ended, or full)─> ending ─(sent)─> as from busy        │
  *                    └──────────────────────────────────────────────────────────────┴───────────────────────────┘
  *
+ * Like `patient` there is `held`, where the owner expects to answer soon (held.c). Whether more bytes were here is asked after a
+ * moment of `resting` behind the answer: a client that keeps asking has its next request here before, and saves a system call.
+ *
  * With TLS there is `greeting` in front of `reading`, until the first request line: a handshake costs more than most requests,
  * and all of a turn's are computed in it, so that few are begun in one, and few are under way (server_make_room).
  *
@@ -40,12 +43,14 @@ enum connection_place {
     CONNECTION_GREETING,
     CONNECTION_READING,
     CONNECTION_ENDING,
+    CONNECTION_RESTING,
     CONNECTION_WAITING,
+    CONNECTION_HELD,
     CONNECTION_PATIENT,
     CONNECTION_RETURNING,
     CONNECTION_BUSY,
 };
-#define CONNECTION_QUEUES 6 /* all but busy */
+#define CONNECTION_QUEUES CONNECTION_BUSY /* all but that */
 
 enum connection_hands {
     CONNECTION_WITH_MHD,
@@ -81,6 +86,8 @@ enum exchange_state {
     EXCHANGE_DISCARDING, /* the body is over its bound, what comes is thrown away */
     EXCHANGE_ASKED,      /* the owner's callback is running, under MHD's handler */
     EXCHANGE_CUT,    /* the same, in the middle of a body that MHD lets nobody answer: the answer is written directly */
+    EXCHANGE_HELD, /* MHD asks for the answer in each run */
+    EXCHANGE_ORPHANED, /* it was held, and its connection is gone */
     EXCHANGE_PARKED, /* suspended until the answer comes */
     EXCHANGE_AWAY,   /* the same, but MHD has forgotten it */
     EXCHANGE_ANSWERED,  /* there is an answer, or a stream; MHD's handler is to queue it */
@@ -95,18 +102,18 @@ enum exchange_call { EXCHANGE_CALL_NONE, EXCHANGE_CALL_GONE, EXCHANGE_CALL_ROOM,
 
 struct exchange {
     struct http_server *server;
-    struct connection *connection; /* NULL when over … */
+    struct connection *connection; /* NULL when over or orphaned … */
     struct MHD_Connection *mhd;    /* … likewise, and from `away` on */
     enum exchange_state state;
-    char *target; /* as sent; owned */
     struct slice method;
-    char *method_copy;  /* owned; what `method` is from `away` on, else NULL */
+    char *method_copy;  /* owned; what `method` is without MHD, else NULL */
     struct slice path;  /* in target */
     struct buffer body; /* of an answer that MHD doesn't send: all that is left to send of it */
     size_t body_limit;
     size_t discarded;
     struct http_pair *query; /* owned; points into MHD's memory */
     size_t n_query;
+    uint64_t absent_lengths; /* bit n: no header has a name of n bytes, nor of 64 more */
     bool knows_chunks;          /* the client's HTTP is newer than 1.0 */
     enum answer_end answer_end; /* from `away` on */
     size_t sent;                /* of the answer that is in `body` */
@@ -118,6 +125,7 @@ struct exchange {
     bool is_watched; /* its socket is among those that are watched for hang-ups */
     enum exchange_call call;
     TAILQ_ENTRY(exchange) call_entry; /* in the server's `calls` while there is one */
+    char target[]; /* as sent */
 };
 
 struct http_server {
@@ -137,6 +145,7 @@ struct http_server {
     uint16_t port;
     bool wanted;        /* something happened since the last run of MHD */
     bool running;       /* inside that run */
+    bool has_completed; /* that run has ended an exchange */
     bool hung_up;       /* the descriptor for hang-ups is readable */
     bool acceptable;    /* the listening socket is readable */
     bool accept_paused; /* out of descriptors or memory, until accept_resume_ms */
@@ -145,6 +154,7 @@ struct http_server {
     uint64_t accept_said_ms; /* when the log was told last; 0: never */
     size_t n_connections;
     size_t n_greeting;   /* of these */
+    size_t n_held; /* likewise */
     size_t n_pending;    /* exchanges that `request` was called for and that haven't ended */
     size_t n_unanswered; /* of these, the ones without an answer */
     size_t n_open;       /* of these, streams that may be written to */
@@ -165,9 +175,16 @@ unsigned server_idle_s(const struct http_server *server); /* what MHD is told: a
 void server_release_handle(
     struct http_server *server); /* one handle is closed; after the last one the server is freed */
 void connection_move(struct connection *connection, enum connection_place place);
-bool connection_has_begun(const struct connection *connection); /* bytes of a next request are here */
-
 void connection_free(struct connection *connection); /* its socket is closed, or about to be */
+
+/* ---- held.c ---- */
+
+void exchange_hold_or_park(struct exchange *exchange); /* from MHD's handler, which has no answer yet */
+void exchange_orphan(struct exchange *exchange); /* MHD is about to close its connection */
+void orphan_answer(struct exchange *exchange); /* frees it */
+void server_end_holds(struct http_server *server, uint64_t now_ms); /* those that have lasted long; MHD must run next */
+/* MHD wants to run at once: false when that is only for those that are held. */
+bool server_may_have_work(const struct http_server *server);
 
 /* ---- away.c ---- */
 
@@ -194,7 +211,9 @@ void exchange_move(struct exchange *exchange, enum exchange_state to); /* the on
 /* Gives MHD what there is to answer with, from its handler at once or after resuming it. */
 void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_Response *response,
                         const struct http_header *headers, size_t n_headers);
-/* MHD is done with it. A stream lives on until its owner has been told; anything else is freed. */
+/* Moves it to a state in which nothing points into MHD's memory any more. */
+void exchange_part(struct exchange *exchange, enum exchange_state to);
+/* MHD is done with it. A stream lives on until its owner has been told, what is held until it is answered; the rest is freed. */
 void exchange_finish(struct exchange *exchange);
 void exchange_free(struct exchange *exchange);
 
@@ -227,6 +246,7 @@ void watch_collect(struct http_server *server);
 
 /* As MHD has it, and goes by itself: blanks may be left in front of it and behind it. */
 struct slice exchange_raw_header(const struct exchange *exchange, const char *name, size_t *count);
+void exchange_read_headers(struct exchange *exchange); /* so that asking for one that is absent costs nothing */
 void exchange_read_query(struct exchange *exchange);
 /* True when MHD saw the request line as it was sent. */
 bool exchange_line_is_whole(const struct exchange *exchange, const char *url, const char *version);

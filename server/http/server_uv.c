@@ -25,6 +25,9 @@
  * whether there is room for these. */
 #define GREETING_MS       1000u
 #define GREETING_LOOK_MS  5u
+/* What costs system calls is put off for a moment, 20 ms as a rule, after which there is mostly no need any more: suspending
+ * a request that is held, and looking at a connection behind its answer. */
+#define MOMENTS_PER_TIMEOUT 500u
 /* How long MHD keeps a request whose owner expects a wait. Most are answered within that, and cost nothing more. */
 #define PATIENCE_MS       20u
 
@@ -51,6 +54,7 @@ static void connection_leave(struct connection *connection)
     if (connection->place != CONNECTION_BUSY) {
         TAILQ_REMOVE(&connection->server->queues[connection->place], connection, entry);
         connection->server->n_greeting -= connection->place == CONNECTION_GREETING;
+        connection->server->n_held -= connection->place == CONNECTION_HELD;
     }
 }
 
@@ -59,6 +63,9 @@ static uint64_t place_time_ms(const struct http_server *server, enum connection_
     switch (place) {
     case CONNECTION_WAITING:
         return server->options.request_timeout_ms / LOOKS_PER_TIMEOUT + 1;
+    case CONNECTION_RESTING:
+    case CONNECTION_HELD:
+        return server->options.request_timeout_ms / MOMENTS_PER_TIMEOUT;
     case CONNECTION_PATIENT:
         return PATIENCE_MS;
     case CONNECTION_RETURNING:
@@ -78,6 +85,7 @@ static void connection_enter(struct connection *connection, enum connection_plac
     connection->deadline_ms = server_now_ms(server) + place_time_ms(server, place);
     TAILQ_INSERT_TAIL(&server->queues[place], connection, entry);
     server->n_greeting += place == CONNECTION_GREETING;
+    server->n_held += place == CONNECTION_HELD;
 }
 
 void connection_move(struct connection *connection, enum connection_place place)
@@ -86,7 +94,8 @@ void connection_move(struct connection *connection, enum connection_place place)
     connection_enter(connection, place);
 }
 
-bool connection_has_begun(const struct connection *connection)
+/* Bytes of a next request are here, or the end of all, which the kernel counts as one. */
+static bool connection_has_begun(const struct connection *connection)
 {
     return connection->is_uncounted || socket_received_bytes(connection->fd) > connection->taken;
 }
@@ -154,12 +163,16 @@ static void server_expire_late(struct http_server *server, enum connection_place
     }
 }
 
-static void server_look_at_waiting(struct http_server *server, uint64_t now_ms)
+static void server_look_at(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
     struct connection *connection;
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_WAITING])) != NULL &&
-           connection->deadline_ms <= now_ms) {
-        connection_move(connection, connection_has_begun(connection) ? CONNECTION_READING : CONNECTION_WAITING);
+    while ((connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
+        bool has_begun = connection_has_begun(connection);
+        /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
+        if (has_begun && socket_is_gone(connection->fd)) {
+            (void)shutdown(connection->fd, SHUT_RD);
+        }
+        connection_move(connection, has_begun ? CONNECTION_READING : CONNECTION_WAITING);
     }
 }
 
@@ -169,7 +182,9 @@ static void server_expire(struct http_server *server)
     server_expire_late(server, CONNECTION_GREETING, now_ms);
     server_expire_late(server, CONNECTION_READING, now_ms);
     server_expire_late(server, CONNECTION_ENDING, now_ms);
-    server_look_at_waiting(server, now_ms);
+    server_look_at(server, CONNECTION_RESTING, now_ms);
+    server_look_at(server, CONNECTION_WAITING, now_ms);
+    server_end_holds(server, now_ms);
     server_leave(server, now_ms);
     drain_expire(server, now_ms);
 }
@@ -291,10 +306,13 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     uint64_t now_ms = server_now_ms(server);
     uint64_t left_ms = earliest == UINT64_MAX ? UINT64_MAX : earliest <= now_ms ? 0 : earliest - now_ms;
     MHD_UNSIGNED_LONG_LONG mhd_ms;
-    if (MHD_get_timeout(server->daemon, &mhd_ms) == MHD_YES && mhd_ms < left_ms) {
-        left_ms = mhd_ms;
+    if (!server_may_have_work(server) || MHD_get_timeout(server->daemon, &mhd_ms) != MHD_YES) {
+        return left_ms;
     }
-    return left_ms;
+    if (server->n_held > 0) { /* it may have none: to believe it would be to spin until the answers are there */
+        mhd_ms = 1;
+    }
+    return mhd_ms < left_ms ? mhd_ms : left_ms;
 }
 
 static void timer_fired(uv_timer_t *timer)
@@ -325,10 +343,11 @@ static void server_run(struct http_server *server)
     unsigned rounds = 0;
     do {
         server->wanted = false;
+        server->has_completed = false;
         CHECK(MHD_run(server->daemon) == MHD_YES);
         rounds++;
     } while (rounds < LIMIT_HTTP_ROUNDS &&
-             (server->wanted || (MHD_get_timeout(server->daemon, &left_ms) == MHD_YES && left_ms == 0)));
+             (server->wanted || (server_may_have_work(server) && MHD_get_timeout(server->daemon, &left_ms) == MHD_YES && left_ms == 0)));
     server->running = false;
 }
 

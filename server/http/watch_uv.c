@@ -95,7 +95,7 @@ void watch_collect(struct http_server *server)
 void exchange_watch(struct exchange *exchange, void (*gone)(void *arg), void *arg)
 {
     CHECK(exchange->state == EXCHANGE_ASKED || exchange->state == EXCHANGE_PARKED);
-    CHECK(exchange->gone == NULL);
+    CHECK(exchange->gone == NULL && exchange->connection->place != CONNECTION_HELD);
     exchange->gone = gone;
     exchange->gone_arg = arg;
     watch_begin(exchange);

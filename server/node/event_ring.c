@@ -126,6 +126,13 @@ static size_t event_slices(struct event *event, struct slice *slices[SLICES])
     return n;
 }
 
+static struct event_ring_id id_at(const struct event_ring *ring, uint64_t place)
+{
+    struct event head;
+    memcpy(&head, ring->records[place % LIMIT_EVENTS], HEAD_BYTES);
+    return (struct event_ring_id){.index = head.index, .number = head.number};
+}
+
 /* ---- blocks ---- */
 
 static void drop_oldest_block(struct event_ring *ring)
@@ -145,9 +152,7 @@ static void drop_oldest_block(struct event_ring *ring)
 
 static void drop_oldest(struct event_ring *ring)
 {
-    struct event event;
-    event_ring_get(ring, ring->first, &event);
-    ring->gone = (struct event_ring_id){.index = event.index, .number = event.number};
+    ring->gone = id_at(ring, ring->first);
     ring->first++;
     if (--ring->oldest->n_records == 0) {
         drop_oldest_block(ring);
@@ -292,13 +297,6 @@ void event_ring_get(const struct event_ring *ring, uint64_t place, struct event 
             at += len;
         }
     }
-}
-
-static struct event_ring_id id_at(const struct event_ring *ring, uint64_t place)
-{
-    struct event event;
-    event_ring_get(ring, place, &event);
-    return (struct event_ring_id){.index = event.index, .number = event.number};
 }
 
 bool event_ring_find(const struct event_ring *ring, struct event_ring_id id, uint64_t *place)

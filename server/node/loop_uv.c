@@ -18,6 +18,7 @@
 #include "base/check.h"
 
 enum { RANDOM_BUFFER_BYTES = 256, SIGNALS = 3 }; /* getrandom gives up to 256 bytes without being interrupted */
+enum { CPU_READ_NS = 250000 };
 
 struct loop_uv {
     uv_loop_t loop;
@@ -36,7 +37,8 @@ struct loop_uv {
     void *turn_arg;
     uint64_t turn_wall_ns; /* when the last turn ended … */
     uint64_t turn_idle_ns; /* … and how long libuv had slept by then, in all */
-    uint64_t turn_cpu_ns;
+    uint64_t read_cpu_ns; /* the CPU time when it was read last … */
+    uint64_t unread_ns; /* … and what the turns since then took */
     uint8_t random[RANDOM_BUFFER_BYTES];
     size_t random_left; /* unused bytes at the end of `random` */
 };
@@ -85,20 +87,24 @@ static uint64_t cpu_ns(void)
     return (uint64_t)used.tv_sec * 1000000000u + (uint64_t)used.tv_nsec;
 }
 
-/* The end of a turn. What it took is the time since the last one ended, less what libuv slept in between. */
+/* The end of a turn. What it took is the time since the last one ended, less what libuv slept in between. The clock of CPU
+ * time is a system call, and most turns are some microseconds: it is read when they add up. */
 static void turn_measure(struct loop_uv *uv)
 {
     uint64_t wall_ns = uv_hrtime();
     uint64_t idle_ns = uv_metrics_idle_time(&uv->loop);
-    uint64_t turn_cpu_ns = cpu_ns();
-    struct loop_uv_turn turn = {
-        .wall_ns = wall_ns - uv->turn_wall_ns - (idle_ns - uv->turn_idle_ns),
-        .cpu_ns = turn_cpu_ns - uv->turn_cpu_ns,
-    };
+    struct loop_uv_turn turn = {.wall_ns = wall_ns - uv->turn_wall_ns - (idle_ns - uv->turn_idle_ns)};
+    turn.cpu_ns = turn.wall_ns;
+    uv->unread_ns += turn.wall_ns;
+    if (uv->unread_ns >= CPU_READ_NS) {
+        uint64_t used_ns = cpu_ns() - uv->read_cpu_ns;
+        turn.cpu_ns = used_ns < turn.wall_ns ? used_ns : turn.wall_ns;
+        uv->read_cpu_ns += used_ns;
+        uv->unread_ns = 0;
+    }
     bool is_first = uv->turn_wall_ns == 0;
     uv->turn_wall_ns = wall_ns;
     uv->turn_idle_ns = idle_ns;
-    uv->turn_cpu_ns = turn_cpu_ns;
     if (!is_first) {
         uv->turn_ended(uv->turn_arg, &turn);
     }

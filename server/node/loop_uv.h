@@ -25,7 +25,8 @@ void loop_uv_watch_reload(struct loop_uv *uv, void (*asked)(void *arg), void *ar
 /* How long the loop was busy between two sleeps. */
 struct loop_uv_turn {
     uint64_t wall_ns;
-    uint64_t cpu_ns; /* of this thread: what is missing, the kernel gave to others, or it waited in a call */
+    uint64_t cpu_ns; /* of this thread: what is missing, the kernel gave to others, or it waited in a call. That of the
+                       * short turns before it, a quarter of a millisecond of them, may be in it */
 };
 
 /* Calls `ended` at the end of each turn: whoever has a timer or a client waiting waited as long as it took. Once, before

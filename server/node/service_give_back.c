@@ -1,10 +1,10 @@
 /* When the client is gone and nobody could claim its grant, the object gives it back: it becomes a release, which is
  * repeated until it was applied or the grant is over by itself. When it isn't known whether there is a grant, the object
  * first repeats the acquire with its own key, which gives the same grant or a new one. */
-#include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "base/checksum.h"
 #include "node/request.h"
 
 enum {
@@ -16,11 +16,10 @@ static void give_back_done(struct operation *operation, enum operation_status st
 
 void key_draw(const struct service *service, char key[MADE_KEY_TEXT_BYTES])
 {
-    uint8_t bytes[MADE_KEY_BYTES];
-    loop_random(service->options.loop, bytes, sizeof bytes);
-    for (size_t i = 0; i < sizeof bytes; i++) {
-        (void)snprintf(key + 2 * i, 3, "%02x", bytes[i]);
-    }
+    struct digest128 drawn;
+    _Static_assert(sizeof drawn.bytes == MADE_KEY_BYTES, "a key is printed as a digest is");
+    loop_random(service->options.loop, drawn.bytes, sizeof drawn.bytes);
+    digest128_print(&drawn, key);
 }
 
 static void give_back_submit(struct request *request)

@@ -170,7 +170,7 @@ static void waiting_client_gone(void *arg)
 /* http forgets the headers of what waits, and the key is in one. False when there is no room for a copy. */
 static bool request_keep_key(struct request *request)
 {
-    if (request->key_is_made) {
+    if (request->parsed.command.kind != COMMAND_ACQUIRE || request->key_is_made) {
         return true;
     }
     struct slice *key = &request->parsed.command.acquire.idempotency_key;
@@ -188,8 +188,11 @@ void request_propose(struct request *request)
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
         request_make_key(request);
     }
-    if (wait_ms > 0 && request_keep_key(request)) {
+    bool is_kept = request_keep_key(request);
+    if (is_kept && wait_ms > 0) {
         exchange_expect_wait(request->exchange);
+    } else if (is_kept) {
+        exchange_expect_soon(request->exchange);
     }
     request->operation = (struct operation){.command = request->parsed.command,
                                             .wait_ms = wait_ms,

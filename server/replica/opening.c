@@ -373,6 +373,7 @@ static void start_raft(struct replica *replica)
     buffer_close(&address);
     CHECK(rv == 0);
     replica->raft_open = true;
+    replica->raft.tracer = NULL; /* its own one has every message formatted, and then drops it */
     configure(replica);
     if (!guards_layout_known(&replica->raft)) {
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft 0.22.1 is required, this is another one");

@@ -12,14 +12,17 @@ import time
 from harness import check, wait_for
 from test_metrics import Scrape
 
-# Nobody is taken for dead because callgrind, or the machine, is slow.
-PATIENT = ["--election-timeout", "4000", "--heartbeat", "400", "--commit-timeout", "60000"]
+# Nobody is taken for dead, and no request is suspended, because callgrind, or the machine, is slow.
+PATIENT = ["--election-timeout", "4000", "--heartbeat", "400", "--commit-timeout", "60000", "--request-timeout", "600000"]
 ALLOCATORS = ("malloc", "calloc", "realloc")
+CLOCKS = ("clock_gettime", "time_syscall")  # system calls only under valgrind
+# It counts each byte that `rep stosb` writes as an instruction: the 48 KiB that libmicrohttpd clears would hide all the rest.
+NO_REP = {"GLIBC_TUNABLES": "glibc.cpu.x86_rep_stosb_threshold=0x40000000:glibc.cpu.x86_rep_movsb_threshold=0x40000000"}
 
 
 def start(node, counting=True):
     node.start(wrapper=["valgrind", "--tool=callgrind", "--collect-systime=yes", "--compress-strings=no",
-                        f"--instr-atstart={'yes' if counting else 'no'}", f"--callgrind-out-file={node.directory}.calls"])  # fmt: skip
+                        f"--instr-atstart={'yes' if counting else 'no'}", f"--callgrind-out-file={node.directory}.calls"], env=NO_REP)  # fmt: skip
 
 
 def tell(node, *words):
@@ -36,6 +39,7 @@ def take(node):
         for callee, count in re.findall(r"^cfn=(.*)\ncalls=(\d+)", body, re.MULTILINE):
             calls[callee] += 0 if caller in ALLOCATORS else int(count)
     instructions, system_calls = map(int, re.search(r"^totals: (\d+) (\d+)", text, re.MULTILINE).groups())
+    system_calls -= sum(count for name, count in calls.items() if name.startswith(CLOCKS))
     return {"instructions": instructions, "system calls": system_calls, "allocations": sum(calls[name] for name in ALLOCATORS),
             "ticks": calls["replica_tick"]}  # fmt: skip
 

@@ -54,16 +54,23 @@ static void write_string(char text[48], int64_t number)
     (void)snprintf(text, 48, forms[number % 3], (long long)number + 61);
 }
 
+/* Such as a node makes, which are kept as half as many bytes, and such as only look so. */
+static void write_key(char text[40], unsigned number)
+{
+    static const char *const forms[] = {"key-%u", "%032x", "%08x0123456789abcdef01234567", "A%031X", "%031xg", ":%031x"};
+    (void)snprintf(text, 40, forms[number % 6], number);
+}
+
 struct command write_acquire(const struct model_ask *ask, struct written *written)
 {
     struct command command = {.kind = COMMAND_ACQUIRE};
     (void)snprintf(written->id, sizeof written->id, "schedule.%d", ask->schedule);
     (void)snprintf(written->holder, sizeof written->holder, "holder-%d", ask->holder);
-    (void)snprintf(written->key, sizeof written->key, "key-%d", ask->key);
+    write_key(written->key, (unsigned)ask->key);
     (void)snprintf(written->metadata, sizeof written->metadata, "{\"n\":%d}", ask->metadata);
     if (ask->occurrence.kind == MODEL_INSTANT) {
         write_instant(written->occurrence, ask->occurrence.number, ask->spelling);
-    } else {
+    } else if (ask->occurrence.kind == MODEL_STRING) {
         write_string(written->occurrence, ask->occurrence.number);
     }
     command.acquire = (struct acquire_command){

@@ -64,7 +64,7 @@ bool draw_percent(struct random_test *test, unsigned percent);
 struct written {
     char id[16];
     char holder[16];
-    char key[16];
+    char key[40];
     char occurrence[48];
     char metadata[24];
 };

@@ -115,6 +115,11 @@ void exchange_expect_wait(struct exchange *exchange)
     CHECK(exchange->answers == 0);
 }
 
+void exchange_expect_soon(struct exchange *exchange)
+{
+    CHECK(exchange->answers == 0);
+}
+
 void exchange_watch(struct exchange *exchange, void (*gone)(void *arg), void *arg)
 {
     CHECK(exchange->gone == NULL && exchange->answers == 0);

@@ -1,0 +1,68 @@
+/* held: requests whose answers come in a moment, and which MHD isn't asked to suspend.
+ *
+ * To suspend and resume costs four system calls (out of the epoll set, a wake-up, a read that finds nothing, into the set), where
+ * the request itself takes two. A handler may as well return without an answer, and is then asked again in each run. That has
+ * three prices:
+ *
+ * - Each run passes by all of them. So at most LIMIT_HTTP_HELD are held, and who has been for long is suspended after all.
+ * - MHD says that it wants to run at once as long as one is held, so that it can't be asked whether it has anything else to do.
+ *   What it has without its descriptor saying so is in the middle of a request or of an answer, and these we know of.
+ * - MHD closes a connection that is reset, though the owner still has the exchange. That lives on without a client.
+ *
+ *      asked ──> held ──(answer)──> answered
+ *                 ├──(takes long)──> parked
+ *                 └──(reset)──> orphaned ──(answer)──> freed */
+#include "base/limits.h"
+#include "http/server.h"
+
+void exchange_expect_soon(struct exchange *exchange)
+{
+    CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == NULL);
+    /* MHD 0.9.75 asks again only whom it has just read from, and may come to the end of chunks later than that. */
+    if (exchange->server->n_held < LIMIT_HTTP_HELD && !exchange->connection->is_uncounted) {
+        connection_move(exchange->connection, CONNECTION_HELD);
+    }
+}
+
+void exchange_hold_or_park(struct exchange *exchange)
+{
+    if (exchange->connection->place != CONNECTION_HELD) {
+        exchange_move(exchange, EXCHANGE_PARKED);
+        MHD_suspend_connection(exchange->mhd);
+    } else if (exchange->state == EXCHANGE_ASKED) {
+        exchange_move(exchange, EXCHANGE_HELD);
+    }
+}
+
+void server_end_holds(struct http_server *server, uint64_t now_ms)
+{
+    struct connection *connection;
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_HELD])) != NULL && connection->deadline_ms <= now_ms) {
+        connection_move(connection, CONNECTION_BUSY); /* only its handler may suspend it */
+    }
+}
+
+void exchange_orphan(struct exchange *exchange)
+{
+    exchange_part(exchange, EXCHANGE_ORPHANED);
+    exchange->connection->exchange = NULL;
+    exchange->connection = NULL;
+    exchange->server->n_connections++; /* its place stays taken: the bound on connections is that on requests, too */
+}
+
+void orphan_answer(struct exchange *exchange)
+{
+    struct http_server *server = exchange->server;
+    exchange_move(exchange, EXCHANGE_ANSWERED);
+    exchange_free(exchange);
+    server->n_pending--;
+    server->n_connections--;
+    server_wake(server); /* there is room for one more */
+}
+
+/* Behind an answer MHD may have yet to read what came meanwhile; and of what TLS has read, we see nothing. */
+bool server_may_have_work(const struct http_server *server)
+{
+    return server->n_held == 0 || server->has_completed || server->n_pending > server->n_unanswered ||
+           !TAILQ_EMPTY(&server->queues[CONNECTION_READING]) || server->certificate != NULL;
+}
