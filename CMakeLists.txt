@@ -42,7 +42,8 @@ add_compile_options(-Wall -Wextra -Werror -Wshadow -Wpointer-arith -Wwrite-strin
                     $<$<COMPILE_LANGUAGE:C>:-Wstrict-prototypes$<SEMICOLON>-Wmissing-prototypes>)
 add_compile_definitions(_GNU_SOURCE BATON_VERSION="${PROJECT_VERSION}")
 if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-    add_compile_options(-D_FORTIFY_SOURCE=2)
+    # Position-independent code may else not inline a function that others can call; and all symbols are bound at the start anyway.
+    add_compile_options(-D_FORTIFY_SOURCE=2 -fno-semantic-interposition -fno-plt)
     add_link_options(-Wl,-z,relro,-z,now)
 endif()
 if(BATON_SANITIZE)

@@ -57,9 +57,9 @@
 /* Requests that wait for their answers without being suspended in the HTTP library. Past it: they are suspended, which costs four
  * system calls each. */
 #define LIMIT_HTTP_HELD          512u
-/* Hang-ups that are looked at, and calls about them and about streams that are made, in one turn of the loop. Past it: the
- * rest comes in the next turn. */
-#define LIMIT_HTTP_CALLS         256u
+/* Hang-ups and first requests of new connections that are looked at, and calls about hang-ups and streams that are made, in
+ * one turn of the loop. Past it: the rest comes in the next turn. */
+#define LIMIT_HTTP_CALLS         64u
 /* Waiting requests that leave the HTTP library in one turn of the loop; and as many that are answered and come back. Past
  * it: the rest follows in the next turns. */
 #define LIMIT_HTTP_MOVES         32u
@@ -162,7 +162,7 @@
 #define LIMIT_ENTRIES_IN_FLIGHT   2u
 /* Schedules whose locks end, or that are forgotten, with one entry; and the rest of the millisecond. Past it: entries that
  * only move the time go first, each with its portion, and operations wait in their queue. */
-#define LIMIT_ENTRY_ENDS          1000u
+#define LIMIT_ENTRY_ENDS          500u
 /* Operations on one node that aren't decided, on the leader also those of others, but for those that may wait for a lock; and
  * as many reads. Past it: 503 `overloaded`. */
 #define LIMIT_OPERATIONS_QUEUED   16384u

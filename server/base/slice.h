@@ -47,8 +47,8 @@ struct buffer {
 };
 
 void buffer_init(struct buffer *buffer);
-void buffer_close(struct buffer *buffer); /* frees, and leaves it initialised */
-void buffer_clear(struct buffer *buffer); /* keeps the memory */
+void buffer_close(struct buffer *buffer);                /* frees, and leaves it initialised */
+void buffer_clear(struct buffer *buffer);                /* keeps the memory */
 void buffer_reserve(struct buffer *buffer, size_t more); /* so many bytes can be appended without another growth */
 /* Appends `len` bytes, their content undefined, and returns where they begin (never NULL; valid until the next growth). */
 static inline uint8_t *buffer_extend(struct buffer *buffer, size_t len)

@@ -105,29 +105,31 @@ static void pack_grant(struct packing *out, struct grant_image *grant)
 }
 
 /* ---- keys that a node made ----
- * A byte holds a digit of the first half and the same one of the second, and no loop has a way out: so compilers do all sixteen
- * at once. Each command converts the keys of all runs, there and back. */
+ * Each command converts the keys of all runs, there and back. So a byte holds a digit of the first half and the same one of the
+ * second, and all sixteen are done at once. Of a comparison of vectors, what is true has all bits set. */
 
 #define KEY_HALF (DRAFT_KEY_BYTES / 2)
+typedef uint8_t key_half __attribute__((vector_size(KEY_HALF)));
 
-static inline uint8_t digit_of(uint8_t character)
+static inline key_half digits_of(const uint8_t *text)
 {
-    return (uint8_t)(character + (character > '9' ? 9 : 0)) & 15;
+    key_half characters;
+    memcpy(&characters, text, KEY_HALF);
+    return (characters + ((key_half)(characters > '9') & 9)) & 15;
 }
 
-static inline uint8_t character_of(uint8_t digit)
+static inline void put_digits(uint8_t *text, key_half digits)
 {
-    return (uint8_t)(digit + (digit > 9 ? 'a' - 10 : '0'));
+    key_half characters = digits + '0' + ((key_half)(digits > 9) & ('a' - 10 - '0'));
+    memcpy(text, &characters, KEY_HALF);
 }
 
-static inline struct slice key_of_bytes(const uint8_t packed[KEY_HALF], uint8_t text[DRAFT_KEY_BYTES])
+static inline struct slice key_of_bytes(const uint8_t bytes[KEY_HALF], uint8_t text[DRAFT_KEY_BYTES])
 {
-    uint8_t bytes[KEY_HALF]; /* which the compiler knows to be apart from `text` */
-    memcpy(bytes, packed, sizeof bytes);
-    for (size_t i = 0; i < KEY_HALF; i++) {
-        text[i] = character_of(bytes[i] >> 4);
-        text[KEY_HALF + i] = character_of(bytes[i] & 15);
-    }
+    key_half both;
+    memcpy(&both, bytes, KEY_HALF);
+    put_digits(text, both >> 4);
+    put_digits(text + KEY_HALF, both & 15);
     return (struct slice){.base = text, .len = DRAFT_KEY_BYTES};
 }
 
@@ -138,9 +140,8 @@ static inline bool key_to_bytes(struct slice key, uint8_t bytes[KEY_HALF])
     if (key.len != DRAFT_KEY_BYTES) {
         return false;
     }
-    for (size_t i = 0; i < KEY_HALF; i++) {
-        bytes[i] = (uint8_t)(digit_of(key.base[i]) << 4 | digit_of(key.base[KEY_HALF + i]));
-    }
+    key_half both = digits_of(key.base) << 4 | digits_of(key.base + KEY_HALF);
+    memcpy(bytes, &both, KEY_HALF);
     return memcmp(key_of_bytes(bytes, again).base, key.base, DRAFT_KEY_BYTES) == 0;
 }
 
@@ -177,7 +178,7 @@ static inline struct near near_of(const struct schedule_draft *draft, size_t pos
 static void pack_run(struct packing *out, struct schedule_draft *draft, size_t position)
 {
     struct run_image *run = &draft->runs[position];
-    uint8_t key[KEY_HALF];
+    uint8_t key[KEY_HALF] = {0};
     unsigned flags = run_flags(run) | (key_to_bytes(run->idempotency_key, key) ? RUN_HAS_MADE_KEY : 0);
     put_number(out, (uint64_t)run->outcome << RUN_OUTCOME_SHIFT | flags);
     const struct near near = near_of(draft, position);
@@ -193,7 +194,7 @@ static void pack_run(struct packing *out, struct schedule_draft *draft, size_t p
     put_slice(out, &run->holder);
     if ((flags & RUN_HAS_MADE_KEY) != 0) {
         put_bytes(out, key, sizeof key);
-        run->idempotency_key.base = memmove(draft->keys[position], run->idempotency_key.base, DRAFT_KEY_BYTES);
+        run->idempotency_key = key_of_bytes(key, draft->keys[position]);
     } else {
         put_slice(out, &run->idempotency_key);
     }
@@ -397,9 +398,8 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     }
     memcpy(run->fingerprint.bytes, take_bytes(in, sizeof run->fingerprint.bytes), sizeof run->fingerprint.bytes);
     run->holder = take_slice(in);
-    run->idempotency_key = (head & RUN_HAS_MADE_KEY) != 0
-                               ? key_of_bytes(take_bytes(in, KEY_HALF), draft->keys[position])
-                               : take_slice(in);
+    run->idempotency_key =
+        (head & RUN_HAS_MADE_KEY) != 0 ? key_of_bytes(take_bytes(in, KEY_HALF), draft->keys[position]) : take_slice(in);
     bool has_occurrence = (head & RUN_HAS_OCCURRENCE) != 0;
     run->attempt = has_occurrence ? (uint32_t)take_number(in) : 0;
     run->occurrence = has_occurrence ? take_slice(in) : (struct slice){0};

@@ -1,4 +1,4 @@
-/* away: requests that wait long, without MHD.
+/* away: connections without MHD: those whose requests wait long, and new ones that haven't spoken yet.
  *
  * MHD keeps what is suspended in one list, and walks all of it whenever anything is resumed, which is with nearly every
  * answer; and each of these keeps the memory that its request was read into. So a request whose owner expects a wait, and
@@ -17,6 +17,7 @@
  * none. */
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -113,23 +114,29 @@ static void connection_end(struct connection *connection)
     connection_free(connection);
 }
 
-/* For MHD it is a new connection; for us the same one goes on. */
-static void connection_return(struct connection *connection)
+/* For MHD it is a new connection; for us the same one may go on. MHD only keeps the address for who asks, and nobody does. */
+void connection_give(struct connection *connection)
 {
     struct http_server *server = connection->server;
-    struct sockaddr_storage address;
-    socklen_t len = sizeof address;
-    if (getpeername(connection->fd, (struct sockaddr *)&address, &len) != 0) { /* it was reset */
-        connection_end(connection);
-        return;
-    }
-    connection_move(connection, CONNECTION_RESTING);
+    const struct sockaddr_in nobody = {.sin_family = AF_INET};
     connection->hands = CONNECTION_WITH_MHD;
-    server->returning = connection;
-    (void)MHD_add_connection(server->daemon, connection->fd, (struct sockaddr *)&address, len);
-    if (server->returning != NULL) { /* it didn't get as far as telling us, and has closed the socket */
-        server->returning = NULL;
+    server->given = connection;
+    (void)MHD_add_connection(server->daemon, connection->fd, (const struct sockaddr *)&nobody, sizeof nobody);
+    if (server->given != NULL) { /* it didn't get as far as telling us, and has closed the socket */
+        server->given = NULL;
         connection_free(connection);
+    }
+}
+
+/* MHD serves all that are ready in one run, however many: ten thousand who connect first and then ask at once would stand the
+ * loop still for a tenth of a second. So of a crowd it gets only who has spoken, and these in portions (watch_collect). With TLS
+ * the kernel does that for us. */
+void connection_welcome(struct connection *connection)
+{
+    const struct http_server *server = connection->server;
+    bool is_crowd = server->certificate == NULL && server->n_connections > LIMIT_HTTP_ACCEPTS;
+    if (!is_crowd || !watch_silent(connection)) {
+        connection_give(connection);
     }
 }
 
@@ -139,7 +146,8 @@ static void away_finish(struct exchange *exchange, bool is_sent)
     bool goes_on = is_sent && exchange->answer_end != ANSWER_CLOSES && !exchange->server->quiesced;
     exchange_finish(exchange);
     if (goes_on) {
-        connection_return(connection);
+        connection_move(connection, CONNECTION_RESTING);
+        connection_give(connection);
     } else {
         connection_end(connection);
     }
@@ -184,6 +192,9 @@ void away_close(struct http_server *server)
     while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_ENDING])) != NULL) {
         watch_end(connection->exchange);
         away_finish(connection->exchange, false);
+    }
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_READING])) != NULL) { /* have never spoken */
+        connection_end(connection);
     }
     (void)close(server->ended_fd);
 }

@@ -103,7 +103,8 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
     exchange->path = target_path(exchange->target);
     buffer_init(&exchange->body);
     connection->exchange = exchange;
-    if (connection->place == CONNECTION_RESTING || connection->place == CONNECTION_WAITING || connection->place == CONNECTION_GREETING) {
+    if (connection->place == CONNECTION_RESTING || connection->place == CONNECTION_WAITING ||
+        connection->place == CONNECTION_GREETING) {
         connection_move(connection, CONNECTION_READING); /* one that reads keeps the deadline it has */
     }
     return exchange;

@@ -85,11 +85,11 @@ enum exchange_state {
     EXCHANGE_BODY,       /* the body is being collected */
     EXCHANGE_DISCARDING, /* the body is over its bound, what comes is thrown away */
     EXCHANGE_ASKED,      /* the owner's callback is running, under MHD's handler */
-    EXCHANGE_CUT,    /* the same, in the middle of a body that MHD lets nobody answer: the answer is written directly */
+    EXCHANGE_CUT,  /* the same, in the middle of a body that MHD lets nobody answer: the answer is written directly */
     EXCHANGE_HELD, /* MHD asks for the answer in each run */
-    EXCHANGE_ORPHANED, /* it was held, and its connection is gone */
-    EXCHANGE_PARKED, /* suspended until the answer comes */
-    EXCHANGE_AWAY,   /* the same, but MHD has forgotten it */
+    EXCHANGE_ORPHANED,  /* it was held, and its connection is gone */
+    EXCHANGE_PARKED,    /* suspended until the answer comes */
+    EXCHANGE_AWAY,      /* the same, but MHD has forgotten it */
     EXCHANGE_ANSWERED,  /* there is an answer, or a stream; MHD's handler is to queue it */
     EXCHANGE_STREAMING, /* MHD has a stream, and asks for its bytes */
     EXCHANGE_QUIET,     /* a stream that has nothing to send: suspended until it has */
@@ -113,7 +113,7 @@ struct exchange {
     size_t discarded;
     struct http_pair *query; /* owned; points into MHD's memory */
     size_t n_query;
-    uint64_t absent_lengths; /* bit n: no header has a name of n bytes, nor of 64 more */
+    uint64_t absent_lengths;    /* bit n: no header has a name of n bytes, nor of 64 more */
     bool knows_chunks;          /* the client's HTTP is newer than 1.0 */
     enum answer_end answer_end; /* from `away` on */
     size_t sent;                /* of the answer that is in `body` */
@@ -125,7 +125,7 @@ struct exchange {
     bool is_watched; /* its socket is among those that are watched for hang-ups */
     enum exchange_call call;
     TAILQ_ENTRY(exchange) call_entry; /* in the server's `calls` while there is one */
-    char target[]; /* as sent */
+    char target[];                    /* as sent */
 };
 
 struct http_server {
@@ -140,8 +140,8 @@ struct http_server {
     uv_idle_t idle; /* runs while the loop must not sleep */
     int listen_fd;  /* -1 after http_quiesce */
     int watch_fd;
-    int ended_fd;                 /* a socket whose other side has closed: what MHD is left with */
-    struct connection *returning; /* while MHD is given it back */
+    int ended_fd;             /* a socket whose other side has closed: what MHD is left with */
+    struct connection *given; /* while MHD is given it */
     uint16_t port;
     bool wanted;        /* something happened since the last run of MHD */
     bool running;       /* inside that run */
@@ -154,7 +154,7 @@ struct http_server {
     uint64_t accept_said_ms; /* when the log was told last; 0: never */
     size_t n_connections;
     size_t n_greeting;   /* of these */
-    size_t n_held; /* likewise */
+    size_t n_held;       /* likewise */
     size_t n_pending;    /* exchanges that `request` was called for and that haven't ended */
     size_t n_unanswered; /* of these, the ones without an answer */
     size_t n_open;       /* of these, streams that may be written to */
@@ -179,9 +179,9 @@ void connection_free(struct connection *connection); /* its socket is closed, or
 
 /* ---- held.c ---- */
 
-void exchange_hold_or_park(struct exchange *exchange); /* from MHD's handler, which has no answer yet */
-void exchange_orphan(struct exchange *exchange); /* MHD is about to close its connection */
-void orphan_answer(struct exchange *exchange); /* frees it */
+void exchange_hold_or_park(struct exchange *exchange);              /* from MHD's handler, which has no answer yet */
+void exchange_orphan(struct exchange *exchange);                    /* MHD is about to close its connection */
+void orphan_answer(struct exchange *exchange);                      /* frees it */
 void server_end_holds(struct http_server *server, uint64_t now_ms); /* those that have lasted long; MHD must run next */
 /* MHD wants to run at once: false when that is only for those that are held. */
 bool server_may_have_work(const struct http_server *server);
@@ -192,6 +192,8 @@ enum error away_open(struct http_server *server, struct error_text *text) MUST_C
 void away_close(struct http_server *server);                    /* sends what is taken at once; MHD has stopped */
 void server_leave(struct http_server *server, uint64_t now_ms); /* those that have waited for a while */
 void server_return(struct http_server *server);                 /* those that are answered */
+void connection_welcome(struct connection *connection);         /* it was just accepted */
+void connection_give(struct connection *connection);            /* to MHD; freed when that fails */
 void away_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                  struct slice body);
 
@@ -240,6 +242,8 @@ void watch_close(struct http_server *server); /* but for its handle */
 void watch_begin(
     struct exchange *exchange);            /* until watch_end, or the hang-up, which is seen also when it was before */
 void watch_end(struct exchange *exchange); /* nothing, when it isn't watched */
+bool watch_silent(
+    struct connection *connection); /* until it speaks or ends, when MHD gets it; false: it can't be watched */
 void watch_collect(struct http_server *server);
 
 /* ---- head.c ---- */

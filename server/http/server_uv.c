@@ -17,19 +17,19 @@
 #include "http/server.h"
 
 /* How many times in a request timeout a waiting connection is looked at. */
-#define LOOKS_PER_TIMEOUT 4u
+#define LOOKS_PER_TIMEOUT   4u
 /* Out of descriptors: how long until accepting is tried again, and until the log is told again. */
-#define ACCEPT_PAUSE_MS   100u
-#define ACCEPT_SAY_MS     1000u
+#define ACCEPT_PAUSE_MS     100u
+#define ACCEPT_SAY_MS       1000u
 /* How long clients of HTTPS may take until their first request when others wait to be accepted, and how often it is looked
  * whether there is room for these. */
-#define GREETING_MS       1000u
-#define GREETING_LOOK_MS  5u
+#define GREETING_MS         1000u
+#define GREETING_LOOK_MS    5u
 /* What costs system calls is put off for a moment, 20 ms as a rule, after which there is mostly no need any more: suspending
  * a request that is held, and looking at a connection behind its answer. */
 #define MOMENTS_PER_TIMEOUT 500u
 /* How long MHD keeps a request whose owner expects a wait. Most are answered within that, and cost nothing more. */
-#define PATIENCE_MS       20u
+#define PATIENCE_MS         20u
 
 uint64_t server_now_ms(const struct http_server *server)
 {
@@ -100,20 +100,16 @@ static bool connection_has_begun(const struct connection *connection)
     return connection->is_uncounted || socket_received_bytes(connection->fd) > connection->taken;
 }
 
-static void connection_open(struct http_server *server, struct MHD_Connection *mhd, void **context)
+static struct connection *connection_new(struct http_server *server, int fd)
 {
-    if (server->returning != NULL) {
-        *context = server->returning;
-        server->returning = NULL;
-        return;
-    }
     struct connection *connection = calloc(1, sizeof *connection);
     CHECK(connection != NULL);
     connection->server = server;
-    connection->fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    connection->fd = fd;
+    connection->hands = CONNECTION_AWAY;
     connection_enter(connection, server->certificate == NULL ? CONNECTION_READING : CONNECTION_GREETING);
     server->n_connections++;
-    *context = connection;
+    return connection;
 }
 
 void connection_free(struct connection *connection)
@@ -145,8 +141,12 @@ static void connection_close(void **context)
 static void server_notify_connection(void *cls, struct MHD_Connection *mhd, void **context,
                                      enum MHD_ConnectionNotificationCode code)
 {
+    (void)mhd;
+    struct http_server *server = cls;
     if (code == MHD_CONNECTION_NOTIFY_STARTED) {
-        connection_open(cls, mhd, context);
+        CHECK(server->given != NULL);
+        *context = server->given;
+        server->given = NULL;
     } else {
         connection_close(context);
     }
@@ -228,12 +228,10 @@ static void server_pause_accepting(struct http_server *server, int failure)
 /* False when accepting has to stop for now; `acceptable` says whether there may be more. */
 static bool server_accept_one(struct http_server *server)
 {
-    struct sockaddr_storage address;
-    socklen_t len = sizeof address;
-    int fd = accept4(server->listen_fd, (struct sockaddr *)&address, &len, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = accept4(server->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (fd >= 0) {
         socket_send_at_once(fd);
-        (void)MHD_add_connection(server->daemon, fd, (struct sockaddr *)&address, len); /* closes it when it fails */
+        connection_welcome(connection_new(server, fd));
         return true;
     }
     switch (errno) {
@@ -347,7 +345,8 @@ static void server_run(struct http_server *server)
         CHECK(MHD_run(server->daemon) == MHD_YES);
         rounds++;
     } while (rounds < LIMIT_HTTP_ROUNDS &&
-             (server->wanted || (server_may_have_work(server) && MHD_get_timeout(server->daemon, &left_ms) == MHD_YES && left_ms == 0)));
+             (server->wanted ||
+              (server_may_have_work(server) && MHD_get_timeout(server->daemon, &left_ms) == MHD_YES && left_ms == 0)));
     server->running = false;
 }
 

@@ -6,10 +6,11 @@
  * that sends its next request early wakes nobody. Events are level-triggered: a hang-up before the watch began shows up
  * in it at once, and what one turn doesn't collect the next one does.
  *
- * The rest of an answer that MHD doesn't send (away.c) waits here for room in its socket, and for nothing else.
+ * The rest of an answer that MHD doesn't send (away.c) waits here for room in its socket, and for nothing else; a new
+ * connection of a crowd waits for its first bytes.
  *
  * A set knows a socket by its open file, not by its number, and a drain may keep that open after MHD closed its number:
- * so each socket is taken out before its exchange ends or gets another number, always. An event carries its exchange,
+ * so each socket is taken out before its exchange ends or gets another number, always. An event carries its connection,
  * which is alive as long as its socket is in the set, and nobody's code runs while a batch of events is looked at. */
 #include <errno.h>
 #include <string.h>
@@ -49,26 +50,42 @@ void watch_close(struct http_server *server)
     (void)close(server->watch_fd);
 }
 
+static bool watch_add(struct connection *connection, uint32_t events)
+{
+    struct http_server *server = connection->server;
+    struct epoll_event event = {.events = events, .data.ptr = connection};
+    if (epoll_ctl(server->watch_fd, EPOLL_CTL_ADD, connection->fd, &event) == 0) {
+        return true;
+    }
+    CHECK(errno == ENOMEM || errno == ENOSPC); /* the kernel's memory or its bound */
+    log_warning(server->options.log, "a connection is not watched", LOG_TEXT("reason", strerror(errno)));
+    return false;
+}
+
+static void watch_remove(struct connection *connection)
+{
+    CHECK(epoll_ctl(connection->server->watch_fd, EPOLL_CTL_DEL, connection->fd, NULL) == 0);
+}
+
+/* When that fails the answer goes to nobody, as it does when nobody watches. */
 void watch_begin(struct exchange *exchange)
 {
-    struct http_server *server = exchange->server;
     CHECK(!exchange->is_watched);
     bool is_sending = exchange->state == EXCHANGE_SENDING; /* without MHD, which else waits for room by itself */
-    struct epoll_event event = {.events = is_sending ? EPOLLOUT : EPOLLRDHUP, .data.ptr = exchange};
-    if (epoll_ctl(server->watch_fd, EPOLL_CTL_ADD, exchange->connection->fd, &event) == 0) {
-        exchange->is_watched = true;
-    } else { /* the kernel's memory or its bound: the answer goes to nobody then, as it does when nobody watches */
-        CHECK(errno == ENOMEM || errno == ENOSPC);
-        log_warning(server->options.log, "a connection is not watched", LOG_TEXT("reason", strerror(errno)));
-    }
+    exchange->is_watched = watch_add(exchange->connection, is_sending ? EPOLLOUT : EPOLLRDHUP);
 }
 
 void watch_end(struct exchange *exchange)
 {
     if (exchange->is_watched) {
         exchange->is_watched = false;
-        CHECK(epoll_ctl(exchange->server->watch_fd, EPOLL_CTL_DEL, exchange->connection->fd, NULL) == 0);
+        watch_remove(exchange->connection);
     }
+}
+
+bool watch_silent(struct connection *connection)
+{
+    return watch_add(connection, EPOLLIN);
 }
 
 void watch_collect(struct http_server *server)
@@ -80,7 +97,13 @@ void watch_collect(struct http_server *server)
     struct epoll_event events[LIMIT_HTTP_CALLS];
     int n = epoll_wait(server->watch_fd, events, LIMIT_HTTP_CALLS, 0);
     for (int i = 0; i < n; i++) {
-        struct exchange *exchange = events[i].data.ptr;
+        struct connection *connection = events[i].data.ptr;
+        struct exchange *exchange = connection->exchange;
+        if (exchange == NULL) {
+            watch_remove(connection);
+            connection_give(connection);
+            continue;
+        }
         watch_end(exchange);
         if (exchange->stream != NULL) {
             stream_cut(exchange);

@@ -37,8 +37,8 @@ struct loop_uv {
     void *turn_arg;
     uint64_t turn_wall_ns; /* when the last turn ended … */
     uint64_t turn_idle_ns; /* … and how long libuv had slept by then, in all */
-    uint64_t read_cpu_ns; /* the CPU time when it was read last … */
-    uint64_t unread_ns; /* … and what the turns since then took */
+    uint64_t read_cpu_ns;  /* the CPU time when it was read last … */
+    uint64_t unread_ns;    /* … and what the turns since then took */
     uint8_t random[RANDOM_BUFFER_BYTES];
     size_t random_left; /* unused bytes at the end of `random` */
 };

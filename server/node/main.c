@@ -78,6 +78,9 @@ int main(int argc, char *argv[])
         /* glibc gives each thread memory of its own. A table that was loaded on the pool would stay there, and the loop could
          * use nothing of what it frees: after a start, each lock that is renewed would take its memory a second time. */
         (void)mallopt(M_ARENA_MAX, 1); /* refused by sanitizers, whose allocators have none */
+        /* Small blocks that are freed would pile up unmerged until some later request merges them all: 25 ms of one turn, after
+         * 100,000 locks have ended. */
+        (void)mallopt(M_MXFAST, 0);
         exit_code = node_run(&options);
         break;
     }

@@ -371,6 +371,16 @@ static size_t raise_open_files(const struct log *log)
     return connections;
 }
 
+/* The kernel doubles the table of a process's files as it fills, and once there are threads each time waits until all processors
+ * have left the old one: 10 to 20 ms inside an accept. So it gets its size before the first thread. */
+static void reserve_open_files(size_t n)
+{
+    int high = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, (int)n);
+    if (high >= 0) {
+        (void)close(high);
+    }
+}
+
 static void signals_block(void)
 {
     sigset_t ours;
@@ -396,6 +406,7 @@ int node_run(struct options *options)
     options->tokens = NULL;
     journal_open(&node->journal, STDERR_FILENO, options->log_format, options->log_level, &node->log);
     node->connections = raise_open_files(&node->log);
+    reserve_open_files(node->connections);
     node->uv = loop_uv_open(&node->loop);
     node->look = (struct post){.run = node_look, .data = node};
     node->stop_timer = loop_timer_open(&node->loop, stop_took_too_long, node);

@@ -79,8 +79,9 @@ static void what_takes_many_runs_goes_on_beside_it(void **state)
     start(ENDLESS_MS);
     struct exchange *exchange = ask(&clients[0], SOON);
     client_open(&clients[1], &harness);
-    (void)snprintf(request, sizeof request, "POST / HTTP/1.1\r\nHost: h\r\nX: %018000d\r\nContent-Length: %u\r\n\r\n%0*d", 0,
-                   LIMIT_BODY_BYTES, (int)LIMIT_BODY_BYTES, 0);
+    (void)snprintf(request, sizeof request,
+                   "POST / HTTP/1.1\r\nHost: h\r\nX: %018000d\r\nContent-Length: %u\r\n\r\n%0*d", 0, LIMIT_BODY_BYTES,
+                   (int)LIMIT_BODY_BYTES, 0);
     client_send(&clients[1], request);
     WAIT_FOR(&harness, client_answers(&clients[1]) == 1);
     assert_int_equal(client_body(&clients[1], 0).len, LIMIT_BODY_BYTES);

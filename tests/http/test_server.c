@@ -283,6 +283,34 @@ static void crowds_are_shared_out_over_turns(void **state)
     harness_close(&harness);
 }
 
+static void who_connect_first_and_then_ask_at_once_are_shared_out_too(void **state)
+{
+    (void)state;
+    static struct client clients[LIMIT_HTTP_ACCEPTS + 4 * LIMIT_HTTP_CALLS];
+    const size_t n = sizeof clients / sizeof clients[0];
+    struct harness harness;
+    harness_open(&harness, NULL);
+    for (size_t i = 0; i < n; i++) {
+        client_open(&clients[i], &harness);
+    }
+    WAIT_FOR(&harness, http_connections(harness.server) == n);
+    client_reset(&clients[n - 1]); /* one goes without a word, and one stays silent to the end */
+    for (size_t i = 0; i < n - 2; i++) {
+        assert_int_equal(send(clients[i].fd, GET, strlen(GET), 0), strlen(GET));
+    }
+    for (size_t before = 0; before < n - 2; before = harness.requests) {
+        harness_turn(&harness);
+        assert_in_range(harness.requests, before, before + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
+    }
+    WAIT_FOR(&harness, http_connections(harness.server) == n - 1);
+    harness_begin_close(&harness);
+    WAIT_FOR(&harness, client_ended(&clients[n - 2]));
+    for (size_t i = 0; i < n - 1; i++) {
+        client_close(&clients[i]);
+    }
+    harness_close(&harness);
+}
+
 static size_t count_logged(const struct harness *harness, const char *text)
 {
     size_t n = 0;
@@ -344,6 +372,7 @@ int main(void)
         cmocka_unit_test(what_is_asked_while_it_closes_is_not_taken),
         cmocka_unit_test(past_its_connections_others_wait_for_a_place),
         cmocka_unit_test(crowds_are_shared_out_over_turns),
+        cmocka_unit_test(who_connect_first_and_then_ask_at_once_are_shared_out_too),
         cmocka_unit_test(out_of_descriptors_it_neither_spins_nor_stops),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
