@@ -23,12 +23,12 @@ set -- golang-go "$@"
 # python3-jsonschema: what openapi/baton.yaml says against the server and its answers. mount and e2fsprogs: disks that are
 # full, turn read-only or lose their power. prometheus: itself and its promtool, for the metrics. faketime: agents whose clocks
 # differ. Second line: tests/containers. Third: tests/web, a browser and something to write with. Fourth: what the
-# documentation shows (tests/docs). Fifth: tests/packages.
+# documentation shows (tests/docs), and tests/bench. Fifth: tests/packages.
 "$here/../deploy/deps.sh" \
     clang libclang-rt-dev clang-format clang-tidy cppcheck valgrind shellcheck codespell python3 python3-yaml python3-jsonschema strace mount e2fsprogs prometheus faketime \
     buildah podman catatonit podman-compose runc netavark aardvark-dns iptables iproute2 mmdebstrap \
     chromium fonts-dejavu-core \
-    sqlite3 systemd etcd-server etcd-client \
+    sqlite3 systemd etcd-server etcd-client libnghttp2-dev \
     scdoc mandoc lintian dpkg-dev file rpm systemd-container bash-completion procps "$@"
 
 if [ -z "$had_prometheus" ] && [ -d /run/systemd/system ]; then

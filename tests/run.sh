@@ -12,8 +12,7 @@ cd "$(dirname "$0")/.." || exit 1
 logs=$PWD/build/tests
 mkdir -p "$logs" || exit 1
 
-passed=0
-failed=0
+tally=$logs/tally # a line for each step: how many have passed, and how many have failed
 jobs=$(nproc)
 
 # count LOG STATUS: adds what a step's output and exit status say.
@@ -31,8 +30,11 @@ count() {
     elif [ "$2" -ne 0 ] && [ "$bad" -eq 0 ]; then
         bad=1 # it failed outside its tests
     fi
-    passed=$((passed + ok))
-    failed=$((failed + bad))
+    echo "$ok $bad" >>"$tally"
+}
+
+verdict() {
+    awk '{ ok += $1; bad += $2 } END { printf "\n%d passed, %d failed\n", ok, bad; exit bad > 0 }' "$tally"
 }
 
 # step NAME COMMAND…: runs it, and shows its log when it fails. 1 when it failed.
@@ -62,7 +64,7 @@ step() {
 
 # skip NAME WHY: a step whose ground is missing has failed, too.
 skip() {
-    failed=$((failed + 1))
+    echo 0 1 >>"$tally"
     printf 'FAILED  %s: %s\n' "$1" "$2"
 }
 
@@ -90,14 +92,12 @@ beside() {
     shift
     "$@" >"$out" 2>&1 </dev/null &
     beside=$!
-    trap 'kill "$beside" 2>/dev/null' EXIT
-    trap 'exit 1' HUP INT TERM
 }
 
 finish() {
     wait "$beside"
     status=$?
-    trap - EXIT
+    beside=
     cat "$logs/$1.out"
     return "$status"
 }
@@ -105,23 +105,29 @@ finish() {
 # Left out of the sanitized end-to-end tests is what measures memory or the loop's pace, what mostly runs another version or programs
 # of other languages, and what ends processes at failed calls one by one.
 sanitized_end_to_end() {
-    asan=build/asan/server/node/batond
-    [ -x "$asan" ] && exec tests/e2e/run.sh "$asan" -test_bounds -loop_does_not_stall -cost_no_cpu -test_rolling -test_each_call_of -test_examples -planted_differences
+    exec tests/e2e/run.sh build/asan/server/node/batond -test_bounds -loop_does_not_stall -cost_no_cpu -test_rolling -test_each_call_of -test_examples -planted_differences
 }
 
-# built_and_tested PRESET
-built_and_tested() {
-    if step "$1: build" build "$1"; then
-        step "$1: unit tests" unit_tests "$1"
+# What only computes, and has no clock to keep up with, takes the time in which the other steps wait. It is a session of its own
+# because Linux shares the processors out among sessions first.
+if [ "${1:-}" = --meanwhile ]; then
+    echo 19 2>/dev/null >/proc/self/autogroup
+    if step 'clang: build' build clang; then
+        step 'tidy' tests/checks/tidy.sh build/clang
     else
-        skip "$1: unit tests" "it isn't built"
+        skip 'tidy' "clang didn't build it"
     fi
-}
+    step 'simulation' simulation
+    step 'asan: simulation' sanitized_simulation
+    exit 0
+fi
 
-step 'dependencies' tests/deps.sh || {
-    printf '\n%d passed, %d failed\n' "$passed" "$failed"
-    exit 1
-}
+beside=
+meanwhile=
+trap 'kill -s TERM -- $beside ${meanwhile:+"-$meanwhile"} 2>/dev/null' EXIT
+trap 'exit 1' HUP INT TERM
+: >"$tally"
+step 'dependencies' tests/deps.sh || verdict || exit
 step 'format' tests/checks/format.sh
 step 'includes' tests/checks/includes.py
 step 'shell scripts' tests/checks/shell.sh
@@ -130,35 +136,30 @@ step 'limits' tests/checks/limits.py
 step 'cppcheck' tests/checks/cppcheck.sh
 step 'openapi: lint' tests/openapi/lint.sh
 step 'monitoring: files' tests/monitoring/run.sh
-built_and_tested asan
-if step 'clang: build' build clang; then
-    step 'tidy' tests/checks/tidy.sh build/clang
-else
-    skip 'tidy' "clang didn't build it"
-fi
-step 'containers' tests/containers/run.sh
-step 'kubernetes: chart' tests/kubernetes/run.sh
-step 'kubernetes: pods' tests/containers/run.sh tests/kubernetes/pods.sh
-if step 'release: build' build release; then
-    step 'licences' tests/checks/licenses.sh build/release/server/node/batond build/release/client/command/baton
-    step 'packages' tests/packages/run.sh
-    step 'release: unit tests' unit_tests release
-    step 'documentation' tests/docs/run.sh
-    step 'simulation' simulation
-    step 'asan: simulation' sanitized_simulation
-    beside cluster tests/cluster/run.sh build/release/server/node/batond
-    step 'fuzzing' tests/fuzz/run.sh 20
-    step 'cluster' finish cluster
-    step 'monitoring' tests/monitoring/run.sh build/release/server/node/batond
-    beside asan-e2e sanitized_end_to_end
-    step 'end to end' tests/e2e/run.sh build/release/server/node/batond
-    step 'dashboard' tests/web/run.sh build/release/server/node/batond
-    step 'asan: end to end' finish asan-e2e
-else
-    for name in 'licences' 'packages' 'release: unit tests' 'documentation' 'simulation' 'asan: simulation' 'fuzzing' 'cluster' 'monitoring' 'end to end' 'dashboard' 'asan: end to end'; do
-        skip "$name" "it isn't built"
-    done
-fi
+for preset in release asan; do
+    step "$preset: build" build "$preset" || verdict || exit
+    step "$preset: unit tests" unit_tests "$preset"
+done
+batond=build/release/server/node/batond
+step 'licences' tests/checks/licenses.sh "$batond" build/release/client/command/baton
+step 'cost of a request' tests/bench/run.sh --quick
 
-printf '\n%d passed, %d failed\n' "$passed" "$failed"
-[ "$failed" -eq 0 ]
+setsid chrt --idle 0 tests/run.sh --meanwhile &
+meanwhile=$!
+step 'kubernetes: chart' tests/kubernetes/run.sh
+step 'packages' tests/packages/run.sh
+beside documentation tests/docs/run.sh
+step 'containers' tests/containers/run.sh
+step 'kubernetes: pods' tests/containers/run.sh tests/kubernetes/pods.sh
+step 'documentation' finish documentation
+beside cluster tests/cluster/run.sh "$batond"
+step 'fuzzing' tests/fuzz/run.sh 20
+step 'monitoring' tests/monitoring/run.sh "$batond"
+step 'cluster' finish cluster
+beside asan-e2e sanitized_end_to_end
+step 'end to end' tests/e2e/run.sh "$batond"
+step 'dashboard' tests/web/run.sh "$batond"
+step 'asan: end to end' finish asan-e2e
+wait "$meanwhile" || skip 'tidy and simulation' 'they were cut short'
+meanwhile=
+verdict

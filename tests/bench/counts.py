@@ -12,6 +12,7 @@ RECORD = pathlib.Path(__file__).with_name("counts.json")
 # How much more than the record passes. Which events share a turn of the loop is left to chance, and a turn has its system calls;
 # the C library chooses its routines by the processor.
 ALLOWED = {"instructions": 1.15, "system calls": 1.25, "allocations": 1.1, "flushes": 1.25}
+LEAST = {"system calls": 1}  # a record below it is mostly the noise of timers
 RUNS_KEPT = 16  # a schedule's history is full before anything is counted
 
 
@@ -57,7 +58,7 @@ def guard(record):
         RECORD.write_text(json.dumps(records, indent=1) + "\n")
     failed = 0
     for case, recorded in records[machine].items():
-        over = [name for name, count in counts[case].items() if count > recorded[name] * ALLOWED[name]]
+        over = [name for name, count in counts[case].items() if count > max(recorded[name], LEAST.get(name, 0)) * ALLOWED[name]]
         failed += bool(over)
         print("FAILED" if over else "ok    ", f"{case}:",
               ", ".join(f"{number(count)} {name}" + (f" (were {number(recorded[name])})" if name in over else "")

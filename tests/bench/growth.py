@@ -9,7 +9,7 @@ import time
 import callgrind
 import systems
 from crowd import Crowd
-from harness import Cluster, equal, post_bytes, wait_for
+from harness import STARTED, Cluster, equal, post_bytes, wait_for
 from test_bounds import resident
 
 HELD = (1, 1000, 100000, 999000)  # the last leaves room below the limit of a million for what is measured
@@ -37,6 +37,7 @@ def acquire_instructions(node, meter, held, size):
 
 def with_held(held):
     """A node alone: what the others of a cluster would add to each request would only make the rest look flatter."""
+    STARTED.clear()  # whose logs a failure shows
     with Cluster(size=1, flags=callgrind.PATIENT) as cluster:
         node = cluster.start().leader()
         empty = resident(node)

@@ -13,12 +13,12 @@
 #define ETCD_LEASE 1 /* granted once, by whoever starts etcd */
 
 struct client {
-    char name[16];      /* of its lock, and of itself as the holder */
-    bool holds;         /* so its next request releases */
-    uint64_t token;     /* for the protocol … */
-    void *session;      /* … likewise */
-    struct buffer in;   /* what came since the last whole answer, with a zero byte behind it */
-    struct buffer out;  /* what `ask` wants sent */
+    char name[16];     /* of its lock, and of itself as the holder */
+    bool holds;        /* so its next request releases */
+    uint64_t token;    /* for the protocol … */
+    void *session;     /* … likewise */
+    struct buffer in;  /* what came since the last whole answer, with a zero byte behind it */
+    struct buffer out; /* what `ask` wants sent */
     int fd;
     gnutls_session_t tls; /* NULL: none */
     uint64_t due_ns;      /* when its request was to leave; 0: it has none */

@@ -9,14 +9,14 @@ import time
 import systems
 from crowd import Crowd, allow_files
 from growth import HOUR_MS, hold
-from harness import Cluster, check, equal, post_bytes, wait_for
+from harness import STARTED, Cluster, check, equal, post_bytes, wait_for
 from test_metrics import Scrape
 from test_tls import Authority, certificate_of
 
 TELLING = ["--log-level", "debug"]  # of each turn of 5 ms and more, with its CPU time
 LOCKS = 100000
 WAITERS = 10000
-DASHBOARD = ("/health", "/cluster", "/locks?limit=50", "/freezes?limit=100", "/schedules?limit=1000&consistency=stale", "/metrics")
+DASHBOARD = ("/health", "/cluster", "/locks?limit=50", "/freezes?limit=100", "/schedules?limit=50&consistency=stale")
 
 
 class Turns:
@@ -95,7 +95,7 @@ def shake_hands(node, ending):
 
 def watch_dashboard(node, ending):
     connection = connect(node)
-    while not ending.wait(1):
+    while not ending.wait(0.25):  # as often as the page does while much happens
         for path in DASHBOARD:
             connection.request("GET", path)
             answer = connection.getresponse()
@@ -105,7 +105,7 @@ def watch_dashboard(node, ending):
 def read_events(node, ending):
     connection = connect(node)
     connection.request("GET", "/events")
-    while not ending.wait(0.002):
+    while not ending.is_set():
         check(connection.sock.recv(1 << 16), "a reader of events isn't closed")
 
 
@@ -144,6 +144,7 @@ def measure(rounds):
     """{scene: {figure: [value of each round, …]}}"""
     results = {}
     for scene in (expiry, waiters, everything):
+        STARTED.clear()  # whose logs a failure shows
         seen = list(scene(rounds))
         results[scene.__name__] = {name: [one[name] for one in seen] for name in seen[0]}
     return results

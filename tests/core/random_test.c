@@ -57,7 +57,8 @@ static void write_string(char text[48], int64_t number)
 /* Such as a node makes, which are kept as half as many bytes, and such as only look so. */
 static void write_key(char text[40], unsigned number)
 {
-    static const char *const forms[] = {"key-%u", "%032x", "%08x0123456789abcdef01234567", "A%031X", "%031xg", ":%031x"};
+    static const char *const forms[] = {"key-%u", "%032x",  "%08x0123456789abcdef01234567",
+                                        "A%031X", "%031xg", ":%031x"};
     (void)snprintf(text, 40, forms[number % 6], number);
 }
 
