@@ -72,6 +72,8 @@ void exchange_move(struct exchange *exchange, enum exchange_state to)
         (to == EXCHANGE_SENDING && (exchange->state == EXCHANGE_CUT || exchange->state == EXCHANGE_AWAY))) {
         server->n_unanswered--;
     }
+    server->n_quiet += to == EXCHANGE_QUIET;
+    server->n_quiet -= exchange->state == EXCHANGE_QUIET;
     exchange->state = to;
 }
 

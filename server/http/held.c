@@ -63,6 +63,6 @@ void orphan_answer(struct exchange *exchange)
 /* Behind an answer MHD may have yet to read what came meanwhile; and of what TLS has read, we see nothing. */
 bool server_may_have_work(const struct http_server *server)
 {
-    return server->n_held == 0 || server->has_completed || server->n_pending > server->n_unanswered ||
+    return server->n_held == 0 || server->has_completed || server->n_pending > server->n_unanswered + server->n_quiet ||
            !TAILQ_EMPTY(&server->queues[CONNECTION_READING]) || server->certificate != NULL;
 }

@@ -65,9 +65,9 @@ int64_t http_certificate_expiry_s(const struct http_server *server);
 uint16_t http_port(const struct http_server *server); /* what port 0 became */
 /* Not from inside `request`. Accepts no more connections; exchanges under way go on, and their connections close after their answers. */
 void http_quiesce(struct http_server *server);
-size_t http_pending(const struct http_server *server); /* exchanges parked or being sent */
-size_t http_connections(const struct http_server *server);
-/* Not from inside `request`. Every parked exchange must have been answered before, and every stream ended. What clients
+size_t http_pending(const struct http_server *server);     /* exchanges unanswered or being sent */
+size_t http_connections(const struct http_server *server); /* one whose client has gone counts until it is answered */
+/* Not from inside `request`. Every exchange must have been answered before, and every stream ended. What clients
  * don't take at once is lost. Frees, then calls `closed` on the loop, the last streams' `closed` before it. */
 void http_close(struct http_server *server, void (*closed)(void *arg), void *arg);
 

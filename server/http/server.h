@@ -1,7 +1,7 @@
 /* server: what the files of this room share.
  *
- * A connection is a client's socket, which MHD has but for the time that a request waits long (away.c); it carries one
- * exchange at a time. Time limits hang on connections, because a client that is slow before its request line is complete
+ * A connection is a client's socket, which MHD has but while a request waits long, or before one of a crowd has spoken (away.c);
+ * it carries one exchange at a time. Time limits hang on connections, because a client that is slow before its request line is complete
  * has no exchange yet. A connection is in exactly one place:
  *
  *      accept ──> reading ──(whole request)──> busy ──(answer sent)──> waiting ──(request line or first bytes)──┐
@@ -24,7 +24,7 @@
  * nobody about the first bytes of a request line, so bytes are counted: when the socket has received more than the requests
  * so far took, a next one has begun, be it with bytes that came in one piece with the last one. A connection in `waiting` is
  * looked at a few times during each request timeout. After a request whose length isn't known (a chunked one), nothing can be
- * told from bytes any more, and the connection goes from answer to `reading` at once: what is idle then lives no longer than
+ * told from bytes any more, and the connection goes from `resting` to `reading` always: what is idle then lives no longer than
  * what is slow. */
 #ifndef BATON_HTTP_SERVER_H
 #define BATON_HTTP_SERVER_H
@@ -146,7 +146,7 @@ struct http_server {
     bool wanted;        /* something happened since the last run of MHD */
     bool running;       /* inside that run */
     bool has_completed; /* that run has ended an exchange */
-    bool hung_up;       /* the descriptor for hang-ups is readable */
+    bool hung_up;       /* the descriptor for hang-ups and first bytes is readable */
     bool acceptable;    /* the listening socket is readable */
     bool accept_paused; /* out of descriptors or memory, until accept_resume_ms */
     bool quiesced;
@@ -158,6 +158,7 @@ struct http_server {
     size_t n_pending;    /* exchanges that `request` was called for and that haven't ended */
     size_t n_unanswered; /* of these, the ones without an answer */
     size_t n_open;       /* of these, streams that may be written to */
+    size_t n_quiet;      /* of these, the ones with nothing to send */
     TAILQ_HEAD(, exchange) calls;
     struct connection_queue queues[CONNECTION_QUEUES];
     TAILQ_HEAD(, drain) drains; /* that read, in the order of their deadlines */

@@ -17,19 +17,21 @@
 #include "http/server.h"
 
 /* How many times in a request timeout a waiting connection is looked at. */
-#define LOOKS_PER_TIMEOUT   4u
+#define LOOKS_PER_TIMEOUT    4u
 /* Out of descriptors: how long until accepting is tried again, and until the log is told again. */
-#define ACCEPT_PAUSE_MS     100u
-#define ACCEPT_SAY_MS       1000u
+#define ACCEPT_PAUSE_MS      100u
+#define ACCEPT_SAY_MS        1000u
 /* How long clients of HTTPS may take until their first request when others wait to be accepted, and how often it is looked
  * whether there is room for these. */
-#define GREETING_MS         1000u
-#define GREETING_LOOK_MS    5u
+#define GREETING_MS          1000u
+#define GREETING_LOOK_MS     5u
 /* What costs system calls is put off for a moment, 20 ms as a rule, after which there is mostly no need any more: suspending
  * a request that is held, and looking at a connection behind its answer. */
-#define MOMENTS_PER_TIMEOUT 500u
+#define MOMENTS_PER_TIMEOUT  500u
 /* How long MHD keeps a request whose owner expects a wait. Most are answered within that, and cost nothing more. */
-#define PATIENCE_MS         20u
+#define PATIENCE_MS          20u
+/* MHD_USE_NO_THREAD_SAFETY, which the header of 0.9.75 lacks. */
+#define USE_NO_THREAD_SAFETY (1u << 19)
 
 uint64_t server_now_ms(const struct http_server *server)
 {
@@ -398,6 +400,11 @@ static struct MHD_Daemon *server_start_daemon(struct http_server *server)
 {
     struct MHD_OptionItem tls[CERTIFICATE_OPTIONS] = {{.option = MHD_OPTION_END}};
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET | MHD_USE_ERROR_LOG;
+    /* From 1.0 on it puts a connection that it is given aside for its next run, unless it knows that there is one thread only.
+     * Asked of the library, which may be newer than the header that this was built with. */
+    if (strverscmp(MHD_get_version(), "1.0.0") >= 0) {
+        flags |= USE_NO_THREAD_SAFETY;
+    }
     if (server->certificate != NULL) {
         certificate_fill_options(tls);
         flags |= MHD_USE_TLS;
