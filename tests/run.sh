@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.." || exit 1
 logs=$PWD/build/tests
 mkdir -p "$logs" || exit 1
 
-tally=$logs/tally # a line for each step: how many have passed, and how many have failed
+tally=${2:-$logs/tally.$$} # a line for each step of this run: how many have passed, and how many have failed
 jobs=$(nproc)
 
 # count LOG STATUS: adds what a step's output and exit status say.
@@ -124,7 +124,7 @@ fi
 
 beside=
 meanwhile=
-trap 'kill -s TERM -- $beside ${meanwhile:+"-$meanwhile"} 2>/dev/null' EXIT
+trap 'kill -s TERM -- $beside ${meanwhile:+"-$meanwhile"} 2>/dev/null; rm -f "$tally"' EXIT
 trap 'exit 1' HUP INT TERM
 : >"$tally"
 step 'dependencies' tests/deps.sh || verdict || exit
@@ -144,7 +144,7 @@ batond=build/release/server/node/batond
 step 'licences' tests/checks/licenses.sh "$batond" build/release/client/command/baton
 step 'cost of a request' tests/bench/run.sh --quick
 
-setsid chrt --idle 0 tests/run.sh --meanwhile &
+setsid chrt --idle 0 tests/run.sh --meanwhile "$tally" &
 meanwhile=$!
 step 'kubernetes: chart' tests/kubernetes/run.sh
 step 'packages' tests/packages/run.sh

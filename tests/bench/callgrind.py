@@ -9,24 +9,25 @@ import signal
 import subprocess
 import time
 
-from harness import check, wait_for
-from test_metrics import Scrape
+from harness import ROOT, check, wait_for
 
 # Nobody is taken for dead, and no request is suspended, because callgrind, or the machine, is slow.
 PATIENT = ["--election-timeout", "4000", "--heartbeat", "400", "--commit-timeout", "60000", "--request-timeout", "600000"]
 ALLOCATORS = ("malloc", "calloc", "realloc")
+FLUSHES = ("io_submit", "pwritev2", "pwritev64v2", "fdatasync", "fsync")  # the log's writes are durable by themselves
+PIPES = f"--vgdb-prefix={ROOT}/vgdb"
 CLOCKS = ("clock_gettime", "time_syscall")  # system calls only under valgrind
 # It counts each byte that `rep stosb` writes as an instruction: the 48 KiB that libmicrohttpd clears would hide all the rest.
 NO_REP = {"GLIBC_TUNABLES": "glibc.cpu.x86_rep_stosb_threshold=0x40000000:glibc.cpu.x86_rep_movsb_threshold=0x40000000"}
 
 
 def start(node, counting=True):
-    node.start(wrapper=["valgrind", "--tool=callgrind", "--collect-systime=yes", "--compress-strings=no",
+    node.start(wrapper=["valgrind", "--tool=callgrind", "--collect-systime=yes", "--compress-strings=no", PIPES,
                         f"--instr-atstart={'yes' if counting else 'no'}", f"--callgrind-out-file={node.directory}.calls"], env=NO_REP)  # fmt: skip
 
 
 def tell(node, *words):
-    subprocess.run(["vgdb", f"--pid={node.process.pid}", "--max-invoke-ms=1", *words], check=True, capture_output=True, timeout=300)
+    subprocess.run(["vgdb", PIPES, f"--pid={node.process.pid}", "--max-invoke-ms=1", *words], check=True, capture_output=True, timeout=300)
 
 
 def take(node):
@@ -37,11 +38,11 @@ def take(node):
     calls = collections.Counter()
     for caller, body in re.findall(r"^fn=(.*)\n((?:.+\n)*)", text, re.MULTILINE):
         for callee, count in re.findall(r"^cfn=(.*)\ncalls=(\d+)", body, re.MULTILINE):
-            calls[callee] += 0 if caller in ALLOCATORS else int(count)
+            calls[callee.split("@")[0]] += 0 if caller in ALLOCATORS else int(count)
     instructions, system_calls = map(int, re.search(r"^totals: (\d+) (\d+)", text, re.MULTILINE).groups())
     system_calls -= sum(count for name, count in calls.items() if name.startswith(CLOCKS))
     return {"instructions": instructions, "system calls": system_calls, "allocations": sum(calls[name] for name in ALLOCATORS),
-            "ticks": calls["replica_tick"]}  # fmt: skip
+            "flushes": sum(calls[name] for name in FLUSHES), "ticks": calls["replica_tick"]}  # fmt: skip
 
 
 class Meter:
@@ -50,21 +51,17 @@ class Meter:
     def __init__(self, node):
         self.node = node
         take(node)
-        time.sleep(0.3)  # what is measured: time in which nothing is asked
+        time.sleep(1.2)  # what is measured: three heartbeats in which nothing is asked
         self.idle = wait_for(lambda: (counts := take(node))["ticks"] and counts, f"{node.name} ticks")
-
-    def flushes(self):
-        return Scrape(self.node).get("baton_disk_write_duration_seconds_count")
+        self.idle["flushes"] = 0  # the log's marker, which a log that is busy doesn't get
 
     def begin(self):
-        self.flushed = self.flushes()
         take(self.node)
 
     def end(self, requests):
         counts = take(self.node)
         share = counts.pop("ticks") / self.idle["ticks"]
-        counts = {name: count - share * self.idle[name] for name, count in counts.items()} | {"flushes": self.flushes() - self.flushed}
-        return {name: round(count / requests, 3) for name, count in counts.items()}
+        return {name: round((count - share * self.idle[name]) / requests, 3) for name, count in counts.items()}
 
 
 class Burst:

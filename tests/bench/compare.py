@@ -5,13 +5,14 @@ import json
 import os
 import pathlib
 import random
+import time
 
 import harness
 import systems
 from test_bounds import resident
 
 CONNECTIONS = (1, 16, 64, 256)
-OPEN_RATE = 1000  # requests a second, which every peer keeps up with
+OPEN_RATE = 2000  # requests a second, which every peer keeps up with
 OPEN = f"{OPEN_RATE}/s"  # stands where a closed loop has the number of its connections
 
 
@@ -35,6 +36,16 @@ def measure_one(system, row, role, load, seconds):
     return result | {"rss_mb": resident(servers[role]) / 1e6}
 
 
+def wait_for_quiet(running):
+    """What a system has put off (collecting garbage, a snapshot) shall not be done in the time of the next one."""
+    servers = [server for system in running for server in system.servers]
+    for _ in range(100):
+        before = [server.cpu_s() for server in servers]
+        time.sleep(0.1)
+        if all(server.cpu_s() - used < 0.01 for server, used in zip(servers, before)):
+            return
+
+
 def measure(rounds, seconds, peers, against):
     """{case: {figure: [value, …]}}, where a case is "SYSTEM, ROLE THAT IS ASKED, LOAD"."""
     results = collections.defaultdict(lambda: collections.defaultdict(list))
@@ -43,7 +54,7 @@ def measure(rounds, seconds, peers, against):
         for name, value in figures.items():
             results[case][name].append(round(value, 4))
 
-    running = [systems.Baton(), *(systems.Baton(os.path.basename(program), program) for program in against),
+    running = [systems.Baton(), *([systems.Baton("baton before", against)] if against else []),
                *(systems.start_peers() if peers else []), systems.Empty()]  # fmt: skip
     rows = [(system, row) for system in running for row in system.protocols]
     for system, row in rows:
@@ -55,6 +66,7 @@ def measure(rounds, seconds, peers, against):
         print(f"round {number + 1} of {rounds}", flush=True)
         for system in running:
             system.tidy()
+        wait_for_quiet(running)
         for processes in (1, 3):
             probe = json.loads(systems.output(systems.BUILD / "tests/bench/bench_disk", harness.ROOT, processes))
             note(f"disk, probe, {processes}", {name: probe[name] for name in ("p50_ms", "p99_ms")})
@@ -63,5 +75,6 @@ def measure(rounds, seconds, peers, against):
             for system, row in random.Random(f"{number} {load}").sample(rows, len(rows)):
                 for role in ("leader",) if load == OPEN else system.roles:
                     note(f"{row}, {role}, {load}", measure_one(system, row, role, load, seconds))
+                    wait_for_quiet([system])
     harness.kill_everything()
     return results

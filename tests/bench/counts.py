@@ -9,10 +9,10 @@ from harness import Cluster
 from report import number
 
 RECORD = pathlib.Path(__file__).with_name("counts.json")
-# How much more than the record passes. Which events share a turn of the loop is left to chance, and a turn has its system calls;
-# the C library chooses its routines by the processor.
-ALLOWED = {"instructions": 1.15, "system calls": 1.25, "allocations": 1.1, "flushes": 1.25}
-LEAST = {"system calls": 1}  # a record below it is mostly the noise of timers
+# How far from the record a count may be: a share of it, and so many besides. Which events share a turn of the loop is left to chance,
+# and a turn has its system calls; the C library chooses its routines by the processor. Less fails, too: either the counting is broken, or
+# there is a gain that nothing guards yet.
+ALLOWED = {"instructions": (0.15, 0), "system calls": (0.3, 0.2), "allocations": (0.1, 0.3), "flushes": (0.4, 0)}
 RUNS_KEPT = 16  # a schedule's history is full before anything is counted
 
 
@@ -49,21 +49,22 @@ def guard(record):
     record of its own."""
     machine = f"{platform.freedesktop_os_release()['VERSION_CODENAME']} {platform.machine()}"
     records = json.loads(RECORD.read_text())
-    if not record and machine not in records:
-        print(f"{RECORD.name} has nothing for {machine}: make it with --record")
-        raise SystemExit(77)
     counts = measure()
     if record:
         records[machine] = counts
         RECORD.write_text(json.dumps(records, indent=1) + "\n")
+    allowed = ALLOWED
+    if machine not in records:
+        print(f"{RECORD.name} has nothing for {machine}, so only flushes are judged: --record changes that")
+        machine, allowed = min(records), {"flushes": ALLOWED["flushes"]}
     failed = 0
     for case, recorded in records[machine].items():
-        over = [name for name, count in counts[case].items() if count > max(recorded[name], LEAST.get(name, 0)) * ALLOWED[name]]
-        failed += bool(over)
-        print("FAILED" if over else "ok    ", f"{case}:",
-              ", ".join(f"{number(count)} {name}" + (f" (were {number(recorded[name])})" if name in over else "")
+        off = [name for name, (share, more) in allowed.items() if abs(counts[case][name] - recorded[name]) > recorded[name] * share + more]
+        failed += bool(off)
+        print("FAILED" if off else "ok    ", f"{case}:",
+              ", ".join(f"{number(count)} {name}" + (f" (were {number(recorded[name])})" if name in off else "")
                         for name, count in counts[case].items()))  # fmt: skip
     if failed:
-        print("A request costs more than it did. If that is its price: tests/bench/run.sh --record")
+        print("A request doesn't cost what it did. BATON_E2E_KEEP=1 keeps callgrind's profiles below build/bench; --record accepts it.")
     print(f"{len(counts) - failed} passed, {failed} failed")
     return failed

@@ -1,14 +1,15 @@
-"""What baton is meant to reach, against what was measured. A ratio is taken within each round, and the median of these is judged."""
+"""What baton is meant to reach, against what was measured. A ratio is taken within each round, and the median of these is judged;
+of the loop's turns, the worst round."""
 
 import collections
 import operator
 import statistics
 
 
-class Goal(collections.namedtuple("Goal", "what relation bound values")):
+class Goal(collections.namedtuple("Goal", "what relation bound values judged", defaults=[statistics.median])):
     @property
     def is_met(self):
-        return {"≥": operator.ge, "≤": operator.le}[self.relation](statistics.median(self.values), self.bound)
+        return {"≥": operator.ge, "≤": operator.le}[self.relation](self.judged(self.values), self.bound)
 
 
 def ratios(above, below):
@@ -51,14 +52,15 @@ def of_growth(results):
     for kind, what in (("alone", "instructions of an acquire, 1 to 10⁶ held, most ÷ least"), ("among_64", "… of one of 64 that come at once")):
         costs = [held[kind] for held in results["held"].values()]
         yield Goal(what, "≤", 1.15, [max(costs) / min(costs)])
-    yield Goal("bytes of a lock in the table, beyond its strings", "≤", 160, [results["table_bytes"]])
+    yield Goal("bytes of a lock beyond its strings: RSS with 10⁶ held", "≤", 160, [list(results["held"].values())[-1]["process_bytes"]])
+    yield Goal("… the table alone, without log and events, with 130,000", "≤", 160, [results["table_bytes"]])
     yield Goal("1,000 renewals in a batch ÷ a single one", "≤", 3, ratios(results["renewals"]["batch_ms"], results["renewals"]["single_ms"]))
 
 
 def of_stalls(results):
-    yield Goal("longest turn while 100,000 locks expire in a second, ms", "≤", 10, results["expiry"]["longest_ms"])
-    yield Goal("longest turn with 10,000 waiters on one lock, ms", "≤", 10, results["waiters"]["longest_ms"])
-    yield Goal("p99.9 of turns with snapshot, handshakes, dashboards, readers, ms", "≤", 5, results["everything"]["p999_ms"])
+    yield Goal("longest turn while 100,000 locks expire in a second, ms", "≤", 10, results["expiry"]["longest_ms"], max)
+    yield Goal("longest turn with 10,000 waiters on one lock, ms", "≤", 10, results["waiters"]["longest_ms"], max)
+    yield Goal("p99.9 of turns with snapshot, handshakes, dashboards, readers, ms", "≤", 5, results["everything"]["p999_ms"], max)
 
 
 def judge(results):

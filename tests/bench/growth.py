@@ -57,33 +57,37 @@ def with_held(held):
 
 def table_bytes():
     """For a lock, beyond its strings; the most of several kinds of names."""
-    said = systems.output("sh", "-c", '"$0" 2>&1', systems.BUILD / "tests/core/test_core_memory")
+    said = systems.output("sh", "-c", '"$0" 2>&1 || :', systems.BUILD / "tests/core/test_core_memory")
     return max(float(each) for each in re.findall(r"([\d.]+) bytes each", said))
 
 
-def renewals(rounds):
-    """Median milliseconds of each round, until the answer is read, on three nodes."""
-    with Cluster() as cluster:
-        node = cluster.start().leader()
+class Renewer:
+    """Holds 1,000 locks, and renews one of them or all."""
+
+    def __init__(self, node):
         hold(node, range(1000))
         locks = [{"schedule_id": lock["schedule_id"], "token": lock["token"]} for lock in node.request("GET", "/locks").json["locks"]]
-        connection = http.client.HTTPConnection("127.0.0.1", node.http_port)
+        self.connection = http.client.HTTPConnection("127.0.0.1", node.http_port)
+        self.requests = {1: (f"/locks/{locks[0]['schedule_id']}/renew", json.dumps({"token": locks[0]["token"]}).encode()),
+                         1000: ("/renew", json.dumps({"locks": locks}).encode())}  # fmt: skip
 
-        def took_ms(path, body, n):
-            began = time.perf_counter()
-            connection.request("POST", path, body)
-            answer = connection.getresponse().read()
-            ended = time.perf_counter()
-            equal(answer.count(b'"expires_at"'), n, "renewed")
-            return (ended - began) * 1000
+    def took_ms(self, n):
+        began = time.perf_counter()
+        self.connection.request("POST", *self.requests[n])
+        answer = self.connection.getresponse().read()
+        ended = time.perf_counter()
+        equal(answer.count(b'"expires_at"'), n, "renewed")
+        return (ended - began) * 1000
 
-        kinds = {"single_ms": (f"/locks/{locks[0]['schedule_id']}/renew", json.dumps({"token": locks[0]["token"]}).encode(), 1),
-                 "batch_ms": ("/renew", json.dumps({"locks": locks}).encode(), len(locks))}  # fmt: skip
-        results = {name: [] for name in kinds}
-        for _ in range(rounds):
-            for name, request in kinds.items():
-                results[name].append(round(statistics.median(took_ms(*request) for _ in range(100)), 4))
-        return results
+    def median_ms(self, n, times=100):
+        return round(statistics.median(self.took_ms(n) for _ in range(times)), 4)
+
+
+def renewals(rounds):
+    with Cluster() as cluster:
+        renewer = Renewer(cluster.start().leader())
+        pairs = [(renewer.median_ms(1), renewer.median_ms(1000)) for _ in range(rounds)]
+        return dict(zip(("single_ms", "batch_ms"), zip(*pairs)))
 
 
 def measure(rounds):

@@ -232,6 +232,9 @@ int main(int argc, char **argv)
     uint64_t elapsed_ns = now_ns() - load.began_ns;
     meet_caller("end");
     load_turn_over(&load, true);
+    for (size_t i = 0; load.protocol->close != NULL && i < load.n_clients; i++) {
+        load.protocol->close(&load.clients[i]);
+    }
     samples_print(&load.samples, elapsed_ns);
     return 0;
 }

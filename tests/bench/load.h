@@ -28,12 +28,13 @@ struct protocol {
     const char *name;
     void (*open)(struct client *client); /* may be NULL */
     void (*ask)(struct client *client);
-    bool (*hear)(struct client *client); /* more is in `in`; true when the answer is whole */
+    bool (*hear)(struct client *client);  /* more is in `in`; true when the answer is whole */
+    void (*close)(struct client *client); /* may be NULL */
 };
 
 extern const struct protocol speak_baton, speak_empty, speak_etcd_json, speak_etcd_grpc, speak_zookeeper, speak_redis;
 
-/* For a protocol's `open`: sends `out`; waits for more in `in`. */
+/* For a protocol's `open` and `close`: sends `out`; waits for more in `in`. */
 void client_send(struct client *client);
 void client_receive(struct client *client);
 /* Ends the program unless the answer `is_success`. */

@@ -15,21 +15,21 @@ import counts
 import growth
 import harness
 import report
+import shares
 import stalls
 import systems
 
-PARTS = ("compare", "growth", "stalls")
+PARTS = ("compare", "growth", "stalls", "profile")
 
 
 def parse():
     parser = argparse.ArgumentParser(prog="tests/bench/run.sh", description=__doc__)
-    parser.add_argument("--quick", action="store_true", help="only count what a request costs, and fail when it is more than counts.json says")
+    parser.add_argument("--quick", action="store_true", help="only count what a request costs, and fail when that isn't what counts.json says")
     parser.add_argument("--record", action="store_true", help="the same, and write it to counts.json")
     parser.add_argument("--only", choices=PARTS, action="append", help="this part; may be repeated")
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
-    parser.add_argument("--seconds", type=float, default=1, help="of each load in each round; default: 1")
-    parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, action="append", default=[],
-                        help="another build takes part, under the name of its file: for before and after")  # fmt: skip
+    parser.add_argument("--seconds", type=float, default=2, help="of each load in each round; default: 2")
+    parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
     options = parser.parse_args()
     if options.rounds < 1 or options.seconds < 0.01:
@@ -51,13 +51,15 @@ def describe(options):
 def main():
     options = parse()
     harness.BATOND = str(systems.BUILD / "server/node/batond")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the harness ends what it has started
+    for ending in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, lambda *_: sys.exit(1))  # so that the harness ends what it has started
     if options.quick or options.record:
         sys.exit(1 if counts.guard(options.record) else 0)
     parts = {
         "compare": lambda: compare.measure(options.rounds, options.seconds, not options.no_peers, options.against),
         "growth": lambda: growth.measure(options.rounds),
         "stalls": lambda: stalls.measure(options.rounds),
+        "profile": shares.measure,
     }
     results = {"run": describe(options)}
     (systems.HOME / "results.svg").unlink(missing_ok=True)

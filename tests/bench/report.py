@@ -58,13 +58,19 @@ def of_stalls(results):
                 ([SCENES[scene], *map(spread, figures.values())] for scene, figures in results.items()))  # fmt: skip
 
 
+def of_profile(results):
+    for whose in ("machine", "leader"):
+        yield table(f"Percent of the {whose}'s CPU time", ["", *next(iter(results.values()))[whose]],
+                    ([load, *map(str, shares[whose].values())] for load, shares in results.items()))  # fmt: skip
+
+
 def text(results):
-    parts = {"compare": of_comparison, "growth": of_growth, "stalls": of_stalls}
+    parts = {"compare": of_comparison, "growth": of_growth, "stalls": of_stalls, "profile": of_profile}
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
     verdicts = table("Goals", ["", "goal", "measured", ""], ([goal.what, f"{goal.relation} {goal.bound}", spread(goal.values),
                                                               "met" if goal.is_met else "MISSED"] for goal in goals.judge(results)))  # fmt: skip
-    return "\n".join([head, *(one for part, of in parts.items() if part in results for one in of(results[part])), verdicts])
+    return "\n".join([head, *(one for part, of in parts.items() if results.get(part) for one in of(results[part])), verdicts])
 
 
 def panel(results, rows, load, figure):
@@ -85,7 +91,7 @@ def picture(results):
     step = 20 * len(rows) + 40
     lines = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 880 {step * len(CONNECTIONS) + 30}" font-family="sans-serif" font-size="12">',
              '<rect width="100%" height="100%" fill="#fff"/>',
-             '<text x="12" y="20">Acquire and release, three durable nodes, to the leader. Bars: the median of the rounds; lines: least to most.</text>']  # fmt: skip
+             '<text x="12" y="20">Acquire and release, three nodes on one disk, to the leader. Bars: the median of the rounds; lines: least to most.</text>']  # fmt: skip
     for down, load in enumerate(CONNECTIONS):
         for across, figure in enumerate(("per_s", "p99_ms")):
             lines += [f'<g transform="translate({12 + 440 * across} {50 + step * down})">', *panel(results, rows, load, figure), "</g>"]

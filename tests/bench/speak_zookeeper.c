@@ -9,6 +9,7 @@
 enum {
     OPERATION_CREATE = 1,
     OPERATION_DELETE = 2,
+    OPERATION_CLOSE = -11,
     SESSION_MS = 30000,
     ALL_PERMISSIONS = 31,
     EPHEMERAL = 1,
@@ -47,6 +48,16 @@ static bool is_whole(const struct buffer *packet)
     return packet->len >= ERROR_AT + 4 && packet->len - 4 >= number_at(packet, 0);
 }
 
+static void send_and_wait(struct client *client)
+{
+    set_length(&client->out);
+    client_send(client);
+    while (!is_whole(&client->in)) {
+        client_receive(client);
+    }
+    buffer_clear(&client->in);
+}
+
 static void zookeeper_open(struct client *client)
 {
     /* Length, version, the last transaction seen (two numbers), time-out, no session (two), and its password of no bytes. */
@@ -55,12 +66,16 @@ static void zookeeper_open(struct client *client)
         put_number(&client->out, hello[i]);
     }
     buffer_append(&client->out, &(uint8_t){0}, 1); /* not only to read */
-    set_length(&client->out);
-    client_send(client);
-    while (!is_whole(&client->in)) {
-        client_receive(client);
-    }
-    buffer_clear(&client->in);
+    send_and_wait(client);
+}
+
+/* Else the session would expire, through the log, while another system is measured. */
+static void zookeeper_close(struct client *client)
+{
+    put_number(&client->out, 0);
+    put_number(&client->out, (int32_t)++client->token);
+    put_number(&client->out, OPERATION_CLOSE);
+    send_and_wait(client);
 }
 
 static void zookeeper_ask(struct client *client)
@@ -94,5 +109,8 @@ static bool zookeeper_hear(struct client *client)
     return true;
 }
 
-const struct protocol speak_zookeeper = {
-    .name = "zookeeper", .open = zookeeper_open, .ask = zookeeper_ask, .hear = zookeeper_hear};
+const struct protocol speak_zookeeper = {.name = "zookeeper",
+                                         .open = zookeeper_open,
+                                         .ask = zookeeper_ask,
+                                         .hear = zookeeper_hear,
+                                         .close = zookeeper_close};

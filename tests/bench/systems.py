@@ -177,14 +177,14 @@ def version_in(text):
 
 def start_peers():
     """All that this machine has; says which it hasn't."""
-    etcds = {version_in(output("etcd", "--version")): "etcd"}
-    try:
-        output(REPOSITORY / "tests/bench/etcd.sh", HOME / "etcd")
-        newer = HOME / "etcd/usr/bin/etcd"
-        etcds[version_in(output(newer, "--version"))] = newer
-    except subprocess.CalledProcessError:
-        print("without the etcd of Debian 13, which can't be unpacked or run here")
-    peers = [Etcd(version, program) for version, program in etcds.items()]
+    peers = []
+    for suite in ("bookworm", "trixie"):
+        program = HOME / f"etcd-{suite}/usr/bin/etcd"
+        try:
+            output(REPOSITORY / "tests/bench/etcd.sh", suite, program.parents[2])
+            peers.append(Etcd(version_in(output(program, "--version")), program))
+        except subprocess.CalledProcessError:
+            print(f"without the etcd of Debian {suite}, which can't be unpacked or run here")
     for system, is_there, package in ((ZooKeeper, os.path.exists(ZOOKEEPER_JAR), "zookeeper"), (Redis, shutil.which("redis-server"), "redis-server")):
         if is_there:
             peers.append(system())
