@@ -13,7 +13,8 @@ deb) generator=DEB tools=dpkg-dev ;;
 rpm) generator=RPM tools=rpm ;;
 *) echo "usage: deploy/packages.sh [deb|rpm]" >&2 && exit 64 ;;
 esac
-deploy/deps.sh scdoc file "$tools"
+# RPMs are made on the distribution that will use them, where what deploy/deps.sh lists is installed by hand.
+[ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file "$tools"
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 cmake --preset release

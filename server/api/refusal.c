@@ -276,7 +276,13 @@ static void render_refusal_alone(const struct api_request *request, const struct
 {
     struct buffer detail;
     buffer_init(&detail);
-    write_detail(request, outcome, &detail);
+    if (outcome->code == OUTCOME_FROZEN || outcome->code == OUTCOME_COOLING_DOWN ||
+        outcome->code == OUTCOME_GROUP_FULL) {
+        api_render_skipped(request->schedule_id, outcome, &detail); /* their details speak of fields */
+        buffer_append(&detail, "", 1);
+    } else {
+        write_detail(request, outcome, &detail);
+    }
     struct json_writer json =
         problem_begin(answer, code_row_named(outcome_code_name(outcome->code)), (const char *)detail.base);
     answer_end(&json);

@@ -96,8 +96,6 @@ static int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, vo
     if (replica->dead) {
         return 0; /* as after a fatal one: libraft would free an error's entries twice */
     }
-    /* A follower hears what is committed together with the next entries: its disk works on these meanwhile. */
-    storage_flush(replica->options.storage);
     raft_index index = raft_last_applied(&replica->raft) + 1;
     struct slice bytes = {.base = buf->base, .len = buf->len};
     struct entry entry;

@@ -106,7 +106,7 @@ def test_a_restore_names_the_machines_that_were_rebooting():
     try:
         other.start().wait_ready()
         for machine in ("m7", "m8"):  # m7 may be back since, and another one have the slot
-            error(ask(other, LOCK, "g", machine), 409, "frozen")
+            check("remaining_ms" not in error(ask(other, LOCK, "g", machine), 409, "frozen"), "it speaks of no field that it lacks")
         equal(ask(other, UNLOCK, "g", "m7").status, 200, "back")
     finally:
         other.kill()

@@ -7,18 +7,18 @@ import time
 
 import harness
 from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, wait_for
+from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
 
-VERSION = "0.1.0"
 HOUR = 3600 * 1000
 
 
-def released():
+def released(version):
     """The program of that release. It shares nothing with this build but its source's history."""
-    made = subprocess.run([os.path.join(FIXTURES, "build.sh"), VERSION], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-    check(made.returncode == 0, f"build.sh {VERSION}: {(made.stdout + made.stderr)[-2000:]}")
+    made = subprocess.run([os.path.join(FIXTURES, "build.sh"), version], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    check(made.returncode == 0, f"build.sh {version}: {(made.stdout + made.stderr)[-2000:]}")
     return made.stdout.strip()
 
 
@@ -31,7 +31,7 @@ def versions_of(program):
 def change(cluster, node, binary):
     equal(node.stop(30), 0, f"{node.name}'s exit code")
     node.binary = binary
-    node.start()
+    node.start(extra=[] if binary else ["--fleetlock"])
     cluster.wait_ready()
 
 
@@ -70,11 +70,11 @@ def grow_until_snapshot(node):
     check(False, f"{node.name} took no snapshot")
 
 
-def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
-    old = released()
+def upgrade_from(version, ask_what_is_new):
+    old = released(version)
     (old_name, was), (name, now) = versions_of(old), versions_of(harness.BATOND)
-    check(old_name == f"batond {VERSION}" != name, f"{old_name!r} and {name!r} are two versions")
-    check(was["rules"] < now["rules"] and was["protocol"] < now["protocol"], f"versions differ: {was}, {now}")
+    check(old_name == f"batond {version}" != name, f"{old_name!r} and {name!r} are two versions")
+    check(was["rules"] < now["rules"] and was["protocol"] <= now["protocol"], f"versions differ: {was}, {now}")
     with Cluster(flags=["--state-hash-every", "25"], key=True) as cluster:
         for node in cluster.nodes:
             node.binary = old
@@ -86,8 +86,8 @@ def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
         # An old one leads one of each.
         granted.update(under_load(cluster, lambda: (change(cluster, first, None), led_by(cluster, old))))
         equal([rules_of(node) for node in cluster.nodes], [was["rules"]] * 3, "rules in force")
-        refused = first.request("PUT", "/groups/g", {"slots": 1})
-        check((refused.status, refused.code) == (503, "not_ready") and f"rules {now['rules']}" in refused.json["detail"],
+        refused = ask_what_is_new(first)
+        check(refused.status == 503 and b'"not_ready"' in refused.body and f"rules {was['rules'] + 1}" in refused.body.decode(),
               f"what needs new rules: {refused!r}")  # fmt: skip
 
         # A new one leads one of each.
@@ -107,7 +107,7 @@ def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
         granted.update(under_load(cluster, lambda: change(cluster, leader, None)))
         for node in cluster.nodes:
             wait_for(lambda node=node: rules_of(node) == RULES, f"{node.name} has rules {RULES}", nodes=cluster.nodes)
-        equal(first.request("PUT", "/groups/g", {"slots": 1}).status, 200, "what needs new rules")
+        equal(ask_what_is_new(first).status, 200, "what needs new rules")
         equal(first.stop(), 0, "exit")
         first.binary = old
         first.start()
@@ -120,3 +120,11 @@ def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
         for node in cluster.nodes:
             check_listed(node, granted)
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
+
+
+def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
+    return upgrade_from("0.2.0", lambda node: ask(node, LOCK, "g", "m1"))
+
+
+def test_a_release_may_be_left_out():
+    return upgrade_from("0.1.0", lambda node: node.request("PUT", "/groups/g", {"slots": 1}))

@@ -31,9 +31,9 @@ members_are() {
 }
 
 installed() {
-    docker build -f deploy/Dockerfile -t registry.example.org/baton:0.2.0 . || return 1
-    docker push registry.example.org/baton:0.2.0 || return 1
-    baton() { docker run --rm --user "$(id -u):$(id -g)" --entrypoint baton -v "$PWD:/work" -w /work registry.example.org/baton:0.2.0 "$@"; }
+    docker build -f deploy/Dockerfile -t registry.example.org/baton:0.3.0 . || return 1
+    docker push registry.example.org/baton:0.3.0 || return 1
+    baton() { docker run --rm --user "$(id -u):$(id -g)" --entrypoint baton -v "$PWD:/work" -w /work registry.example.org/baton:0.3.0 "$@"; }
     kubectl apply -f deploy/kubernetes/namespace.yaml || return 1
     umask 077
     head -c 32 /dev/urandom >cluster-key
@@ -47,7 +47,8 @@ installed() {
 }
 
 probes_are_answered() {
-    for path in $("$here/pod.py" "$manifests" probes); do
+    paths=$("$here/pod.py" "$manifests" probes) && [ -n "$paths" ] || return 1
+    for path in $paths; do
         curl -s -f -m 5 "http://127.0.0.1:$(port_of baton-1)$path" || return 1
     done
 }
@@ -77,9 +78,9 @@ failed_job_has_failed() {
 }
 
 upgraded() {
-    podman tag "$image" registry.example.org/baton:0.2.1
-    helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag=0.2.1 || return 1
-    [ "$(podman inspect --format '{{.ImageName}}' baton-0-batond)" = registry.example.org/baton:0.2.1 ] && lock_is_kept baton-0
+    podman tag "$image" registry.example.org/baton:0.3.1
+    helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag=0.3.1 || return 1
+    [ "$(podman inspect --format '{{.ImageName}}' baton-0-batond)" = registry.example.org/baton:0.3.1 ] && lock_is_kept baton-0
 }
 
 more() {

@@ -61,6 +61,24 @@ refused() {
     ! render "$@" >"$out/none" 2>&1 && grep -F "$why" "$out/none"
 }
 
+all_are_rendered() {
+    for values in default everything little certificates; do
+        render --values "$here/values/$values.yaml" >"$out/$values.yaml" || return 1
+    done
+}
+
+# has VALUES LINE…
+has() {
+    rendered=$out/$1.yaml
+    shift
+    for line in "$@"; do
+        grep -q "^ *$line\$" "$rendered" || {
+            echo "$rendered lacks '$line'"
+            return 1
+        }
+    done
+}
+
 values_are_explained() {
     values=$(sed -n 's/^\([a-zA-Z]*\):.*/\1/p' "$chart/values.yaml")
     for value in $values; do
@@ -90,9 +108,11 @@ plain_is_rendered() {
 }
 
 check 'the chart has no mistakes' helm lint --strict --quiet "$chart"
-for values in default everything little certificates; do
-    render ${values:+--values "$here/values/$values.yaml"} >"$out/$values.yaml"
-done
+check 'it is rendered with all values' all_are_rendered
+check 'nodes are kept apart, and guarded against evictions and strangers' \
+    has default 'podAntiAffinity:' 'kind: PodDisruptionBudget' 'maxUnavailable: 1' 'kind: NetworkPolicy' 'readinessProbe:' 'livenessProbe:'
+check 'what is switched on is there' has everything 'kind: ServiceMonitor' 'scheme: https' 'name: baton-metrics' 'kind: PrometheusRule' \
+    'secretName: baton-tls' 'requiredDuringSchedulingIgnoredDuringExecution:' 'kind: Job'
 check 'with all values Kubernetes understands it, and its pods are confined' \
     understood "$out/default.yaml" "$out/everything.yaml" "$out/little.yaml" "$out/certificates.yaml"
 check 'each value is explained' values_are_explained
@@ -102,6 +122,7 @@ check 'a wrong value is refused' refused "/storage/size" --set storage.size=much
 check 'fewer nodes than founders are refused' refused "can't be fewer than founders" --set replicas=1
 check 'no tokens are refused unless it is meant so' refused 'insecure=true' --set tokens.secretName=
 check 'nodes without protection are refused' refused 'clusterKey.secretName' --set clusterKey.secretName=
+check 'a scrape without a token is refused' refused 'serviceMonitor.tokenSecret.name' --set serviceMonitor.enabled=true
 check 'the plain manifests are what the chart makes' plain_is_rendered
 kubectl kustomize "$plain" >"$out/plain.yaml"
 check 'the plain manifests and the CronJob are understood' understood "$out/plain.yaml" "$plain/cronjob.yaml"

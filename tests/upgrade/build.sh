@@ -20,7 +20,7 @@ flock 9
 if [ ! -x "$program" ]; then
     rm -rf "$home/source" "$home/build"
     mkdir "$home/source"
-    git archive --output="$home/source.tar" "$commit" CMakeLists.txt server openapi || {
+    git archive --output="$home/source.tar" "$commit" || {
         echo "build.sh: this repository lacks $commit: fetch its whole history (git fetch --unshallow)" >&2
         exit 1
     }

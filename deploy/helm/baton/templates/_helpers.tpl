@@ -65,4 +65,7 @@ capabilities:
 {{- if and (not .Values.clusterKey.secretName) (not (and .Values.tls.secretName .Values.tls.betweenNodes)) }}
 {{- fail "nodes know each other by clusterKey.secretName, or by tls.secretName with tls.betweenNodes: give one" }}
 {{- end }}
+{{- if and .Values.serviceMonitor.enabled .Values.tokens.secretName (not .Values.serviceMonitor.tokenSecret.name) }}
+{{- fail "/metrics wants a token: give serviceMonitor.tokenSecret.name, a Secret with one of the role read" }}
+{{- end }}
 {{- end }}

@@ -40,7 +40,7 @@ spec:
       {{- end }}
       relabelings:
         - targetLabel: cluster
-          replacement: {{ $name }}
+          replacement: {{ .Release.Namespace }}/{{ $name }}
 {{- end }}
 {{- if .Values.prometheusRule.enabled }}
 ---

@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.16)
 project(user LANGUAGES C CXX)
 set(CMAKE_CXX_STANDARD 17)
-find_package(baton 0.2 REQUIRED)
+find_package(baton 0.3 REQUIRED)
 foreach(kind shared static)
     set(library $<IF:$<STREQUAL:${kind},static>,baton::static,baton::baton>)
     add_executable(c_${kind} program.c)
