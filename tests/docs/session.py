@@ -43,6 +43,7 @@ class Terminal:
         if os.fork() == 0:
             os.dup2(commands, 3)
             os.login_tty(inner)
+            signal.signal(signal.SIGINT, signal.SIG_DFL)  # what a script starts in the background has it ignored
             os.execvp(TYPIST[0], TYPIST)
         os.close(inner)
         os.close(commands)
@@ -83,7 +84,7 @@ def is_settled(process):
             folder = os.readlink(process / "cwd")
             told = subprocess.run([name, "health", *arguments], cwd=folder, capture_output=True, check=False)
             health = json.loads(told.stdout) if told.returncode == 0 else {"node": "", "members": []}
-            return health["node"] in health["members"]
+            return health["members"].count(health["node"]) == 1  # twice: its old self is still there
         if os.path.basename(name) == "baton" and arguments[:1] == ["run"]:
             return (process / "task" / process.name / "children").read_text() != ""
     except OSError:

@@ -122,6 +122,7 @@ def test_alerts_come_and_go_with_their_causes():
         equal(node.request("POST", "/locks/forced/revoke", {"reason": "r", "actor": "a", "force": True}).status, 200, "by force")
         equal(node.request("PUT", "/freezes/x*", {"reason": "r", "actor": "a", "ttl_ms": 600000}).status, 200, "a freeze")
         equal(node.request("GET", "/cluster/backup").status, 200, "a backup")
+        equal(node.request("PUT", "/schedules/reboot.workers", {}).status, 200, "a group of machines")
         equal(ask(node, LOCK, "workers", "m1").status, 200, "a reboot")
         wanted = {("BatonScheduleOverdue", "late"), ("BatonLockExpired", "short"), ("BatonForcedRelease", f"127.0.0.1:{node.http_port}")}
         wait_for(lambda: wanted <= (firing(prometheus) or set()), f"these fire: {wanted}")

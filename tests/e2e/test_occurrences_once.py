@@ -67,11 +67,12 @@ class Agent(threading.Thread):
             self.error = error
 
     def fire(self, number, instant):
+        """Under a name of its own: a holder has one slot at most, and on a busy machine the job before may still run."""
         occurrence, key = written(instant, self.zone_minutes), f"{self.name}.{number}"
         for attempt in range(500):  # in doubt again, with the same key
             node = self.nodes[(number + attempt) % len(self.nodes)]
             try:
-                answer = node.acquire("job", holder=self.name, ttl_ms=60000, occurrence=occurrence, key=key, wait_ms=self.wait_ms)
+                answer = node.acquire("job", holder=key, ttl_ms=60000, occurrence=occurrence, key=key, wait_ms=self.wait_ms)
             except (OSError, http.client.HTTPException):
                 time.sleep(0.02)
                 continue
@@ -116,7 +117,7 @@ def test_agents_whose_clocks_differ_run_each_occurrence_once():
     """`fast` and `racer` are 10 s ahead of `slow`, who comes when the lock has long been free again."""
     with Cluster() as cluster:
         cluster.start()
-        put(cluster.nodes[0], "job", slots=8)
+        put(cluster.nodes[0], "job", slots=COUNT)
         start = time.time() + AHEAD_S + 0.3
         plan = [start + i * PERIOD_S for i in range(COUNT)]
         ran = collections.defaultdict(list)
