@@ -319,8 +319,9 @@ void model_put_freeze(struct contract_model *model, const struct contract_comman
         return;
     }
     struct contract_freeze *freeze = find_freeze(model, command->name);
-    if (model->no_growth && (freeze == NULL || strlen(freeze->actor) + strlen(freeze->reason) <
-                                                   strlen(command->actor) + strlen(command->reason))) {
+    bool is_counted = strcmp(command->name, "*") != 0; /* the texts of the one freeze of everything always have room */
+    if (model->no_growth && (freeze == NULL || (is_counted && strlen(freeze->actor) + strlen(freeze->reason) <
+                                                                  strlen(command->actor) + strlen(command->reason)))) {
         answer->code = "capacity";
         return;
     }

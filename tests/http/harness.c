@@ -2,6 +2,7 @@
 #include "harness.h"
 
 #include <errno.h>
+#include <microhttpd.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,6 +100,11 @@ static void on_body_too_large(void *arg, struct exchange *exchange)
 static void tick(uv_timer_t *timer)
 {
     (void)timer;
+}
+
+bool harness_library_is_old(void)
+{
+    return MHD_get_version()[0] == '0';
 }
 
 void harness_open(struct harness *harness, const struct http_options *changes)

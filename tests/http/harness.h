@@ -36,6 +36,7 @@ struct harness {
     bool closed;
 };
 
+bool harness_library_is_old(void); /* libmicrohttpd before 1.0, which reads requests less exactly */
 void harness_open(struct harness *harness, const struct http_options *changes);
 void harness_begin_close(struct harness *harness); /* the server; at any time, also when a stream is over */
 void harness_close(struct harness *harness);       /* what is left */

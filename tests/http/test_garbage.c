@@ -63,7 +63,7 @@ static void request_lines_that_are_wrong(void **state)
     ASSERT_REFUSED("GET / HTTP/3.7\r\nHost: h\r\n\r\n", "HTTP/1.1 505");
     ASSERT_REFUSED("GET / FTP/1.1\r\nHost: h\r\n\r\n", "HTTP/1.1 400");
     ASSERT_REFUSED("GET / HTTP/1.1\r\nno colon\r\n\r\n", "HTTP/1.1 400");
-    ASSERT_REFUSED("GET /a b HTTP/1.1\r\nHost: h\r\n\r\n", "");
+    ASSERT_REFUSED("GET /a b HTTP/1.1\r\nHost: h\r\n\r\n", harness_library_is_old() ? "" : "HTTP/1.1 400");
     ASSERT_REFUSED("GARBAGE\r\n\r\n", "");
 }
 

@@ -156,10 +156,11 @@ static void half_a_request_behind_a_whole_one_is_closed(void **state)
 static void an_idle_connection_stays_after_requests_of_every_shape(void **state)
 {
     (void)state;
-    static const char *const requests[] = {
+    const char *const requests[] = {
         GET,
         (GET GET),
-        "GET /?a=b&c HTTP/1.1\r\nHost:   h  \r\nX-Folded: a\r\n  b\r\nX-Empty:\r\n\r\n",
+        "GET /?a=b&c HTTP/1.1\r\nHost:   h  \r\nX-Empty:\r\n\r\n",
+        harness_library_is_old() ? "GET / HTTP/1.1\r\nHost: h\r\nX-Folded: a\r\n  b\r\n\r\n" : GET, /* else refused */
         (POST("0", "")),
         (POST("5", "abcde") GET),
         "GET http://h/%20%41 HTTP/1.1\r\nHost: h\r\n\r\n",

@@ -13,7 +13,7 @@ export async function a_request_is_found_in_the_api_by_keyboard() {
     await page.keyboard.press("Enter");
     await page.locator(".menu").getByRole("link", { name: "Acquire a lock" }).focus();
     await page.keyboard.press("Enter");
-    check(page.url().endsWith("#acquireLock"), "the link leads there");
+    await page.waitForURL(/#acquireLock$/);
     const top = await page.locator("#acquireLock h3").evaluate((heading) => heading.getBoundingClientRect().top);
     const menu = await contents.evaluate((summary) => summary.getBoundingClientRect().bottom);
     check(top >= menu && top < 900, `the heading can be seen: it is at ${top}, below ${menu}`);

@@ -54,7 +54,7 @@ export async function every_view_is_open_to_everybody_in_light_and_dark_wide_and
 
 export async function what_operators_need_is_there() {
     const { at, leader } = await shared();
-    const page = await open(at);
+    const page = await open(at, { height: 2400 }); // rows are loaded when they are seen, and other tests add theirs
     await settled(page);
     await page.locator("#attention", { hasText: "One schedule is overdue: reports" }).waitFor();
     await page.locator("#attention", { hasText: "cleanup" }).waitFor();
@@ -66,6 +66,7 @@ export async function what_operators_need_is_there() {
     await row("reports").locator(".chip", { hasText: "overdue" }).waitFor();
     await row("cleanup").locator(".chip", { hasText: "last expired" }).waitFor();
     equal(await row("compaction").locator(".run.failed").count(), 3, "failed runs");
+    await row("rotate-certs").locator(".run.failed").waitFor();
     const lane = await row("rotate-certs").locator(".lane").getAttribute("aria-label");
     check(/abandoned on host-c/.test(lane) && /failed on host-b/.test(lane), `the lane in words: ${lane}`);
     await row("db-dump").locator(".chip", { hasText: "frozen" }).waitFor();
