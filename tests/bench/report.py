@@ -68,9 +68,9 @@ def text(results):
     parts = {"compare": of_comparison, "growth": of_growth, "stalls": of_stalls, "profile": of_profile}
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
-    verdicts = table("Goals", ["", "goal", "measured", ""], ([goal.what, f"{goal.relation} {goal.bound}", spread(goal.values),
-                                                              "met" if goal.is_met else "MISSED"] for goal in goals.judge(results)))  # fmt: skip
-    return "\n".join([head, *(one for part, of in parts.items() if results.get(part) for one in of(results[part])), verdicts])
+    judged = [[goal.what, f"{goal.relation} {goal.bound}", spread(goal.values), "met" if goal.is_met else "MISSED"] for goal in goals.judge(results)]
+    verdicts = [table("Goals", ["", "goal", "measured", ""], judged)] if judged else []
+    return "\n".join([head, *(one for part, of in parts.items() if results.get(part) for one in of(results[part])), *verdicts])
 
 
 def panel(results, rows, load, figure):

@@ -26,8 +26,9 @@ class Authority:
     def __init__(self):
         self.path = os.path.join(ROOT, unique("authority"))
 
-    def make(self, *nodes, days=365):
-        subprocess.run([MAKE_CERTS, self.path, *nodes], env={**os.environ, "DAYS": str(days)}, check=True, capture_output=True)
+    def make(self, *nodes, days=365, days_ago=0):
+        back = ["faketime", f"{days_ago} days ago"] if days_ago else []
+        subprocess.run([*back, MAKE_CERTS, self.path, *nodes], env={**os.environ, "DAYS": str(days)}, check=True, capture_output=True)
 
     def file(self, name):
         return os.path.join(self.path, name)
@@ -264,7 +265,7 @@ def test_who_shows_no_right_certificate_stays_outside():
         equal(n3.wait_exit(), 0, "n3 stops")
         for ending in ("pem", "key"):
             shutil.copy(authority.file(f"n3.{ending}"), authority.file(f"right.{ending}"))
-        authority.make("old,127.0.0.1", days=-1)
+        authority.make("old,127.0.0.1", days=1, days_ago=2)
         authority.make("other")  # neither n3 nor its host
         for ending in ("pem", "key"):
             shutil.copy(foreign.file(f"n3.{ending}"), authority.file(f"foreign.{ending}"))
