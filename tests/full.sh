@@ -2,7 +2,7 @@
 # What takes too long for tests/run.sh, after the same build: thousands of fresh seeds of the simulator, the state filled to its
 # last byte on three nodes (about 10 GiB of memory), every call to the disk that can fail, 50 power cuts, 200 flipped bits, a
 # million held locks, 500 leaders that die, 500 jobs whose `baton run` is frozen beyond the end of its lock, 100,000 requests by chance, each
-# planted mistake found 20 times, which lines and branches tests reach, races of threads, and fuzzing.
+# planted mistake found 20 times, which lines and branches tests reach, races of threads, fuzzing, and the benchmark.
 #
 #   tests/full.sh [MINUTES [STEP…]]    of simulation, and of fuzzing for each target; 60 unless given. Only steps whose names contain
 #                                      one of STEP, if there are any
@@ -80,6 +80,7 @@ simulation() {
 say "commit  $(git rev-parse HEAD)$(git diff --quiet HEAD -- || echo ', with changes that are not committed')"
 say "on      $(date -u +%Y-%m-%dT%H:%M:%SZ), $(uname -srm), $(nproc) processors"
 step 'release build' build
+step 'benchmark' tests/bench/run.sh
 step 'valgrind' tests/checks/valgrind.sh
 step 'threads' threads
 step 'a full state' tests/e2e/run.sh build/release/server/node/batond test_capacity

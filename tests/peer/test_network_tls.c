@@ -23,7 +23,8 @@ static int make_certificates(void **state)
     (void)state;
     char command[512];
     assert_non_null(mkdtemp(directory));
-    (void)snprintf(command, sizeof command, "%s %s a,10.0.0.1 b >/dev/null && DAYS=-1 %s %s old >/dev/null", MAKE_CERTS,
+    (void)snprintf(command, sizeof command,
+                   "%s %s a,10.0.0.1 b >/dev/null && DAYS=1 faketime '2 days ago' %s %s old >/dev/null", MAKE_CERTS,
                    directory, MAKE_CERTS, directory);
     return system(command);
 }
