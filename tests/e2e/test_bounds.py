@@ -249,15 +249,18 @@ def test_operations_in_flight():
         renew = post_bytes("/locks/piled/renew", {"token": token, "ttl_ms": 600_000})
         seen = []
         for number in range(3):
-            for node in followers[1:]:
-                node.signal(signal.SIGSTOP)
             with Crowd(leader.http_port, own, f"127.0.5.{number + 1}") as ours, \
                  Crowd(followers[0].http_port, passed, f"127.0.6.{number + 1}") as theirs:  # fmt: skip
-                ours.send([renew] * own)
+                for node in followers[1:]:
+                    node.signal(signal.SIGSTOP)
+                # The leader's own come last: they fill the room one by one, where a follower's frame is refused as a whole.
                 theirs.send([renew] * passed)
-                theirs.read_until(lambda: theirs.statuses[503] > 0, "some are refused")
-                refused = wait_for(lambda: full(leader), "the leader refuses, too", 10)
-                equal((refused.status, refused.code), (503, "overloaded"), "what is past the bound")
+                wait_for(lambda: Scrape(leader).get("baton_operations_queued") == passed, "they are passed on", 10)
+                ours.send([renew] * own)
+                ours.read_until(lambda: ours.statuses[503] > 0, "some are refused")
+                for node in (leader, followers[0]):
+                    refused = node.acquire(unique("full"))
+                    equal((refused.status, refused.code), (503, "overloaded"), "what is past the bound")
                 most_seen = resident(leader)
                 ours.read_until(lambda: ours.answers() == own, "each is answered")
                 theirs.read_until(lambda: theirs.answers() == passed, "each is answered")
@@ -270,11 +273,6 @@ def test_operations_in_flight():
             works(followers[0])
             flat.look()
         return f"{seen}, {(most_seen - flat.after[0]) / MIB:.1f} MiB more meanwhile; {flat}"
-
-
-def full(leader):
-    answer = leader.acquire(unique("full"))
-    return answer if answer.status == 503 else None
 
 
 def test_entries():
