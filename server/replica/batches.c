@@ -261,7 +261,7 @@ static void propose_all(struct replica *replica)
 {
     const struct operations *operations = &replica->operations;
     while (replica_leads(replica) && replica->clock.ready && operations->in_flight < LIMIT_ENTRIES_IN_FLIGHT &&
-           !propose_portion(replica)) {
+           !snapshots_hold_proposals(replica) && !propose_portion(replica)) {
         uint32_t version = raising_due(replica);
         struct command command;
         if (version != 0) {

@@ -223,6 +223,16 @@ static void guard_05_clamp(const struct guards *guards, struct raft_append_entri
     }
 }
 
+/* A follower applies what the others have committed before it has stored it, and guard 11 allows no snapshot then: under a steady
+ * load the one with the slowest disk would never take one. To hear of a commit later is always safe. */
+static void guard_17_commit_stored(const struct guards *guards, struct raft_append_entries *append)
+{
+    raft_index stored = guards->raft->last_stored;
+    if (guard_on(guards, 17) && guards->waits_for_disk && append->leader_commit > stored) {
+        append->leader_commit = stored;
+    }
+}
+
 /* A new RAFT_CHANGE means that the one before is committed; libraft must know before it forgets the older one's index. */
 static void guard_04_commit_first(struct guards *guards, const struct raft_message *message)
 {
@@ -372,6 +382,7 @@ static void receive_append_entries(struct guards *guards, struct raft_message *m
         guards_free_message(message);
         return;
     }
+    guard_17_commit_stored(guards, append);
     if (!guard_03_split(guards, message)) {
         deliver_part(guards, message);
     }

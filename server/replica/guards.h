@@ -1,7 +1,7 @@
 /* guards: what stands between libraft 0.22.1 and the world, so that its defects can't be reached.
  *
  * Every message that arrives goes through guards_receive, every one that leaves through guards_send, and the state machine
- * asks before it takes a snapshot or loads a log. LIBRAFT.md numbers the guards and says what each one is for; each is one
+ * asks before it takes a snapshot or loads a log. docs/libraft-rules.md numbers the guards; each is one
  * function here, named after its number, and can be switched off by tests alone. They read (and 16 for a moment writes)
  * public fields of struct raft, which is why exactly one version of libraft is accepted.
  *
@@ -37,6 +37,7 @@ struct guards {
     unsigned election_timeout_ms;
     unsigned trailing;
     bool dead;
+    bool waits_for_disk;       /* guard 17; set by the owner, while a snapshot is due and refused */
     bool stale_reply;          /* the reply that libraft sends now carries an uninitialised index */
     uint64_t heard_ms;         /* when the last AppendEntries or InstallSnapshot of a current term came */
     bool has_held;             /* guard 6 */

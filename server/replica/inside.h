@@ -456,6 +456,8 @@ void snapshots_discard_table(struct replica *replica, struct lock_table *table);
 bool configuration_on_disk(const struct storage *storage, struct raft_configuration *configuration);
 void snapshots_load(struct replica *replica); /* ends in replica_loaded */
 void snapshots_check_due(struct replica *replica);
+/* The leader is to propose nothing now, so that its own disk catches up and a snapshot that is due can be taken. */
+bool snapshots_hold_proposals(const struct replica *replica);
 /* Entries that are no commands don't reach the table: its index may be smaller than the snapshot's, never larger. */
 enum error snapshots_check_index(const struct lock_table *table, const struct storage_snapshot_info *info,
                                  struct error_text *text) MUST_CHECK;

@@ -278,6 +278,9 @@ static void append_done(struct storage_append *storage, enum error error)
     }
     append_unlink(append);
     bool canceled = error != ERROR_NONE || replica->stage == STAGE_ENDING;
+    if (snapshots_hold_proposals(replica)) {
+        replica_want_turn(replica);
+    }
     append->done(append->request, canceled ? RAFT_CANCELED : 0);
     free(append->entries);
     free(append);

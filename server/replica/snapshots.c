@@ -13,6 +13,8 @@
 #define SNAPSHOT_ENTRY_BYTES (16ull * 1024u * 1024u)
 #define SNAPSHOT_LOG_BYTES   (128ull * 1024u * 1024u)
 #define SNAPSHOT_BUSY_NS     (60000ull * NS_PER_MS)
+#define HOLD_NS              (250ull * NS_PER_MS)
+#define HOLD_PERIOD_NS       (20 * HOLD_NS)
 
 struct put {
     struct replica *replica;
@@ -66,6 +68,7 @@ static bool is_due(const struct replica *replica)
 void snapshots_check_due(struct replica *replica)
 {
     struct snapshots *snapshots = &replica->snapshots;
+    replica->guards.waits_for_disk = snapshots->busy_since_ns != 0;
     if (snapshots->put != NULL || !replica->seen_ready) {
         return; /* just started: of a long log only the beginning is known to be committed */
     }
@@ -84,6 +87,15 @@ void snapshots_check_due(struct replica *replica)
                                        : lending_pending(replica) ? "a backup is being read"
                                                                   : ""));
     }
+}
+
+/* As a rule that is for the rest of one write. A disk that hangs must not stop what the followers can commit without it: so it is
+ * for HOLD_NS in each HOLD_PERIOD_NS at most. */
+bool snapshots_hold_proposals(const struct replica *replica)
+{
+    uint64_t since_ns = replica->snapshots.busy_since_ns;
+    return since_ns != 0 && replica->raft.last_stored < replica->raft.last_applied &&
+           (replica_now_ns(replica) - since_ns) % HOLD_PERIOD_NS < HOLD_NS;
 }
 
 /* ---- taking ---- */

@@ -109,6 +109,28 @@ static void guard_11_busy_while_applied_entries_are_not_stored(void **state)
     rig_close(&rig);
 }
 
+/* Entry 7 comes, committed, before entry 6 is on the disk. */
+static bool snapshot_is_taken_under_load(unsigned off)
+{
+    const struct rig_item items[] = {{2, 6, NULL}, {2, 7, NULL}};
+    struct rig rig;
+    open_follower(&rig, off);
+    rig.guards.waits_for_disk = true;
+    rig_receive_append(&rig, (struct rig_append_entries){2, 2, 5, 2, 6, &items[0], 1});
+    want_snapshot(&rig);
+    rig_receive_append(&rig, (struct rig_append_entries){2, 2, 6, 2, 7, &items[1], 1});
+    bool has_put = rig.has_put;
+    rig_close(&rig);
+    return has_put;
+}
+
+static void guard_17_nothing_unstored_is_applied_while_a_snapshot_waits(void **state)
+{
+    (void)state;
+    assert_true(snapshot_is_taken_under_load(0));
+    assert_false(snapshot_is_taken_under_load(RIG_OFF(17)));
+}
+
 /* After a restart libraft takes the last but one change for committed. A new leader replaces the last one, and knows of
  * commits up to 2 only. */
 static void replace_the_last_change(struct rig *rig, unsigned off)
@@ -389,6 +411,7 @@ int main(void)
         cmocka_unit_test(guard_11_busy_while_a_change_is_uncommitted),
         cmocka_unit_test(guard_11_busy_while_applied_is_not_the_commit_index),
         cmocka_unit_test(guard_11_busy_while_applied_entries_are_not_stored),
+        cmocka_unit_test(guard_17_nothing_unstored_is_applied_while_a_snapshot_waits),
         cmocka_unit_test(guard_11_busy_until_the_newest_change_is_applied),
         cmocka_unit_test(guard_13_append_index_of_libraft_and_disk_are_equal),
         cmocka_unit_test(guard_14_sole_voter_restarts_in_a_new_term),

@@ -306,7 +306,8 @@ static void dropped_transfer_is_cleared_away_whatever_comes_then(void **state)
 }
 
 /* All members' disks are full but for what a snapshot needs: the log lives on segments that snapshots give back. Members
- * that have just begun have two segments; `before` makes the log longer than that. */
+ * that have just begun have two segments; `before` makes the log longer than that. With one seed in five a follower falls
+ * behind the 24 entries that are kept here while it has no segment to install a snapshot with, and ends (docs/operations.md). */
 static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
 {
     struct cluster cluster;
@@ -364,6 +365,60 @@ static void renew(struct cluster *cluster, struct node *node, uint64_t token, un
         assert_int_equal(ask.status, OPERATION_APPLIED);
         assert_int_equal(ask.code, OUTCOME_DONE);
     }
+}
+
+enum { SLOW_WRITE_MS = 40 };
+
+/* The two others commit, so that under a load without a pause one member has always applied more than it has stored. */
+struct uneven {
+    struct cluster cluster;
+    struct node *leader;
+    struct node *slow;
+    struct ask held;
+};
+
+static void uneven_open(struct uneven *u, uint64_t seed, bool is_leader_slow)
+{
+    cluster_open(&u->cluster, 3, seed);
+    u->cluster.snapshot_entry_bytes = 4096;
+    cluster_start_all(&u->cluster);
+    u->leader = cluster_wait_leader(&u->cluster);
+    u->slow = is_leader_slow ? u->leader : cluster_other(&u->cluster, u->leader);
+    for (struct node *node = u->cluster.nodes; node < u->cluster.nodes + u->cluster.n; node++) {
+        sim_disk_set_write_ns(node->sim->disk, (node == u->slow ? SLOW_WRITE_MS : 5) * SIM_MS);
+    }
+    ask_acquire(u->leader, &u->held, "kept", "agent-kept", 6000000);
+    ask_wait(&u->cluster, &u->held);
+}
+
+static void member_with_a_slow_disk_takes_snapshots_under_load(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 90; seed < 98; seed++) {
+        struct uneven u;
+        uneven_open(&u, seed, seed % 2 == 0);
+        for (unsigned i = 0; i < 1000; i++) {
+            renew(&u.cluster, u.leader, u.held.token, 1);
+            uint64_t since_ns = u.slow->replica->snapshots.busy_since_ns;
+            assert_true(since_ns == 0 || replica_now_ns(u.slow->replica) - since_ns < SIM_MS * SLOW_WRITE_MS * 4);
+        }
+        assert_true(node_status(u.slow).last_snapshot_index > 800);
+        cluster_close(&u.cluster);
+    }
+}
+
+static void leader_whose_disk_hangs_before_a_snapshot_goes_on(void **state)
+{
+    (void)state;
+    struct uneven u;
+    uneven_open(&u, 90, true);
+    sim_disk_set_write_ns(u.leader->sim->disk, 1000 * SIM_S);
+    renew(&u.cluster, u.leader, u.held.token, 1);
+    u.leader->replica->options.snapshot_entry_bytes = 1;
+    renew(&u.cluster, u.leader, u.held.token, 1000);
+    assert_int_not_equal(u.leader->replica->snapshots.busy_since_ns, 0);
+    node_kill(u.leader, SIM_POWER_LOSS);
+    cluster_close(&u.cluster);
 }
 
 /* It is due, by what was written, and the log has a segment to go on with. `free_bytes`: what is left of the disk; a snapshot
@@ -488,6 +543,8 @@ int main(void)
         cmocka_unit_test(member_that_was_away_gets_a_snapshot),
         cmocka_unit_test(dropped_transfer_is_cleared_away_whatever_comes_then),
         cmocka_unit_test(renewals_go_on_for_long_on_full_disks),
+        cmocka_unit_test(member_with_a_slow_disk_takes_snapshots_under_load),
+        cmocka_unit_test(leader_whose_disk_hangs_before_a_snapshot_goes_on),
         cmocka_unit_test(a_node_goes_on_when_a_snapshot_finds_no_room),
         cmocka_unit_test(log_behind_a_snapshot_is_freed_a_little_a_turn),
         cmocka_unit_test(transfer_survives_a_cut_and_a_crash_of_the_receiver),

@@ -49,6 +49,7 @@ struct sim_disk {
     uint64_t whole_capacity; /* without other tenants */
     uint64_t filled_told_ns; /* when its process last asked for free space while they were there; 0: not yet */
     unsigned slowness;       /* of its asynchronous writes, and of what the pool does */
+    uint64_t write_ns;       /* 0: by chance */
     struct sim_disk_calls calls;
     uint64_t fail_at;
     uint64_t crash_at;
@@ -376,6 +377,9 @@ static void audit_submit(const struct sim_disk *disk, const struct disk_write *w
 
 static uint64_t write_delay_ns(struct sim_disk *disk)
 {
+    if (disk->write_ns != 0) {
+        return disk->write_ns;
+    }
     uint64_t die = rng_below(&disk->rng, 1000);
     if (die < 900) {
         return rng_between(&disk->rng, 60, 600) * SIM_US * disk->slowness;
@@ -663,6 +667,11 @@ void sim_disk_wipe(struct sim_disk *disk)
     unsigned sector_bytes = disk->media->sector_bytes;
     media_close(disk->media);
     disk->media = media_open(sector_bytes);
+}
+
+void sim_disk_set_write_ns(struct sim_disk *disk, uint64_t ns)
+{
+    disk->write_ns = ns;
 }
 
 void sim_disk_set_capacity(struct sim_disk *disk, uint64_t bytes)
