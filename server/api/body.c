@@ -92,9 +92,11 @@ bool body_parse(struct slice body, struct arena *arena, struct api_request *requ
     if (body.len == 0 && row->kind == COMMAND_TRANSFER) {
         return true; /* to whoever is fit */
     }
-    json_t *root = body_load(body, array_field(&row->fields), answer);
+    struct arena tree;
+    arena_init(&tree, 0);
+    json_t *root = body_load(body, array_field(&row->fields), &tree, answer);
     const struct given given = {.arena = arena, .request = request, .answer = answer};
     bool parsed = root != NULL && take_object_fields(&row->fields, root, given);
-    json_decref(root);
+    arena_close(&tree);
     return parsed && (row->kind != COMMAND_PUT_SCHEDULE || check_policy(&request->command.put_schedule.policy, answer));
 }

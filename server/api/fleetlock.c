@@ -108,11 +108,10 @@ bool fleetlock_parse(const struct api_input *input, struct arena *arena, struct 
         return refuse(answer, API_INVALID_FIELD, (struct slice){0},
                       "Send the header fleet-lock-protocol: true, which says that this request is meant.");
     }
-    json_t *root = body_load(input->body, NULL, answer);
-    if (root == NULL) {
-        return false;
-    }
-    bool is_taken = take_params(json_object_get(root, "client_params"), arena, request, answer);
-    json_decref(root);
+    struct arena tree;
+    arena_init(&tree, 0);
+    json_t *root = body_load(input->body, NULL, &tree, answer);
+    bool is_taken = root != NULL && take_params(json_object_get(root, "client_params"), arena, request, answer);
+    arena_close(&tree);
     return is_taken;
 }

@@ -1,5 +1,6 @@
 /* load: the bytes of a body become a JSON object, or a problem that names the field in which they don't. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "api/json.h"
@@ -168,7 +169,31 @@ static bool refuse_unparsed(struct slice body, const char *array, const json_err
     }
 }
 
-json_t *body_load(struct slice body, const char *array, struct api_answer *answer)
+/* jansson asks for memory three or four times for each field, and has one allocator for the whole process: that is replaced for
+ * the length of one call. */
+static struct arena *growing;
+
+static void *tree_alloc(size_t size)
+{
+    return arena_alloc(growing, size);
+}
+
+static void tree_free(void *at)
+{
+    (void)at;
+}
+
+static json_t *tree_load(struct slice body, struct arena *tree, json_error_t *error)
+{
+    growing = tree;
+    json_set_alloc_funcs(tree_alloc, tree_free);
+    json_t *root = json_loadb((const char *)body.base, body.len, JSON_REJECT_DUPLICATES, error);
+    json_set_alloc_funcs(malloc, free);
+    growing = NULL;
+    return root;
+}
+
+json_t *body_load(struct slice body, const char *array, struct arena *tree, struct api_answer *answer)
 {
     if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) { /* jansson skips a zero byte behind a number */
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object: the body %s.",
@@ -179,12 +204,11 @@ json_t *body_load(struct slice body, const char *array, struct api_answer *answe
         return NULL;
     }
     json_error_t error;
-    json_t *root = json_loadb((const char *)body.base, body.len, JSON_REJECT_DUPLICATES, &error);
+    json_t *root = tree_load(body, tree, &error);
     if (root == NULL) {
         (void)refuse_unparsed(body, array, &error, answer);
     } else if (!json_is_object(root)) {
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object, not an array.");
-        json_decref(root);
         root = NULL;
     }
     return root;

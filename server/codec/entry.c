@@ -40,26 +40,25 @@ static void entry_append_header(const struct entry *entry, struct buffer *bytes)
     wire_append(&part.base, bytes);
 }
 
-/* One command as an Entry of its own, which joins those before it; `bytes` NULL: only its size. */
-static size_t entry_pack_command(const struct command *command, struct buffer *bytes)
+/* One command as an Entry of its own, which joins those before it. */
+bool entry_commands_add(struct entry_commands *commands, const struct command *command)
 {
     struct command_wire wire;
     command_to_wire(command, &wire);
-    Wire__Command *commands[] = {&wire.command};
+    Wire__Command *one[] = {&wire.command};
     Wire__Entry part;
     wire__entry__init(&part);
     part.n_commands = 1;
-    part.commands = commands;
-    if (bytes == NULL) {
-        return wire_size(&part.base);
+    part.commands = one;
+    size_t before = commands->bytes.len;
+    wire_append(&part.base, &commands->bytes);
+    if (entry_overhead() + commands->bytes.len > LIMIT_ENTRY_BYTES) {
+        commands->bytes.len = before;
+        return false;
     }
-    wire_append(&part.base, bytes);
-    return 0;
-}
-
-size_t entry_command_size(const struct command *command)
-{
-    return entry_pack_command(command, NULL);
+    uint32_t needed = rules_version_needed(command);
+    commands->rules_version = needed > commands->rules_version ? needed : commands->rules_version;
+    return true;
 }
 
 size_t entry_overhead(void)
@@ -68,15 +67,13 @@ size_t entry_overhead(void)
     return ENTRY_PREFIX_BYTES + header + ENTRY_ALIGNMENT - 1;
 }
 
-void entry_encode(const struct entry *entry, struct buffer *bytes)
+void entry_encode_with(const struct entry *entry, const struct entry_commands *commands, struct buffer *bytes)
 {
     size_t start = bytes->len;
     memset(buffer_extend(bytes, ENTRY_PREFIX_BYTES), 0, ENTRY_PREFIX_BYTES);
     entry_append_header(entry, bytes);
-    for (size_t i = 0; i < entry->n_commands; i++) {
-        CHECK(rules_version_needed(&entry->commands[i]) <= entry->rules_version);
-        (void)entry_pack_command(&entry->commands[i], bytes);
-    }
+    CHECK(commands->rules_version <= entry->rules_version);
+    buffer_append_slice(bytes, buffer_slice(&commands->bytes));
     size_t body = bytes->len - start - ENTRY_PREFIX_BYTES;
     CHECK(body <= LIMIT_ENTRY_BYTES - ENTRY_PREFIX_BYTES);
     size_t padding = (ENTRY_ALIGNMENT - body % ENTRY_ALIGNMENT) % ENTRY_ALIGNMENT;
@@ -87,6 +84,16 @@ void entry_encode(const struct entry *entry, struct buffer *bytes)
     bytes_put_u16(prefix + 4, ENTRY_FORMAT);
     bytes_put_u32(prefix + 8, (uint32_t)body);
     bytes_put_u32(prefix + 12, entry->rules_version);
+}
+
+void entry_encode(const struct entry *entry, struct buffer *bytes)
+{
+    struct entry_commands commands = {0};
+    for (size_t i = 0; i < entry->n_commands; i++) {
+        CHECK(entry_commands_add(&commands, &entry->commands[i]));
+    }
+    entry_encode_with(entry, &commands, bytes);
+    buffer_close(&commands.bytes);
 }
 
 /* ---- decoding ---- */

@@ -20,15 +20,22 @@ struct entry {
     size_t n_commands;
 };
 
-/* What `command` adds to an entry, in bytes, at most. For filling an entry up to LIMIT_ENTRY_BYTES. */
-size_t entry_command_size(const struct command *command);
+/* The commands of an entry while they are collected, encoded as they come. Begins as zeros; its owner closes `bytes`. */
+struct entry_commands {
+    struct buffer bytes;
+    uint32_t rules_version; /* the newest that any of them needs; 0 without one */
+};
+/* False, and nothing is added, when the entry might become longer than LIMIT_ENTRY_BYTES; a first one always fits. CHECKs that
+ * the command keeps to the contract's rules (names, lengths, ranges): one that doesn't would stop every node that reads it. */
+bool entry_commands_add(struct entry_commands *commands, const struct command *command) MUST_CHECK;
 /* What an entry without commands takes, at most. */
 size_t entry_overhead(void);
 
-/* Appends the entry to `bytes`. The length is a multiple of 8, as libraft demands of a log entry. CHECKs that every command
- * keeps to the contract's rules (names, lengths, ranges) and needs no newer rules than the entry says: one that doesn't would
- * stop every node that reads it. */
+/* Appends the entry to `bytes`. The length is a multiple of 8, as libraft demands of a log entry. CHECKs that each command can be
+ * added as above, and needs no newer rules than the entry says. */
 void entry_encode(const struct entry *entry, struct buffer *bytes);
+/* The same with `commands` in place of those of `entry`. */
+void entry_encode_with(const struct entry *entry, const struct entry_commands *commands, struct buffer *bytes);
 
 /* Commands and strings live in `arena` and in `bytes`; a well-formed entry takes at most 64 times its length of the arena.
  * ERROR_INVALID: not an entry. ERROR_VERSION: it has a format, rules (needed, or raised to), a kind of command or a field

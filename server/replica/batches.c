@@ -16,30 +16,25 @@
 /* An entry being put together. */
 struct packing {
     struct batch *batch;
-    struct command *commands;
-    size_t n, capacity;
-    size_t bytes;
+    struct entry_commands commands;
+    size_t capacity; /* of the batch's items */
 };
 
 static bool packing_add(struct replica *replica, struct packing *packing, const struct command *asked,
                         const struct item *item)
 {
+    struct batch *batch = packing->batch;
     struct command command = *asked;
     changing_complete(replica, &command);
-    size_t size = entry_command_size(&command);
-    if (packing->bytes + size > LIMIT_ENTRY_BYTES) {
+    if (!entry_commands_add(&packing->commands, &command)) {
         return false;
     }
-    if (packing->n == packing->capacity) {
+    if (batch->n_items == packing->capacity) {
         packing->capacity = packing->capacity == 0 ? 16 : packing->capacity * 2;
-        packing->commands = realloc(packing->commands, packing->capacity * sizeof packing->commands[0]);
-        packing->batch->items = realloc(packing->batch->items, packing->capacity * sizeof packing->batch->items[0]);
-        CHECK(packing->commands != NULL && packing->batch->items != NULL);
+        batch->items = realloc(batch->items, packing->capacity * sizeof batch->items[0]);
+        CHECK(batch->items != NULL);
     }
-    packing->commands[packing->n] = command;
-    packing->batch->items[packing->n] = *item;
-    packing->batch->n_items = ++packing->n;
-    packing->bytes += size;
+    batch->items[batch->n_items++] = *item;
     return true;
 }
 
@@ -129,7 +124,7 @@ static void batch_answer(struct replica *replica, struct batch *batch, enum oper
 }
 
 static struct raft_buffer encode_entry(struct replica *replica, const struct batch *batch,
-                                       const struct command *commands, size_t n, uint64_t now_ms)
+                                       const struct entry_commands *commands, uint64_t now_ms)
 {
     struct storage_figures figures;
     storage_figures(replica->options.storage, &figures);
@@ -138,15 +133,13 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
         .now_ms = now_ms,
         .wall_ms = loop_wall_ms(replica->options.loop),
         .no_growth = !figures.reserve_ok,
-        .rules_version = raising_needed(commands, n),
-        .commands = commands,
-        .n_commands = n,
+        .rules_version = commands->rules_version,
     };
     replica->clock.told_reserve = figures.reserve_ok;
     memcpy(entry.run_id, replica->run_id, sizeof entry.run_id);
     struct buffer bytes;
     buffer_init(&bytes);
-    entry_encode(&entry, &bytes);
+    entry_encode_with(&entry, commands, &bytes);
     struct raft_buffer buffer = {.base = raft_malloc(bytes.len), .len = bytes.len};
     CHECK(buffer.base != NULL && bytes.len % 8 == 0 && bytes.len <= LIMIT_ENTRY_BYTES);
     memcpy(buffer.base, bytes.base, bytes.len);
@@ -155,11 +148,11 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
 }
 
 /* Takes the batch. libraft drops a quiet peer to one message a heartbeat; with none between heartbeats it sends at once. */
-static void batch_propose_at(struct replica *replica, struct batch *batch, const struct command *commands, size_t n,
-                             uint64_t now_ms)
+static void batch_propose(struct replica *replica, struct batch *batch, const struct entry_commands *commands,
+                          uint64_t now_ms)
 {
     struct raft *raft = &replica->raft;
-    struct raft_buffer buffer = encode_entry(replica, batch, commands, n, now_ms);
+    struct raft_buffer buffer = encode_entry(replica, batch, commands, now_ms);
     batch->index = raft_last_index(raft) + 1;
     raft_set_heartbeat_timeout(raft, 0);
     int rv = raft_apply(raft, &batch->request, &buffer, 1, NULL);
@@ -180,9 +173,15 @@ static void batch_propose_at(struct replica *replica, struct batch *batch, const
     storage_flush(replica->options.storage); /* the messages to the members are with their streams by now */
 }
 
-static void batch_propose(struct replica *replica, struct batch *batch, const struct command *commands, size_t n)
+/* A command that nobody waits for. */
+static void batch_propose_one(struct replica *replica, struct batch *batch, const struct command *command,
+                              uint64_t now_ms)
 {
-    batch_propose_at(replica, batch, commands, n, clock_now_ms(replica));
+    struct entry_commands commands = {0};
+    CHECK(entry_commands_add(&commands, command));
+    commands.rules_version = raising_needed(command);
+    batch_propose(replica, batch, &commands, now_ms);
+    buffer_close(&commands.bytes);
 }
 
 static void propose_leader(struct replica *replica)
@@ -195,39 +194,38 @@ static void propose_leader(struct replica *replica)
     }
     struct command command = {.kind = COMMAND_LEADER, .leader = {.member_id_floor = floor + 1}};
     replica->clock.leader_batch = batch->number;
-    batch_propose(replica, batch, &command, 1);
+    batch_propose_one(replica, batch, &command, clock_now_ms(replica));
 }
 
 static void propose_rules(struct replica *replica, uint32_t version)
 {
     struct command command = {.kind = COMMAND_RULES, .rules = {.version = version}};
     replica->operations.rules_proposed = version;
-    batch_propose(replica, batch_new(replica), &command, 1);
+    batch_propose_one(replica, batch_new(replica), &command, clock_now_ms(replica));
 }
 
 /* Everything that waits and fits: first those that have waited longest, then its own and others' in turn, so that none
  * starves the other. */
 static void propose(struct replica *replica)
 {
-    struct packing packing = {.batch = batch_new(replica), .bytes = entry_overhead()};
+    struct packing packing = {.batch = batch_new(replica)};
     struct waiters *waiters = &replica->waiters;
-    bool more = true;
     while (pack_waiter(replica, &packing, &waiters->called_first)) {
     }
-    while (more) {
-        bool own = pack_own(replica, &packing);
-        bool foreign = pack_foreign(replica, &packing);
-        bool called = pack_waiter(replica, &packing, &waiters->called);
-        more = own || foreign || called;
+    /* What didn't fit isn't encoded again beside each that does: it may be a thousand renewals. */
+    for (bool own = true, foreign = true, called = true; own || foreign || called;) {
+        own = own && pack_own(replica, &packing);
+        foreign = foreign && pack_foreign(replica, &packing);
+        called = called && pack_waiter(replica, &packing, &waiters->called);
     }
     reads_attach(replica, packing.batch);
     struct command noop = {.kind = COMMAND_NOOP};
-    if (packing.n == 0) {
-        batch_propose(replica, packing.batch, &noop, 1);
+    if (packing.batch->n_items == 0) {
+        batch_propose_one(replica, packing.batch, &noop, clock_now_ms(replica));
     } else {
-        batch_propose(replica, packing.batch, packing.commands, packing.n);
+        batch_propose(replica, packing.batch, &packing.commands, clock_now_ms(replica));
     }
-    free(packing.commands);
+    buffer_close(&packing.commands.bytes);
 }
 
 static bool has_work(const struct replica *replica)
@@ -252,7 +250,7 @@ static bool propose_portion(struct replica *replica)
         const struct command noop = {.kind = COMMAND_NOOP};
         struct batch *batch = batch_new(replica);
         reads_attach(replica, batch);
-        batch_propose_at(replica, batch, &noop, 1, portion_ms);
+        batch_propose_one(replica, batch, &noop, portion_ms);
     }
     return true;
 }
@@ -267,7 +265,7 @@ static void propose_all(struct replica *replica)
         if (version != 0) {
             propose_rules(replica, version);
         } else if (changing_due(replica, &command)) {
-            batch_propose(replica, batch_new(replica), &command, 1);
+            batch_propose_one(replica, batch_new(replica), &command, clock_now_ms(replica));
         } else if (has_work(replica)) {
             propose(replica);
         } else {

@@ -29,15 +29,9 @@ bool raising_allows_wait(const struct replica *replica)
     return raising_in_force(replica) >= RULES_VERSION_GROUPS;
 }
 
-uint32_t raising_needed(const struct command *commands, size_t n)
+uint32_t raising_needed(const struct command *command)
 {
-    uint32_t needed = RULES_VERSION_FIRST;
-    for (size_t i = 0; i < n; i++) {
-        uint32_t own = rules_version_needed(&commands[i]);
-        own = commands[i].kind == COMMAND_RULES ? commands[i].rules.version : own;
-        needed = own > needed ? own : needed;
-    }
-    return needed;
+    return command->kind == COMMAND_RULES ? command->rules.version : rules_version_needed(command);
 }
 
 bool raising_fits(const struct lock_table *table, const struct entry *entry)

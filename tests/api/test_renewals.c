@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "api/request.h"
 #include "support.h"
 
 static void a_batch_is_taken_in_order(void **state)
@@ -223,6 +224,20 @@ static void the_body_may_be_longer_than_others(void **state)
     }
 }
 
+/* What the parser asks for. */
+static size_t tree_bytes(struct slice body)
+{
+    struct arena tree;
+    struct api_answer problem;
+    arena_init(&tree, 0);
+    api_answer_init(&problem);
+    (void)!body_load(body, "locks", &tree, &problem);
+    size_t bytes = tree.used;
+    api_answer_close(&problem);
+    arena_close(&tree);
+    return bytes;
+}
+
 /* `unit` repeated between `begin` and the bound of the body. */
 static void assert_filled_refused(const char *begin, const char *unit, const char *code, const char *field)
 {
@@ -240,38 +255,15 @@ static void assert_filled_refused(const char *begin, const char *unit, const cha
     parsed_input(&parsed, &input);
     assert_false(parsed.ok);
     assert_problem(&parsed.answer, 400, code, field);
+    assert_int_equal(tree_bytes(input.body), 0);
     parsed_close(&parsed);
     free(body);
-}
-
-static size_t allocated;
-static size_t most_allocated;
-
-static void *counted_malloc(size_t size)
-{
-    size_t *block = malloc(size + 16);
-    assert_non_null(block);
-    block[0] = size;
-    allocated += size;
-    most_allocated = allocated > most_allocated ? allocated : most_allocated;
-    return (char *)block + 16;
-}
-
-static void counted_free(void *at)
-{
-    if (at != NULL) {
-        size_t *block = (size_t *)(void *)((char *)at - 16);
-        allocated -= block[0];
-        free(block);
-    }
 }
 
 /* Each of the 512 KiB could become a hundred bytes of the parser's, were it not counted before. */
 static void what_no_request_needs_is_refused_before_it_is_parsed(void **state)
 {
     (void)state;
-    json_set_alloc_funcs(counted_malloc, counted_free);
-    most_allocated = 0;
     static const char *const units[] = {
         "{},", "[],", "1,", "\"\",", "null,", "[", "[[],", "{\"a\":", "{\"a\":[],\"b\":1},", ",", "{", "true,{"};
     for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
@@ -279,14 +271,11 @@ static void what_no_request_needs_is_refused_before_it_is_parsed(void **state)
     }
     assert_filled_refused("[", "[],", "invalid_field", "body");
     assert_filled_refused("{\"x\":{", "\"a\":1,", "invalid_field", "x");
-    assert_true(most_allocated < 4096); /* nothing of them was parsed, but for the problems, by this test */
     /* and the longest batch, as a measure */
     char *body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
     assert_taken(RENEW_BATCH, NULL, body);
+    assert_in_range(tree_bytes(slice_of(body)), 1, 4u * LIMIT_BATCH_BODY_BYTES);
     free(body);
-    assert_true(most_allocated > 0 && most_allocated < 4u * LIMIT_BATCH_BODY_BYTES);
-    assert_int_equal(allocated, 0);
-    json_set_alloc_funcs(malloc, free);
 }
 
 /* `n` values, the outermost object, the array and the last unknown field included. */

@@ -164,6 +164,34 @@ static uint32_t rules_needed(const struct entry *entry)
     return needed;
 }
 
+static size_t command_size(const struct command *command)
+{
+    struct entry_commands commands = {0};
+    assert_true(entry_commands_add(&commands, command));
+    size_t size = commands.bytes.len;
+    buffer_close(&commands.bytes);
+    return size;
+}
+
+static void a_command_that_does_not_fit_leaves_no_trace(void **state)
+{
+    struct fixture *f = *state;
+    const struct command noop = {.kind = COMMAND_NOOP};
+    struct command batch;
+    sample_longest_batch(&f->sample_arena, LIMIT_RENEWALS, &batch);
+    struct entry_commands commands = {0};
+    assert_true(entry_commands_add(&commands, &batch));
+    assert_false(entry_commands_add(&commands, &batch));
+    assert_true(entry_commands_add(&commands, &noop));
+    assert_int_equal(commands.rules_version, rules_version_needed(&batch));
+    buffer_clear(&f->bytes);
+    entry_encode_with(&(struct entry){.rules_version = commands.rules_version}, &commands, &f->bytes);
+    buffer_close(&commands.bytes);
+    assert_int_equal(decode(buffer_slice(&f->bytes), &f->arena, &f->entry), ERROR_NONE);
+    assert_int_equal(f->entry.n_commands, 2);
+    assert_command_equal(&f->entry.commands[1], &noop);
+}
+
 static void random_entries_come_back_and_are_never_longer_than_their_parts_say(void **state)
 {
     struct fixture *f = *state;
@@ -175,7 +203,7 @@ static void random_entries_come_back_and_are_never_longer_than_their_parts_say(v
         size_t bound = entry_overhead();
         for (size_t i = 0; i < n; i++) {
             sample_command(&random, &f->sample_arena, &commands[i]);
-            bound += entry_command_size(&commands[i]);
+            bound += command_size(&commands[i]);
         }
         if (bound > LIMIT_ENTRY_BYTES) {
             continue;
@@ -195,7 +223,7 @@ static void random_entries_come_back_and_are_never_longer_than_their_parts_say(v
 
 static void fill_to_the_limit(struct fixture *f, const struct command *command)
 {
-    size_t size = entry_command_size(command);
+    size_t size = command_size(command);
     size_t n = (LIMIT_ENTRY_BYTES - entry_overhead()) / size;
     struct command *commands = calloc(n, sizeof *commands);
     assert_non_null(commands);
@@ -259,7 +287,7 @@ static void the_longest_batch_of_renewals_fits_an_entry(void **state)
     struct fixture *f = *state;
     struct command batch;
     sample_longest_batch(&f->sample_arena, LIMIT_RENEWALS, &batch);
-    assert_in_range(entry_overhead() + entry_command_size(&batch), LIMIT_ENTRY_BYTES / 2, LIMIT_ENTRY_BYTES);
+    assert_in_range(entry_overhead() + command_size(&batch), LIMIT_ENTRY_BYTES / 2, LIMIT_ENTRY_BYTES);
     fill_to_the_limit(f, &batch);
     assert_int_equal(f->entry.n_commands, 1);
     assert_command_equal(&f->entry.commands[0], &batch);
@@ -278,7 +306,7 @@ static void an_entry_over_its_bound_aborts_its_proposer(void **state)
     struct fixture *f = *state;
     struct command command;
     sample_longest_command(&f->sample_arena, &command);
-    size_t n = LIMIT_ENTRY_BYTES / entry_command_size(&command) + 1;
+    size_t n = LIMIT_ENTRY_BYTES / command_size(&command) + 1;
     struct command *commands = arena_alloc(&f->sample_arena, n * sizeof *commands);
     for (size_t i = 0; i < n; i++) {
         commands[i] = command;
@@ -436,6 +464,7 @@ int main(void)
         TEST(an_entry_filled_by_its_sizes_fits_its_bound_and_64_times_its_memory),
         TEST(an_entry_filled_with_what_rules_2_added_fits_them_as_well),
         TEST(the_longest_batch_of_renewals_fits_an_entry),
+        TEST(a_command_that_does_not_fit_leaves_no_trace),
         TEST(an_entry_over_its_bound_aborts_its_proposer),
         TEST(a_memory_bound_that_is_too_small_is_refused),
         TEST_NEWER(a_memory_bound_that_is_too_small_is_refused),

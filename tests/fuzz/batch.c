@@ -12,7 +12,7 @@ static void check_proposed(const struct command *command)
     struct buffer bytes;
     buffer_init(&bytes);
     entry_encode(&entry, &bytes);
-    CHECK(bytes.len <= entry_overhead() + entry_command_size(command));
+    CHECK(bytes.len <= LIMIT_ENTRY_BYTES);
     buffer_close(&bytes);
 }
 

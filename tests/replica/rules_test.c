@@ -320,11 +320,10 @@ static void entries_name_the_rules_that_they_need(void **state)
                                        {.kind = COMMAND_PUT_SCHEDULE},
                                        {.kind = COMMAND_RENEW},
                                        {.kind = COMMAND_RULES, .rules = {.version = 3}}};
-    assert_int_equal(raising_needed(commands, 0), 1);
-    assert_int_equal(raising_needed(commands, 2), 1);
-    assert_int_equal(raising_needed(commands, 3), 2);
-    assert_int_equal(raising_needed(commands, 4), 2);
-    assert_int_equal(raising_needed(commands, 5), 3);
+    const uint32_t needed[] = {1, 1, 2, 1, 3};
+    for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
+        assert_int_equal(raising_needed(&commands[i]), needed[i]);
+    }
     rules_steered_newest = 1;
 }
 
