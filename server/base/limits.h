@@ -198,6 +198,9 @@
 /* Entries that the log keeps behind a snapshot for slow followers, on disk and in memory (a GiB, were all of them the
  * longest); never 0. Past it: they are dropped, and their segments recycled. */
 #define LIMIT_SNAPSHOT_TRAILING           2048u
+/* Milliseconds for which a leader proposes nothing because a snapshot is due, and its own disk is behind those of its followers.
+ * Past it: it goes on without the snapshot, and tries again each minute. */
+#define LIMIT_SNAPSHOT_HOLD_MS            1000u
 
 /* Backups that are being read from one node. Past it: 503 `overloaded`. */
 #define LIMIT_BACKUPS        1u

@@ -1,4 +1,4 @@
-/* The guards of LIBRAFT.md, in its order and under its numbers. A message without any of the defects' conditions passes
+/* The guards of LIBRAFT.md, in its order and under its numbers; 17 came later. A message without any of the defects' conditions passes
  * through unchanged; everything below is about the others. Debian builds libraft with NDEBUG, so what it asserts is not
  * checked there: what a peer could break is checked here first. */
 #include "replica/guards.h"
@@ -624,6 +624,13 @@ const char *guards_snapshot_busy(const struct guards *guards)
 {
     const char *reason = guard_11_snapshot_settled(guards);
     return reason != NULL ? reason : guard_12_snapshot_followers(guards);
+}
+
+bool guards_snapshot_lacks_disk(const struct guards *guards)
+{
+    const struct raft *raft = guards->raft;
+    return raft->last_stored < raft->last_applied && raft->configuration_uncommitted_index == 0 &&
+           guard_12_snapshot_followers(guards) == NULL;
 }
 
 static bool guard_13_append_index(struct guards *guards, raft_index next_index)

@@ -37,7 +37,7 @@ struct guards {
     unsigned election_timeout_ms;
     unsigned trailing;
     bool dead;
-    bool waits_for_disk;       /* guard 17; set by the owner, while a snapshot is due and refused */
+    bool waits_for_disk;       /* guard 17; set by the owner, while a snapshot that is due lacks nothing else */
     bool stale_reply;          /* the reply that libraft sends now carries an uninitialised index */
     uint64_t heard_ms;         /* when the last AppendEntries or InstallSnapshot of a current term came */
     bool has_held;             /* guard 6 */
@@ -65,6 +65,8 @@ bool guards_send(struct guards *guards, struct raft_message *message);
 /* ---- around the state machine ---- */
 /* Guards 11 and 12: NULL when a snapshot may be taken now, else the reason why not. */
 const char *guards_snapshot_busy(const struct guards *guards);
+/* They refuse, and it would help if the own disk caught up with what is applied. */
+bool guards_snapshot_lacks_disk(const struct guards *guards);
 /* Guard 13: `next_index` is what storage appends at next. False after `fatal`. */
 bool guards_check_append(struct guards *guards, raft_index next_index);
 

@@ -419,7 +419,8 @@ struct snapshots {
     struct put *put;                  /* the one that runs */
     uint64_t busy_since_ns;           /* a snapshot is due and guards say no; 0: not */
     bool busy_reported;
-    uint64_t full_ns; /* when the last one found no room on the disk; 0: never */
+    uint64_t disk_since_ns; /* when guards.waits_for_disk became true */
+    uint64_t full_ns;       /* when the last one found no room on the disk; 0: never */
     struct loading loading;
     struct discarded *discarded; /* old tables, being freed on the pool */
 };

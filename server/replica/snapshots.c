@@ -13,8 +13,6 @@
 #define SNAPSHOT_ENTRY_BYTES (16ull * 1024u * 1024u)
 #define SNAPSHOT_LOG_BYTES   (128ull * 1024u * 1024u)
 #define SNAPSHOT_BUSY_NS     (60000ull * NS_PER_MS)
-#define HOLD_NS              (250ull * NS_PER_MS)
-#define HOLD_PERIOD_NS       (20 * HOLD_NS)
 
 struct put {
     struct replica *replica;
@@ -68,7 +66,6 @@ static bool is_due(const struct replica *replica)
 void snapshots_check_due(struct replica *replica)
 {
     struct snapshots *snapshots = &replica->snapshots;
-    replica->guards.waits_for_disk = snapshots->busy_since_ns != 0;
     if (snapshots->put != NULL || !replica->seen_ready) {
         return; /* just started: of a long log only the beginning is known to be committed */
     }
@@ -89,13 +86,36 @@ void snapshots_check_due(struct replica *replica)
     }
 }
 
-/* As a rule that is for the rest of one write. A disk that hangs must not stop what the followers can commit without it: so it is
- * for HOLD_NS in each HOLD_PERIOD_NS at most. */
+/* As a rule that is for the rest of one write. It is bounded because a disk that hangs must not stop what the followers can commit
+ * without it. */
 bool snapshots_hold_proposals(const struct replica *replica)
 {
-    uint64_t since_ns = replica->snapshots.busy_since_ns;
-    return since_ns != 0 && replica->raft.last_stored < replica->raft.last_applied &&
-           (replica_now_ns(replica) - since_ns) % HOLD_PERIOD_NS < HOLD_NS;
+    if (!replica->guards.waits_for_disk || replica->raft.last_stored >= replica->raft.last_applied) {
+        return false;
+    }
+    return (replica_now_ns(replica) - replica->snapshots.disk_since_ns) % SNAPSHOT_BUSY_NS <
+           LIMIT_SNAPSHOT_HOLD_MS * NS_PER_MS;
+}
+
+static void note_refused(struct replica *replica)
+{
+    struct snapshots *snapshots = &replica->snapshots;
+    uint64_t now_ns = replica_now_ns(replica);
+    if (snapshots->busy_since_ns == 0) {
+        snapshots->busy_since_ns = now_ns;
+    }
+    if (!replica->guards.waits_for_disk) {
+        snapshots->disk_since_ns = now_ns;
+    }
+    replica->guards.waits_for_disk = guards_snapshot_lacks_disk(&replica->guards) && !lending_refuses_snapshot(replica);
+}
+
+static void note_none_due(struct replica *replica)
+{
+    raft_set_snapshot_threshold(&replica->raft, REPLICA_THRESHOLD_IDLE);
+    replica->snapshots.busy_since_ns = 0;
+    replica->snapshots.busy_reported = false;
+    replica->guards.waits_for_disk = false;
 }
 
 /* ---- taking ---- */
@@ -106,14 +126,10 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
     struct snapshots *snapshots = &replica->snapshots;
     if (replica->dead || snapshots->put != NULL || guards_snapshot_busy(&replica->guards) != NULL ||
         lending_refuses_snapshot(replica)) {
-        if (snapshots->busy_since_ns == 0) {
-            snapshots->busy_since_ns = replica_now_ns(replica);
-        }
+        note_refused(replica);
         return RAFT_BUSY;
     }
-    raft_set_snapshot_threshold(&replica->raft, REPLICA_THRESHOLD_IDLE);
-    snapshots->busy_since_ns = 0;
-    snapshots->busy_reported = false;
+    note_none_due(replica);
     snapshots->frozen = lock_table_freeze(replica->table);
     *bufs = raft_malloc(sizeof **bufs);
     CHECK(*bufs != NULL);
@@ -421,8 +437,7 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
         }
         replica->table = table;
         machine_observe(replica);
-        raft_set_snapshot_threshold(&replica->raft, REPLICA_THRESHOLD_IDLE); /* none is due any more */
-        replica->snapshots.busy_since_ns = 0;
+        note_none_due(replica);
     }
     batches_applied(replica, NULL, handle.index);
     reads_applied(replica, handle.index);

@@ -60,6 +60,7 @@ def of_growth(results):
 def of_stalls(results):
     yield Goal("longest turn while 100,000 locks expire in a second, ms", "≤", 10, results["expiry"]["longest_ms"], max)
     yield Goal("longest turn with 10,000 waiters on one lock, ms", "≤", 10, results["waiters"]["longest_ms"], max)
+    yield Goal("… on kept connections", "≤", 10, results["kept_waiters"]["longest_ms"], max)
     yield Goal("p99.9 of turns with snapshot, handshakes, dashboards, readers, ms", "≤", 5, results["everything"]["p999_ms"], max)
 
 

@@ -7,8 +7,11 @@ from compare import CONNECTIONS, OPEN
 
 FIGURES = {"per_s": "requests/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms", "leader_cpu_us": "leader CPU µs", "follower_cpu_us": "follower CPU µs",
            "flushes": "flushes", "rss_mb": "RSS MB"}  # fmt: skip
-SCENES = {"expiry": "100,000 locks expire in a second", "waiters": "10,000 wait for one lock",
+SCENES = {"expiry": "100,000 locks expire in a second", "waiters": "10,000 wait for one lock", "kept_waiters": "… on kept connections",
           "everything": "load, snapshot, handshakes, dashboards, readers"}  # fmt: skip
+TURNS = {"turns": "turns", "p999_ms": "p99.9 ms, at most", "longest_ms": "longest ms, at most", "longest_cpu_ms": "… of CPU time",
+         "long": "turns of 5 ms and more", "long_by_cpu": "… of CPU time", "stolen_ms": "steal time, ms", "snapshots": "snapshots",
+         "per_s": "requests/s"}  # fmt: skip
 
 
 def number(value):
@@ -54,8 +57,8 @@ def of_growth(results):
 
 
 def of_stalls(results):
-    yield table("Turns of the leader's loop", ["", "turns", "p99.9 ms, at most", "longest ms, at most", "… of CPU time", "snapshots"],
-                ([SCENES[scene], *map(spread, figures.values())] for scene, figures in results.items()))  # fmt: skip
+    yield table("Turns of the leader's loop", ["", *TURNS.values()],
+                ([SCENES[scene], *(spread(figures.get(name)) for name in TURNS)] for scene, figures in results.items()))  # fmt: skip
 
 
 def of_profile(results):

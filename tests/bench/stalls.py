@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import http.client
+import os
 import re
 import statistics
 import threading
@@ -15,9 +16,16 @@ from test_metrics import Scrape
 from test_tls import Authority, certificate_of
 
 TELLING = ["--log-level", "debug"]  # of each turn of 5 ms and more, with its CPU time
+TOLD_US = 5000
 LOCKS = 100000
 WAITERS = 10000
 DASHBOARD = ("/health", "/cluster", "/locks?limit=50", "/freezes?limit=100", "/schedules?limit=50&consistency=stale")
+
+
+def stolen_ms():
+    """For how long the host has kept the processors of this virtual machine from running, all together."""
+    with open("/proc/stat") as stat:
+        return int(stat.readline().split()[8]) * 1000 / os.sysconf("SC_CLK_TCK")
 
 
 class Turns:
@@ -25,7 +33,7 @@ class Turns:
 
     def __init__(self, node):
         self.node, self.logged = node, len(node.log)
-        self.before = self.buckets()
+        self.before, self.stolen_ms = self.buckets(), stolen_ms()
 
     def buckets(self):
         values = Scrape(self.node).values.items()
@@ -43,8 +51,10 @@ class Turns:
         check("leadership ended" not in log, "it led all the time")
         told = re.findall(r"the loop stood still.* wall_us=(\d+) cpu_us=(\d+)", log)
         longest_ms, longest_cpu_ms = (max((int(turn[i]) / 1000 for turn in told), default=quantile_ms(1)) for i in (0, 1))
-        return {"turns": turns, "p999_ms": quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
-                "snapshots": log.count("snapshot taken")}  # fmt: skip
+        beyond = sorted((int(wall_us) / 1000 for wall_us, _ in told), reverse=True)[int(turns / 1000) :]
+        return {"turns": turns, "p999_ms": beyond[0] if beyond else quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
+                "long": len(told), "long_by_cpu": sum(int(cpu_us) >= TOLD_US for _, cpu_us in told),
+                "stolen_ms": stolen_ms() - self.stolen_ms, "snapshots": log.count("snapshot taken")}  # fmt: skip
 
 
 def expiry(rounds):
@@ -62,7 +72,7 @@ def expiry(rounds):
             yield turns.end()
 
 
-def waiters(rounds):
+def waiters(rounds, kept=False):
     """They come, the lock goes from hand to hand a hundred times, and the rest hangs up."""
     allow_files(WAITERS + 2000)
     with Cluster(flags=TELLING) as cluster:
@@ -76,6 +86,9 @@ def waiters(rounds):
             leader.acquire(name)
             turns = Turns(leader)
             with Crowd(leader.http_port, WAITERS, f"127.0.1.{number % 250 + 1}") as crowd:
+                if kept:
+                    crowd.ask([b"GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n"] * WAITERS)
+                    turns = Turns(leader)
                 crowd.send(post_bytes(f"/locks/{name}", {"holder": f"h{i}", "ttl_ms": HOUR_MS, "wait_ms": HOUR_MS}) for i in range(WAITERS))
                 until_waiting(WAITERS)
                 for handed in range(100):
@@ -83,6 +96,11 @@ def waiters(rounds):
                     crowd.read_until(lambda: crowd.statuses[201] > handed, "the next one has it")
             until_waiting(0)
             yield turns.end()
+
+
+def kept_waiters(rounds):
+    """The same on connections that were used before."""
+    return waiters(rounds, kept=True)
 
 
 def connect(node):
@@ -133,19 +151,19 @@ def everything(rounds):
                     turns = Turns(leader)
                     wait_for(lambda: load() or "snapshot taken" in leader.log[turns.logged :], "a snapshot is taken", 300)
                     load()
-                    yield turns.end()
+                    yield turns.end() | {"per_s": statistics.median(reached)}
+                    reached.clear()
             finally:
                 ending.set()
                 load(0.1)  # wakes the readers
         for other in others:
             other.result()
-        print(f"of 5,000 requests a second, {statistics.median(reached):,.0f} were reached")
 
 
 def measure(rounds):
     """{scene: {figure: [value of each round, …]}}"""
     results = {}
-    for scene in (expiry, waiters, everything):
+    for scene in (expiry, waiters, kept_waiters, everything):
         STARTED.clear()  # whose logs a failure shows
         seen = list(scene(rounds))
         results[scene.__name__] = {name: [one[name] for one in seen] for name in seen[0]}

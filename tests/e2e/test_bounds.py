@@ -241,7 +241,9 @@ def test_operations_in_flight():
     most = LIMIT["OPERATIONS_QUEUED"]
     own, passed = 10_000, most - 10_000 + 500
     allow_files(own + passed + 1000)
-    with Cluster(size=5, flags=["--election-timeout", "10000", "--heartbeat", "100", "--commit-timeout", "6000"]) as cluster:
+    # All must be there before the first one's time is over, and the leader stays until the last one's is.
+    flags = ["--election-timeout", "18000", "--heartbeat", "100", "--commit-timeout", "8000", "--request-timeout", "120000"]
+    with Cluster(size=5, flags=flags) as cluster:
         cluster.start()
         leader, followers = cluster.leader(), cluster.followers()
         flat = Flat(leader, 16 * MIB)
@@ -266,8 +268,8 @@ def test_operations_in_flight():
                 theirs.read_until(lambda: theirs.answers() == passed, "each is answered")
                 seen.append(dict(ours.statuses + theirs.statuses))
                 check(set(seen[-1]) <= {200, 503, 504}, f"{seen[-1]}")
-            for node in followers[1:]:
-                node.signal(signal.SIGCONT)
+                for node in followers[1:]:
+                    node.signal(signal.SIGCONT)
             cluster.wait_ready()
             works(leader)
             works(followers[0])

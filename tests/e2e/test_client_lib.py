@@ -251,6 +251,8 @@ def test_revocation_is_noticed_without_a_stream():
                 reader = socket.create_connection(("127.0.0.1", node.http_port), timeout=20)
                 readers.append(reader)
                 reader.sendall(b"GET /events?schedule=other HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            for reader in readers:
+                equal(reader.recv(12), b"HTTP/1.1 200", "a reader is let in")
             wait_for(lambda: node.request("GET", "/events").status == 503, "no more may read")
             with Hold([node], "s", 600000) as hold:
                 asked = revoke(node, "s")

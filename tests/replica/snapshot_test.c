@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -306,14 +307,15 @@ static void dropped_transfer_is_cleared_away_whatever_comes_then(void **state)
 }
 
 /* All members' disks are full but for what a snapshot needs: the log lives on segments that snapshots give back. Members
- * that have just begun have two segments; `before` makes the log longer than that. With one seed in five a follower falls
- * behind the 24 entries that are kept here while it has no segment to install a snapshot with, and ends (docs/operations.md). */
+ * that have just begun have two segments; `before` makes the log longer than that. One end is allowed, which one seed in five
+ * comes to: that of a follower which fell behind the leader's log, and has no segment to install a snapshot with (docs/operations.md). */
 static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
 {
     struct cluster cluster;
     cluster_open(&cluster, n, seed);
     cluster.segment_bytes = 256 * 1024;
     cluster.snapshot_trailing = 24;
+    cluster.watch = "snapshot ";
     cluster_start_all(&cluster);
     struct node *leader = cluster_wait_leader(&cluster);
     (void)work_hard(&cluster, leader, before);
@@ -339,6 +341,10 @@ static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
     }
     cluster_run(&cluster, 3000);
     for (unsigned i = 0; i < n; i++) {
+        bool was_installing = strstr(cluster.nodes[i].watched_line, "snapshot announced") != NULL;
+        if (was_installing && strstr(cluster.nodes[i].complaint, "making the segment") != NULL) {
+            continue;
+        }
         assert_string_equal(cluster.nodes[i].complaint, "");
         assert_true(cluster.nodes[i].up);
         assert_true(node_status(&cluster.nodes[i]).last_snapshot_index > 2400);
