@@ -307,7 +307,7 @@ static void dropped_transfer_is_cleared_away_whatever_comes_then(void **state)
 }
 
 /* All members' disks are full but for what a snapshot needs: the log lives on segments that snapshots give back. Members
- * that have just begun have two segments; `before` makes the log longer than that. One end is allowed, which one seed in five
+ * that have just begun have two segments; `before` makes the log longer than that. One end is allowed, which one seed in four
  * comes to: that of a follower which fell behind the leader's log, and has no segment to install a snapshot with (docs/operations.md). */
 static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
 {
