@@ -179,7 +179,6 @@ static void batch_propose_one(struct replica *replica, struct batch *batch, cons
 {
     struct entry_commands commands = {0};
     CHECK(entry_commands_add(&commands, command));
-    commands.rules_version = raising_needed(command);
     batch_propose(replica, batch, &commands, now_ms);
     buffer_close(&commands.bytes);
 }

@@ -321,8 +321,6 @@ bool raising_allows(const struct replica *replica, const struct command *command
 bool raising_allows_wait(const struct replica *replica); /* and permits, which came with them */
 /* The version that the leader is to propose now; 0: none. */
 uint32_t raising_due(struct replica *replica);
-/* What an entry of this command needs whoever applies it to know. */
-uint32_t raising_needed(const struct command *command);
 /* Whether the rules that its commands need are in force when each is applied. A leader proposes nothing else; what a file holds,
  * or a member sends, may be anything. */
 bool raising_fits(const struct lock_table *table, const struct entry *entry);

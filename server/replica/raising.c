@@ -29,11 +29,6 @@ bool raising_allows_wait(const struct replica *replica)
     return raising_in_force(replica) >= RULES_VERSION_GROUPS;
 }
 
-uint32_t raising_needed(const struct command *command)
-{
-    return command->kind == COMMAND_RULES ? command->rules.version : rules_version_needed(command);
-}
-
 bool raising_fits(const struct lock_table *table, const struct entry *entry)
 {
     struct lock_table_counts counts;

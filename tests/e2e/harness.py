@@ -75,10 +75,10 @@ def wait_for(condition, what, seconds=20.0, pause=0.02, nodes=()):
         time.sleep(pause)
 
 
-def wait_proposed(node, n=1):
+def wait_proposed(node, n=1, seconds=20.0):
     """Until `n` operations of clients of `node` wait to be decided."""
     metric = f"baton_operations_queued {n}\n"
-    wait_for(lambda: metric in node.request("GET", "/metrics").body.decode(), f"{n} operations wait", nodes=[node])
+    wait_for(lambda: metric in node.request("GET", "/metrics").body.decode(), f"{n} operations wait", seconds, nodes=[node])
 
 
 def readable(file, seconds=0):

@@ -14,7 +14,7 @@ import time
 
 import harness
 from crowd import Crowd, allow_files
-from harness import Cluster, check, equal, free_port, post_bytes, raw_exchange, shared_cluster, unique, wait_for
+from harness import Cluster, check, equal, free_port, post_bytes, raw_exchange, shared_cluster, unique, wait_for, wait_proposed
 from peerwire import (
     APPEND_ENTRIES, HELLO, KINDS, OPERATIONS, OUTCOMES, Proxy, entry_lengths, hello_body, overhear_hello, seal, split_frame,
 )  # fmt: skip
@@ -257,7 +257,7 @@ def test_operations_in_flight():
                     node.signal(signal.SIGSTOP)
                 # The leader's own come last: they fill the room one by one, where a follower's frame is refused as a whole.
                 theirs.send([renew] * passed)
-                wait_for(lambda: Scrape(leader).get("baton_operations_queued") == passed, "they are passed on", 10)
+                wait_proposed(leader, passed, 10)
                 ours.send([renew] * own)
                 ours.read_until(lambda: ours.statuses[503] > 0, "some are refused")
                 for node in (leader, followers[0]):

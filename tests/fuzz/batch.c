@@ -8,11 +8,14 @@
 
 static void check_proposed(const struct command *command)
 {
-    const struct entry entry = {.rules_version = rules_version_newest(), .commands = command, .n_commands = 1};
+    const struct entry entry = {.rules_version = rules_version_newest()};
+    struct entry_commands commands = {0};
+    CHECK(entry_commands_add(&commands, command));
     struct buffer bytes;
     buffer_init(&bytes);
-    entry_encode(&entry, &bytes);
-    CHECK(bytes.len <= LIMIT_ENTRY_BYTES);
+    entry_encode_with(&entry, &commands, &bytes);
+    CHECK(bytes.len <= entry_overhead() + commands.bytes.len);
+    buffer_close(&commands.bytes);
     buffer_close(&bytes);
 }
 

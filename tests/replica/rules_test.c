@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "core/rules.h"
 
 static void open_with_rules(struct cluster *cluster, uint64_t seed, const uint32_t *newest, unsigned n)
 {
@@ -315,15 +316,20 @@ static void entries_name_the_rules_that_they_need(void **state)
 {
     (void)state;
     rules_steered_newest = 3;
-    const struct command commands[] = {{.kind = COMMAND_NOOP},
-                                       {.kind = COMMAND_ACQUIRE},
-                                       {.kind = COMMAND_PUT_SCHEDULE},
-                                       {.kind = COMMAND_RENEW},
-                                       {.kind = COMMAND_RULES, .rules = {.version = 3}}};
-    const uint32_t needed[] = {1, 1, 2, 1, 3};
+    const struct slice name = slice_of("job");
+    const struct command commands[] = {
+        {.kind = COMMAND_NOOP},
+        {.kind = COMMAND_ACQUIRE, .acquire = {.schedule_id = name, .holder = name, .idempotency_key = name}},
+        {.kind = COMMAND_PUT_SCHEDULE, .put_schedule = {.schedule_id = name, .policy = *rules_default_policy(1)}},
+        {.kind = COMMAND_RENEW, .renew = {.schedule_id = name}},
+        {.kind = COMMAND_RULES, .rules = {.version = 3}}};
+    const uint32_t needed[] = {1, 1, 2, 2, 3};
+    struct entry_commands so_far = {0};
     for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
-        assert_int_equal(raising_needed(&commands[i]), needed[i]);
+        assert_true(entry_commands_add(&so_far, &commands[i]));
+        assert_int_equal(so_far.rules_version, needed[i]);
     }
+    buffer_close(&so_far.bytes);
     rules_steered_newest = 1;
 }
 
