@@ -70,35 +70,74 @@ def processes():
     return set(pathlib.Path("/proc").glob("[0-9]*"))
 
 
-def is_settled(process):
-    """A process is what it will be; a node serves and is a member; a `baton run` has its command running."""
+def words_of(process):
+    return (process / "cmdline").read_text().split("\0")[:-1]
+
+
+def is_node(words):
+    return os.path.basename(words[0]) == "batond" and all(word.startswith("-") for word in words[1:2])
+
+
+def health_of(process):
+    """None, unless it is a node that serves."""
     try:
-        name, *arguments = (process / "cmdline").read_text().split("\0")
+        words = words_of(process)
+        if not words or not is_node(words):
+            return None
+        told = subprocess.run([words[0], "health", *words[1:]], cwd=os.readlink(process / "cwd"), capture_output=True, check=False)
+    except OSError:
+        return None  # it has ended
+    return json.loads(told.stdout) if told.returncode == 0 else None
+
+
+def has_started(process):
+    """A process is what it will be; a node serves; a `baton run` has its command running."""
+    try:
+        words = words_of(process)
         status = (process / "status").read_text()
-        if name == "":
+        if not words:
             return "State:\tZ" in status
-        arguments.pop()
-        if [name, *arguments] == TYPIST:
+        if words == TYPIST:
             return f"PPid:\t{os.getpid()}\n" in status
-        if os.path.basename(name) == "batond" and all(argument.startswith("-") for argument in arguments[:1]):
-            folder = os.readlink(process / "cwd")
-            told = subprocess.run([name, "health", *arguments], cwd=folder, capture_output=True, check=False)
-            health = json.loads(told.stdout) if told.returncode == 0 else {"node": "", "members": []}
-            return health["members"].count(health["node"]) == 1  # twice: its old self is still there
-        if os.path.basename(name) == "baton" and arguments[:1] == ["run"]:
+        if is_node(words):
+            return health_of(process) is not None
+        if os.path.basename(words[0]) == "baton" and words[1:2] == ["run"]:
             return (process / "task" / process.name / "children").read_text() != ""
     except OSError:
         pass  # it has ended
     return True
 
 
+def members_change():
+    """As the first node tells anybody; no page changes members behind tokens or TLS."""
+    told = subprocess.run(["curl", "-sf", "http://127.0.0.1:7420/cluster"], capture_output=True, check=False)
+    return told.returncode == 0 and json.loads(told.stdout)["change"] is not None
+
+
+def nodes_agree():
+    """Those that serve have heard the same, reach each other, and are members, once each. A follower hears of a commit a moment
+    after the client, and a change of members goes on after its answer."""
+    healths = [health for health in map(health_of, processes()) if health]
+    names = {health["node"] for health in healths}
+    missed = {reason.split()[1] for health in healths for reason in health["reasons"] if reason.startswith("member_unreachable")}
+    return (
+        len({(health["leader"], health["applied_index"]) for health in healths}) <= 1
+        and all(health["members"].count(health["node"]) == 1 for health in healths)
+        and not names & missed
+        and not (len(healths) > 1 and members_change())
+    )
+
+
 def settle(known):
-    """What was started in the background is given time, once, since a reader's next command comes later than ours."""
+    """A reader's next command comes later than ours. So what was started in the background is given time, once, and the nodes are
+    after each command."""
     end = time.monotonic() + SETTLING_SECONDS
     for process in processes() - known:
-        while time.monotonic() < end and not is_settled(process):
+        while time.monotonic() < end and not has_started(process):
             time.sleep(0.1)
         known.add(process)
+    while time.monotonic() < end and not nodes_agree():
+        time.sleep(0.05)
 
 
 def main():
