@@ -57,12 +57,15 @@
 /* Requests that wait for their answers without being suspended in the HTTP library. Past it: they are suspended, which costs four
  * system calls each. */
 #define LIMIT_HTTP_HELD          512u
-/* Hang-ups and first requests of new connections that are looked at, and calls about hang-ups and streams that are made, in
- * one turn of the loop. Past it: the rest comes in the next turn. */
+/* Hang-ups and silent connections that are looked at, idle ones that leave the HTTP library, and calls about hang-ups and streams, each
+ * in one turn of the loop. Past it: the rest comes in the next turn. */
 #define LIMIT_HTTP_CALLS         64u
 /* Waiting requests that leave the HTTP library in one turn of the loop; and as many that are answered and come back. Past
  * it: the rest follows in the next turns. */
 #define LIMIT_HTTP_MOVES         32u
+/* Plain connections that the HTTP library keeps between requests, each with the memory of one. Past it: they stay open without
+ * either, and their next request costs some system calls more. */
+#define LIMIT_HTTP_KEPT          256u
 /* Requests under way on one node: one of each connection, and the grants that are being given back. Past it: 503
  * `overloaded`. */
 #define LIMIT_REQUESTS           12000u

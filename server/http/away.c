@@ -1,4 +1,4 @@
-/* away: connections without MHD: those whose requests wait long, and new ones that haven't spoken yet.
+/* away: connections without MHD: those whose requests wait long, and those of a crowd while they are silent.
  *
  * MHD keeps what is suspended in one list, and walks all of it whenever anything is resumed, which is with nearly every
  * answer; and each of these keeps the memory that its request was read into. So a request whose owner expects a wait, and
@@ -38,41 +38,69 @@ enum error away_open(struct http_server *server, struct error_text *text)
 
 /* ---- leaving ---- */
 
-/* Moves the socket to a number of ours; false when there is none. MHD has taken what is suspended out of its epoll set, so
- * nothing of it hangs on the old number; of our own set that isn't so. */
+static bool connection_may_leave(const struct connection *connection)
+{
+    return connection->server->certificate == NULL && !connection->is_uncounted &&
+           socket_read_bytes(connection->fd) == connection->taken;
+}
+
+/* Moves the socket to a number of ours; false when there is none. It must be suspended and not watched, so that no epoll set has
+ * the old number. */
 static bool connection_take_socket(struct connection *connection)
 {
-    struct exchange *exchange = connection->exchange;
     int fd = fcntl(connection->fd, F_DUPFD_CLOEXEC, 0);
     if (fd < 0) {
         return false;
     }
-    bool was_watched = exchange->is_watched;
-    watch_end(exchange);
-    bool is_taken = dup3(connection->server->ended_fd, connection->fd, O_CLOEXEC) >= 0;
-    if (is_taken) {
-        connection->fd = fd;
-    } else {
+    if (dup3(connection->server->ended_fd, connection->fd, O_CLOEXEC) < 0) {
         (void)close(fd);
+        return false;
     }
-    if (was_watched) {
-        watch_begin(exchange);
-    }
-    return is_taken;
+    connection->fd = fd;
+    connection->hands = CONNECTION_PARTING;
+    return true;
 }
 
 static void exchange_leave(struct exchange *exchange)
 {
     struct connection *connection = exchange->connection;
-    struct MHD_Connection *mhd = exchange->mhd;
-    if (connection->server->certificate != NULL || connection->is_uncounted ||
-        socket_read_bytes(connection->fd) != connection->taken || !connection_take_socket(connection)) {
+    if (!connection_may_leave(connection)) {
         return;
     }
-    exchange->answer_end = exchange_answer_end(exchange);
-    exchange_part(exchange, EXCHANGE_AWAY);
-    connection->hands = CONNECTION_PARTING;
-    MHD_resume_connection(mhd);
+    bool was_watched = exchange->is_watched;
+    watch_end(exchange);
+    if (connection_take_socket(connection)) {
+        exchange->answer_end = exchange_answer_end(exchange);
+        exchange_part(exchange, EXCHANGE_AWAY);
+        MHD_resume_connection(connection->mhd);
+    }
+    if (was_watched) {
+        watch_begin(exchange);
+    }
+}
+
+/* MHD's manual allows suspending from its callbacks only, where no other thread has the connection. Here there is no other thread,
+ * and MHD isn't running; 0.9.75 and 1.0.1 do no more than move it between lists. */
+bool connection_leave_idle(struct connection *connection)
+{
+    CHECK(connection->hands == CONNECTION_WITH_MHD && connection->exchange == NULL && !connection->server->running);
+    if (!connection_may_leave(connection)) {
+        return false;
+    }
+    MHD_suspend_connection(connection->mhd);
+    bool is_taken = connection_take_socket(connection);
+    MHD_resume_connection(connection->mhd);
+    if (!is_taken) {
+        return false;
+    }
+    if (watch_silent(connection)) {
+        connection_move(connection, CONNECTION_IDLE);
+    } else { /* it ends, as one between requests always may; MHD's farewell frees it */
+        (void)close(connection->fd);
+        connection->hands = CONNECTION_WITH_MHD;
+        connection_move(connection, CONNECTION_BUSY);
+    }
+    return true;
 }
 
 void server_leave(struct http_server *server, uint64_t now_ms)
@@ -130,7 +158,7 @@ void connection_give(struct connection *connection)
 
 /* MHD serves all that are ready in one run, however many: ten thousand who connect first and then ask at once would stand the
  * loop still for a tenth of a second. So of a crowd it gets only who has spoken, and these in portions (watch_collect). With TLS
- * the kernel does that for us. */
+ * the kernel does that for us, for the first request. */
 void connection_welcome(struct connection *connection)
 {
     const struct http_server *server = connection->server;
@@ -194,6 +222,9 @@ void away_close(struct http_server *server)
         away_finish(connection->exchange, false);
     }
     while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_READING])) != NULL) { /* have never spoken */
+        connection_end(connection);
+    }
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_IDLE])) != NULL) {
         connection_end(connection);
     }
     (void)close(server->ended_fd);

@@ -19,7 +19,7 @@ void exchange_expect_soon(struct exchange *exchange)
 {
     CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == NULL);
     /* MHD 0.9.75 asks again only whom it has just read from, and may come to the end of chunks later than that. */
-    if (exchange->server->n_held < LIMIT_HTTP_HELD && !exchange->connection->is_uncounted) {
+    if (exchange->server->n_queued[CONNECTION_HELD] < LIMIT_HTTP_HELD && !exchange->connection->is_uncounted) {
         connection_move(exchange->connection, CONNECTION_HELD);
     }
 }
@@ -63,6 +63,7 @@ void orphan_answer(struct exchange *exchange)
 /* Behind an answer MHD may have yet to read what came meanwhile; and of what TLS has read, we see nothing. */
 bool server_may_have_work(const struct http_server *server)
 {
-    return server->n_held == 0 || server->has_completed || server->n_pending > server->n_unanswered + server->n_quiet ||
+    return server->n_queued[CONNECTION_HELD] == 0 || server->has_completed ||
+           server->n_pending > server->n_unanswered + server->n_quiet ||
            !TAILQ_EMPTY(&server->queues[CONNECTION_READING]) || server->certificate != NULL;
 }

@@ -1,6 +1,6 @@
 /* server: what the files of this room share.
  *
- * A connection is a client's socket, which MHD has but while a request waits long, or before one of a crowd has spoken (away.c);
+ * A connection is a client's socket, which MHD has but while a request waits long, or while one of a crowd is silent (away.c);
  * it carries one exchange at a time. Time limits hang on connections, because a client that is slow before its request line is complete
  * has no exchange yet. A connection is in exactly one place:
  *
@@ -14,6 +14,7 @@
  *
  * Like `patient` there is `held`, where the owner expects to answer soon (held.c). Whether more bytes were here is asked after a
  * moment of `resting` behind the answer: a client that keeps asking has its next request here before, and saves a system call.
+ * When many are `waiting` already it is `idle` in place of that, away from MHD, until its first bytes.
  *
  * With TLS there is `greeting` in front of `reading`, until the first request line: a handshake costs more than most requests,
  * and all of a turn's are computed in it, so that few are begun in one, and few are under way (server_make_room).
@@ -45,6 +46,7 @@ enum connection_place {
     CONNECTION_ENDING,
     CONNECTION_RESTING,
     CONNECTION_WAITING,
+    CONNECTION_IDLE,
     CONNECTION_HELD,
     CONNECTION_PATIENT,
     CONNECTION_RETURNING,
@@ -66,9 +68,10 @@ struct connection {
     uint64_t taken;       /* bytes of all whole requests so far … */
     bool is_uncounted;    /* … but for one whose length isn't known */
     struct http_server *server;
-    struct exchange *exchange; /* owned; NULL between requests */
-    struct drain *drain;       /* takes over when MHD closes; NULL but after a refused upload */
-    int fd;                    /* closed by who has it in hands */
+    struct MHD_Connection *mhd; /* while MHD has it */
+    struct exchange *exchange;  /* owned; NULL between requests */
+    struct drain *drain;        /* takes over when MHD closes; NULL but after a refused upload */
+    int fd;                     /* closed by who has it in hands */
 };
 TAILQ_HEAD(connection_queue, connection);
 
@@ -153,12 +156,11 @@ struct http_server {
     uint64_t accept_resume_ms;
     uint64_t accept_said_ms; /* when the log was told last; 0: never */
     size_t n_connections;
-    size_t n_greeting;   /* of these */
-    size_t n_held;       /* likewise */
-    size_t n_pending;    /* exchanges that `request` was called for and that haven't ended */
-    size_t n_unanswered; /* of these, the ones without an answer */
-    size_t n_open;       /* of these, streams that may be written to */
-    size_t n_quiet;      /* of these, the ones with nothing to send */
+    size_t n_queued[CONNECTION_QUEUES]; /* of these, in each place */
+    size_t n_pending;                   /* exchanges that `request` was called for and that haven't ended */
+    size_t n_unanswered;                /* of these, the ones without an answer */
+    size_t n_open;                      /* of these, streams that may be written to */
+    size_t n_quiet;                     /* of these, the ones with nothing to send */
     TAILQ_HEAD(, exchange) calls;
     struct connection_queue queues[CONNECTION_QUEUES];
     TAILQ_HEAD(, drain) drains; /* that read, in the order of their deadlines */
@@ -194,7 +196,9 @@ void away_close(struct http_server *server);                    /* sends what is
 void server_leave(struct http_server *server, uint64_t now_ms); /* those that have waited for a while */
 void server_return(struct http_server *server);                 /* those that are answered */
 void connection_welcome(struct connection *connection);         /* it was just accepted */
-void connection_give(struct connection *connection);            /* to MHD; freed when that fails */
+/* From `resting` to `idle`; MHD must run next. False: it has to stay. */
+bool connection_leave_idle(struct connection *connection);
+void connection_give(struct connection *connection); /* to MHD; freed when that fails */
 void away_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                  struct slice body);
 

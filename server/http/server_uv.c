@@ -55,8 +55,7 @@ static void connection_leave(struct connection *connection)
 {
     if (connection->place != CONNECTION_BUSY) {
         TAILQ_REMOVE(&connection->server->queues[connection->place], connection, entry);
-        connection->server->n_greeting -= connection->place == CONNECTION_GREETING;
-        connection->server->n_held -= connection->place == CONNECTION_HELD;
+        connection->server->n_queued[connection->place]--;
     }
 }
 
@@ -65,6 +64,8 @@ static uint64_t place_time_ms(const struct http_server *server, enum connection_
     switch (place) {
     case CONNECTION_WAITING:
         return server->options.request_timeout_ms / LOOKS_PER_TIMEOUT + 1;
+    case CONNECTION_IDLE:
+        return server_idle_s(server) * 1000ull;
     case CONNECTION_RESTING:
     case CONNECTION_HELD:
         return server->options.request_timeout_ms / MOMENTS_PER_TIMEOUT;
@@ -86,8 +87,7 @@ static void connection_enter(struct connection *connection, enum connection_plac
     }
     connection->deadline_ms = server_now_ms(server) + place_time_ms(server, place);
     TAILQ_INSERT_TAIL(&server->queues[place], connection, entry);
-    server->n_greeting += place == CONNECTION_GREETING;
-    server->n_held += place == CONNECTION_HELD;
+    server->n_queued[place]++;
 }
 
 void connection_move(struct connection *connection, enum connection_place place)
@@ -127,6 +127,7 @@ static void connection_close(void **context)
 {
     struct connection *connection = *context;
     *context = NULL;
+    connection->mhd = NULL;
     if (connection->hands == CONNECTION_PARTING) {
         connection->hands = CONNECTION_AWAY;
         return;
@@ -143,10 +144,10 @@ static void connection_close(void **context)
 static void server_notify_connection(void *cls, struct MHD_Connection *mhd, void **context,
                                      enum MHD_ConnectionNotificationCode code)
 {
-    (void)mhd;
     struct http_server *server = cls;
     if (code == MHD_CONNECTION_NOTIFY_STARTED) {
         CHECK(server->given != NULL);
+        server->given->mhd = mhd;
         *context = server->given;
         server->given = NULL;
     } else {
@@ -154,7 +155,7 @@ static void server_notify_connection(void *cls, struct MHD_Connection *mhd, void
     }
 }
 
-/* Shuts down the sockets of those whose time to finish a request, or to take the rest of an answer, is over; who has them
+/* Shuts down the sockets of those whose time to begin or finish a request, or to take the rest of an answer, is over; who has them
  * sees it and closes them. */
 static void server_expire_late(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
@@ -165,16 +166,25 @@ static void server_expire_late(struct http_server *server, enum connection_place
     }
 }
 
+/* As many may leave in a turn as may come back in one. */
 static void server_look_at(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
+    unsigned n_left = 0;
     struct connection *connection;
-    while ((connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
-        bool has_begun = connection_has_begun(connection);
-        /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
-        if (has_begun && socket_is_gone(connection->fd)) {
-            (void)shutdown(connection->fd, SHUT_RD);
+    while (n_left < LIMIT_HTTP_CALLS && (connection = TAILQ_FIRST(&server->queues[place])) != NULL &&
+           connection->deadline_ms <= now_ms) {
+        bool is_crowd = place == CONNECTION_RESTING && server->n_queued[CONNECTION_WAITING] >= LIMIT_HTTP_KEPT;
+        if (connection_has_begun(connection)) {
+            /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
+            if (socket_is_gone(connection->fd)) {
+                (void)shutdown(connection->fd, SHUT_RD);
+            }
+            connection_move(connection, CONNECTION_READING);
+        } else if (is_crowd && connection_leave_idle(connection)) {
+            n_left++;
+        } else {
+            connection_move(connection, CONNECTION_WAITING);
         }
-        connection_move(connection, has_begun ? CONNECTION_READING : CONNECTION_WAITING);
     }
 }
 
@@ -184,6 +194,7 @@ static void server_expire(struct http_server *server)
     server_expire_late(server, CONNECTION_GREETING, now_ms);
     server_expire_late(server, CONNECTION_READING, now_ms);
     server_expire_late(server, CONNECTION_ENDING, now_ms);
+    server_expire_late(server, CONNECTION_IDLE, now_ms);
     server_look_at(server, CONNECTION_RESTING, now_ms);
     server_look_at(server, CONNECTION_WAITING, now_ms);
     server_end_holds(server, now_ms);
@@ -257,7 +268,7 @@ static void server_make_room(struct http_server *server)
 {
     uint64_t now_ms = server_now_ms(server);
     struct connection *oldest = TAILQ_FIRST(&server->queues[CONNECTION_GREETING]);
-    if (server->n_greeting < LIMIT_HTTP_SILENT || !socket_is_readable(server->listen_fd)) {
+    if (server->n_queued[CONNECTION_GREETING] < LIMIT_HTTP_SILENT || !socket_is_readable(server->listen_fd)) {
         return;
     }
     if (now_ms + server->options.request_timeout_ms >= oldest->deadline_ms + GREETING_MS) {
@@ -309,7 +320,8 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     if (!server_may_have_work(server) || MHD_get_timeout(server->daemon, &mhd_ms) != MHD_YES) {
         return left_ms;
     }
-    if (server->n_held > 0) { /* it may have none: to believe it would be to spin until the answers are there */
+    if (server->n_queued[CONNECTION_HELD] >
+        0) { /* it may have none: to believe it would be to spin until the answers are there */
         mhd_ms = 1;
     }
     return mhd_ms < left_ms ? mhd_ms : left_ms;

@@ -6,8 +6,8 @@
  * that sends its next request early wakes nobody. Events are level-triggered: a hang-up before the watch began shows up
  * in it at once, and what one turn doesn't collect the next one does.
  *
- * The rest of an answer that MHD doesn't send (away.c) waits here for room in its socket, and for nothing else; a new
- * connection of a crowd waits for its first bytes.
+ * The rest of an answer that MHD doesn't send (away.c) waits here for room in its socket, and for nothing else; a
+ * connection of a crowd waits for the first bytes of a request.
  *
  * A set knows a socket by its open file, not by its number, and a drain may keep that open after MHD closed its number:
  * so each socket is taken out before its exchange ends or gets another number, always. An event carries its connection,
@@ -88,6 +88,18 @@ bool watch_silent(struct connection *connection)
     return watch_add(connection, EPOLLIN);
 }
 
+static void watch_end_silence(struct connection *connection)
+{
+    if (connection->hands == CONNECTION_PARTING) {
+        return; /* it is reported again */
+    }
+    watch_remove(connection);
+    if (connection->place == CONNECTION_IDLE) {
+        connection_move(connection, CONNECTION_READING);
+    }
+    connection_give(connection);
+}
+
 void watch_collect(struct http_server *server)
 {
     if (!server->hung_up) {
@@ -100,8 +112,7 @@ void watch_collect(struct http_server *server)
         struct connection *connection = events[i].data.ptr;
         struct exchange *exchange = connection->exchange;
         if (exchange == NULL) {
-            watch_remove(connection);
-            connection_give(connection);
+            watch_end_silence(connection);
             continue;
         }
         watch_end(exchange);

@@ -54,6 +54,9 @@ def measure(rounds, seconds, peers, against):
         for name, value in figures.items():
             results[case][name].append(round(value, 4))
 
+    for _ in range(rounds - 1):  # a start of its own for each; the last is that of the cluster that is compared
+        note("baton, leader, idle", {"rss_mb": resident(systems.Baton().by_role()["leader"]) / 1e6})
+        harness.kill_everything()
     running = [systems.Baton(), *([systems.Baton("baton before", against)] if against else []),
                *(systems.start_peers() if peers else []), systems.Empty()]  # fmt: skip
     rows = [(system, row) for system in running for row in system.protocols]

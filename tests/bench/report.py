@@ -11,7 +11,7 @@ SCENES = {"expiry": "100,000 locks expire in a second", "waiters": "10,000 wait 
           "everything": "load, snapshot, handshakes, dashboards, readers"}  # fmt: skip
 TURNS = {"turns": "turns", "p999_ms": "p99.9 ms, at most", "longest_ms": "longest ms, at most", "longest_cpu_ms": "… of CPU time",
          "long": "turns of 5 ms and more", "long_by_cpu": "… of CPU time", "stolen_ms": "steal time, ms", "snapshots": "snapshots",
-         "per_s": "requests/s"}  # fmt: skip
+         "rss_mb": "RSS after it, MB", "per_s": "requests/s", "handshakes_per_s": "handshakes/s"}  # fmt: skip
 
 
 def number(value):

@@ -12,6 +12,7 @@ import systems
 from crowd import Crowd, allow_files
 from growth import HOUR_MS, hold
 from harness import STARTED, Cluster, check, equal, post_bytes, wait_for
+from test_bounds import resident
 from test_metrics import Scrape
 from test_tls import Authority, certificate_of
 
@@ -54,7 +55,7 @@ class Turns:
         beyond = sorted((int(wall_us) / 1000 for wall_us, _ in told), reverse=True)[int(turns / 1000) :]
         return {"turns": turns, "p999_ms": beyond[0] if beyond else quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
                 "long": len(told), "long_by_cpu": sum(int(cpu_us) >= TOLD_US for _, cpu_us in told),
-                "stolen_ms": stolen_ms() - self.stolen_ms, "snapshots": log.count("snapshot taken")}  # fmt: skip
+                "stolen_ms": stolen_ms() - self.stolen_ms, "snapshots": log.count("snapshot taken"), "rss_mb": resident(self.node) / 1e6}  # fmt: skip
 
 
 def expiry(rounds):
@@ -107,9 +108,9 @@ def connect(node):
     return http.client.HTTPSConnection("127.0.0.1", node.http_port, context=node.tls, timeout=30)
 
 
-def shake_hands(node, ending):
+def shake_hands(node, ending, shaken):
     while not ending.wait(0.01):
-        certificate_of(node)
+        shaken.append(certificate_of(node))
 
 
 def watch_dashboard(node, ending):
@@ -139,19 +140,21 @@ def everything(rounds):
         cluster.stop()
         Authority().guard(cluster)
         leader = cluster.start().leader()
-        ending, reached = threading.Event(), []
+        ending, reached, shaken = threading.Event(), [], []
 
         def load(seconds=2):
             reached.append(systems.load("baton", leader.http_port, 64, seconds, rate=5000, tls=True)["per_s"])
 
         with concurrent.futures.ThreadPoolExecutor(9) as pool:
-            others = [pool.submit(other, leader, ending) for other in [shake_hands] + 4 * [watch_dashboard, read_events]]
+            others = [pool.submit(other, leader, ending) for other in 4 * [watch_dashboard, read_events]]
+            others.append(pool.submit(shake_hands, leader, ending, shaken))
             try:
                 for _ in range(rounds):
-                    turns = Turns(leader)
+                    turns, began = Turns(leader), time.monotonic()
                     wait_for(lambda: load() or "snapshot taken" in leader.log[turns.logged :], "a snapshot is taken", 300)
                     load()
-                    yield turns.end() | {"per_s": statistics.median(reached)}
+                    yield turns.end() | {"per_s": statistics.median(reached), "handshakes_per_s": len(shaken) / (time.monotonic() - began)}
+                    shaken.clear()
                     reached.clear()
             finally:
                 ending.set()

@@ -1,0 +1,167 @@
+/* Most connections of a crowd leave libmicrohttpd between their requests, and their clients can't tell. */
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "harness.h"
+#include "http/server.h"
+
+#define GET "GET / HTTP/1.1\r\nHost: h\r\n\r\n"
+
+#define CROWD (LIMIT_HTTP_KEPT + 4 * LIMIT_HTTP_CALLS)
+
+static struct harness harness;
+static struct client clients[CROWD];
+static struct client last; /* comes when there is a crowd already */
+
+static size_t count_with_library(void)
+{
+    return MHD_get_daemon_info(harness.server->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections;
+}
+
+static void wait_until_rested(void)
+{
+    WAIT_FOR(&harness, http_pending(harness.server) == 0 && TAILQ_EMPTY(&harness.server->queues[CONNECTION_RESTING]));
+}
+
+static void ask(struct client *client, const char *text)
+{
+    size_t before = client_answers(client);
+    client_send(client, text);
+    WAIT_FOR(&harness, client_answers(client) == before + 1);
+    assert_int_equal(client_status(client, before), 200);
+}
+
+static int setup(void **state)
+{
+    (void)state;
+    harness_open(&harness, &(struct http_options){.connections = CROWD + 1, .request_timeout_ms = 5000});
+    for (size_t i = 0; i < CROWD; i++) {
+        client_open(&clients[i], &harness);
+        client_send(&clients[i], GET);
+    }
+    WAIT_FOR(&harness, harness.requests == CROWD);
+    wait_until_rested();
+    client_open(&last, &harness);
+    ask(&last, GET);
+    wait_until_rested();
+    return 0;
+}
+
+/* The server ends while they are connected. */
+static int teardown(void **state)
+{
+    (void)state;
+    harness_begin_close(&harness);
+    WAIT_FOR(&harness, harness.closed);
+    for (size_t i = 0; i < CROWD; i++) {
+        WAIT_FOR(&harness, client_ended(&clients[i]));
+        client_close(&clients[i]);
+    }
+    client_close(&last);
+    harness_close(&harness);
+    return 0;
+}
+
+static void a_crowd_that_asks_again_is_served_in_portions(void **state)
+{
+    (void)state;
+    for (size_t round = 2; round <= 4; round++) {
+        const size_t all = harness.requests + CROWD;
+        for (size_t i = 0; i < CROWD; i++) {
+            assert_int_equal(write(clients[i].fd, GET, sizeof GET - 1), sizeof GET - 1);
+        }
+        for (size_t before = harness.requests; before < all; before = harness.requests) {
+            harness_turn(&harness);
+            assert_in_range(harness.requests - before, 0, LIMIT_HTTP_KEPT + LIMIT_HTTP_CALLS);
+        }
+        for (size_t i = 0; i < CROWD; i++) {
+            WAIT_FOR(&harness, client_answers(&clients[i]) == round);
+        }
+        wait_until_rested();
+        assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT);
+        assert_int_equal(http_connections(harness.server), CROWD + 1);
+    }
+}
+
+static void what_came_behind_a_request_is_not_lost(void **state)
+{
+    (void)state;
+    ask(&last, GET "GE");
+    wait_until_rested();
+    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT + 1);
+    ask(&last, "T / HTTP/1.1\r\nHost: h\r\n\r\n");
+    wait_until_rested();
+    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT);
+}
+
+static void who_begins_a_request_has_to_finish_it(void **state)
+{
+    (void)state;
+    client_send(&last, "GE");
+    WAIT_FOR(&harness, client_ended(&last));
+    assert_false(client_ended(&clients[CROWD - 1]));
+}
+
+static void who_hangs_up_is_forgotten(void **state)
+{
+    (void)state;
+    client_send(&last, GET);
+    assert_int_equal(shutdown(last.fd, SHUT_WR), 0);
+    for (size_t i = 0; i < CROWD; i++) {
+        assert_int_equal(shutdown(clients[i].fd, SHUT_WR), 0);
+    }
+    WAIT_FOR(&harness, http_connections(harness.server) == 0 && client_answers(&last) == 2);
+}
+
+static void who_stays_idle_is_closed(void **state)
+{
+    (void)state;
+    struct connection *connection;
+    TAILQ_FOREACH(connection, &harness.server->queues[CONNECTION_IDLE], entry)
+    {
+        const uint64_t idle_ms = LIMIT_HTTP_IDLE_S * 1000ull;
+        assert_in_range(connection->deadline_ms - uv_now(&harness.loop), idle_ms / 2, idle_ms);
+        connection->deadline_ms -= idle_ms;
+    }
+    server_wake(harness.server);
+    WAIT_FOR(&harness, client_ended(&last) && http_connections(harness.server) == LIMIT_HTTP_KEPT);
+}
+
+static void without_descriptors_it_stays(void **state)
+{
+    (void)state;
+    struct rlimit limit;
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){.rlim_cur = 3, .rlim_max = limit.rlim_max}), 0);
+    ask(&last, GET);
+    wait_until_rested();
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT + 1);
+    ask(&last, GET);
+}
+
+static void a_server_that_quiesces_answers_once_more(void **state)
+{
+    (void)state;
+    http_quiesce(harness.server);
+    ask(&last, GET);
+    assert_true(client_has_header(&last, 1, "Connection: close"));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void)
+{
+    harness_allow_descriptors(2 * CROWD + 200);
+    const struct CMUnitTest tests[] = {
+        TEST(a_crowd_that_asks_again_is_served_in_portions),
+        TEST(what_came_behind_a_request_is_not_lost),
+        TEST(who_begins_a_request_has_to_finish_it),
+        TEST(who_hangs_up_is_forgotten),
+        TEST(who_stays_idle_is_closed),
+        TEST(without_descriptors_it_stays),
+        TEST(a_server_that_quiesces_answers_once_more),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
