@@ -84,7 +84,7 @@ static void exchange_leave(struct exchange *exchange)
 bool connection_leave_idle(struct connection *connection)
 {
     CHECK(connection->hands == CONNECTION_WITH_MHD && connection->exchange == NULL && !connection->server->running);
-    if (!connection_may_leave(connection)) {
+    if (connection->may_be_shut || !connection_may_leave(connection)) {
         return false;
     }
     MHD_suspend_connection(connection->mhd);

@@ -160,11 +160,11 @@ void exchange_completed(void *cls, struct MHD_Connection *mhd, void **context, e
 {
     (void)cls;
     (void)mhd;
-    (void)code;
     struct exchange *exchange = *context;
     *context = NULL;
     if (exchange != NULL && exchange->mhd != NULL) { /* else it has left */
         struct connection *connection = exchange->connection;
+        connection->may_be_shut = exchange->stream != NULL || code != MHD_REQUEST_TERMINATED_COMPLETED_OK;
         if (exchange->stream != NULL) {
             stream_completed(exchange);
         }

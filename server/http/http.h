@@ -65,6 +65,8 @@ int64_t http_certificate_expiry_s(const struct http_server *server);
 uint16_t http_port(const struct http_server *server); /* what port 0 became */
 /* Not from inside `request`. Accepts no more connections; exchanges under way go on, and their connections close after their answers. */
 void http_quiesce(struct http_server *server);
+/* Exchanges are pending, or something has arrived that wasn't looked at yet: who closes now cuts requests off. */
+bool http_is_busy(const struct http_server *server);
 size_t http_pending(const struct http_server *server);     /* exchanges unanswered or being sent */
 size_t http_connections(const struct http_server *server); /* one whose client has gone counts until it is answered */
 /* Not from inside `request`. Every exchange must have been answered before, and every stream ended. What clients

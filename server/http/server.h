@@ -67,6 +67,7 @@ struct connection {
     uint64_t deadline_ms; /* of its place, in the loop's time */
     uint64_t taken;       /* bytes of all whole requests so far … */
     bool is_uncounted;    /* … but for one whose length isn't known */
+    bool may_be_shut;     /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
     struct http_server *server;
     struct MHD_Connection *mhd; /* while MHD has it */
     struct exchange *exchange;  /* owned; NULL between requests */

@@ -166,13 +166,14 @@ static void server_expire_late(struct http_server *server, enum connection_place
     }
 }
 
-/* As many may leave in a turn as may come back in one. */
+/* As many may leave in a turn as may come back in one. Each has two descriptors until MHD has run, and all but one take the second
+ * from the share of connections. */
 static void server_look_at(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
     unsigned n_left = 0;
     struct connection *connection;
-    while (n_left < LIMIT_HTTP_CALLS && (connection = TAILQ_FIRST(&server->queues[place])) != NULL &&
-           connection->deadline_ms <= now_ms) {
+    while (n_left < LIMIT_HTTP_CALLS && (n_left == 0 || server->n_connections + n_left < server->options.connections) &&
+           (connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
         bool is_crowd = place == CONNECTION_RESTING && server->n_queued[CONNECTION_WAITING] >= LIMIT_HTTP_KEPT;
         if (connection_has_begun(connection)) {
             /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
@@ -522,6 +523,12 @@ int64_t http_certificate_expiry_s(const struct http_server *server)
 uint16_t http_port(const struct http_server *server)
 {
     return server->port;
+}
+
+bool http_is_busy(const struct http_server *server)
+{
+    return server->n_pending > 0 || socket_is_readable(server->watch_fd) ||
+           socket_is_readable(MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
 }
 
 size_t http_pending(const struct http_server *server)

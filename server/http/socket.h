@@ -19,7 +19,7 @@ enum error listen_open(const char *host, uint16_t port, int *fd, uint16_t *bound
 void socket_peer_address(int fd, uint8_t address[16]);
 /* True when the other side has closed or reset, even behind bytes that nobody has read yet. */
 bool socket_is_gone(int fd);
-bool socket_is_readable(int fd); /* of a listening one: somebody waits to be accepted */
+bool socket_is_readable(int fd); /* of a listening one: somebody waits to be accepted; of an epoll set: it has events */
 /* All bytes that it has ever received; 0 when the kernel doesn't say. */
 uint64_t socket_received_bytes(int fd);
 /* Of these, the ones that were read. A few too many when more are just coming, or the other side has closed. */

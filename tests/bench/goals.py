@@ -2,8 +2,11 @@
 of the loop's turns, the worst round."""
 
 import collections
+import itertools
 import operator
 import statistics
+
+from compare import CONNECTIONS
 
 
 class Goal(collections.namedtuple("Goal", "what relation bound values judged", defaults=[statistics.median])):
@@ -17,22 +20,22 @@ def ratios(above, below):
 
 
 def against_etcd(results):
-    """Each goal twice: against the version and protocol that make it hardest, which is the claim, and against the hardest gateway."""
+    """Each goal twice: against the version and protocol that make it hardest, which is the claim, and against the hardest gateway. One
+    that names no load is judged at the hardest."""
     etcds = sorted({case.split(", ")[0] for case in results if case.startswith("etcd")})
-    wanted = [(f"requests/s at {load}, baton ÷ {{}}", bound, load, "per_s") for load, bound in ((1, 5), (16, 10), (64, 11), (256, 14))]
-    wanted += [("p99 at 64, {} ÷ baton", 10, 64, "p99_ms"), ("leader's CPU a request at 64, {} ÷ baton", 14, 64, "leader_cpu_us"),
-               ("RSS at 256, {} ÷ baton", 2, 256, "rss_mb")]  # fmt: skip
-    for what, bound, load, figure in wanted if etcds else []:
-        ours = results[f"baton, leader, {load}"][figure]
+    wanted = [("requests/s at {}, baton ÷ {}", bound, [load], "per_s") for load, bound in zip(CONNECTIONS, (5, 10, 11, 14))]
+    wanted += [("p99 at {}, {} ÷ baton", 10, [64], "p99_ms"), ("leader's CPU a request at {}, {} ÷ baton", 14, CONNECTIONS, "leader_cpu_us"),
+               ("RSS at {}, {} ÷ baton", 2, CONNECTIONS, "rss_mb")]  # fmt: skip
+    for what, bound, loads, figure in wanted if etcds else []:
         leads = {}
-        for etcd in etcds:
-            theirs = results[f"{etcd}, leader, {load}"][figure]
-            leads[etcd] = ratios(ours, theirs) if figure == "per_s" else ratios(theirs, ours)
-        hardest_first = sorted(etcds, key=lambda etcd: statistics.median(leads[etcd]))
-        yield Goal(what.format(hardest_first[0]), "≥", bound, leads[hardest_first[0]])
-        gateway = next(etcd for etcd in hardest_first if etcd.endswith("JSON"))
+        for load, etcd in itertools.product(loads, etcds):
+            ours, theirs = (results[f"{row}, leader, {load}"][figure] for row in ("baton", etcd))
+            leads[load, etcd] = ratios(ours, theirs) if figure == "per_s" else ratios(theirs, ours)
+        hardest_first = sorted(leads, key=lambda case: statistics.median(leads[case]))
+        yield Goal(what.format(*hardest_first[0]), "≥", bound, leads[hardest_first[0]])
+        gateway = next(case for case in hardest_first if case[1].endswith("JSON"))
         if gateway != hardest_first[0]:
-            yield Goal(f"… with {gateway}", "≥", bound, leads[gateway])
+            yield Goal("… at {} with {}".format(*gateway), "≥", bound, leads[gateway])
 
 
 def of_comparison(results):
@@ -42,7 +45,7 @@ def of_comparison(results):
     yield from against_etcd(results)
     yield Goal("p50 at 1 ÷ the second of three durable writes", "≤", 1.5, ratios(ours("leader", 1, "p50_ms"), results["disk, probe, 3"]["p50_ms"]))
     yield Goal("requests/s at 256 ÷ the empty answer's", "≥", 0.5, ratios(ours("leader", 256, "per_s"), results["empty answer, leader, 256"]["per_s"]))
-    for load in (1, 16, 64, 256):
+    for load in CONNECTIONS:
         yield Goal(f"requests/s at {load}, to a follower ÷ to the leader", "≥", 0.7, ratios(ours("follower", load, "per_s"), ours("leader", load, "per_s")))
     yield Goal("p50 at 1, to a follower − to the leader, ms", "≤", 0.15, list(map(operator.sub, ours("follower", 1, "p50_ms"), ours("leader", 1, "p50_ms"))))
     yield Goal("RSS idle, MB", "≤", 12, ours("leader", "idle", "rss_mb"))
@@ -53,6 +56,7 @@ def of_growth(results):
         costs = [held[kind] for held in results["held"].values()]
         yield Goal(what, "≤", 1.15, [max(costs) / min(costs)])
     yield Goal("bytes of a lock beyond its strings: RSS with 10⁶ held", "≤", 160, [list(results["held"].values())[-1]["process_bytes"]])
+    yield Goal("… with 10⁵", "≤", 160, [results["held"]["100000"]["process_bytes"]])
     yield Goal("… the table alone, without log and events, with 130,000", "≤", 160, [results["table_bytes"]])
     yield Goal("1,000 renewals in a batch ÷ a single one", "≤", 3, ratios(results["renewals"]["batch_ms"], results["renewals"]["single_ms"]))
 
@@ -61,6 +65,7 @@ def of_stalls(results):
     yield Goal("longest turn while 100,000 locks expire in a second, ms", "≤", 10, results["expiry"]["longest_ms"], max)
     yield Goal("longest turn with 10,000 waiters on one lock, ms", "≤", 10, results["waiters"]["longest_ms"], max)
     yield Goal("… on kept connections", "≤", 10, results["kept_waiters"]["longest_ms"], max)
+    yield Goal("… on kept connections with TLS", "≤", 10, results["tls_waiters"]["longest_ms"], max)
     yield Goal("p99.9 of turns with snapshot, handshakes, dashboards, readers, ms", "≤", 5, results["everything"]["p999_ms"], max)
 
 

@@ -8,9 +8,10 @@ from compare import CONNECTIONS, OPEN
 FIGURES = {"per_s": "requests/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms", "leader_cpu_us": "leader CPU µs", "follower_cpu_us": "follower CPU µs",
            "flushes": "flushes", "rss_mb": "RSS MB"}  # fmt: skip
 SCENES = {"expiry": "100,000 locks expire in a second", "waiters": "10,000 wait for one lock", "kept_waiters": "… on kept connections",
-          "everything": "load, snapshot, handshakes, dashboards, readers"}  # fmt: skip
+          "tls_waiters": "… with TLS", "everything": "load, snapshot, handshakes, dashboards, readers"}  # fmt: skip
 TURNS = {"turns": "turns", "p999_ms": "p99.9 ms, at most", "longest_ms": "longest ms, at most", "longest_cpu_ms": "… of CPU time",
-         "long": "turns of 5 ms and more", "long_by_cpu": "… of CPU time", "stolen_ms": "steal time, ms", "snapshots": "snapshots",
+         "long": "turns of 5 ms and more", "long_by_cpu": "… of CPU time", "long_in_pauses": "… while a processor stood still",
+         "ended_in_s": "first to last expiry, s", "stolen_ms": "steal time, ms", "snapshots": "snapshots",
          "rss_mb": "RSS after it, MB", "per_s": "requests/s", "handshakes_per_s": "handshakes/s"}  # fmt: skip
 
 
@@ -65,6 +66,8 @@ def of_profile(results):
     for whose in ("machine", "leader"):
         yield table(f"Percent of the {whose}'s CPU time", ["", *next(iter(results.values()))[whose]],
                     ([load, *map(str, shares[whose].values())] for load, shares in results.items()))  # fmt: skip
+    yield table("A processor stood still for 3 ms and more", ["", "times a second", "ms"],
+                ([load, number(shares["pauses_per_s"]), spread(shares["pauses_ms"])] for load, shares in results.items() if "pauses_ms" in shares))  # fmt: skip
 
 
 def text(results):

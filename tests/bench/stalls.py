@@ -1,7 +1,9 @@
 """How long the leader's loop stands still while much happens at once, by its own baton_loop_stall_seconds."""
 
 import concurrent.futures
+import datetime
 import http.client
+import itertools
 import os
 import re
 import statistics
@@ -15,11 +17,14 @@ from harness import STARTED, Cluster, check, equal, post_bytes, wait_for
 from test_bounds import resident
 from test_metrics import Scrape
 from test_tls import Authority, certificate_of
+from witness import Witness
 
 TELLING = ["--log-level", "debug"]  # of each turn of 5 ms and more, with its CPU time
 TOLD_US = 5000
 LOCKS = 100000
 WAITERS = 10000
+SOURCES = itertools.cycle(range(1, 251))
+HEALTH = b"GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n"
 DASHBOARD = ("/health", "/cluster", "/locks?limit=50", "/freezes?limit=100", "/schedules?limit=50&consistency=stale")
 
 
@@ -35,10 +40,18 @@ class Turns:
     def __init__(self, node):
         self.node, self.logged = node, len(node.log)
         self.before, self.stolen_ms = self.buckets(), stolen_ms()
+        self.witness = Witness()
 
     def buckets(self):
         values = Scrape(self.node).values.items()
         return {float(labels[0][1]) * 1000: count for (name, labels), count in values if name == "baton_loop_stall_seconds_bucket"}
+
+    def witnessed(self, log):
+        pauses = [pause for processor in self.witness.end() for pause in processor]
+        told = re.findall(r"time=(\S+) .*the loop stood still.* wall_us=(\d+)", log)
+        turns = [(datetime.datetime.fromisoformat(ended).timestamp(), int(wall_us) / 1e6) for ended, wall_us in told]
+        paused = sum(any(began < end and ended > end - took for began, ended in pauses) for end, took in turns)
+        return {"long_in_pauses": paused} if self.witness.is_there else {}
 
     def end(self):
         """Times are upper bounds of the histogram's classes, unless the log has them."""
@@ -53,7 +66,7 @@ class Turns:
         told = re.findall(r"the loop stood still.* wall_us=(\d+) cpu_us=(\d+)", log)
         longest_ms, longest_cpu_ms = (max((int(turn[i]) / 1000 for turn in told), default=quantile_ms(1)) for i in (0, 1))
         beyond = sorted((int(wall_us) / 1000 for wall_us, _ in told), reverse=True)[int(turns / 1000) :]
-        return {"turns": turns, "p999_ms": beyond[0] if beyond else quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
+        return self.witnessed(log) | {"turns": turns, "p999_ms": beyond[0] if beyond else quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
                 "long": len(told), "long_by_cpu": sum(int(cpu_us) >= TOLD_US for _, cpu_us in told),
                 "stolen_ms": stolen_ms() - self.stolen_ms, "snapshots": log.count("snapshot taken"), "rss_mb": resident(self.node) / 1e6}  # fmt: skip
 
@@ -63,20 +76,29 @@ def expiry(rounds):
     rounds = min(rounds, 10)  # a million locks
     with Cluster(flags=TELLING) as cluster:
         leader = cluster.start().leader()
+
+        def expired():
+            return Scrape(leader).get("baton_lock_expirations_total")
+
         first = time.monotonic() + 35 + 6 * rounds
         ends = [first + 5 * number for number in range(rounds)]
         hold(leader, range(rounds * LOCKS), lambda i: int((ends[i // LOCKS] - time.monotonic()) * 1000) + i % 1000)
         for number, end in enumerate(ends):
             time.sleep(max(0, end - 0.5 - time.monotonic()))
             turns = Turns(leader)
-            wait_for(lambda: Scrape(leader).get("baton_lock_expirations_total") >= (number + 1) * LOCKS, "they have ended", 60, pause=2)
-            yield turns.end()
+            equal(expired(), number * LOCKS, "locks that have ended before their second")
+            wait_for(lambda: expired() > number * LOCKS, "the first has ended", 60, pause=0.1)
+            began = time.monotonic()
+            wait_for(lambda: expired() >= (number + 1) * LOCKS, "they have ended", 60, pause=0.1)
+            yield {"ended_in_s": time.monotonic() - began} | turns.end()
 
 
-def waiters(rounds, kept=False):
+def waiters(rounds, first=None, tls=False):
     """They come, the lock goes from hand to hand a hundred times, and the rest hangs up."""
     allow_files(WAITERS + 2000)
     with Cluster(flags=TELLING) as cluster:
+        if tls:
+            Authority().guard(cluster)
         leader = cluster.start().leader()
 
         def until_waiting(n):
@@ -85,10 +107,10 @@ def waiters(rounds, kept=False):
         for number in range(rounds):
             name = f"wanted-{number}"
             leader.acquire(name)
-            turns = Turns(leader)
-            with Crowd(leader.http_port, WAITERS, f"127.0.1.{number % 250 + 1}") as crowd:
-                if kept:
-                    crowd.ask([b"GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n"] * WAITERS)
+            turns = None if first else Turns(leader)
+            with Crowd(leader.http_port, WAITERS, f"127.0.1.{next(SOURCES)}", leader.tls, first) as crowd:
+                if first:
+                    crowd.read_until(lambda: crowd.answers() == WAITERS, "each has asked once")
                     turns = Turns(leader)
                 crowd.send(post_bytes(f"/locks/{name}", {"holder": f"h{i}", "ttl_ms": HOUR_MS, "wait_ms": HOUR_MS}) for i in range(WAITERS))
                 until_waiting(WAITERS)
@@ -101,7 +123,11 @@ def waiters(rounds, kept=False):
 
 def kept_waiters(rounds):
     """The same on connections that were used before."""
-    return waiters(rounds, kept=True)
+    return waiters(rounds, HEALTH)
+
+
+def tls_waiters(rounds):
+    return waiters(rounds, HEALTH, tls=True)
 
 
 def connect(node):
@@ -166,7 +192,7 @@ def everything(rounds):
 def measure(rounds):
     """{scene: {figure: [value of each round, …]}}"""
     results = {}
-    for scene in (expiry, waiters, kept_waiters, everything):
+    for scene in (expiry, waiters, kept_waiters, tls_waiters, everything):
         STARTED.clear()  # whose logs a failure shows
         seen = list(scene(rounds))
         results[scene.__name__] = {name: [one[name] for one in seen] for name in seen[0]}

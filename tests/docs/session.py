@@ -40,7 +40,8 @@ class Terminal:
         mode[1] &= ~termios.ONLCR
         termios.tcsetattr(inner, termios.TCSANOW, mode)
         commands, self.commands = os.pipe()
-        if os.fork() == 0:
+        self.shell = os.fork()
+        if self.shell == 0:
             os.dup2(commands, 3)
             os.login_tty(inner)
             signal.signal(signal.SIGINT, signal.SIG_DFL)  # what a script starts in the background has it ignored
@@ -48,7 +49,12 @@ class Terminal:
         os.close(inner)
         os.close(commands)
 
-    def run(self, text, printed, known):
+    def interrupt(self):
+        """What the shell began last, which is what it waits for."""
+        children = pathlib.Path(f"/proc/{self.shell}/task/{self.shell}/children").read_text().split()
+        os.kill(max(map(int, children)), signal.SIGINT)
+
+    def run(self, text, printed):
         """Until the command ends. One that the page ends with ^C is interrupted when it has printed what the page says, or no more."""
         awaited = printed.rstrip().removesuffix("^C") if printed.rstrip().endswith("^C") else None
         os.write(self.commands, text.encode() + b"\0")
@@ -58,8 +64,7 @@ class Terminal:
             if not is_quiet:
                 output += os.read(self.terminal, 65536)
             if awaited is not None and (is_quiet or compare.agrees(output.decode(errors="replace"), awaited)):
-                for process in processes() - known:
-                    os.kill(int(process.name), signal.SIGINT)
+                self.interrupt()
                 output += b"^C"
                 awaited = None
         text, status, _ = re.sub(r"\x1b\[[\d;]*m", "", output.decode(errors="replace")).rsplit("\036", 2)
@@ -110,7 +115,7 @@ def has_started(process):
 
 def members_change():
     """As the first node tells anybody; no page changes members behind tokens or TLS."""
-    told = subprocess.run(["curl", "-sf", "http://127.0.0.1:7420/cluster"], capture_output=True, check=False)
+    told = subprocess.run(["curl", "-sf", "--max-time", "5", "http://127.0.0.1:7420/cluster"], capture_output=True, check=False)
     return told.returncode == 0 and json.loads(told.stdout)["change"] is not None
 
 
@@ -136,7 +141,10 @@ def settle(known):
         while time.monotonic() < end and not has_started(process):
             time.sleep(0.1)
         known.add(process)
-    while time.monotonic() < end and not nodes_agree():
+    end = time.monotonic() + SETTLING_SECONDS
+    while not nodes_agree():
+        if time.monotonic() > end:
+            sys.exit(f"the nodes don't come to agree: {[health for health in map(health_of, processes()) if health]}")
         time.sleep(0.05)
 
 
@@ -145,7 +153,7 @@ def main():
     known = processes()
     for line in sys.stdin:
         command = json.loads(line)
-        print(json.dumps(terminal.run(command["text"], command["printed"], known)), flush=True)
+        print(json.dumps(terminal.run(command["text"], command["printed"])), flush=True)
         settle(known)
 
 

@@ -21,26 +21,30 @@ def allow_files(count):
 
 
 class _Client:
-    def __init__(self, port, source):
+    def __init__(self, port, source, tls):
         self.socket = socket.create_connection(("127.0.0.1", port), timeout=60, source_address=source_address(source))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_hostname="127.0.0.1")
         self.waits = 0  # answers that haven't come
         self.tail = b""
 
 
 class Crowd:
     """`size` keep-alive connections. `source`: another address of loopback for each crowd, so that the ports of those
-    that were closed a moment ago don't run out."""
+    that were closed a moment ago don't run out. `tls`: a context. `first`: a request that each sends as soon as it is connected."""
 
-    def __init__(self, port, size, source=None):
+    def __init__(self, port, size, source=None, tls=None, first=None):
         self.statuses = collections.Counter()
         self.closed = 0  # connections that the node has ended
         self.selector = selectors.DefaultSelector()
         self.clients = []
         for _ in range(size):
-            client = _Client(port, source)
+            client = _Client(port, source, tls)
             self.clients.append(client)
             self.selector.register(client.socket, selectors.EVENT_READ, client)
+            if first:
+                self._give(client, [first])
 
     def __enter__(self):
         return self

@@ -32,6 +32,13 @@ static void ask(struct client *client, const char *text)
     assert_int_equal(client_status(client, before), 200);
 }
 
+static void ask_all_at_once(void)
+{
+    for (size_t i = 0; i < CROWD; i++) {
+        assert_int_equal(write(clients[i].fd, GET, sizeof GET - 1), sizeof GET - 1);
+    }
+}
+
 static int setup(void **state)
 {
     (void)state;
@@ -68,11 +75,9 @@ static void a_crowd_that_asks_again_is_served_in_portions(void **state)
     (void)state;
     for (size_t round = 2; round <= 4; round++) {
         const size_t all = harness.requests + CROWD;
-        for (size_t i = 0; i < CROWD; i++) {
-            assert_int_equal(write(clients[i].fd, GET, sizeof GET - 1), sizeof GET - 1);
-        }
+        ask_all_at_once();
         for (size_t before = harness.requests; before < all; before = harness.requests) {
-            harness_turn(&harness);
+            WAIT_FOR(&harness, harness.requests > before);
             assert_in_range(harness.requests - before, 0, LIMIT_HTTP_KEPT + LIMIT_HTTP_CALLS);
         }
         for (size_t i = 0; i < CROWD; i++) {
@@ -141,12 +146,66 @@ static void without_descriptors_it_stays(void **state)
     ask(&last, GET);
 }
 
-static void a_server_that_quiesces_answers_once_more(void **state)
+static void take_waiting(struct harness *of, struct exchange *exchange)
+{
+    exchange_expect_wait(exchange);
+    of->parked[of->n_parked++] = exchange;
+    of->take = NULL;
+}
+
+static void who_has_waited_leaves_again(void **state)
 {
     (void)state;
-    http_quiesce(harness.server);
+    harness.take = take_waiting;
+    client_send(&last, GET);
+    WAIT_FOR(&harness, harness.n_parked == 1 && count_with_library() == LIMIT_HTTP_KEPT);
+    harness_answer_parked(&harness, 0, "at last");
+    WAIT_FOR(&harness, client_answers(&last) == 2);
+    wait_until_rested();
+    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT);
     ask(&last, GET);
-    assert_true(client_has_header(&last, 1, "Connection: close"));
+}
+
+static void stream_closed(void *arg)
+{
+    (void)arg;
+}
+
+static void take_streaming(struct harness *of, struct exchange *exchange)
+{
+    exchange_stream_begin(exchange, 200, NULL, 0, &(struct exchange_stream){.closed = stream_closed});
+    of->take_arg = exchange;
+    of->take = NULL;
+}
+
+/* It could be carried out, but not answered. */
+static void a_connection_that_a_stream_has_ended_takes_no_request(void **state)
+{
+    (void)state;
+    harness.take = take_streaming;
+    client_send(&last, "GET / HTTP/1.0\r\n\r\n");
+    WAIT_FOR(&harness, harness.take == NULL);
+    harness_settle(&harness);
+    assert_true(exchange_write(harness.take_arg, slice_of("all of it")));
+    exchange_end(harness.take_arg);
+    WAIT_FOR(&harness, client_ended(&last));
+    wait_until_rested();
+    const size_t before = harness.requests;
+    (void)!send(last.fd, GET, sizeof GET - 1, MSG_NOSIGNAL);
+    WAIT_FOR(&harness, http_connections(harness.server) == CROWD);
+    assert_int_equal(harness.requests, before);
+}
+
+static void a_server_that_quiesces_answers_all_that_has_arrived(void **state)
+{
+    (void)state;
+    const size_t all = harness.requests + CROWD;
+    ask_all_at_once();
+    http_quiesce(harness.server);
+    WAIT_FOR(&harness, !http_is_busy(harness.server));
+    assert_int_equal(harness.requests, all);
+    WAIT_FOR(&harness, client_answers(&clients[CROWD - 1]) == 2);
+    assert_true(client_has_header(&clients[CROWD - 1], 1, "Connection: close"));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -161,7 +220,9 @@ int main(void)
         TEST(who_hangs_up_is_forgotten),
         TEST(who_stays_idle_is_closed),
         TEST(without_descriptors_it_stays),
-        TEST(a_server_that_quiesces_answers_once_more),
+        TEST(who_has_waited_leaves_again),
+        TEST(a_connection_that_a_stream_has_ended_takes_no_request),
+        TEST(a_server_that_quiesces_answers_all_that_has_arrived),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
