@@ -1,6 +1,7 @@
 """baton, its peers and the probes, in turns. Each figure is a list with one value for each round."""
 
 import collections
+import functools
 import json
 import os
 import pathlib
@@ -31,7 +32,13 @@ def measure_one(system, row, role, load, seconds):
         return {f"{name}_cpu_us": server.cpu_s() * 1e6 for name, server in servers.items()} | flushes()
 
     connections, rate = (64, OPEN_RATE) if load == OPEN else (load, 0)
-    result = systems.load(system.protocols[row], servers[role].port, connections, seconds, rate, counters=counters)
+    run = functools.partial(systems.load, system.protocols[row], servers[role].port, connections, seconds, rate, counters=counters)
+    try:
+        result = run()
+    except harness.Failure:
+        if not system.recovers():
+            raise
+        result = run()
     del result["count"]
     return result | {"rss_mb": resident(servers[role]) / 1e6}
 
@@ -57,6 +64,7 @@ def measure(rounds, seconds, peers, against):
     for _ in range(rounds - 1):  # a start of its own for each; the last is that of the cluster that is compared
         note("baton, leader, idle", {"rss_mb": resident(systems.Baton().by_role()["leader"]) / 1e6})
         harness.kill_everything()
+    harness.STARTED.clear()  # whose logs a failure shows
     running = [systems.Baton(), *([systems.Baton("baton before", against)] if against else []),
                *(systems.start_peers() if peers else []), systems.Empty()]  # fmt: skip
     rows = [(system, row) for system in running for row in system.protocols]

@@ -72,6 +72,10 @@ class System:
     def tidy(self):
         """What an operator has to do now and then; it isn't measured."""
 
+    def recovers(self):
+        """After a load that has failed: whether that is excused, and it may be measured once more."""
+        return False
+
     def by_role(self):
         leader = wait_for(lambda: next(filter(self.leads, self.servers), None), f"{min(self.protocols)} has a leader", 60, pause=0.1)
         return dict(zip(("leader", "follower"), sorted(self.servers, key=lambda server: server is not leader)))
@@ -153,6 +157,12 @@ class ZooKeeper(System):
 
     def leads(self, server):
         return "Mode: leader" in server.says(b"srvr")
+
+    def recovers(self):
+        """3.8.0 now and then misses a commit until the next request comes (ZOOKEEPER-4537), and in a closed loop none does."""
+        print("ZooKeeper's load has failed: it is repeated when its sessions have expired", flush=True)
+        time.sleep(40)
+        return True
 
 
 class Redis(System):
