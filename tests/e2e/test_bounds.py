@@ -22,6 +22,8 @@ from test_metrics import Scrape
 
 MIB = 1 << 20
 LIVE = b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n"
+# A connection that has begun its next request keeps the memory for it. How many idle ones have it at one time is chance.
+LIVE_AND_MORE = LIVE + b"GE"
 
 
 def limits():
@@ -43,6 +45,11 @@ def resident(node):
         return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
 
 
+def resident_peak(node):
+    """The most so far. For crowds: whether malloc gives their buffers back behind a round is chance, and a leak raises the next peak."""
+    return int(re.search(r"VmHWM:\s*(\d+) kB", pathlib.Path(f"/proc/{node.process.pid}/status").read_text())[1]) * 1024
+
+
 @functools.cache
 def keeps_what_was_freed(program):
     """The address sanitizer does, so that a node's memory says nothing there."""
@@ -53,14 +60,15 @@ def keeps_what_was_freed(program):
 class Flat:
     """Holds the memory of a node after each round of the same against that after the first."""
 
-    def __init__(self, node, slack):
+    def __init__(self, node, slack, measure=resident):
+        self.measure = measure
         self.node = node
         self.slack = slack
         self.before = resident(node)
         self.after = []
 
     def look(self):
-        self.after.append(resident(self.node))
+        self.after.append(self.measure(self.node))
         grown = self.after[-1] - self.after[0]
         round_number = len(self.after)
         check(grown <= self.slack or keeps_what_was_freed(harness.BATOND), f"{self.node.name}: {grown / MIB:.1f} MiB more after round {round_number} than after the first")
@@ -116,13 +124,13 @@ def test_ten_thousand_idle_connections():
     allow_files(most + 2 * late + 1000)
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]
-        flat = Flat(node, 2 * MIB)
+        flat, while_idle = Flat(node, 2 * MIB, resident_peak), None
         for number in range(3):
             with Crowd(node.http_port, idle, f"127.0.1.{number + 1}") as crowd:
                 equal(crowd.ask([LIVE] * idle), {200: idle}, "each of them is served")
                 for _ in range(20):
                     works(node)
-                while_idle = resident(node)
+                while_idle = while_idle or resident(node)
                 room = most - idle
                 with Crowd(node.http_port, room + late, f"127.0.2.{number + 1}") as more:
                     more.send([LIVE] * (room + late))
@@ -132,6 +140,8 @@ def test_ten_thousand_idle_connections():
                     equal(more.answers(), room, f"no more than {most} at once: the others wait")
                     crowd.close(late)
                     more.read_until(lambda: more.answers() == room + late, "who waited is served when others go")
+                    for each in (crowd, more):  # the same peak in each round
+                        each.ask([LIVE_AND_MORE] * len(each.clients))
             wait_for(lambda: Scrape(node).get("baton_http_connections") <= 2, "the crowd is gone")
             flat.look()
         works(node)
@@ -208,9 +218,9 @@ def test_request_time():
     half = b'POST /locks/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 65536\r\n\r\n{"holder":'
     with Cluster(size=1, flags=["--request-timeout", "1000"]) as cluster:
         node = cluster.start().nodes[0]
-        flat = Flat(node, 2 * MIB)
+        flat = Flat(node, 2 * MIB, resident_peak)
         with Crowd(node.http_port, 1100) as crowd:
-            crowd.ask([LIVE] * 1100)  # as many at once as no round is sure to reach
+            crowd.ask([LIVE_AND_MORE] * 1100)  # as many at once as no round is sure to reach
         for number in range(3):
             with Crowd(node.http_port, 1000, f"127.0.3.{number + 1}") as silent, \
                  Crowd(node.http_port, 100, f"127.0.4.{number + 1}") as slow:  # fmt: skip
@@ -246,7 +256,7 @@ def test_operations_in_flight():
     with Cluster(size=5, flags=flags) as cluster:
         cluster.start()
         leader, followers = cluster.leader(), cluster.followers()
-        flat = Flat(leader, 16 * MIB)
+        flat = Flat(leader, 16 * MIB, resident_peak)
         token = leader.acquire("piled").json["token"]
         renew = post_bytes("/locks/piled/renew", {"token": token, "ttl_ms": 600_000})
         seen = []
@@ -263,7 +273,6 @@ def test_operations_in_flight():
                 for node in (leader, followers[0]):
                     refused = node.acquire(unique("full"))
                     equal((refused.status, refused.code), (503, "overloaded"), "what is past the bound")
-                most_seen = resident(leader)
                 ours.read_until(lambda: ours.answers() == own, "each is answered")
                 theirs.read_until(lambda: theirs.answers() == passed, "each is answered")
                 seen.append(dict(ours.statuses + theirs.statuses))
@@ -274,7 +283,7 @@ def test_operations_in_flight():
             works(leader)
             works(followers[0])
             flat.look()
-        return f"{seen}, {(most_seen - flat.after[0]) / MIB:.1f} MiB more meanwhile; {flat}"
+        return f"{seen}; {flat}"
 
 
 def test_entries():
