@@ -1,6 +1,7 @@
 """`baton run` with a real cluster: what it tells, what its command gets, and that no command outlives its lock."""
 
 import concurrent.futures
+import contextlib
 import http.server
 import os
 import signal
@@ -275,7 +276,7 @@ def test_frozen_processes_do_not_let_the_job_go_on():
             relay.hand_over()
         finally:
             for pid in frozen:
-                if is_alive(pid):
+                with contextlib.suppress(ProcessLookupError):  # one that goes on ends the others
                     os.kill(pid, signal.SIGCONT)
         equal(relay.first.wait(), 76, f"frozen: {frozen}, {caller} {outer} {inner}: {relay.first.err}")
         gate.close()

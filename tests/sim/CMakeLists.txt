@@ -20,7 +20,8 @@ add_test(NAME sim_fresh_short COMMAND sim --seeds 200 --fresh --steps 25000 --jo
 set_tests_properties(sim_fixed sim_fixed_short sim_fresh sim_fresh_short PROPERTIES LABELS sim TIMEOUT 1800 PROCESSORS 2)
 
 # Seeds that found something once: SEED STEPS. What they do changes with the code, so each find has a test of its own, too.
-foreach(found 258:130000 100498:130000 100739:130000 201000:40000 204454:40000 501993:40000 1017560:10000 135186851578864:130000)
+foreach(found 258:130000 100498:130000 100739:130000 201000:40000 204454:40000 501993:40000 1017560:10000 135186851578864:130000
+              257746308425948:130000)
     string(REPLACE ":" ";" found ${found})
     list(GET found 0 seed)
     list(GET found 1 steps)

@@ -155,6 +155,9 @@ static void end_all(struct rebirth *rebirth)
         }
         sim_cancel(&cluster->world, member->restart);
         member->restart = NULL;
+        if (member->state == MEMBER_LOST) { /* its operator may have planned to let it join again */
+            member->state = MEMBER_DOWN;
+        }
     }
     cluster->leaver = NULL;
     cluster->reborn = true;
