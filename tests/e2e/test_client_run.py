@@ -9,7 +9,7 @@ import threading
 
 import harness
 from harness import Cluster, Failure, check, equal, shared_cluster, unique, wait_for
-from runs import Gate, Run, Terminal, is_alive
+from runs import Gate, Run, Terminal
 
 # Each process of the job writes its token over and over, deaf to what can be ignored: one is the command, one a grandchild
 # in a session of its own. Since they append, the order in the file is the order in time.
