@@ -168,12 +168,17 @@ static void server_expire_late(struct http_server *server, enum connection_place
 
 /* As many may leave in a turn as may come back in one. Each has two descriptors until MHD has run, and all but one take the second
  * from the share of connections. */
+static bool server_lets_more_leave(const struct http_server *server, unsigned n_left)
+{
+    return n_left < LIMIT_HTTP_CALLS && (n_left == 0 || server->n_connections + n_left < server->options.connections);
+}
+
 static void server_look_at(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
     unsigned n_left = 0;
     struct connection *connection;
-    while (n_left < LIMIT_HTTP_CALLS && (n_left == 0 || server->n_connections + n_left < server->options.connections) &&
-           (connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
+    while (server_lets_more_leave(server, n_left) && (connection = TAILQ_FIRST(&server->queues[place])) != NULL &&
+           connection->deadline_ms <= now_ms) {
         bool is_crowd = place == CONNECTION_RESTING && server->n_queued[CONNECTION_WAITING] >= LIMIT_HTTP_KEPT;
         if (connection_has_begun(connection)) {
             /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
@@ -321,8 +326,8 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     if (!server_may_have_work(server) || MHD_get_timeout(server->daemon, &mhd_ms) != MHD_YES) {
         return left_ms;
     }
-    if (server->n_queued[CONNECTION_HELD] >
-        0) { /* it may have none: to believe it would be to spin until the answers are there */
+    /* It may have none: to believe it would be to spin until the answers are there. */
+    if (server->n_queued[CONNECTION_HELD] > 0) {
         mhd_ms = 1;
     }
     return mhd_ms < left_ms ? mhd_ms : left_ms;

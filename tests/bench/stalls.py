@@ -46,10 +46,9 @@ class Turns:
         values = Scrape(self.node).values.items()
         return {float(labels[0][1]) * 1000: count for (name, labels), count in values if name == "baton_loop_stall_seconds_bucket"}
 
-    def witnessed(self, log):
+    def witnessed(self, told):
         pauses = [pause for processor in self.witness.end() for pause in processor]
-        told = re.findall(r"time=(\S+) .*the loop stood still.* wall_us=(\d+)", log)
-        turns = [(datetime.datetime.fromisoformat(ended).timestamp(), int(wall_us) / 1e6) for ended, wall_us in told]
+        turns = [(datetime.datetime.fromisoformat(ended).timestamp(), int(wall_us) / 1e6) for ended, wall_us, _ in told]
         paused = sum(any(began < end and ended > end - took for began, ended in pauses) for end, took in turns)
         return {"long_in_pauses": paused} if self.witness.is_there else {}
 
@@ -63,11 +62,11 @@ class Turns:
 
         log = self.node.log[self.logged :]
         check("leadership ended" not in log, "it led all the time")
-        told = re.findall(r"the loop stood still.* wall_us=(\d+) cpu_us=(\d+)", log)
-        longest_ms, longest_cpu_ms = (max((int(turn[i]) / 1000 for turn in told), default=quantile_ms(1)) for i in (0, 1))
-        beyond = sorted((int(wall_us) / 1000 for wall_us, _ in told), reverse=True)[int(turns / 1000) :]
-        return self.witnessed(log) | {"turns": turns, "p999_ms": beyond[0] if beyond else quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
-                "long": len(told), "long_by_cpu": sum(int(cpu_us) >= TOLD_US for _, cpu_us in told),
+        told = re.findall(r"time=(\S+) .*the loop stood still.* wall_us=(\d+) cpu_us=(\d+)", log)
+        longest_ms, longest_cpu_ms = (max((int(turn[i]) / 1000 for turn in told), default=quantile_ms(1)) for i in (1, 2))
+        beyond = sorted((int(wall_us) / 1000 for _, wall_us, _ in told), reverse=True)[int(turns / 1000) :]
+        return self.witnessed(told) | {"turns": turns, "p999_ms": beyond[0] if beyond else quantile_ms(0.999), "longest_ms": longest_ms, "longest_cpu_ms": longest_cpu_ms,
+                "long": len(told), "long_by_cpu": sum(int(cpu_us) >= TOLD_US for _, _, cpu_us in told),
                 "stolen_ms": stolen_ms() - self.stolen_ms, "snapshots": log.count("snapshot taken"), "rss_mb": resident(self.node) / 1e6}  # fmt: skip
 
 
