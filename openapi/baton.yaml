@@ -381,7 +381,9 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Renew a lock
       description: >-
-        Gives the grant another TTL, counted from now. The least TTL is what is left of the grant's estimate, plus its
+        Extends the lock to `ttl_ms` from now. A renewal never moves the deadline earlier: if the lock already ends later, the
+        renewal succeeds and the response describes that deadline (before cluster feature version 4 it shortens the lock).
+        The least TTL is what is left of the grant's estimate, plus its
         margin; the longest is what was allowed when it was granted. At the deadline the lock is lost, even if nobody else
         took it. A lock that is being revoked can't be renewed (`lock_lost`).
       requestBody:
@@ -2980,7 +2982,7 @@ components:
         holder: {$ref: "#/components/schemas/Holder"}
         token: {$ref: "#/components/schemas/Token"}
         ttl_ms:
-          description: The TTL of the grant, or of its last renewal, in milliseconds; null when the lock has no end.
+          description: The TTL of the grant, or of the renewal that set its deadline, in milliseconds; null when the lock has no end.
           type: [integer, "null"]
           minimum: 1
           maximum: 604800000

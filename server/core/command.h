@@ -264,7 +264,7 @@ struct grant_view {
     struct slice occurrence; /* absent: none */
     struct slice metadata;   /* compact JSON; absent: none */
     uint64_t token;
-    uint64_t ttl_ms;       /* of the grant or of its last renewal; 0: it has no end */
+    uint64_t ttl_ms;       /* of the grant or of the renewal that set its deadline; 0: it has no end */
     uint64_t remaining_ms; /* rounded down; > 0 while it lives; without an end GRANT_ENDLESS_MS, or a little less */
     int64_t acquired_wall_ms;
     int64_t expires_wall_ms; /* wall clock of the entry + remaining_ms; without an end 0 */

@@ -19,6 +19,13 @@ static uint64_t renewal_minimum_ms(const struct grant_image *grant, uint64_t now
     return rest_ms + grant->margin_ms;
 }
 
+/* A renewal can be delayed and applied after its successors, when the holder already relies on their deadline. So it never
+ * moves the deadline earlier; logs of older rules replay as they were applied. */
+static bool renewal_moves_deadline(const struct table_image *numbers, const struct grant_image *grant, uint64_t ttl_ms)
+{
+    return numbers->rules_version < RULES_VERSION_MONOTONIC_DEADLINE || numbers->now_ms + ttl_ms >= grant->deadline_ms;
+}
+
 void apply_renew(struct lock_table *table, const struct renew_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
@@ -47,10 +54,12 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome->margin_ms = grant->margin_ms;
         return;
     }
-    grant->ttl_ms = ttl_ms;
-    grant->deadline_ms = table->numbers.now_ms + ttl_ms;
-    table_keep(table, node, draft);
-    grant = draft_find_grant(draft, command->token);
+    if (renewal_moves_deadline(&table->numbers, grant, ttl_ms)) {
+        grant->ttl_ms = ttl_ms;
+        grant->deadline_ms = table->numbers.now_ms + ttl_ms;
+        table_keep(table, node, draft);
+        grant = draft_find_grant(draft, command->token);
+    }
     outcome_set_grant(outcome, table, draft, grant);
     event_tell_grant(table, EVENT_RENEWED, &outcome->grant, grant->group);
 }

@@ -1,10 +1,12 @@
-/* Rules 1 to 3. What a version once said it says for ever: logs that were written under it are replayed.
+/* Rules 1 to 4. What a version once said it says for ever: logs that were written under it are replayed.
  *
  * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
  * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
  * occurrence, too.
  *
- * Rules 3 add grants without an end. */
+ * Rules 3 add grants without an end.
+ *
+ * Rules 4 correct one result: a renewal never moves a deadline earlier. */
 #include "core/rules.h"
 
 #include <stddef.h>
@@ -20,7 +22,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return 3;
+    return RULES_VERSION_MONOTONIC_DEADLINE;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)

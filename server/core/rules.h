@@ -16,6 +16,8 @@
 #define RULES_VERSION_GROUPS  2u
 /* … and since when grants may have no end. */
 #define RULES_VERSION_ENDLESS 3u
+/* … and since when no renewal moves a deadline earlier. */
+#define RULES_VERSION_MONOTONIC_DEADLINE 4u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

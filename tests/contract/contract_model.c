@@ -28,6 +28,7 @@ void contract_model_close(struct contract_model *model)
 void contract_model_set_rules(struct contract_model *model, uint32_t version)
 {
     model->has_first_rules = version == 1;
+    model->renewals_may_shorten = version < 4;
 }
 
 /* ---- finding ---- */

@@ -53,8 +53,10 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
         answer->code = "ttl_too_long";
         answer->maximum_ms = run->max_ttl_ms;
     } else {
-        run->ttl_ms = ttl_ms;
-        run->deadline_ms = model->now_ms + ttl_ms;
+        if (model->renewals_may_shorten || run->deadline_ms - model->now_ms <= ttl_ms) {
+            run->ttl_ms = ttl_ms;
+            run->deadline_ms = model->now_ms + ttl_ms;
+        }
         answer->has_grant = true;
         answer->grant = *run;
         (void)model_tell_run(model, CONTRACT_EVENT_RENEWED, run);

@@ -39,6 +39,7 @@ struct contract_model {
     int64_t wall_ms;
     bool no_growth;
     bool has_first_rules;
+    bool renewals_may_shorten; /* before rules 4 */
     uint64_t next_token;
     struct contract_schedule schedules[CONTRACT_SCHEDULES];
     struct contract_group groups[CONTRACT_GROUPS]; /* of a free place the name is "" */

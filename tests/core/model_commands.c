@@ -311,8 +311,10 @@ void model_renew(struct model *model, int number, uint64_t token, bool has_ttl, 
         answer->maximum_ms = run->longest_ttl_ms;
         return;
     }
-    run->ttl_ms = wanted_ms;
-    run->deadline_ms = model->now_ms + wanted_ms;
+    if (model->now_ms + wanted_ms >= run->deadline_ms) {
+        run->ttl_ms = wanted_ms;
+        run->deadline_ms = model->now_ms + wanted_ms;
+    }
     answer_grant(answer, run);
     tell_run(model, run, EVENT_RENEWED);
 }

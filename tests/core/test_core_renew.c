@@ -44,11 +44,45 @@ static void a_renewal_counts_from_now(void **state)
     fixture_close(&f);
 }
 
-static void a_renewal_may_shorten_the_lock(void **state)
+static void expect_deadline_kept(const struct outcome *outcome, uint64_t ttl_ms, uint64_t remaining_ms)
+{
+    expect_code(outcome, OUTCOME_DONE);
+    assert_int_equal(outcome->grant.ttl_ms, ttl_ms);
+    assert_int_equal(outcome->grant.remaining_ms, remaining_ms);
+}
+
+static void no_renewal_moves_a_deadline_earlier(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
+    expect_renewed(&f, token, HOUR_MS, HOUR_MS);
+    uint64_t deadline_ms = f.now_ms + HOUR_MS;
+    f.now_ms += 1000;
+    expect_deadline_kept(fixture_renew(&f, "job", token, LIMIT_DEFAULT_MARGIN_MS), HOUR_MS, HOUR_MS - 1000);
+    assert_int_equal(f.outcome.grant.expires_wall_ms, f.context.wall_ms + (int64_t)HOUR_MS - 1000);
+    expect_deadline_kept(fixture_renew(&f, "job", token, 0), HOUR_MS, HOUR_MS - 1000); /* the grant's TTL */
+    expect_deadline_kept(fixture_renew(&f, "job", token, HOUR_MS - 1001), HOUR_MS, HOUR_MS - 1000);
+    const struct renew_command renewal = {slice_of("job"), token, .has_ttl = true, .ttl_ms = MINUTE_MS};
+    const struct command batch = {.kind = COMMAND_RENEW_BATCH, .renew_batch = {&renewal, .n_renewals = 1}};
+    expect_deadline_kept(&fixture_apply(&f, &batch)->results[0], HOUR_MS, HOUR_MS - 1000);
+    assert_int_equal(lock_table_next_deadline(f.table), deadline_ms);
+    struct lock_table *copy = table_copy(f.table);
+    expect_equal_digests(f.table, copy);
+    lock_table_close(copy);
+    f.now_ms = deadline_ms - 1;
+    expect_code(fixture_acquire(&f, (struct ask){.holder = "h2", .ttl_ms = MINUTE_MS}), OUTCOME_LOCK_HELD);
+    expect_renewed(&f, token, 0, MINUTE_MS);
+    fixture_close(&f);
+}
+
+static void logs_of_older_rules_replay_with_shortened_locks(void **state)
 {
     (void)state;
     struct fixture f;
     fixture_open(&f);
+    fixture_apply(&f, &(struct command){.kind = COMMAND_RULES, .rules = {.version = RULES_VERSION_ENDLESS}});
     uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = HOUR_MS});
     expect_renewed(&f, token, LIMIT_DEFAULT_MARGIN_MS, LIMIT_DEFAULT_MARGIN_MS);
     assert_int_equal(lock_table_next_deadline(f.table), f.now_ms + LIMIT_DEFAULT_MARGIN_MS);
@@ -167,7 +201,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_renewal_counts_from_now),
-        cmocka_unit_test(a_renewal_may_shorten_the_lock),
+        cmocka_unit_test(no_renewal_moves_a_deadline_earlier),
+        cmocka_unit_test(logs_of_older_rules_replay_with_shortened_locks),
         cmocka_unit_test(the_minimum_is_what_the_job_still_needs),
         cmocka_unit_test(the_maximum_is_that_of_the_grant),
         cmocka_unit_test(at_the_deadline_expiry_wins_though_nobody_took_the_lock),

@@ -24,7 +24,7 @@ import openapi
 BATOND = None  # path of the program under test, set by main.py
 BATON = None  # path of the clients' program, likewise
 ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
-RULES = 3  # what the program under test brings
+RULES = 4  # what the program under test brings
 MOUNTS = []
 PROCESSES = []
 STARTED = []  # nodes that the running test has started; main.py empties it before each test

@@ -33,6 +33,8 @@ def test_a_thousand_are_renewed_by_one_entry():
                                                 "metadata": {"m": "x" * 1000}}) for name in names]  # fmt: skip
         equal(crowd.ask(grants, depth=8), {201: 1000}, "granted")
     tokens = {lock["schedule_id"]: lock["token"] for lock in get(leader, f"/locks?prefix={prefix}")["locks"]}
+    plain = renew_all(follower, [{"schedule_id": name, "token": tokens[name]} for name in names])
+    equal({(result["ttl_ms"], result["remaining_ms"]) for result in plain}, {(600000, 600000)}, "without ttl_ms: that of the grant")
     for node, other in ((leader, follower), (follower, leader)):
         asked = [{"schedule_id": name, "token": tokens[name], "ttl_ms": 700000 + i} for i, name in enumerate(reversed(names))]
         before = commit_index(leader)
@@ -46,7 +48,7 @@ def test_a_thousand_are_renewed_by_one_entry():
         shown, _ = pages(other, f"/locks?prefix={prefix}&limit=500", "locks")
         equal([(lock["ttl_ms"], lock["metadata"] is not None) for lock in shown], [(701000 - i - 1, True) for i in range(1000)], "seen elsewhere")
         plain = renew_all(node, [{"schedule_id": name, "token": tokens[name]} for name in names])
-        equal({result["ttl_ms"] for result in plain}, {600000}, "without ttl_ms: that of the grant")
+        equal([result["ttl_ms"] for result in plain], [lock["ttl_ms"] for lock in shown], "a shorter TTL leaves the deadlines")
 
 
 def test_each_is_decided_by_itself():

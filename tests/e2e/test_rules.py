@@ -5,7 +5,7 @@ import re
 
 import harness
 import upgrade
-from harness import check, equal, wait_for
+from harness import RULES, check, equal, wait_for
 from test_members import Growing, wait_voters
 
 EVERY = 10  # --state-hash-every
@@ -60,7 +60,7 @@ def test_two_builds_with_different_rules_share_a_cluster():
         cluster.start()
         # As long as one can't, the old rules hold for all, and what needs new ones is refused by name.
         for node in cluster.nodes:
-            wait_for(lambda node=node: rules_of(node) == 3, f"{node.name} has what all can", 30, nodes=cluster.nodes)
+            wait_for(lambda node=node: rules_of(node) == RULES, f"{node.name} has what all can", 30, nodes=cluster.nodes)
             equal((node.name, margin(node)), (node.name, FIRST_MARGIN), "margin in force")
         answer = n3.request("PUT", "/schedules/new", {})
         equal((answer.status, answer.code), (503, "not_ready"), "a command of newer rules")
@@ -68,13 +68,13 @@ def test_two_builds_with_different_rules_share_a_cluster():
         work(cluster, "mixed")
         # One after the other gets the new build.
         for node in (n1, n2):
-            equal(rules_of(n3), 3, "rules while one is old")
+            equal(rules_of(n3), RULES, "rules while one is old")
             equal(node.stop(), 0, "exit")
             node.binary = newer
             node.start()
             cluster.wait_ready()
         for node in cluster.nodes:
-            wait_for(lambda node=node: rules_of(node) == 4, f"{node.name} has the new rules", 30, nodes=cluster.nodes)
+            wait_for(lambda node=node: rules_of(node) == RULES + 1, f"{node.name} has the new rules", 30, nodes=cluster.nodes)
             equal(margin(node), SECOND_MARGIN, f"margin at {node.name}")
         equal(n1.request("PUT", "/schedules/new", {}).status, 200, "the command of newer rules")
         work(cluster, "raised")

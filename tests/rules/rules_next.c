@@ -1,5 +1,5 @@
-/* Rules as a later version might have them, for a second build of batond that differs in nothing else: version 4 has a
- * longer default margin, and setting a policy needs it; 1 to 3 are as they ship. tests/e2e/test_rules.py runs both builds in one cluster. Linked
+/* Rules as a later version might have them, for a second build of batond that differs in nothing else: version 5 has a
+ * longer default margin, and setting a policy needs it; 1 to 4 are as they ship. tests/e2e/test_rules.py runs both builds in one cluster. Linked
  * before the core library, whose own rules.c then isn't taken. */
 #include "core/rules.h"
 
@@ -7,7 +7,7 @@
 
 uint32_t rules_version_newest(void)
 {
-    return 4;
+    return 5;
 }
 
 uint32_t rules_version_needed(const struct command *command)
@@ -16,7 +16,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_RULES:
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
-        return 4;
+        return 5;
     case COMMAND_RENEW_BATCH:
     case COMMAND_PUT_GROUP:
     case COMMAND_DELETE_GROUP:
@@ -32,7 +32,7 @@ const struct policy *rules_default_policy(uint32_t rules_version)
 {
     static const struct policy first = {
         .margin_ms = LIMIT_DEFAULT_MARGIN_MS, .max_ttl_ms = LIMIT_TTL_MS, .slots = 1, .max_attempts = 1};
-    static const struct policy fourth = {
+    static const struct policy next = {
         .margin_ms = LIMIT_DEFAULT_MARGIN_MS + 15000, .max_ttl_ms = LIMIT_TTL_MS, .slots = 1, .max_attempts = 1};
-    return rules_version < 4 ? &first : &fourth;
+    return rules_version < 5 ? &first : &next;
 }
