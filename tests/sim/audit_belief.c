@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "audit_private.h"
+#include "core/rules.h"
 
 struct grant *audit_find_grant(struct audit *audit, uint64_t token)
 {
@@ -111,10 +112,12 @@ void audit_believe_heard(struct audit *audit, const struct audit_answer *answer,
 
 /* ---- what is done ---- */
 
+/* A client relies on its last response, as libbaton does, whatever it abandoned before. Only locks of older rules are
+ * excused when an abandoned renewal shortens them. */
 static bool is_believed(const struct audit *audit, const struct grant *grant)
 {
     uint64_t until_ns = grant->belief_ns;
-    for (size_t i = 0; i < grant->n_unheard; i++) {
+    for (size_t i = 0; grant->may_be_shortened && i < grant->n_unheard; i++) {
         uint64_t own_ns = believe_until(grant->unheard[i].from_ns, grant->unheard[i].ttl_ms);
         until_ns = own_ns < until_ns ? own_ns : until_ns;
     }
@@ -171,7 +174,13 @@ static void add_grant(struct audit *audit, const struct ask *ask, const struct c
     audit->grants = audit_grow(audit->grants, audit->n_grants, &audit->grants_capacity, sizeof *audit->grants);
     struct grant *grant = &audit->grants[audit->n_grants++];
     *grant = (struct grant){
-        .token = run->token, .granted_ttl_ms = run->ttl_ms, .ttl_ms = run->ttl_ms, .set_ns = ask->first_ns};
+        .token = run->token,
+        .granted_ttl_ms = run->ttl_ms,
+        .ttl_ms = run->ttl_ms,
+        .deadline_ms = run->deadline_ms,
+        .may_be_shortened = audit->rules_in_force < RULES_VERSION_MONOTONIC_DEADLINE,
+        .set_ns = ask->first_ns,
+    };
     memcpy(grant->schedule, run->schedule, sizeof grant->schedule);
     memcpy(grant->group, run->group, sizeof grant->group);
     memcpy(grant->holder, run->body.holder, sizeof grant->holder);
@@ -190,7 +199,11 @@ static uint64_t renewed_since(const struct grant *grant, const struct ask *ask)
 void audit_believe_applied(struct audit *audit, const struct ask *ask, const struct contract_answer *answer)
 {
     struct grant *grant = answer->has_grant ? audit_find_grant(audit, answer->grant.token) : NULL;
-    if (answer->has_grant && ask->command.kind != CONTRACT_ACQUIRE) {
+    bool is_renewal = answer->has_grant && ask->command.kind != CONTRACT_ACQUIRE;
+    if (is_renewal && answer->grant.deadline_ms == grant->deadline_ms && answer->grant.ttl_ms == grant->ttl_ms) {
+        audit->counts->renewals_keeping_deadline++;
+    } else if (is_renewal) {
+        grant->deadline_ms = answer->grant.deadline_ms;
         grant->ttl_ms = answer->grant.ttl_ms;
         grant->set_ns = renewed_since(grant, ask);
     } else if (answer->has_grant && !answer->repeated) {
@@ -210,5 +223,9 @@ void audit_believe_expired(struct audit *audit, uint64_t token)
     uint64_t least_ns = grant->ttl_ms * (1000000 - 500);
     if (audit->world->rate_ppm <= SIM_RATE_PPM && audit->world->now_ns + 2 * SIM_MS < grant->set_ns + least_ns) {
         sim_fail(audit->world, "token %" PRIu64 " expired early in real time", token);
+    }
+    if (audit->world->rate_ppm <= SIM_RATE_PPM && audit->world->now_ns + 2 * SIM_MS < grant->belief_ns &&
+        is_believed(audit, grant)) {
+        sim_fail(audit->world, "token %" PRIu64 " expired while its holder relies on it", token);
     }
 }

@@ -10,8 +10,8 @@
 #include "contract_core_private.h"
 #include "contract_shown.h"
 
-/* A renewal whose answer nobody has heard. It may take effect at any time from when it was asked for, and it may set an
- * earlier deadline than the one that the holder knows. */
+/* A renewal whose answer nobody has heard. It may take effect at any time from when it was asked for, and under rules before 4 it
+ * may set an earlier deadline than the one that the holder knows. */
 struct unheard {
     uint64_t asked_ns;
     uint64_t from_ns; /* an effect before this was overtaken by that of a later renewal */
@@ -25,7 +25,9 @@ struct grant {
     char group[CONTRACT_TEXT];
     char holder[CONTRACT_TEXT];
     uint64_t granted_ttl_ms;
-    uint64_t ttl_ms;         /* of the grant or its last renewal */
+    uint64_t ttl_ms;         /* of the grant or the renewal that set the deadline */
+    uint64_t deadline_ms;    /* in cluster time */
+    bool may_be_shortened;   /* granted under rules before 4 */
     uint64_t set_ns;         /* before which the deadline can't have been set */
     uint64_t belief_ns;      /* until then its holder may believe that it has the slot */
     size_t belief_by;        /* … by the application with this number: what was applied before doesn't change it */
@@ -73,7 +75,8 @@ struct audit {
     struct rng rng; /* of what is looked at */
     struct contract_model *model;
     uint64_t next_member_id; /* the model knows no members */
-    uint32_t rules_version;  /* that fingerprints are made with, whatever build the node has that runs */
+    uint32_t rules_in_force;
+    uint32_t rules_version; /* that fingerprints are made with, whatever build the node has that runs */
 
     struct ask *asks;
     size_t n_asks;

@@ -136,6 +136,7 @@ static void came_out_of_cluster(struct audit *audit, const struct command *comma
     audit->counts->replacements += command->kind == COMMAND_END_CHANGE;
     if (command->kind == COMMAND_RULES) {
         contract_model_set_rules(audit->model, command->rules.version);
+        audit->rules_in_force = command->rules.version;
     } else if (command->kind == COMMAND_LEADER && command->leader.member_id_floor > audit->next_member_id) {
         audit->next_member_id = command->leader.member_id_floor;
     }

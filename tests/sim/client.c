@@ -6,6 +6,12 @@
 #define ATTEMPTS    12u
 #define LATE_MS     40000u /* nobody waits longer for a lock to expire */
 
+/* Some writes are held up on their way, as in the socket buffer of a paused node. The client abandons the attempt and
+ * retries, so the write arrives after its successors. */
+#define DELAYED_PER_MILLE 40u
+#define DELAY_MS          8000u
+#define ABANDON_MS        300u
+
 static void client_wake(void *arg);
 
 static void wake_in(struct client *client, uint64_t ns)
@@ -27,7 +33,13 @@ static void client_send(struct client *client)
         wake_in(client, rng_between(&cluster->rng, 10, 100) * SIM_MS);
         return;
     }
-    request_send(member, client, client->current);
+    if (client->current != NULL && !cluster->calm && rng_chance(&cluster->rng, DELAYED_PER_MILLE)) {
+        request_send(member, client, client->current, rng_between(&cluster->rng, ABANDON_MS, DELAY_MS) * SIM_MS);
+        client->hangs_up = false;
+        wake_in(client, rng_below(&cluster->rng, ABANDON_MS) * SIM_MS);
+        return;
+    }
+    request_send(member, client, client->current, 0);
     uint64_t wait_ns = client->current == NULL ? 0 : client->current->wait_ms * SIM_MS;
     client->hangs_up = wait_ns > 0 && rng_chance(&cluster->rng, 250);
     wake_in(client, client->hangs_up ? rng_below(&cluster->rng, wait_ns) : wait_ns + PATIENCE_NS);

@@ -87,8 +87,9 @@ struct request {
     struct sending *sending; /* NULL: a read */
     uint64_t ask;            /* the audit's number for it */
     bool submitted;
-    bool *probe;    /* becomes true when it was answered; NULL: a client's */
-    uint64_t floor; /* acknowledged when a read began */
+    bool is_delayed; /* it arrives after its client has abandoned it */
+    bool *probe;     /* becomes true when it was answered; NULL: a client's */
+    uint64_t floor;  /* acknowledged when a read began */
     struct audit_times times;
     uint64_t submitted_ns;
     uint64_t answered_ns;
@@ -292,7 +293,7 @@ void workload_learn(struct cluster *cluster, const struct sending *sending, cons
 
 /* ---- request.c ---- */
 /* Sends it to a member that is up; `sending` NULL: a read. */
-void request_send(struct member *member, struct client *client, struct sending *sending);
+void request_send(struct member *member, struct client *client, struct sending *sending, uint64_t delay_ns);
 void request_cancel(struct request *request); /* its client hangs up, and hears nothing more */
 void requests_drop(struct member *member);    /* its process is gone */
 void requests_free(struct member *member);    /* the world ends */

@@ -16,7 +16,8 @@
     X(grants_of_group, 11000) /* they take a slot of one */                                                            \
     X(renewals, 63000)                                                                                                 \
     X(renewals_of_batch, 21000)                                                                                        \
-    X(renewals_on_old_terms, 560) /* of grants whose schedule has other terms by now */                                \
+    X(renewals_on_old_terms, 560)       /* of grants whose schedule has other terms by now */                          \
+    X(renewals_keeping_deadline, 16000) /* too short to move it */                                                     \
     X(releases, 82000)                                                                                                 \
     X(expiries, 30000)                                                                                                 \
     X(late_successes, 3500)  /* after the end of a run */                                                              \
@@ -53,6 +54,7 @@
     X(cancels, 20000)                                                                                                  \
     X(cancels_taken, 19000)                                                                                            \
     X(cancels_crossed, 830) /* an outcome was on its way */                                                            \
+    X(applied_late, 5000)   /* after the client had abandoned the request */                                           \
     X(unknowns, 22000)                                                                                                 \
     X(not_proposed, 220000)                                                                                            \
     X(refused_lock_held, 230000)                                                                                       \

@@ -106,6 +106,7 @@ static void request_finish(void *arg)
     struct client *client = request->client;
     cluster->counts.not_proposed += not_proposed(request->status);
     cluster->counts.unknowns += request->status == OPERATION_UNKNOWN;
+    cluster->counts.applied_late += request->is_delayed && request->status == OPERATION_APPLIED;
     count_wait(request);
     tell_audit(request);
     if (request->status == OPERATION_APPLIED && request->sending != NULL) {
@@ -177,7 +178,8 @@ static void request_arrives(void *arg)
     struct member *member = request->member;
     request->submitted = true;
     request->submitted_ns = member->cluster->world.now_ns;
-    if (member->state != MEMBER_UP || member->replica == NULL) {
+    bool is_dropped = request->is_delayed && member->cluster->quiet; /* the final checks need a state at rest */
+    if (member->state != MEMBER_UP || member->replica == NULL || is_dropped) {
         request_answer(request, OPERATION_NO_LEADER, NULL); /* it takes nothing more */
     } else if (request->sending == NULL) {
         request->read.done = read_done;
@@ -205,14 +207,15 @@ static struct request *request_new(struct member *member)
     return request;
 }
 
-static void request_leave(struct request *request)
+static void request_leave(struct request *request, uint64_t delay_ns)
 {
     struct cluster *cluster = request->member->cluster;
-    (void)sim_schedule(&cluster->world, request->member->node, rng_below(&cluster->rng, 500 * SIM_US), SIM_SCENARIO,
-                       request_arrives, request);
+    request->is_delayed = delay_ns > 0;
+    (void)sim_schedule(&cluster->world, request->member->node, delay_ns + rng_below(&cluster->rng, 500 * SIM_US),
+                       SIM_SCENARIO, request_arrives, request);
 }
 
-void request_send(struct member *member, struct client *client, struct sending *sending)
+void request_send(struct member *member, struct client *client, struct sending *sending, uint64_t delay_ns)
 {
     struct request *request = request_new(member);
     request->client = client;
@@ -222,7 +225,7 @@ void request_send(struct member *member, struct client *client, struct sending *
         request->sending = sending_use(sending);
         request->ask = audit_asked(member->cluster->audit, &sending->command, sending->wait_ms > 0);
     }
-    request_leave(request);
+    request_leave(request, delay_ns);
 }
 
 /* Until it has arrived there is nothing to take back: then its client just doesn't wait for it. */
@@ -299,7 +302,7 @@ void request_probe(struct member *member, bool writes, bool *done)
         request->sending = make_nothing();
         request->ask = audit_asked(member->cluster->audit, &request->sending->command, false);
     }
-    request_leave(request);
+    request_leave(request, 0);
 }
 
 void requests_forget_probes(struct cluster *cluster)
