@@ -1,13 +1,11 @@
 """Runs the scenarios: main.py BATOND [NAME…], by the means of tests/e2e."""
 
-import os
+import pathlib
 import sys
 
-here = os.path.dirname(os.path.abspath(__file__))
-sys.path[:1] = [os.path.join(here, "../e2e"), here]
+here = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(here.parent / "e2e"))
 
-import main  # noqa: E402
+import runner  # noqa: E402
 
-main.MODULES[:] = ["test_checker", "test_scenarios"]
-main.LONG_MODULES[:] = ["test_soak"]
-main.main()
+sys.exit(runner.main(here, jobs_per_cpu=2, covers_openapi=False))

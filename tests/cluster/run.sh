@@ -4,6 +4,8 @@
 #
 #   tests/cluster/run.sh [BATOND] [NAME…] [-NAME…]    only scenarios whose names contain one of NAME, and none of -NAME
 #
+# It takes the options of tests/e2e/run.sh. Without root it skips the scenarios.
+#
 # BATOND is the program to test (default: the release build's). Wants root and what tests/deps.sh installs. The histories are
 # build/tests/cluster/*.jsonl; checker.py says how to read them, and judges one by itself: checker.py HISTORY.
 # BATON_CLUSTER_SEED repeats what was chosen by chance, as far as real processes can repeat.
@@ -18,4 +20,4 @@ fi
     echo "run.sh: no batond is built: cmake --preset release && cmake --build --preset release" >&2
     exit 1
 }
-exec /usr/bin/python3 -B "$here/main.py" "$batond" "${@:-test_}"
+exec /usr/bin/python3 -B "$here/main.py" "$batond" "$@"

@@ -5,6 +5,7 @@ import random
 import subprocess
 import time
 
+import marks
 import test_partitions
 from harness import check
 from nemesis import Nemesis
@@ -13,6 +14,7 @@ from test_partitions import Switched
 from test_scenarios import SEED
 from workload import Workload
 
+MARKS = (marks.long, marks.alone)
 HOURS = float(os.environ.get("BATON_SOAK_HOURS", "1"))
 MIB = 1 << 20
 # What may come on top of a quarter more: one sample isn't like the other.

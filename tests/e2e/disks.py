@@ -6,8 +6,10 @@ import os
 import shutil
 import struct
 import subprocess
+import tempfile
 
 import harness
+import marks
 from harness import MOUNTS, ROOT, Failure, Node, blast, check, equal, free_port, mount_tmpfs, post_bytes, unique, unmount
 
 HOUR = 3600 * 1000
@@ -19,9 +21,13 @@ _specimen = []
 
 
 def memory():
-    """A directory on a disk in memory that tests use one after the other: syncs cost nothing there."""
+    """A directory on a disk in memory that tests use one after the other: syncs cost nothing there. Without root it is
+    an ordinary directory."""
     if not _memory:
-        _memory.append(mount_tmpfs("700m"))
+        try:
+            _memory.append(mount_tmpfs("700m"))
+        except marks.Skip:
+            _memory.append(tempfile.mkdtemp(dir=ROOT))
     return _memory[0]
 
 
@@ -102,6 +108,7 @@ class Ext4:
     """A file system of its own in a file, by a loop device that the kernel frees when it is unmounted."""
 
     def __init__(self, size, options=""):
+        marks.require_root()
         self.image = os.path.join(ROOT, unique("ext4"))
         self.path = f"{self.image}.mount"
         self.options = "loop" + options

@@ -19,17 +19,26 @@ import tempfile
 import threading
 import time
 
+import marks
 import openapi
 
-BATOND = None  # path of the program under test, set by main.py
+BATOND = None  # path of the program under test, set by use_build_of
 BATON = None  # path of the clients' program, likewise
 ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
 RULES = 4  # what the program under test brings
 MOUNTS = []
 PROCESSES = []
-STARTED = []  # nodes that the running test has started; main.py empties it before each test
+STARTED = []  # nodes that the running test has started; worker.py empties it before each test
 _port_locks = []
 _ids = iter(range(10**9))
+
+
+def use_build_of(batond):
+    """Tests this batond, and the baton of the same build directory unless BATON_PROGRAM names another."""
+    global BATOND, BATON
+    BATOND = os.path.abspath(batond)
+    beside = os.path.join(os.path.dirname(BATOND), "../../client/command/baton")
+    BATON = os.path.abspath(os.environ.get("BATON_PROGRAM") or beside)
 
 
 class Failure(Exception):
@@ -584,6 +593,7 @@ def post_bytes(path, body):
 
 
 def mount_tmpfs(size):
+    marks.require_root()
     path = os.path.join(ROOT, unique("tmpfs"))
     os.makedirs(path)
     subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", path], check=True)

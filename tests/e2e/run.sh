@@ -1,11 +1,22 @@
 #!/bin/sh
-# End-to-end tests: real batond processes on loopback. Ends with a line `N passed, N failed`, and with 0 when none failed.
+# End-to-end tests: real batond processes on loopback, in parallel worker processes.
 #
-#   tests/e2e/run.sh [BATOND] [NAME…] [-NAME…]    only tests whose names contain one of NAME, and none of -NAME
+#   tests/e2e/run.sh [BATOND] [OPTION...] [NAME...] [-NAME...]
 #
-# BATOND is the program to test (default: the first of the presets release, debug, asan and clang that is built). Wants
-# Debian's Python 3 with python3-yaml and python3-jsonschema, and strace. Tests of disks mount some of their own, so they want
-# root; those of an upgrade build the released version once, from this repository's history.
+#   BATOND       the program to test (default: the first of the presets release, debug, asan and clang that is built)
+#   NAME, -NAME  only tests whose names (test_MODULE.test_FUNCTION) contain one of NAME, and none of -NAME
+#   --quick      only the smoke tests: about 30 s, no root, no network, no build of an old release
+#   --sanitized  only the tests that are worth running in a build with sanitizers
+#   --long       only the long tests, which otherwise run only for a NAME that matches nothing else
+#   --jobs N     the number of workers (default: BATON_E2E_JOBS, or 3 per CPU and at most 16)
+#   --list       print the names of the selected tests instead of running them
+#
+# The last line is `N passed, N failed`, followed by `, N skipped` if there are any. The exit code is 0 when none failed.
+# BATON_E2E_FAIL_FAST=1 starts no test after a failure, and BATON_E2E_KEEP=1 keeps data directories and logs in /tmp.
+#
+# Every function test_* of a module test_*.py in this directory is a test; marks.py has the decorators that classify it.
+# Needs what tests/deps.sh installs. Tests that mount file systems or make networks are skipped without root. Those of a
+# rolling upgrade build the released versions once, from this repository's history.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)

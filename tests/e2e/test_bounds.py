@@ -13,6 +13,7 @@ import threading
 import time
 
 import harness
+import marks
 from crowd import Crowd, allow_files
 from harness import Cluster, check, equal, free_port, post_bytes, raw_exchange, shared_cluster, unique, wait_for, wait_proposed
 from peerwire import (
@@ -20,6 +21,7 @@ from peerwire import (
 )  # fmt: skip
 from test_metrics import Scrape
 
+MARKS = (marks.unsanitized,)
 MIB = 1 << 20
 LIVE = b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n"
 # A connection that has begun its next request keeps the memory for it. How many idle ones have it at one time is chance.
@@ -108,18 +110,7 @@ class Idle(threading.Thread):
                 self.over = time.monotonic()
 
 
-_idle = []
-
-
-def idle_connection():
-    """To the shared cluster. The first test here opens it and the last one looks at it, so that nobody waits for it."""
-    if not _idle:
-        _idle.append(Idle(shared_cluster().nodes[0]))
-    return _idle[0]
-
-
 def test_ten_thousand_idle_connections():
-    idle_connection()
     most, idle, late = LIMIT["CONNECTIONS"], 10_000, 500
     allow_files(most + 2 * late + 1000)
     with Cluster(size=1) as cluster:
@@ -244,6 +235,7 @@ def test_request_time():
 # ---- operations ----
 
 
+@marks.takes(60)
 def test_operations_in_flight():
     """Of five nodes three are stopped, so nothing is decided. The leader's clients and those of a follower pile up more
     operations than may wait: some are refused at once (503). When their time is over, those that were proposed are told that
@@ -434,6 +426,7 @@ def peak_until(load, condition, what, seconds=180):
     return peak
 
 
+@marks.takes(100)
 def test_a_stopped_follower():
     """SIGSTOP for a minute under load: what waits for it is bounded. Afterwards it catches up."""
     with Cluster(flags=["--election-timeout", "1500", "--heartbeat", "100"]) as cluster:
@@ -548,6 +541,7 @@ def list_quickly(node):
     return longest
 
 
+@marks.takes(40)
 def test_a_million_schedules():
     most, reserve = LIMIT["SCHEDULES"], LIMIT["SCHEDULES_RESERVE"]
     form = b'POST /locks/%06d HTTP/1.1\r\nHost: localhost\r\nContent-Length: 32\r\n\r\n{"holder":"h","ttl_ms":86400000}'
@@ -594,12 +588,10 @@ def works_under_policy(node, schedule):
     equal(node.release(schedule, token).status, 200, "under a policy")
 
 
-# ---- the longest wait, so it is the last ----
-
-
+@marks.takes(120)
 def test_an_idle_connection_is_closed():
     """After LIMIT_HTTP_IDLE_S in which nothing was sent on it, and not before."""
-    idle = idle_connection()
+    idle = Idle(shared_cluster().nodes[0])
     idle.join(LIMIT["HTTP_IDLE_S"] + 60)
     check(idle.over is not None, "it is still open")
     check(idle.over - idle.began > LIMIT["HTTP_IDLE_S"] - 2, f"closed after {idle.over - idle.began:.0f} s")

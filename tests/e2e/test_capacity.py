@@ -7,6 +7,7 @@ occurrence, and then one soft revocation, whose actor and reason are kept with e
 import threading
 import time
 
+import marks
 from crowd import Crowd
 from harness import Cluster, check, equal, post_bytes, unique, wait_for
 from test_bounds import LIMIT, MIB, bytes_on_disk, put_bytes, resident
@@ -16,6 +17,7 @@ from test_groups import put_group
 from test_metrics import Scrape
 from test_schedules import get, put
 
+MARKS = (marks.long, marks.alone)
 SLOTS = 16
 DISK_MIB = 5 * 1024  # what docs/operations.md calls enough, and the chart asks for
 LONG = {"ttl_ms": 7 * 86400000, "occurrence": "o" * LIMIT["OCCURRENCE_BYTES"], "metadata": {"m": "m" * (LIMIT["METADATA_BYTES"] - 8)}}

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 import harness
+import marks
 from harness import blast, check, equal, leader_and_follower, post_bytes, unique, wait_for
 from program import LOST, OK, OUTPUT, REFUSED, USAGE, Client, columns_of, without_colour
 
@@ -14,6 +15,7 @@ from program import LOST, OK, OUTPUT, REFUSED, USAGE, Client, columns_of, withou
 # ---- locks ----
 
 
+@marks.quick
 def test_a_lock_from_acquire_to_release():
     leader, follower = leader_and_follower()
     client, schedule = Client(follower, BATON_HOLDER="host-a"), unique("command")

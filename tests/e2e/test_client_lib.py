@@ -8,6 +8,7 @@ import threading
 import time
 
 import harness
+import marks
 from crowd import allow_files
 from harness import Cluster, Failure, check, equal, shared_cluster, unique, wait_for
 from peerwire import Proxy
@@ -99,6 +100,7 @@ def test_distributed_lock_of_cpp():
     return last
 
 
+@marks.quick
 def test_kept_beyond_its_ttl():
     cluster = shared_cluster()
     schedule = short(cluster.nodes[0], unique("keep"))

@@ -8,6 +8,7 @@ import signal
 import threading
 
 import harness
+import marks
 from harness import Cluster, Failure, check, equal, shared_cluster, unique, wait_for
 from runs import Gate, Run, Terminal
 
@@ -41,6 +42,7 @@ def last_run(schedule):
 # ---- what it tells ----
 
 
+@marks.quick
 def test_exit_codes():
     cases = [
         (["true"], (), 0, "succeeded"),

@@ -5,10 +5,12 @@ import re
 import signal
 import socket
 
+import marks
 from harness import (
     Cluster, check, equal, leader_and_follower, post_bytes, raw_exchange, served, shared_cluster, unique, wait_for, wait_proposed,
 )  # fmt: skip
 
+MARKS = (marks.quick,)
 INSTANT = re.compile(r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$")
 
 

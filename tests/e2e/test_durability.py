@@ -5,6 +5,7 @@ import signal
 import statistics
 import time
 
+import marks
 from harness import Cluster, check, check_held, end_load, equal, run_load, served, unique, wait_for
 
 
@@ -97,6 +98,7 @@ def grant_after_kill(leader, nodes):
     return 20.0
 
 
+@marks.quick
 def test_a_dead_leader_is_replaced_at_once():
     """The issue asks for 100 ms (median of 20) on a quiet machine; here it is printed, and bounded loosely."""
     with Cluster() as cluster:

@@ -6,6 +6,7 @@ import socket
 import threading
 import time
 
+import marks
 from clients import Reader, place
 from crowd import Crowd, allow_files
 from harness import Cluster, check, equal, leader_and_follower, post_bytes, run_load, end_load, shared_cluster, unique, wait_for
@@ -55,6 +56,7 @@ EVERYTHING = [
 ]  # fmt: skip
 
 
+@marks.quick
 def test_each_kind_is_told_on_every_node_alike():
     quiet_reader()
     for node, other in ways():

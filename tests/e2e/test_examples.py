@@ -11,11 +11,13 @@ import signal
 import subprocess
 
 import harness
+import marks
 from harness import ROOT, check, equal, unique, wait_for
 from openapi import CONTRACT
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
 
+MARKS = (marks.unsanitized,)
 HERE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../openapi/examples"))
 SKIPPED, LOST, UNAVAILABLE = 75, 76, 125
 TTL_MS = 20000  # the least that README.md allows

@@ -5,9 +5,11 @@ import errno
 import os
 import re
 
+import marks
 from disks import big_entries, faulty, memory, single, snapshots, specimen_node
 from harness import ROOT, Failure, check, equal, unique, wait_for
 
+MARKS = (marks.together, marks.takes(15))
 ALL = os.environ.get("BATON_FAULTS") == "all"  # every call, and both errors; else the first of each kind
 
 
@@ -109,11 +111,13 @@ def check_all(make, much, known=()):
 _seen = []
 
 
+@marks.unsanitized
 def test_each_call_of_a_first_start_fails():
     _seen.extend(check_all(fresh_node, False))
     return f"{len(_seen)} calls"
 
 
+@marks.unsanitized
 def test_each_call_of_a_life_with_snapshots_fails():
     return f"{len(check_all(grown_node, True, _seen))} calls"
 

@@ -6,9 +6,11 @@ import random
 import re
 import struct
 
+import marks
 from disks import specimen_node
 from harness import check, equal, wait_for
 
+MARKS = (marks.together, marks.takes(4))
 BLOCK = 4096
 COPIED = ("vote", "log/highest", "snapshot/newest")
 

@@ -9,6 +9,7 @@ import os
 import random
 import secrets
 
+import marks
 import openapi
 from generate import allowed, probes, spoil
 from harness import Cluster, Failure, check, unique
@@ -163,6 +164,7 @@ PLANTED = (
 )
 
 
+@marks.unsanitized
 def test_planted_differences_are_found():
     right, kept = openapi.CONTRACT, []
     with Cluster() as cluster:

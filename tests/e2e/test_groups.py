@@ -1,8 +1,11 @@
 """Groups: at most so many grants at once over several schedules, through the leader and a follower."""
 
+import marks
 from harness import Cluster, blast, check, equal, leader_and_follower, post_bytes, unique, wait_for
 from test_contract import both, problem
 from test_schedules import get, pages, put, revoke, ways
+
+MARKS = (marks.quick,)
 
 
 def put_group(node, name, slots):

@@ -3,6 +3,7 @@
 import os
 import threading
 
+import marks
 from clients import Reader
 from harness import (
     ROOT, Cluster, Node, check, check_held, end_load, equal, free_port, run_load, served, unique, wait_for,
@@ -275,6 +276,7 @@ def test_a_restored_cluster_gets_its_nodes_back():
         check_held(n2, before)
 
 
+@marks.root
 def test_a_member_whose_address_changed_is_found_again():
     """Its name means another address from now on, and nobody is told: the names are in a file of these processes alone."""
     names = {f"n{i}.{unique('host')}": f"127.0.0.{i}" for i in (1, 2, 3)}

@@ -6,12 +6,14 @@ import os
 import re
 import time
 
+import marks
 from crowd import Crowd
 from harness import Cluster, check, equal, free_port, post_bytes, wait_for
 from peerwire import Proxy
 from test_bounds import MIB, resident
 from test_metrics import Scrape
 
+MARKS = (marks.long, marks.alone)
 HELD = int(os.environ.get("BATON_HELD", "1000000"))
 STRINGS_BYTES = 16 + 14 + 32  # the id, the holder, and the key that the node makes when the client brings none
 DAY_MS = 86400000

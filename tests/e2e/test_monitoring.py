@@ -8,6 +8,7 @@ import re
 
 import yaml
 
+import marks
 from harness import ROOT, check, equal, unique, wait_for
 from prometheus import Prometheus
 from test_fleetlock import LOCK, ask
@@ -16,6 +17,7 @@ from test_schedules import put
 from test_tls import Authority, Guarded
 from test_tokens import TokenFile
 
+MARKS = (marks.long,)
 TOP = pathlib.Path(__file__).resolve().parents[2]
 PAGE = (TOP / "docs/monitoring.md").read_text(encoding="utf-8")
 

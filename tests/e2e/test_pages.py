@@ -2,9 +2,11 @@
 
 import re
 
+import marks
 from harness import check, equal, shared_cluster
 from test_contract import problem
 
+MARKS = (marks.quick,)
 PAGES = ("/", "/docs")
 HEADERS = {
     "x-content-type-options": "nosniff",

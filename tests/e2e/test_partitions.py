@@ -10,6 +10,7 @@ import subprocess
 import threading
 
 import harness
+import marks
 from harness import Cluster, Failure, Node, check, check_held, end_load, equal, run_load, unique, wait_for
 
 CLONE_NEWNET = 0x40000000
@@ -29,6 +30,7 @@ class Network:
     """A network namespace, in which nothing but the loopback interface is up."""
 
     def __init__(self):
+        marks.require_root()
         self.keeper = subprocess.Popen(["unshare", "--net", "sleep", str(NETWORK_SECONDS)], start_new_session=True)
         harness.PROCESSES.append(self.keeper)
         self.path = f"/proc/{self.keeper.pid}/ns/net"

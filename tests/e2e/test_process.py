@@ -11,6 +11,7 @@ import termios
 import threading
 
 import harness
+import marks
 from harness import (
     Cluster, Node, ROOT, check, end_load, equal, free_port, mount_tmpfs, post_bytes, run_load, unique, unmount, wait_for,
     wait_proposed,
@@ -43,6 +44,7 @@ def test_usage_errors_exit_with_64_and_one_line():
     check(code == 64 and "BATON_HEARTBEAT" in err, err)
 
 
+@marks.quick
 def test_help_and_version():
     code, out, err = run("--help")
     check(code == 0 and err == "", f"{code} {err}")
@@ -75,6 +77,7 @@ def test_a_data_directory_that_cannot_be_used_is_told_with_what_to_do():
         unmount(mount)
 
 
+@marks.quick
 def test_without_cluster_a_single_node_serves_and_keeps_what_it_has():
     home = os.path.join(ROOT, unique("single"))
     http_port, raft_port = free_port(), free_port()

@@ -6,12 +6,14 @@ import subprocess
 import time
 
 import harness
+import marks
 from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, wait_for
 from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
 
+MARKS = (marks.unsanitized, marks.together, marks.takes(30))
 HOUR = 3600 * 1000
 
 

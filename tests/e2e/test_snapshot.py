@@ -7,6 +7,7 @@ import socket
 import threading
 import time
 
+import marks
 from harness import Cluster, blast, check, equal, free_port, post_bytes, wait_for
 from peerwire import Proxy
 
@@ -95,6 +96,7 @@ class Probe(threading.Thread):
                 time.sleep(0.0005)
 
 
+@marks.unsanitized
 def test_the_loop_does_not_stall_while_a_snapshot_is_taken():
     """The issue's bound is 10 ms of loop stall. batond tells of each turn of its loop over 10 ms, with the CPU time that it
     took itself: that is bounded here. What a client saw is printed, too; on a busy machine it is mostly the machine."""

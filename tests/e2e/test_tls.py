@@ -10,6 +10,7 @@ import ssl
 import subprocess
 
 import harness
+import marks
 from harness import ROOT, Cluster, Node, check, check_held, end_load, equal, free_port, raw_exchange, run_load, unique, wait_for
 from peerwire import hello_body, seal
 from test_backup import inspect, tool
@@ -67,6 +68,7 @@ def certificate_of(node):
             return connection.getpeercert(binary_form=True)
 
 
+@marks.quick
 def test_clients_come_by_https():
     authority = Authority()
     authority.make("n1,127.0.0.1,localhost")

@@ -8,6 +8,7 @@ import signal
 import socket
 import urllib.parse
 
+import marks
 import openapi
 from clients import Reader
 from harness import ROOT, Cluster, Node, check, equal, free_port, unique, wait_for
@@ -72,6 +73,7 @@ def operations():
     return [(operation, *sample(operation)) for operation in openapi.CONTRACT.operations]
 
 
+@marks.quick
 def test_every_role_on_every_route():
     tokens = TokenFile()
     roles = {role: tokens.add(f"a-{role}", role) for role in ROLES}

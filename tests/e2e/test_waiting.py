@@ -6,6 +6,7 @@ import signal
 import threading
 import time
 
+import marks
 from clients import Waiter, queue_up, wait_waiting, waiting
 from crowd import Crowd, allow_files
 from harness import Cluster, check, equal, free_port, leader_and_follower, post_bytes, served, unique, wait_for
@@ -53,6 +54,7 @@ def test_a_free_lock_is_granted_at_once():
                             "attempt", "metadata"}, f"a lock as always: {lock}")  # fmt: skip
 
 
+@marks.quick
 def test_the_order_is_that_of_arrival():
     for node, other in ways():
         schedule = unique("queue")
@@ -671,6 +673,7 @@ def test_two_thousand_that_wait_cost_nothing():
         return note
 
 
+@marks.unsanitized
 def test_ten_thousand_that_wait_cost_no_cpu():
     """The least of several measurements each: whatever else the machine does only adds to them."""
     size, rounds = 10000, 30
