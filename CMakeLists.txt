@@ -88,7 +88,7 @@ function(baton_test name)
     set_tests_properties(${name} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT 600)
 endfunction()
 
-foreach(room base core codec storage peer replica http api web node)
+foreach(room base core codec storage peer replica http api web sys auth config events metrics service tools batond)
     if(EXISTS ${PROJECT_SOURCE_DIR}/server/${room}/CMakeLists.txt)
         add_subdirectory(server/${room})
     endif()

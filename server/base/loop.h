@@ -1,7 +1,7 @@
 /* loop: time, timers, chance, and "later", as every room sees them.
  *
  * This is one of the seams between the program and its world (the others are disk.h, network.h). Production has one
- * implementation over libuv (node/loop_uv.c); the simulator has another, driven by a seed. A room that takes its time
+ * implementation over libuv (sys/loop_uv.c); the simulator has another, driven by a seed. A room that takes its time
  * and its randomness from here and from nowhere else repeats to the byte.
  *
  * Everything but `struct work.run` happens on one thread. No function here calls back before it returns. */

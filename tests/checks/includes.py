@@ -20,8 +20,9 @@ ROOMS = {
     "http": {"base"},
     "api": {"core", "base"},
     "web": {"base"},
-    "node": {"base", "core", "codec", "storage", "peer", "replica", "http", "api", "web"},
 }
+UPPER = {"sys", "auth", "config", "events", "metrics", "service", "tools", "batond"}
+ROOMS.update(dict.fromkeys(UPPER, UPPER | set(ROOMS)))
 
 # Likewise for the client, which shares nothing with the server. baton.h is for every room but job, which knows no locks.
 CLIENT_ROOMS = {
@@ -41,8 +42,8 @@ FOREIGN = [
     (r"microhttpd\.h", r"server/http/|client/agent/"),
     (r"jansson\.h", r"server/api/|client/(lib|command|agent)/"),
     (r"gnutls/.*", r".*_tls\.[ch]$|client/command/token\.c$"),
-    (r"uv\.h", r"server/(storage|peer|replica|http|node)/[a-z0-9_]*_uv\.[ch]$|server/(http|node)/"),
-    (r"curl/.*", r"client/lib/|server/node/[a-z0-9_]*_curl\.[ch]$"),
+    (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
+    (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
     (r"cyaml/.*|yaml\.h", r"client/agent/"),
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/freeing\.c$"),  # only in builds with the sanitizer
@@ -138,9 +139,9 @@ def self_test():
         ("server/codec/a.c", '"', "codec/frame.pb-c.h"),
         ("server/peer/a_uv.c", "<", "uv.h"),
         ("server/peer/a_tls.c", "<", "gnutls/gnutls.h"),
-        ("server/node/main.c", "<", "uv.h"),
-        ("server/node/main.c", '"', "replica/replica.h"),
-        ("server/node/a_curl.c", "<", "curl/curl.h"),
+        ("server/batond/main.c", "<", "uv.h"),
+        ("server/batond/main.c", '"', "replica/replica.h"),
+        ("server/batond/a_curl.c", "<", "curl/curl.h"),
         ("server/replica/a.c", "<", "raft.h"),
         ("client/baton.hpp", "<", "functional"),
         ("client/baton.hpp", '"', "baton.h"),
@@ -173,11 +174,11 @@ def self_test():
         ("server/replica/a.c", "<", "uv.h"),
         ("server/http/a.c", "<", "jansson.h"),
         ("server/api/a.c", '"', "http/http.h"),
-        ("server/node/a.c", "<", "jansson.h"),
-        ("server/node/a.c", "<", "curl/curl.h"),
-        ("server/node/a.c", "<", "cmocka.h"),
-        ("server/node/a.c", '"', "other.h"),
-        ("server/node/a.c", "<", "openssl/ssl.h"),
+        ("server/batond/a.c", "<", "jansson.h"),
+        ("server/batond/a.c", "<", "curl/curl.h"),
+        ("server/batond/a.c", "<", "cmocka.h"),
+        ("server/batond/a.c", '"', "other.h"),
+        ("server/batond/a.c", "<", "openssl/ssl.h"),
         ("client/lib/a.c", '"', "base/check.h"),
         ("client/lib/a.c", '"', "command/duration.h"),
         ("client/lib/a.c", '"', "call.h"),
@@ -192,7 +193,7 @@ def self_test():
         ("client/agent/a.c", '"', "job/job.h"),
         ("client/baton.h", '"', "lib/call.h"),
         ("client/baton.hpp", "<", "curl/curl.h"),
-        ("server/node/a.c", '"', "lib/call.h"),
+        ("server/batond/a.c", '"', "lib/call.h"),
         ("tests/contract/contract_model.c", '"', "core/command.h"),
         ("tests/contract/contract_model.h", '"', "base/check.h"),
         ("tests/contract/contract_model.c", '"', "contract_core.h"),

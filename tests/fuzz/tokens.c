@@ -1,6 +1,6 @@
 /* The file of --tokens is refused with a reason, or taken; then its lines, read again, are the same tokens, so that reading the file
  * anew locks nobody out. */
-#include "node/tokens.h"
+#include "auth/tokens.h"
 #include "fuzz.h"
 
 static void check_comes_back(struct tokens *tokens)

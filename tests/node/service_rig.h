@@ -3,7 +3,7 @@
 #define BATON_TESTS_NODE_SERVICE_RIG_H
 
 #include "fake_world.h"
-#include "node/service.h"
+#include "service/service.h"
 
 #define ACQUIRE_BODY "{\"holder\": \"h\", \"ttl_ms\": 60000}"
 

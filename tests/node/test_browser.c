@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "node/browser.h"
+#include "auth/csrf.h"
 
 struct row {
     const char *host;

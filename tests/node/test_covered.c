@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
+#include "auth/scoped_list.h"
 #include "base/limits.h"
-#include "node/covered.h"
 #include "service_rig.h"
 
 static const char *const ids[] = {"a", "app", "app.1", "app.2", "app.2.x", "b", "web", "web.1", "x"};

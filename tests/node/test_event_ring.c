@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "node/event_ring.h"
+#include "events/ring.h"
 
 static struct event event_granted(uint64_t index, uint32_t number)
 {

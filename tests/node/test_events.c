@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "node/event_readers.h"
+#include "events/subscribers.h"
 #include "service_rig.h"
 
 #define GENERATION "258" /* of the rig's cluster id */

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "node/health.h"
+#include "metrics/health.h"
 #include "service_rig.h"
 
 struct wanted {

@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "node/journal.h"
+#include "sys/log_writer.h"
 
 static size_t write_one(enum journal_format format, enum log_level level, char *line, size_t size)
 {

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "node/loop_uv.h"
+#include "sys/loop_uv.h"
 
 enum { EVENTS = 32 };
 

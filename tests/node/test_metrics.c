@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "node/exposition.h"
-#include "node/metrics.h"
+#include "metrics/metrics.h"
+#include "metrics/prometheus_text.h"
 #include "service_rig.h"
 
 enum { SERIES_BYTES = 1024 };

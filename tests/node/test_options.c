@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "node/options.h"
+#include "config/options.h"
 
 enum { ARGUMENTS = 16 };
 

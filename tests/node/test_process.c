@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "node/process.h"
+#include "sys/proc_stats.h"
 
 enum { MAPPED_BYTES = 32 * 1024 * 1024, FILES = 20 };
 

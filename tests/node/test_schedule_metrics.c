@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "node/schedule_metrics.h"
+#include "metrics/schedule_metrics.h"
 #include "service_rig.h"
 
 /* Only the leader tells of schedules. */

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "node/spec.h"
+#include "config/cluster_spec.h"
 
 static void assert_member(const struct spec *spec, size_t i, const char *expected)
 {

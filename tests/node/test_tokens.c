@@ -9,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "node/failures.h"
-#include "node/tokens.h"
+#include "auth/rate_limit.h"
+#include "auth/tokens.h"
 
 /* SHA-256 of "a", "b" and "c". */
 #define A "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"

@@ -12,7 +12,7 @@
 
 #include "base/limits.h"
 #include "codec/backup.h"
-#include "node/tool.h"
+#include "tools/common.h"
 
 static void write_backup(const char *path, const struct table_image *numbers)
 {

@@ -1,0 +1,8 @@
+baton_room(auth
+    SOURCES
+        csrf.c
+        rate_limit.c
+        scoped_list.c
+        tokens.c
+        tokens_tls.c
+    LINK baton_config baton_api baton_core baton_base PkgConfig::GNUTLS)

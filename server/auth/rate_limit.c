@@ -1,0 +1,43 @@
+#include "auth/rate_limit.h"
+
+#include <string.h>
+
+#define NETWORK_BYTES 8u
+
+static void address_widen(uint8_t address[FAILURES_ADDRESS_BYTES])
+{
+    static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff}; /* in front of an IPv4 address */
+    if (memcmp(address, mapped, sizeof mapped) != 0) {
+        memset(address + NETWORK_BYTES, 0, FAILURES_ADDRESS_BYTES - NETWORK_BYTES);
+    }
+}
+
+/* Its place, or the one that it gets: an empty one, or that of the window that ends first. */
+static struct failing_address *failures_find(struct failures *failures, const uint8_t address[FAILURES_ADDRESS_BYTES])
+{
+    struct failing_address *first = &failures->list[0];
+    for (size_t i = 0; i < LIMIT_TOKEN_ADDRESSES; i++) {
+        struct failing_address *here = &failures->list[i];
+        if (here->until_ms != 0 && memcmp(here->address, address, sizeof here->address) == 0) {
+            return here;
+        }
+        first = here->until_ms < first->until_ms ? here : first;
+    }
+    first->until_ms = 0;
+    return first;
+}
+
+uint64_t failures_count(struct failures *failures, const uint8_t address[FAILURES_ADDRESS_BYTES], uint64_t now_ms)
+{
+    uint8_t network[FAILURES_ADDRESS_BYTES];
+    memcpy(network, address, sizeof network);
+    address_widen(network);
+    struct failing_address *here = failures_find(failures, network);
+    if (here->until_ms <= now_ms) {
+        memcpy(here->address, network, sizeof here->address);
+        here->count = 0;
+        here->until_ms = now_ms + FAILURES_WINDOW_MS;
+    }
+    here->count += here->count <= LIMIT_TOKEN_FAILURES;
+    return here->count <= LIMIT_TOKEN_FAILURES ? 0 : here->until_ms - now_ms;
+}

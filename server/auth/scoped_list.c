@@ -1,0 +1,138 @@
+#include "auth/scoped_list.h"
+
+#include <string.h>
+
+#include "base/limits.h"
+
+/* ---- ranges ---- */
+
+static bool slice_begins(struct slice slice, struct slice prefix)
+{
+    return slice.len >= prefix.len && (prefix.len == 0 || memcmp(slice.base, prefix.base, prefix.len) == 0);
+}
+
+/* What begins with both; false: nothing does. */
+static bool prefixes_meet(struct slice a, struct slice b, struct slice *both)
+{
+    *both = a.len >= b.len ? a : b;
+    return slice_begins(*both, a.len >= b.len ? b : a);
+}
+
+/* One kind of list, its views as bytes. */
+struct list_kind {
+    size_t view_bytes;
+    size_t (*page)(struct lock_table *table, const struct list_query *query, void *views, enum list_rest *rest);
+};
+
+union any_view {
+    struct grant_view lock;
+    struct policy_view policy;
+    struct group_view group;
+};
+
+static size_t page_of(const struct list_kind *kind, struct lock_table *table, const struct permit *permit,
+                      const struct list_query *query, void *views, enum list_rest *rest)
+{
+    size_t n = 0;
+    *rest = LIST_REST_NONE;
+    for (size_t i = 0; i < permit->n_prefixes && *rest == LIST_REST_NONE; i++) {
+        struct list_query part = *query;
+        if (!prefixes_meet(permit->prefixes[i], query->prefix, &part.prefix)) {
+            continue;
+        }
+        if (n < query->limit) {
+            part.limit = query->limit - n;
+            n += kind->page(table, &part, (uint8_t *)views + n * kind->view_bytes, rest);
+        } else { /* is there one more? */
+            union any_view next;
+            part.limit = 1;
+            *rest = kind->page(table, &part, &next, rest) > 0 ? LIST_REST_OTHERS : LIST_REST_NONE;
+        }
+    }
+    return n;
+}
+
+/* ---- kinds ---- */
+
+static size_t page_of_locks(struct lock_table *table, const struct list_query *query, void *views, enum list_rest *rest)
+{
+    return lock_table_list_locks(table, query, views, rest);
+}
+
+static size_t page_of_policies(struct lock_table *table, const struct list_query *query, void *views,
+                               enum list_rest *rest)
+{
+    bool more = false;
+    size_t n = lock_table_list_policies(table, query, views, &more);
+    *rest = more ? LIST_REST_OTHERS : LIST_REST_NONE;
+    return n;
+}
+
+static size_t page_of_groups(struct lock_table *table, const struct list_query *query, void *views,
+                             enum list_rest *rest)
+{
+    bool more = false;
+    size_t n = lock_table_list_groups(table, query, views, &more);
+    *rest = more ? LIST_REST_OTHERS : LIST_REST_NONE;
+    return n;
+}
+
+size_t covered_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                     struct grant_view *views, enum list_rest *rest)
+{
+    static const struct list_kind kind = {sizeof(struct grant_view), page_of_locks};
+    return permit == NULL ? lock_table_list_locks(table, query, views, rest)
+                          : page_of(&kind, table, permit, query, views, rest);
+}
+
+size_t covered_policies(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                        struct policy_view *views, bool *more)
+{
+    static const struct list_kind kind = {sizeof(struct policy_view), page_of_policies};
+    if (permit == NULL) {
+        return lock_table_list_policies(table, query, views, more);
+    }
+    enum list_rest rest;
+    size_t n = page_of(&kind, table, permit, query, views, &rest);
+    *more = rest != LIST_REST_NONE;
+    return n;
+}
+
+size_t covered_groups(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                      struct group_view *views, bool *more)
+{
+    static const struct list_kind kind = {sizeof(struct group_view), page_of_groups};
+    if (permit == NULL) {
+        return lock_table_list_groups(table, query, views, more);
+    }
+    enum list_rest rest;
+    size_t n = page_of(&kind, table, permit, query, views, &rest);
+    *more = rest != LIST_REST_NONE;
+    return n;
+}
+
+/* They are few, and a scope that meets a prefix may stand before it: all are looked at. */
+size_t covered_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                       struct freeze_view *views, bool *more)
+{
+    _Static_assert(LIMIT_FREEZES <= LIMIT_LIST, "all of them are one page");
+    if (permit == NULL) {
+        return lock_table_list_freezes(table, query, views, more);
+    }
+    struct list_query all = *query;
+    size_t n = 0;
+    all.limit = LIMIT_LIST;
+    size_t n_all = lock_table_list_freezes(table, &all, views, more);
+    *more = false;
+    for (size_t i = 0; i < n_all; i++) {
+        if (!permit_meets(permit, views[i].scope)) {
+            continue;
+        }
+        if (n == query->limit) {
+            *more = true;
+            break;
+        }
+        views[n++] = views[i];
+    }
+    return n;
+}

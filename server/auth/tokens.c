@@ -1,0 +1,320 @@
+/* The happy path: tokens_read takes the file's bytes, each line becomes a token, and tokens_find compares the digest of what
+ * a client sent with all of them. */
+#include "auth/tokens.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "config/cluster_spec.h"
+
+/* ---- one line ---- */
+
+enum { FIELDS_MIN = 4, FIELDS_MAX = 5 };
+
+static bool is_blank(uint8_t c)
+{
+    return c == ' ' || c == '\t' || c == '\r';
+}
+
+/* Returns how many there are; beyond FIELDS_MAX they are only counted. */
+static size_t split_fields(struct slice line, struct slice fields[FIELDS_MAX])
+{
+    size_t n = 0;
+    for (size_t i = 0; i < line.len; i++) {
+        size_t begin = i;
+        while (i < line.len && !is_blank(line.base[i])) {
+            i++;
+        }
+        if (i > begin) {
+            if (n < FIELDS_MAX) {
+                fields[n] = (struct slice){.base = line.base + begin, .len = i - begin};
+            }
+            n++;
+        }
+    }
+    return n;
+}
+
+static int hex_value(uint8_t c)
+{
+    if (c >= '0' && c <= '9') {
+        return c - '0';
+    }
+    c |= 0x20;
+    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+}
+
+static bool parse_digest(struct slice text, uint8_t digest[TOKEN_DIGEST_BYTES])
+{
+    if (text.len != 2 * (size_t)TOKEN_DIGEST_BYTES) {
+        return false;
+    }
+    for (size_t i = 0; i < TOKEN_DIGEST_BYTES; i++) {
+        int high = hex_value(text.base[2 * i]);
+        int low = hex_value(text.base[2 * i + 1]);
+        if (high < 0 || low < 0) {
+            return false;
+        }
+        digest[i] = (uint8_t)(high << 4 | low);
+    }
+    return true;
+}
+
+static bool holder_is_valid(struct slice holder)
+{
+    for (size_t i = 0; i < holder.len; i++) {
+        if (holder.base[i] <= ' ' || holder.base[i] > '~') {
+            return false;
+        }
+    }
+    return holder.len <= LIMIT_NAME_BYTES;
+}
+
+static int compare_prefixes(const void *a, const void *b)
+{
+    return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
+}
+
+/* Sorted, one that begins with another stands behind it, and says nothing more. */
+static void prefixes_tidy(struct token *token, size_t n)
+{
+    size_t kept = 0;
+    qsort(token->prefixes, n, sizeof token->prefixes[0], compare_prefixes);
+    for (size_t i = 0; i < n; i++) {
+        struct slice last = kept > 0 ? token->prefixes[kept - 1] : (struct slice){0};
+        bool is_covered = kept > 0 && token->prefixes[i].len >= last.len &&
+                          (last.len == 0 || memcmp(token->prefixes[i].base, last.base, last.len) == 0);
+        if (!is_covered) {
+            token->prefixes[kept++] = token->prefixes[i];
+        }
+    }
+    token->permit.prefixes = token->prefixes;
+    token->permit.n_prefixes = kept;
+}
+
+/* NULL, or what is wrong. */
+static const char *parse_prefixes(struct token *token, struct slice text)
+{
+    size_t n = 0;
+    for (bool more = true; more;) {
+        const uint8_t *comma = memchr(text.base, ',', text.len);
+        struct slice prefix = {.base = text.base, .len = comma == NULL ? text.len : (size_t)(comma - text.base)};
+        more = comma != NULL;
+        text.base += prefix.len + more;
+        text.len -= prefix.len + more;
+        if (prefix.len == 0 || prefix.base[prefix.len - 1] != '*') {
+            return "each prefix ends with a *, as in backup.*,db.*";
+        }
+        prefix.len--;
+        if (prefix.len > 0 && !node_name_is_valid(prefix)) {
+            return "a prefix is no beginning of a schedule id";
+        }
+        if (n == LIMIT_TOKEN_PREFIXES) {
+            return "there are more than 16 prefixes";
+        }
+        token->prefixes[n++] = prefix;
+    }
+    prefixes_tidy(token, n);
+    return NULL;
+}
+_Static_assert(LIMIT_TOKEN_PREFIXES == 16, "as it is said there");
+
+static const char *parse_token(struct token *token, struct slice line)
+{
+    struct slice fields[FIELDS_MAX];
+    size_t n = split_fields(line, fields);
+    struct permit *permit = &token->permit;
+    if (n < FIELDS_MIN || n > FIELDS_MAX) {
+        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256, with blanks between";
+    }
+    permit->name = fields[0];
+    permit->holder = n == FIELDS_MAX ? fields[3] : (struct slice){0};
+    if (!node_name_is_valid(permit->name)) {
+        return "the name is 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - and begins with a letter or digit";
+    }
+    if (!permit_role_parse(fields[1], &permit->role)) {
+        return "the role is none of read, lock, admin";
+    }
+    const char *wrong = parse_prefixes(token, fields[2]);
+    if (wrong != NULL) {
+        return wrong;
+    }
+    if (permit->role == PERMIT_ADMIN && !permit_covers_all(permit)) {
+        return "an admin may do everything: its prefixes must be *";
+    }
+    if (slice_is_present(permit->holder) && permit->role != PERMIT_LOCK) {
+        return "only a token with the role lock can be bound to a holder";
+    }
+    if (!holder_is_valid(permit->holder)) {
+        return "the holder is 1 to 256 bytes of printable ASCII";
+    }
+    return parse_digest(fields[n - 1], token->digest)
+               ? NULL
+               : "the last field is no SHA-256 in hexadecimal; docs/security.md shows how to make one";
+}
+
+/* ---- the file ---- */
+
+static const char *tokens_add(struct tokens *tokens, struct slice line)
+{
+    if (tokens->n == LIMIT_TOKENS) {
+        return "there are more than 1000 tokens";
+    }
+    struct token *token = calloc(1, sizeof *token + line.len + 1);
+    CHECK(token != NULL);
+    token->uses = 1;
+    token->is_current = true;
+    memcpy(token->text, line.base, line.len);
+    tokens->list[tokens->n++] = token;
+    const char *wrong = parse_token(token, (struct slice){.base = (const uint8_t *)token->text, .len = line.len});
+    for (size_t i = 0; wrong == NULL && i + 1 < tokens->n; i++) {
+        if (slice_equal(tokens->list[i]->permit.name, token->permit.name)) {
+            wrong = "the name stands on an earlier line, too";
+        } else if (memcmp(tokens->list[i]->digest, token->digest, sizeof token->digest) == 0) {
+            wrong = "the secret is that of an earlier line";
+        }
+    }
+    return wrong;
+}
+_Static_assert(LIMIT_TOKENS == 1000, "as it is said there");
+
+static struct slice take_line(struct slice *text)
+{
+    const uint8_t *end = memchr(text->base, '\n', text->len);
+    struct slice line = {.base = text->base, .len = end == NULL ? text->len : (size_t)(end - text->base)};
+    size_t taken = line.len + (end != NULL);
+    text->base += taken;
+    text->len -= taken;
+    while (line.len > 0 && is_blank(line.base[0])) {
+        line.base++;
+        line.len--;
+    }
+    return line;
+}
+
+enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error)
+{
+    struct tokens *parsed = calloc(1, sizeof *parsed);
+    CHECK(parsed != NULL);
+    enum error failed = ERROR_NONE;
+    for (unsigned number = 1; text.len > 0 && failed == ERROR_NONE; number++) {
+        struct slice line = take_line(&text);
+        const char *wrong = line.len == 0 || line.base[0] == '#' ? NULL : tokens_add(parsed, line);
+        if (wrong != NULL) {
+            failed = error_set(error, ERROR_INVALID, "line %u: %s", number, wrong);
+        }
+    }
+    if (failed == ERROR_NONE && parsed->n == 0) {
+        failed = error_set(error, ERROR_INVALID, "there is no token in it, so nobody could do anything");
+    }
+    if (failed != ERROR_NONE) {
+        tokens_close(parsed);
+        parsed = NULL;
+    }
+    *tokens = parsed;
+    return failed;
+}
+
+/* Who may write it may do everything. It has no secrets, so that reading it is another matter. */
+static enum error read_whole(int file, struct buffer *text, struct error_text *error)
+{
+    struct stat about;
+    if (fstat(file, &about) != 0) {
+        return error_set(error, ERROR_INVALID, "can't look at it: %s", strerror(errno));
+    }
+    if (!S_ISREG(about.st_mode)) {
+        return error_set(error, ERROR_INVALID, "it is not a file");
+    }
+    if ((about.st_mode & S_IWOTH) != 0) {
+        return error_set(error, ERROR_INVALID, "everybody may write to it: chmod o-w it first");
+    }
+    for (ssize_t got = 1; got > 0;) {
+        enum { PORTION = 65536 };
+        got = read(file, buffer_extend(text, PORTION), PORTION);
+        if (got < 0) {
+            return error_set(error, ERROR_INVALID, "can't read it: %s", strerror(errno));
+        }
+        text->len -= PORTION - (size_t)got;
+        if (text->len > LIMIT_TOKENS_FILE_BYTES) {
+            return error_set(error, ERROR_INVALID, "it is longer than %u bytes", LIMIT_TOKENS_FILE_BYTES);
+        }
+    }
+    return ERROR_NONE;
+}
+
+enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error)
+{
+    struct error_text why;
+    struct buffer text;
+    *tokens = NULL;
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0) {
+        return error_set(error, ERROR_INVALID, "can't open %.200s: %s", path, strerror(errno));
+    }
+    buffer_init(&text);
+    enum error failed = read_whole(file, &text, &why);
+    (void)close(file);
+    if (failed == ERROR_NONE) {
+        failed = tokens_parse(buffer_slice(&text), tokens, &why);
+    }
+    buffer_close(&text);
+    return failed == ERROR_NONE ? failed : error_set(error, failed, "%.200s: %.250s", path, why.text);
+}
+
+/* ---- life ---- */
+
+struct token *token_use(struct token *token)
+{
+    if (token != NULL) {
+        token->uses++;
+    }
+    return token;
+}
+
+void token_let_go(struct token *token)
+{
+    if (token != NULL && --token->uses == 0) {
+        free(token);
+    }
+}
+
+void tokens_close(struct tokens *tokens)
+{
+    for (size_t i = 0; tokens != NULL && i < tokens->n; i++) {
+        tokens->list[i]->is_current = false;
+        token_let_go(tokens->list[i]);
+    }
+    free(tokens);
+}
+
+void tokens_replace(struct tokens **tokens, struct tokens *newer)
+{
+    struct tokens *older = *tokens;
+    for (size_t i = 0; i < newer->n; i++) {
+        for (size_t j = 0; j < older->n; j++) {
+            if (strcmp(newer->list[i]->text, older->list[j]->text) == 0) {
+                struct token *same = older->list[j];
+                older->list[j] = newer->list[i];
+                newer->list[i] = same;
+                break;
+            }
+        }
+    }
+    tokens_close(older);
+    *tokens = newer;
+}
+
+struct token *tokens_find(const struct tokens *tokens, struct slice secret)
+{
+    uint8_t digest[TOKEN_DIGEST_BYTES];
+    struct token *found = NULL;
+    token_digest(secret, digest);
+    for (size_t i = 0; i < tokens->n; i++) {
+        found = token_digests_equal(tokens->list[i]->digest, digest) ? tokens->list[i] : found;
+    }
+    return found;
+}

@@ -1,0 +1,60 @@
+/* tokens: who may use this node, from the file of --tokens.
+ *
+ * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256, where ROLE is read, lock or admin, PREFIXES are
+ * beginnings of schedule ids with a '*' behind each and commas between ("*" is all), and the last one is the SHA-256 of the
+ * secret in hexadecimal. Empty lines and those that begin with '#' are comments. The secrets themselves are nowhere but with
+ * the clients, and nothing of a line that isn't understood is repeated in a complaint: it may be one.
+ *
+ * A token outlives its file: whoever was let in by it keeps it until it is let go of, and is told whether it still counts. */
+#ifndef BATON_AUTH_TOKENS_H
+#define BATON_AUTH_TOKENS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/check.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "core/permit.h"
+
+#define TOKEN_DIGEST_BYTES 32u
+
+struct token {
+    struct permit permit; /* its slices are in `text` */
+    struct slice prefixes[LIMIT_TOKEN_PREFIXES];
+    uint8_t digest[TOKEN_DIGEST_BYTES];
+    size_t uses;     /* the set's own, and one of each token_use */
+    bool is_current; /* it is in the newest file */
+    char text[];     /* its line */
+};
+
+struct tokens {
+    struct token *list[LIMIT_TOKENS];
+    size_t n;
+};
+
+/* Refused whole, with line and reason, is what has one line that is wrong, a name or a secret twice, or no token at all. */
+enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error) MUST_CHECK;
+enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error) MUST_CHECK;
+void tokens_close(struct tokens *tokens); /* NULL is allowed */
+/* Takes the place of `*tokens` with what `newer` has. A token whose line is the same stays the same. */
+void tokens_replace(struct tokens **tokens, struct tokens *newer);
+
+/* The token with this secret; NULL: none. Takes as long for every secret of this length. */
+struct token *tokens_find(const struct tokens *tokens, struct slice secret);
+
+struct token *token_use(struct token *token);                              /* NULL stays NULL */
+void token_let_go(struct token *token);                                    /* of it; NULL is allowed */
+static inline const struct permit *token_permit(const struct token *token) /* NULL stays NULL */
+{
+    return token == NULL ? NULL : &token->permit;
+}
+
+/* ---- tokens_tls.c ---- */
+
+void token_digest(struct slice secret, uint8_t digest[TOKEN_DIGEST_BYTES]);
+/* In the same time, wherever they differ. */
+bool token_digests_equal(const uint8_t a[TOKEN_DIGEST_BYTES], const uint8_t b[TOKEN_DIGEST_BYTES]);
+
+#endif

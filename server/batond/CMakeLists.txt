@@ -1,0 +1,15 @@
+# An object library, so that tests/rules can link the program again with another feature version.
+add_library(batond_program OBJECT
+    daemon.c
+    join_curl.c
+    main.c
+    startup.c)
+target_link_libraries(batond_program PUBLIC baton_tools baton_service baton_config baton_http baton_replica baton_peer baton_storage
+                                            baton_codec baton_api baton_core baton_base PkgConfig::CURL)
+target_compile_definitions(batond_program PRIVATE BATON_LIBRAFT_VERSION="${RAFT_HEADER_VERSION}")
+
+add_executable(batond)
+target_link_libraries(batond PRIVATE batond_program)
+# BUILD/server/node/batond is a documented path that users' scripts rely on.
+set_target_properties(batond PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/server/node)
+install(TARGETS batond RUNTIME DESTINATION sbin COMPONENT batond)

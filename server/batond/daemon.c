@@ -1,0 +1,449 @@
+/* One life of a node, but for the way in, which is startup.c.
+ *
+ * The way out, asked by a signal or after a failed start: HTTP takes no more connections, the replica hands leadership
+ * over and answers what is in flight, the answers leave, and then each room closes and calls node_close_next, which
+ * closes the one below. A timer ends the process when that takes longer than the contract's five seconds.
+ *
+ * A signal that comes during the way in, where the log is read without turning the loop, ends the process at once (see
+ * main.c): nothing was answered yet, and what is on the disk survives that.
+ *
+ * What can't be survived (a failed write, an entry that isn't understood) ends the process on the spot: nothing may be
+ * answered after it. */
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "batond/daemon.h"
+#include "peer/network_uv.h"
+#include "storage/disk_uv.h"
+#include "sys/sd_notify.h"
+
+enum {
+    STOP_MS = 4500,         /* from the signal to the end, at most; the contract says 5 s */
+    STOP_REPLICA_MS = 2500, /* what of it operations in flight may take */
+    STOP_ANSWERS_MS = 1000, /* and then their answers, on their way to slow clients */
+    STOP_POLL_MS = 5,
+    JOURNAL_PAUSE_MS = 100, /* until lines that wait are tried again */
+    JOURNAL_LEAVE_MS = 250, /* what they get at the end */
+    SLOW_TURN_MS = 5,       /* a turn of the loop that took as long is worth a line at debug, … */
+    STALL_MS = 250,         /* … and this long a warning: elections are near */
+    STALL_PAUSE_MS = 1000,  /* at most one in this time */
+    OTHER_FILES = 256,      /* what the log, snapshots and the streams of the members may need at once */
+    OPEN_FILES = LIMIT_CONNECTIONS + OTHER_FILES,
+};
+
+/* ---- what ends the process on the spot ---- */
+
+static _Noreturn void node_leave(struct node *node, int exit_code)
+{
+    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    _exit(exit_code);
+}
+
+void node_storage_failed(void *arg, const char *path, uint64_t offset, const char *what, int os_error)
+{
+    struct node *node = arg;
+    log_error(&node->log, "the disk failed: nothing more is acknowledged, this process ends", LOG_TEXT("path", path),
+              LOG_U64("offset", offset), LOG_TEXT("what", what), LOG_TEXT("error", strerror(os_error)));
+    node_leave(node, EXIT_RUNTIME);
+}
+
+void node_storage_noted(void *arg, const char *sentence)
+{
+    const struct node *node = arg;
+    log_write(&node->log, LOG_LEVEL_WARNING, slice_of(sentence), NULL, 0);
+}
+
+/* The same program once more, in this process: that it is to join is on the disk by then (startup.c), joining comes before
+ * everything else of a node's life, and what was opened for founding a cluster is gone with an exec. */
+static void node_rejoin(struct node *node)
+{
+    struct error_text error;
+    const struct replica_member *self = spec_find(&node->spec, node->options->node);
+    if (replica_join_begin(node->storage, &node->loop, self, &error) != ERROR_NONE) {
+        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), NULL, 0);
+        return;
+    }
+    log_info(&node->log, "starting again, to join", LOG_TEXT("node", self->name));
+    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    (void)execv("/proc/self/exe", node->options->arguments);
+    _exit(EXIT_RUNTIME); /* whoever starts it again does the same */
+}
+
+void node_replica_failed(void *arg, enum replica_exit code, const char *sentence)
+{
+    struct node *node = arg;
+    const struct storage_identity *identity = storage_identity(node->storage);
+    /* A directory that never belonged to a cluster is of no use when the others know this node with another one. */
+    bool is_lost = code == REPLICA_EXIT_DATA && identity != NULL && !identity->initialised && !identity->removed;
+    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(sentence), NULL, 0);
+    if (is_lost && node->options->rejoin != NULL) {
+        node_rejoin(node);
+    }
+    node_leave(node, code == REPLICA_EXIT_DATA ? EXIT_DATA : EXIT_RUNTIME);
+}
+
+/* ---- the log, when who reads it is slow ---- */
+
+static void journal_waits(void *arg)
+{
+    const struct node *node = arg;
+    loop_timer_start(&node->loop, node->journal_timer, JOURNAL_PAUSE_MS);
+}
+
+static void journal_timer_fired(void *arg)
+{
+    struct node *node = arg;
+    if (!journal_flush(&node->journal)) {
+        journal_waits(node);
+    }
+}
+
+/* ---- the loop's own pace ---- */
+
+static void turn_ended(void *arg, const struct loop_uv_turn *turn)
+{
+    struct node *node = arg;
+    if (node->service != NULL) {
+        service_note_turn(node->service, turn->wall_ns);
+    }
+    if (turn->wall_ns < SLOW_TURN_MS * UINT64_C(1000000)) {
+        return;
+    }
+    uint64_t now_ms = loop_mono_ms(&node->loop);
+    bool is_stall = turn->wall_ns / 1000000u >= STALL_MS && now_ms - node->stall_said_ms >= STALL_PAUSE_MS;
+    if (is_stall) {
+        node->stall_said_ms = now_ms;
+    }
+    LOG_AT(&node->log, is_stall ? LOG_LEVEL_WARNING : LOG_LEVEL_DEBUG, "the loop stood still",
+           LOG_U64("wall_us", turn->wall_ns / 1000u), LOG_U64("cpu_us", turn->cpu_ns / 1000u));
+}
+
+/* ---- readiness ---- */
+
+/* What `systemctl status` shows. */
+static void tell_manager(const struct replica_status *status)
+{
+    if (status->ready) {
+        notify_manager("STATUS=serves in term %" PRIu64 ", led by %s", status->term, status->leader);
+    } else if (status->waiting != NULL) {
+        notify_manager("STATUS=waits %s", status->waiting);
+    } else {
+        notify_manager("STATUS=can't serve: %s",
+                       status->leader == NULL ? "no leader is known" : "it is still catching up");
+    }
+}
+
+static void node_look(struct post *post)
+{
+    struct node *node = post->data;
+    if (node->replica == NULL) {
+        return;
+    }
+    service_look_again(node->service);
+    struct replica_status status;
+    replica_status(node->replica, &status);
+    if (!node->stopping) {
+        tell_manager(&status);
+    }
+    if (status.ready == node->was_ready) {
+        return;
+    }
+    node->was_ready = status.ready;
+    struct storage_figures figures;
+    storage_figures(node->storage, &figures);
+    if (status.ready) {
+        log_info(&node->log, "ready", LOG_TEXT("node", node->options->node),
+                 LOG_TEXT("role", replica_role_name(status.role)),
+                 LOG_TEXT("leader", status.leader == NULL ? "" : status.leader), LOG_U64("term", status.term),
+                 LOG_U64("applied_index", status.applied_index), LOG_TEXT("disk_io", figures.log_mode));
+    } else if (!node->stopping) {
+        log_warning(&node->log, "not ready", LOG_TEXT("node", node->options->node), LOG_U64("term", status.term),
+                    LOG_TEXT("reason", status.waiting != NULL ? status.waiting : "no leader is known"));
+    }
+}
+
+void node_replica_changed(void *arg)
+{
+    struct node *node = arg;
+    loop_post(&node->loop, &node->look);
+}
+
+void node_replica_event(void *arg, const struct event *event)
+{
+    const struct node *node = arg;
+    service_record_event(node->service, event);
+}
+
+void node_replica_skipped(void *arg)
+{
+    const struct node *node = arg;
+    service_skip_events(node->service);
+}
+
+/* ---- the way out ---- */
+
+static void node_close_next(void *arg);
+
+static void replica_closed(void *arg)
+{
+    struct node *node = arg;
+    node->replica = NULL;
+    service_detach(node->service);
+    node->answers_until_ms = loop_mono_ms(&node->loop) + STOP_ANSWERS_MS;
+    node_close_next(node);
+}
+
+static void http_closed(void *arg)
+{
+    struct node *node = arg;
+    node->http = NULL;
+    node_close_next(node);
+}
+
+static void storage_closed(void *arg)
+{
+    struct node *node = arg;
+    node->storage = NULL;
+    node_close_next(node);
+}
+
+static void disk_closed(void *arg)
+{
+    struct node *node = arg;
+    node->has_disk = false;
+    node_close_next(node);
+}
+
+static void network_closed(void *arg)
+{
+    struct node *node = arg;
+    node->has_network = false;
+    node_close_next(node);
+}
+
+/* Closes what is open, one room at a time, those first that need the others. */
+static void node_close_next(void *arg)
+{
+    struct node *node = arg;
+    if (node->replica != NULL) {
+        replica_close(node->replica, STOP_REPLICA_MS, replica_closed, node);
+    } else if (node->http != NULL && http_is_busy(node->http) && loop_mono_ms(&node->loop) < node->answers_until_ms) {
+        loop_timer_start(&node->loop, node->poll_timer, STOP_POLL_MS);
+    } else if (node->http != NULL) {
+        http_close(node->http, http_closed, node);
+    } else if (node->storage != NULL) {
+        storage_close(node->storage, node->served, storage_closed, node);
+    } else if (node->has_disk) {
+        disk_uv_close(&node->disk, disk_closed, node);
+    } else if (node->has_network) {
+        network_uv_close(&node->network, network_closed, node);
+    } else {
+        loop_uv_stop(node->uv);
+    }
+}
+
+static void node_begin_close(struct node *node)
+{
+    if (node->closing) {
+        return;
+    }
+    node->closing = true;
+    loop_timer_start(&node->loop, node->stop_timer, STOP_MS);
+    if (node->service != NULL) {
+        service_stop(node->service);
+    }
+    if (node->http != NULL) {
+        http_quiesce(node->http);
+    }
+    node_close_next(node);
+}
+
+static void stop_took_too_long(void *arg)
+{
+    struct node *node = arg;
+    log_warning(&node->log, "left before everything was answered", LOG_TEXT("node", node->options->node));
+    node_leave(node, node->exit_code);
+}
+
+static void signal_received(void *arg, int number)
+{
+    struct node *node = arg;
+    if (!node->stopping) {
+        node->stopping = true;
+        notify_manager("STOPPING=1\nSTATUS=hands over what it leads, and answers what is in flight");
+        log_info(&node->log, "stopping", LOG_TEXT("node", node->options->node),
+                 LOG_TEXT("signal", number == SIGTERM ? "SIGTERM" : "SIGINT"));
+        node_begin_close(node);
+    }
+}
+
+/* SIGHUP: what is given as a file is read again. A file that is wrong changes nothing. */
+
+static void reload_tokens(struct node *node)
+{
+    struct error_text error;
+    struct tokens *newer;
+    if (tokens_read(node->options->tokens_file, &newer, &error) != ERROR_NONE) {
+        log_error(&node->log, "the tokens stay as they were: their file can't be used", LOG_TEXT("reason", error.text));
+        return;
+    }
+    tokens_replace(&node->tokens, newer);
+    service_use_tokens(node->service, node->tokens);
+    log_info(&node->log, "tokens read again", LOG_U64("tokens", node->tokens->n));
+}
+
+static void reload_certificates(struct node *node)
+{
+    struct error_text error;
+    const struct options *options = node->options;
+    const struct http_tls_files files = {.certificate = options->tls_cert, .key = options->tls_key};
+    const struct network_tls_files between = {options->tls_cert, options->tls_key, options->tls_ca};
+    enum error failed = ERROR_NONE;
+    if (node->network_tls != NULL) { /* it looks at all that the other looks at */
+        failed = network_tls_reload(node->network_tls, &between, &error);
+    }
+    if (failed == ERROR_NONE) {
+        failed = http_read_certificate(node->http, &files, &error);
+    }
+    if (failed != ERROR_NONE) {
+        log_error(&node->log, "certificates stay as they were: a file can't be used", LOG_TEXT("reason", error.text));
+        return;
+    }
+    log_info(&node->log, "certificates read again", LOG_TEXT("path", options->tls_cert));
+}
+
+static void reload_asked(void *arg)
+{
+    struct node *node = arg;
+    if (node->closing) {
+        return;
+    }
+    if (node->tokens != NULL) {
+        reload_tokens(node);
+    }
+    if (node->options->tls_cert != NULL) {
+        reload_certificates(node);
+    }
+    if (node->tokens == NULL && node->options->tls_cert == NULL) {
+        log_info(&node->log, "nothing to read again: neither tokens nor certificates",
+                 LOG_TEXT("node", node->options->node));
+    }
+}
+
+/* Without a file to read again SIGHUP means what it means to any program whose terminal is closed. A service has none, and
+ * goes on: whoever reloads it needn't know what it has. */
+static bool has_terminal(void)
+{
+    int terminal = open("/dev/tty", O_RDONLY | O_NOCTTY | O_CLOEXEC);
+    if (terminal >= 0) {
+        (void)close(terminal);
+    }
+    return terminal >= 0;
+}
+
+/* ---- one life ---- */
+
+/* Each connection is a file. A low soft limit would close the port to clients long before our own bound; under a low hard
+ * one they get what is left when the disk and the other nodes have theirs, so that a crowd of clients can take neither a
+ * segment from the log nor this node from its cluster. Returns how many may be connected at once. */
+static size_t raise_open_files(const struct log *log)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= OPEN_FILES) {
+        return LIMIT_CONNECTIONS;
+    }
+    rlim_t before = limit.rlim_cur;
+    limit.rlim_cur = limit.rlim_max < OPEN_FILES ? limit.rlim_max : OPEN_FILES;
+    rlim_t now = setrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : before;
+    if (now >= OPEN_FILES) {
+        return LIMIT_CONNECTIONS;
+    }
+    size_t connections = now > 2 * OTHER_FILES ? now - OTHER_FILES : now / 2 + 1;
+    log_warning(log, "few files may be open, so few clients can connect at once: raise the limit (ulimit -n)",
+                LOG_U64("limit", now), LOG_U64("wanted", OPEN_FILES), LOG_U64("connections", connections));
+    return connections;
+}
+
+/* The kernel doubles the table of a process's files as it fills, and once there are threads each time waits until all processors
+ * have left the old one: 10 to 20 ms inside an accept. So it gets its size before the first thread. */
+static void reserve_open_files(size_t n)
+{
+    int high = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, (int)n);
+    if (high >= 0) {
+        (void)close(high);
+    }
+}
+
+static void signals_block(void)
+{
+    sigset_t ours;
+    CHECK(sigemptyset(&ours) == 0 && sigaddset(&ours, SIGTERM) == 0 && sigaddset(&ours, SIGINT) == 0);
+    CHECK(sigaddset(&ours, SIGHUP) == 0);
+    CHECK(pthread_sigmask(SIG_BLOCK, &ours, NULL) == 0);
+}
+
+/* main has blocked it until somebody listens, or nobody will. */
+static void signal_unblock_reload(void)
+{
+    sigset_t reload;
+    CHECK(sigemptyset(&reload) == 0 && sigaddset(&reload, SIGHUP) == 0);
+    CHECK(pthread_sigmask(SIG_UNBLOCK, &reload, NULL) == 0);
+}
+
+int node_run(struct options *options)
+{
+    struct node *node = calloc(1, sizeof *node);
+    CHECK(node != NULL);
+    node->options = options;
+    node->tokens = options->tokens;
+    options->tokens = NULL;
+    journal_open(&node->journal, STDERR_FILENO, options->log_format, options->log_level, &node->log);
+    node->connections = raise_open_files(&node->log);
+    reserve_open_files(node->connections);
+    node->uv = loop_uv_open(&node->loop);
+    node->look = (struct post){.run = node_look, .data = node};
+    node->stop_timer = loop_timer_open(&node->loop, stop_took_too_long, node);
+    node->poll_timer = loop_timer_open(&node->loop, node_close_next, node);
+    node->journal_timer = loop_timer_open(&node->loop, journal_timer_fired, node);
+    journal_watch(&node->journal, journal_waits, node);
+    loop_uv_watch_turns(node->uv, turn_ended, node);
+    node->exit_code = node_start(node);
+    if (node->exit_code != EXIT_ASKED) {
+        node_begin_close(node);
+    } else {
+        notify_manager("READY=1"); /* clients are heard, if only to be told what is waited for */
+    }
+    loop_uv_watch_signals(node->uv, signal_received, node);
+    if (node->tokens != NULL || options->tls_cert != NULL || !has_terminal()) {
+        loop_uv_watch_reload(node->uv, reload_asked, node);
+    }
+    signal_unblock_reload();
+    loop_uv_run(node->uv);
+    signals_block(); /* closing the loop gives them back their way of ending a process */
+    journal_watch(&node->journal, NULL, NULL);
+    if (node->exit_code == EXIT_ASKED) {
+        log_info(&node->log, "stopped", LOG_TEXT("node", options->node));
+    }
+    loop_post_cancel(&node->loop, &node->look);
+    if (node->service != NULL) {
+        service_close(node->service);
+        node->service = NULL;
+    }
+    loop_timer_close(&node->loop, node->stop_timer);
+    loop_timer_close(&node->loop, node->poll_timer);
+    loop_timer_close(&node->loop, node->journal_timer);
+    loop_uv_close(node->uv);
+    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    int exit_code = node->exit_code;
+    spec_close(&node->spec);
+    network_tls_close(node->network_tls);
+    tokens_close(node->tokens);
+    free(node);
+    return exit_code;
+}

@@ -1,0 +1,197 @@
+/* join: the first start of a node that comes to a running cluster. Before anything else of this node runs, the members that
+ * --join names are asked in turn, over and over, until one of them has given it an id: the loop has nothing to do yet, and a
+ * signal ends the process at once (main.c). What it was is on the disk before it asks, so that after a crash it asks again
+ * as the same node, and gets the same answer. */
+#include <curl/curl.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "api/api.h"
+#include "base/check.h"
+#include "batond/daemon.h"
+#include "sys/sd_notify.h"
+
+enum {
+    JOIN_CONNECT_MS = 3000,
+    JOIN_ANSWER_MS = 15000,
+    JOIN_PAUSE_MS = 250, /* after a round without an answer; it doubles … */
+    JOIN_PAUSE_MAX_MS = 4000,
+    JOIN_ANSWER_BYTES = 256 * 1024,
+    JOIN_SECRET_BYTES = 4096,
+};
+
+static const char bearer[] = "Authorization: Bearer ";
+
+/* What goes with each question. */
+struct credentials {
+    char authorization[sizeof bearer + JOIN_SECRET_BYTES + 1]; /* the header; empty: none */
+    const char *authority;                                     /* the file of certificates; NULL: the system's */
+};
+
+static bool is_printable(const char *text, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (text[i] <= ' ' || text[i] > '~') {
+            return false;
+        }
+    }
+    return len > 0;
+}
+
+/* What they were stays when this fails. */
+static enum error credentials_read(const char *path, struct credentials *credentials, struct error_text *error)
+{
+    char secret[JOIN_SECRET_BYTES + 1];
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    ssize_t got = file >= 0 ? read(file, secret, JOIN_SECRET_BYTES + 1) : -1;
+    int failed = errno;
+    if (file >= 0) {
+        (void)close(file);
+    }
+    if (got < 0) {
+        return error_set(error, ERROR_INVALID, "--join-token-file: can't read %s: %s", path, strerror(failed));
+    }
+    while (got > 0 && (secret[got - 1] == '\n' || secret[got - 1] == '\r')) {
+        got--;
+    }
+    if (got > JOIN_SECRET_BYTES || !is_printable(secret, (size_t)got)) {
+        return error_set(
+            error, ERROR_INVALID,
+            "--join-token-file: %s must hold one line of at most %d printable characters, the secret of an "
+            "admin's token",
+            path, JOIN_SECRET_BYTES);
+    }
+    (void)snprintf(credentials->authorization, sizeof credentials->authorization, "%s%.*s", bearer, (int)got, secret);
+    explicit_bzero(secret, sizeof secret);
+    return ERROR_NONE;
+}
+
+static size_t take_answer(char *bytes, size_t size, size_t n, void *arg)
+{
+    struct buffer *answer = arg;
+    if (answer->len + size * n > JOIN_ANSWER_BYTES) {
+        return 0; /* libcurl gives up */
+    }
+    buffer_append(answer, bytes, size * n);
+    return size * n;
+}
+
+/* One question to one member. */
+static bool ask(const char *url, const struct credentials *credentials, const struct buffer *body,
+                struct api_joined *joined, struct error_text *why)
+{
+    CURL *curl = curl_easy_init();
+    CHECK(curl != NULL);
+    struct buffer answer;
+    buffer_init(&answer);
+    struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
+    const char *secret = credentials->authorization;
+    bool is_set = headers != NULL && (secret[0] == 0 || curl_slist_append(headers, secret) != NULL) &&
+                  (credentials->authority == NULL ||
+                   curl_easy_setopt(curl, CURLOPT_CAINFO, credentials->authority) == CURLE_OK) &&
+                  curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_POSTFIELDS, (const char *)body->base) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)body->len) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)JOIN_CONNECT_MS) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)JOIN_ANSWER_MS) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_PROXY, "") == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take_answer) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_WRITEDATA, &answer) == CURLE_OK;
+    CHECK(is_set);
+    CURLcode code = curl_easy_perform(curl);
+    long status = 0;
+    bool is_joined = false;
+    if (code != CURLE_OK) {
+        (void)error_set(why, ERROR_NETWORK, "%s", curl_easy_strerror(code));
+    } else {
+        CHECK(curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status) == CURLE_OK);
+        is_joined = api_parse_joined((unsigned)status, buffer_slice(&answer), joined, why);
+    }
+    curl_slist_free_all(headers);
+    curl_easy_cleanup(curl);
+    buffer_close(&answer);
+    return is_joined;
+}
+
+/* Each member in turn. */
+static bool ask_all(struct node *node, const struct credentials *credentials, const struct buffer *body,
+                    struct api_joined *joined)
+{
+    const char *rest = node->options->join;
+    while (*rest != 0) {
+        size_t len = strcspn(rest, ",");
+        size_t base = len > 0 && rest[len - 1] == '/' ? len - 1 : len;
+        char url[LIMIT_ADDRESS_BYTES + 32];
+        (void)snprintf(url, sizeof url, "%.*s/cluster/members", (int)base, rest);
+        struct error_text why = {{0}};
+        if (ask(url, credentials, body, joined, &why)) {
+            return true;
+        }
+        log_warning(&node->log, "not joined yet", LOG_TEXT("asked", url), LOG_TEXT("reason", why.text));
+        rest += len;
+        rest += *rest == ',';
+    }
+    return false;
+}
+
+/* ERROR_INVALID when there is no asking: `error` says why. */
+static enum error ask_until_answered(struct node *node, const struct replica_member *self, struct api_joined *joined,
+                                     struct error_text *error)
+{
+    struct address_text raft;
+    spec_address_print(self->host, self->raft_port, &raft);
+    const struct api_join join = {
+        .name = self->name,
+        .incarnation = storage_identity(node->storage)->incarnation,
+        .http = node->endpoints.advertise_http.text,
+        .raft = raft.text,
+    };
+    const char *secret = node->options->join_token_file;
+    struct credentials credentials = {.authority = node->options->join_ca != NULL ? node->options->join_ca
+                                                                                  : node->options->tls_ca};
+    struct buffer body;
+    buffer_init(&body);
+    api_render_join(&join, &body);
+    enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, error);
+    unsigned pause_ms = JOIN_PAUSE_MS;
+    while (failed == ERROR_NONE && !ask_all(node, &credentials, &body, joined)) {
+        /* This may last, and a service manager would end a start that does. */
+        notify_manager("READY=1\nSTATUS=has not joined yet: asks %s again", node->options->join);
+        (void)usleep(pause_ms * 1000u);
+        pause_ms = 2 * pause_ms < JOIN_PAUSE_MAX_MS ? 2 * pause_ms : JOIN_PAUSE_MAX_MS;
+        struct error_text why;
+        if (secret != NULL &&
+            credentials_read(secret, &credentials, &why) != ERROR_NONE) { /* it may just be replaced */
+            log_warning(&node->log, "the old token is used", LOG_TEXT("reason", why.text));
+        }
+    }
+    explicit_bzero(credentials.authorization, sizeof credentials.authorization);
+    buffer_close(&body);
+    return failed;
+}
+
+int node_join(struct node *node)
+{
+    struct error_text error = {{0}};
+    struct api_joined joined;
+    const struct replica_member *self = &node->spec.members[0];
+    CHECK(node->spec.n_members == 1 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
+    enum error failed = replica_join_begin(node->storage, &node->loop, self, &error);
+    if (failed == ERROR_NONE) {
+        log_info(&node->log, "joining", LOG_TEXT("node", self->name), LOG_TEXT("asks", node->options->join));
+        failed = ask_until_answered(node, self, &joined, &error);
+        if (failed == ERROR_NONE) {
+            failed = replica_join_end(node->storage, joined.cluster_id, joined.id, &error);
+        }
+    }
+    curl_global_cleanup();
+    if (failed != ERROR_NONE) {
+        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), NULL, 0);
+        return failed == ERROR_INVALID ? EXIT_USAGE : EXIT_RUNTIME;
+    }
+    log_info(&node->log, "joined", LOG_TEXT("node", self->name), LOG_U64("id", joined.id));
+    return EXIT_ASKED;
+}

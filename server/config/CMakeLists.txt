@@ -1,0 +1,7 @@
+baton_room(config
+    SOURCES
+        cluster_spec.c
+        endpoints.c
+        flags.c
+        options.c
+    LINK baton_auth baton_sys baton_api baton_core baton_base)

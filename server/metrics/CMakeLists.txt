@@ -1,0 +1,8 @@
+baton_room(metrics
+    SOURCES
+        fleetlock_stats.c
+        health.c
+        metrics.c
+        prometheus_text.c
+        schedule_metrics.c
+    LINK baton_events baton_auth baton_sys baton_api baton_core baton_base)

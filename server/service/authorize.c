@@ -1,0 +1,227 @@
+/* Who asks, and whether they may: looked at when a request is parsed and before anything is done for it. What the client's
+ * token doesn't cover is refused, or left out of what is shown and only counted. */
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/check.h"
+#include "service/request.h"
+
+static const char scheme[] = "Bearer ";
+
+/* The secret behind "Bearer"; absent: none was sent, or not in this way. */
+static struct slice request_secret(const struct request *request)
+{
+    size_t n;
+    struct slice value = exchange_header(request->exchange, "Authorization", &n);
+    size_t len = sizeof scheme - 1;
+    if (n != 1 || value.len <= len || strncasecmp((const char *)value.base, scheme, len) != 0) {
+        return (struct slice){0};
+    }
+    value.base += len;
+    value.len -= len;
+    while (value.len > 0 && value.base[0] == ' ') {
+        value.base++;
+        value.len--;
+    }
+    return value;
+}
+
+static void refuse_unknown(struct request *request)
+{
+    struct service *service = request->service;
+    uint8_t address[HTTP_ADDRESS_BYTES];
+    _Static_assert(sizeof address == FAILURES_ADDRESS_BYTES, "the same addresses");
+    exchange_client_address(request->exchange, address);
+    uint64_t wait_ms = failures_count(&service->failures, address, loop_mono_ms(service->options.loop));
+    if (wait_ms == 0) {
+        request_refuse(request, API_UNAUTHENTICATED,
+                       "This token is unknown here. Look whether it is whole, and whether its line is in the file of "
+                       "--tokens of this node.");
+        return;
+    }
+    struct api_answer answer;
+    api_answer_init(&answer);
+    api_render_problem(API_TOO_MANY_FAILURES, NULL,
+                       "Too many unknown tokens came from this address. Send a right one, or wait.", &answer);
+    answer.retry_after_s = (unsigned)((wait_ms + 999) / 1000);
+    request_answer(request, &answer);
+}
+
+/* ---- what it may ---- */
+
+/* Renewals and releases are for runs of one holder then, which the state compares. */
+static void command_bind(struct command *command, struct slice holder)
+{
+    if (command->kind == COMMAND_RENEW) {
+        command->renew.bound_holder = holder;
+    } else if (command->kind == COMMAND_RELEASE) {
+        command->release.bound_holder = holder;
+    } else if (command->kind == COMMAND_RENEW_BATCH) {
+        command->renew_batch.bound_holder = holder;
+    }
+}
+
+/* What refuses one renewal of a batch leaves the others alone, this as well: those that aren't covered are taken out, and put
+ * back when the batch is answered. False: there is no other. */
+static bool batch_narrow(struct request *request, const struct permit *permit)
+{
+    struct renew_batch_command *batch = &request->parsed.command.renew_batch;
+    size_t n = 0;
+    for (size_t i = 0; i < batch->n_renewals; i++) {
+        n += permit_covers(permit, batch->renewals[i].schedule_id);
+    }
+    if (n == batch->n_renewals || n == 0) {
+        return n > 0;
+    }
+    struct renew_command *covered = arena_alloc(&request->arena, n * sizeof *covered);
+    if (covered == NULL) {
+        return false;
+    }
+    request->asked_renewals = *batch;
+    batch->renewals = covered;
+    batch->n_renewals = n;
+    for (size_t i = 0; i < request->asked_renewals.n_renewals; i++) {
+        if (permit_covers(permit, request->asked_renewals.renewals[i].schedule_id)) {
+            *covered++ = request->asked_renewals.renewals[i];
+        }
+    }
+    return true;
+}
+
+static const char not_covered[] = "The token's prefixes don't cover this name. Use a token that has it.";
+static const char too_weak[] = "The token's role doesn't allow this. Use a token with a stronger one.";
+
+static const char *refuse_read(const struct permit *permit, const struct api_request *parsed)
+{
+    bool is_covered = (!slice_is_present(parsed->schedule_id) || permit_covers(permit, parsed->schedule_id)) &&
+                      (!slice_is_present(parsed->events.schedule) || permit_covers(permit, parsed->events.schedule)) &&
+                      (!slice_is_present(parsed->name) || permit_meets(permit, parsed->name));
+    return is_covered ? NULL : not_covered;
+}
+
+static const char *request_refuse_permit(struct request *request, const struct permit *permit)
+{
+    struct api_request *parsed = &request->parsed;
+    static const enum permit_role needed[] = {
+        [API_ACCESS_READ] = PERMIT_READ, [API_ACCESS_LOCK] = PERMIT_LOCK, [API_ACCESS_ADMIN] = PERMIT_ADMIN};
+    if (permit->role < needed[api_route_access(parsed->route)]) {
+        return too_weak;
+    }
+    if (api_route_kind(parsed->route) != API_KIND_WRITE) {
+        return refuse_read(permit, parsed);
+    }
+    command_bind(&parsed->command, permit->holder);
+    if (parsed->route == API_RENEW_BATCH && !batch_narrow(request, permit)) {
+        return not_covered;
+    }
+    return permit_refuse(permit, &parsed->command);
+}
+
+bool request_authorize(struct request *request)
+{
+    const struct tokens *tokens = request->service->tokens;
+    if (tokens == NULL || api_route_access(request->parsed.route) == API_ACCESS_OPEN) {
+        /* Whoever has no token must not fill the state: a lock without an end is never forgotten, and each name is one more. */
+        request->parsed.command.acquire.needs_policy = tokens != NULL && request->parsed.route == API_FLEETLOCK_LOCK;
+        return true;
+    }
+    struct slice secret = request_secret(request);
+    if (!slice_is_present(secret)) {
+        request_refuse(request, API_UNAUTHENTICATED, "Send a token: Authorization: Bearer SECRET.");
+        return false;
+    }
+    request->token = token_use(tokens_find(tokens, secret));
+    if (request->token == NULL) {
+        refuse_unknown(request);
+        return false;
+    }
+    const char *refused = request_refuse_permit(request, &request->token->permit);
+    if (refused != NULL) {
+        request_refuse(request, API_FORBIDDEN, refused);
+    }
+    return refused == NULL;
+}
+
+/* Whoever speaks the FleetLock protocol has no token. The leader asks for one all the same, and reboots are all that this one
+ * is good for. */
+static const struct slice reboots = {.base = (const uint8_t *)API_REBOOT_PREFIX, .len = sizeof API_REBOOT_PREFIX - 1};
+static const struct permit fleetlock_permit = {.name = {.base = (const uint8_t *)"fleetlock", .len = 9},
+                                               .role = PERMIT_LOCK,
+                                               .prefixes = &reboots,
+                                               .n_prefixes = 1};
+
+const struct permit *request_permit(const struct request *request)
+{
+    bool is_fleetlock = request->parsed.route == API_FLEETLOCK_LOCK || request->parsed.route == API_FLEETLOCK_UNLOCK;
+    return is_fleetlock && request->service->tokens != NULL ? &fleetlock_permit : token_permit(request->token);
+}
+
+/* ---- what it is shown ---- */
+
+/* Of a full group: who has its slots under names that the token doesn't cover stays unnamed; `held` counts all. */
+static void holders_narrow(struct request *request, struct outcome *outcome)
+{
+    const struct permit *permit = token_permit(request->token);
+    struct grant_view *covered = arena_alloc(&request->arena, (outcome->n_holders + 1) * sizeof *covered);
+    size_t n = 0;
+    for (size_t i = 0; i < outcome->n_holders && covered != NULL; i++) {
+        if (permit_covers(permit, outcome->holders[i].schedule_id)) {
+            covered[n++] = outcome->holders[i];
+        }
+    }
+    outcome->holders = covered;
+    outcome->n_holders = n;
+}
+
+/* The batch as it was asked for, with a refusal for each renewal that wasn't proposed. */
+static struct outcome *results_widen(struct request *request, struct outcome *outcome)
+{
+    const struct renew_batch_command *asked = &request->asked_renewals;
+    struct outcome *results = calloc(asked->n_renewals, sizeof *results);
+    CHECK(results != NULL);
+    size_t taken = 0;
+    for (size_t i = 0; i < asked->n_renewals; i++) {
+        bool was_proposed = permit_covers(token_permit(request->token), asked->renewals[i].schedule_id);
+        CHECK(!was_proposed || taken < outcome->n_results);
+        results[i] = was_proposed ? outcome->results[taken++] : (struct outcome){.code = OUTCOME_FORBIDDEN};
+    }
+    outcome->results = results;
+    outcome->n_results = asked->n_renewals;
+    return results;
+}
+
+void request_render_outcome(struct request *request, const struct outcome *outcome, struct api_answer *answer)
+{
+    struct outcome shown = *outcome;
+    struct outcome *widened = NULL;
+    if (outcome->code == OUTCOME_GROUP_FULL && !permit_covers_all(token_permit(request->token))) {
+        holders_narrow(request, &shown);
+    }
+    if (outcome->code == OUTCOME_DONE && request->asked_renewals.n_renewals > 0) {
+        widened = results_widen(request, &shown);
+    }
+    api_render_outcome(&request->parsed, &shown, answer);
+    free(widened);
+}
+
+/* ---- what admins do ---- */
+
+void request_note_admin(const struct request *request, unsigned status)
+{
+    const struct service *service = request->service;
+    const struct token *token = request->token;
+    if (token == NULL || token->permit.role != PERMIT_ADMIN ||
+        api_route_access(request->parsed.route) != API_ACCESS_ADMIN) {
+        return;
+    }
+    struct api_admin_call call = {
+        .token_name = token->permit.name,
+        .method = exchange_method(request->exchange),
+        .path = exchange_path(request->exchange),
+        .status = status,
+    };
+    log_info(service->options.log, "admin call", LOG_SLICE("token_name", call.token_name),
+             LOG_SLICE("method", call.method), LOG_SLICE("path", call.path), LOG_U64("status", status));
+    event_readers_admin(service->readers, &request->parsed, &call);
+}

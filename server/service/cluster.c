@@ -1,0 +1,99 @@
+/* Who the members are: GET /cluster, and the answer to a node that joins. */
+#include <string.h>
+
+#include "base/check.h"
+#include "service/request.h"
+
+/* What an answer is made of; it points into the replica, and into itself. */
+struct cluster_facts {
+    struct api_cluster cluster;
+    struct api_node nodes[LIMIT_MEMBERS];
+    struct member_view change;
+};
+
+static void fill_change(struct cluster_facts *facts, struct replica *replica)
+{
+    const struct lock_table *table = replica_table(replica);
+    const struct member_change *change = table == NULL ? NULL : lock_table_member_change(table);
+    if (change == NULL || change->kind == MEMBER_CHANGE_NONE) {
+        return;
+    }
+    facts->change = (struct member_view){
+        .name = slice_of(change->name),
+        .id = change->id,
+        .step = change->kind == MEMBER_CHANGE_ADD ? MEMBER_JOINING : MEMBER_LEAVING,
+    };
+    facts->cluster.change = &facts->change;
+}
+
+static void fill(struct cluster_facts *facts, const struct service *service)
+{
+    struct replica_status status = {.term = 0};
+    if (service->replica != NULL) { /* else it starts or stops, and knows nobody */
+        replica_status(service->replica, &status);
+    }
+    *facts = (struct cluster_facts){.cluster = {.leader = status.leader,
+                                                .term = status.term,
+                                                .commit_index = status.commit_index,
+                                                .nodes = facts->nodes,
+                                                .n_nodes = status.n_members}};
+    const struct storage_identity *identity = storage_identity(service->options.storage);
+    if (identity != NULL) {
+        memcpy(facts->cluster.id, identity->cluster_id, sizeof facts->cluster.id);
+    }
+    CHECK(status.n_members <= LIMIT_MEMBERS);
+    for (size_t i = 0; i < status.n_members; i++) {
+        const struct replica_member_status *member = &status.members[i];
+        facts->nodes[i] = (struct api_node){
+            .name = member->name,
+            .role = member->role,
+            .http = member->http_address,
+            .raft = member->raft_address,
+            .reachable = member->reachable,
+            .has_match_index = status.role == REPLICA_LEADER,
+            .match_index = member->match_index,
+            .version = member->version,
+        };
+    }
+    if (service->replica != NULL) {
+        fill_change(facts, service->replica);
+    }
+}
+
+void request_show_cluster(struct request *request)
+{
+    struct cluster_facts facts;
+    struct api_answer answer;
+    fill(&facts, request->service);
+    api_answer_init(&answer);
+    api_render_cluster(&facts.cluster, &answer);
+    request_answer(request, &answer);
+}
+
+/* ---- who joins ---- */
+
+static void read_done(struct replica_read *read, enum operation_status status)
+{
+    struct request *request = read->data;
+    if (status != OPERATION_APPLIED) { /* it is wanted all the same, and asking again gives the same answer */
+        request_refuse_status(request, OPERATION_UNKNOWN);
+        return;
+    }
+    struct cluster_facts facts;
+    struct api_answer answer;
+    const struct outcome outcome = {
+        .has_member = true,
+        .member = {.id = request->member_id, .name = request->parsed.command.add_member.name},
+    };
+    fill(&facts, request->service);
+    api_answer_init(&answer);
+    api_render_joining(&outcome, &facts.cluster, &answer);
+    request_answer(request, &answer);
+}
+
+void request_welcome(struct request *request, const struct outcome *outcome)
+{
+    request->member_id = outcome->member.id;
+    request->read = (struct replica_read){.done = read_done, .data = request};
+    replica_read(request->service->replica, &request->read);
+}

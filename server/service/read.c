@@ -1,0 +1,231 @@
+/* What is looked up in the table: behind a barrier, or at once when a stale answer is asked for. Views point into the
+ * table, so they are filled and rendered before anything else can change it. */
+#include <string.h>
+
+#include "auth/scoped_list.h"
+#include "base/check.h"
+#include "service/request.h"
+
+/* The table's time stands still between entries, up to a second on a quiet cluster; what remains doesn't. */
+static uint64_t time_since_entry_ms(const struct request *request, const struct lock_table *table)
+{
+    struct lock_table_counts counts;
+    uint64_t now_ms = replica_now_estimate_ms(request->service->replica);
+    lock_table_count(table, &counts);
+    return now_ms > counts.now_ms ? now_ms - counts.now_ms : 0;
+}
+
+static uint64_t left_after(uint64_t remaining_ms, uint64_t passed_ms)
+{
+    return remaining_ms > passed_ms ? remaining_ms - passed_ms : 0;
+}
+
+static void age_grants(struct grant_view *grants, size_t n, uint64_t passed_ms)
+{
+    for (size_t i = 0; i < n; i++) {
+        grants[i].remaining_ms = left_after(grants[i].remaining_ms, passed_ms);
+    }
+}
+
+static void age_freezes(struct freeze_view *freezes, size_t n, uint64_t passed_ms)
+{
+    for (size_t i = 0; i < n; i++) {
+        freezes[i].remaining_ms = left_after(freezes[i].remaining_ms, passed_ms);
+    }
+}
+
+static void show_schedule(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    struct policy_view policy;
+    struct schedule_view view;
+    struct schedule_statistics statistics;
+    struct slice id = request->parsed.schedule_id;
+    if (!lock_table_policy(table, id, &policy)) {
+        api_render_missing(&request->parsed, answer);
+        return;
+    }
+    lock_table_view(table, id, &view);
+    lock_table_statistics(table, id, &statistics);
+    api_render_schedule(&policy, view.has_last_run ? &view.last_run : NULL, &statistics,
+                        replica_now_estimate_ms(request->service->replica), answer);
+}
+
+static void show_group(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    struct group_view group;
+    if (lock_table_group(table, request->parsed.name, &group)) {
+        api_render_group(&group, answer);
+    } else {
+        api_render_missing(&request->parsed, answer);
+    }
+}
+
+static void show_freeze(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    struct freeze_view freeze;
+    if (lock_table_freeze_of(table, request->parsed.name, &freeze)) {
+        age_freezes(&freeze, 1, time_since_entry_ms(request, table));
+        api_render_freeze(&freeze, answer);
+    } else {
+        api_render_missing(&request->parsed, answer);
+    }
+}
+
+static void show_status(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    struct schedule_view view;
+    const struct api_request *parsed = &request->parsed;
+    uint64_t waiting =
+        parsed->stale ? replica_waiting(request->service->replica, parsed->schedule_id) : request->read.waiting;
+    lock_table_view(table, parsed->schedule_id, &view);
+    struct grant_view *holders = request->service->page.locks;
+    if (view.n_holders > 0) {
+        memcpy(holders, view.holders, view.n_holders * sizeof *holders);
+        age_grants(holders, view.n_holders, time_since_entry_ms(request, table));
+        view.holders = holders;
+    }
+    api_render_status(parsed->schedule_id, &view, waiting, answer);
+}
+
+/* Who sees only a part of a list is told how long it is. */
+static void count_list(const struct request *request, const struct lock_table *table, struct api_answer *answer)
+{
+    struct lock_table_counts counts;
+    if (permit_covers_all(token_permit(request->token))) {
+        return;
+    }
+    lock_table_count(table, &counts);
+    answer->has_total = true;
+    switch (request->parsed.route) {
+    case API_LOCK_LIST:
+        answer->total = counts.held;
+        return;
+    case API_SCHEDULE_LIST:
+        answer->total = counts.policies;
+        return;
+    case API_GROUP_LIST:
+        answer->total = counts.groups;
+        return;
+    case API_FREEZE_LIST:
+        answer->total = counts.freezes;
+        return;
+    default:
+        answer->has_total = false;
+    }
+}
+
+/* More than the last ones may be kept for a while, after many were revoked at once. What runs is always shown. */
+static size_t drop_surplus_runs(struct run_view *runs, size_t n_runs)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < n_runs; i++) {
+        if (i < LIMIT_RUNS_PER_SCHEDULE || runs[i].outcome == RUN_RUNNING) {
+            runs[n++] = runs[i];
+        }
+    }
+    return n;
+}
+
+/* A page has a bound of what is looked at, so that it costs no more where few are overdue: there may be none on it. */
+static size_t keep_overdue(struct policy_view *policies, size_t n_policies, uint64_t now_ms)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < n_policies; i++) {
+        if (now_ms >= policies[i].overdue_ms) {
+            policies[n++] = policies[i];
+        }
+    }
+    return n;
+}
+
+static void render_read(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    const struct api_request *parsed = &request->parsed;
+    const struct permit *permit = token_permit(request->token);
+    union page *page = &request->service->page;
+    bool more = false;
+    enum list_rest rest = LIST_REST_NONE;
+    struct slice next;
+    size_t n;
+    switch (parsed->route) {
+    case API_LOCK_STATUS:
+        show_status(request, table, answer);
+        return;
+    case API_LOCK_LIST:
+        n = covered_locks(table, permit, &parsed->list, page->locks, &rest);
+        age_grants(page->locks, n, time_since_entry_ms(request, table));
+        api_render_locks(page->locks, n, rest, answer);
+        return;
+    case API_SCHEDULE_GET:
+        show_schedule(request, table, answer);
+        return;
+    case API_SCHEDULE_LIST:
+        n = covered_policies(table, permit, &parsed->list, page->policies, &more);
+        next = more && n > 0 ? page->policies[n - 1].schedule_id : (struct slice){0};
+        if (parsed->only_overdue) {
+            n = keep_overdue(page->policies, n, replica_now_estimate_ms(request->service->replica));
+        }
+        api_render_schedules(page->policies, n, next, answer);
+        return;
+    case API_SCHEDULE_RUNS:
+        n = lock_table_runs(table, parsed->schedule_id, parsed->list.limit, page->runs);
+        api_render_runs(page->runs, drop_surplus_runs(page->runs, n), answer);
+        return;
+    case API_GROUP_GET:
+        show_group(request, table, answer);
+        return;
+    case API_GROUP_LIST:
+        n = covered_groups(table, permit, &parsed->list, page->groups, &more);
+        api_render_groups(page->groups, n, more, answer);
+        return;
+    case API_FREEZE_GET:
+        show_freeze(request, table, answer);
+        return;
+    case API_FREEZE_LIST:
+        n = covered_freezes(table, permit, &parsed->list, page->freezes, &more);
+        age_freezes(page->freezes, n, time_since_entry_ms(request, table));
+        api_render_freezes(page->freezes, n, more, answer);
+        return;
+    default:
+        CHECK(false); /* no other route is a read */
+    }
+}
+
+static void request_show(struct request *request)
+{
+    struct lock_table *table = replica_table(request->service->replica);
+    if (table == NULL) {
+        request_refuse_status(request, OPERATION_NOT_READY);
+        return;
+    }
+    struct api_answer answer;
+    api_answer_init(&answer);
+    count_list(request, table, &answer);
+    render_read(request, table, &answer);
+    request_answer(request, &answer);
+}
+
+static void read_done(struct replica_read *read, enum operation_status status)
+{
+    struct request *request = read->data;
+    if (status == OPERATION_APPLIED) {
+        request_show(request);
+    } else if (status == OPERATION_UNKNOWN) {
+        request_refuse_status(request, OPERATION_NO_LEADER); /* a read has no outcome that could be unknown */
+    } else {
+        request_refuse_status(request, status);
+    }
+}
+
+void request_read(struct request *request)
+{
+    if (request->parsed.stale) {
+        request_show(request);
+        return;
+    }
+    request->read = (struct replica_read){.done = read_done, .data = request};
+    if (request->parsed.route == API_LOCK_STATUS) {
+        request->read.waiting_of = request->parsed.schedule_id;
+    }
+    replica_read(request->service->replica, &request->read);
+}

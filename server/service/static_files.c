@@ -1,0 +1,40 @@
+/* Pages, what belongs to them, and the contract. The headers keep a page to itself: it runs no script but ours, reaches
+ * nothing but this node, and stands in no frame of somebody else. It is asked for again each time, so that no page meets
+ * the files of another version. */
+#include "base/check.h"
+#include "service/request.h"
+#include "web/web.h"
+
+#define PAGE_POLICY                                                                                                    \
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "   \
+    "form-action 'none'; frame-ancestors 'none'"
+
+enum {
+    SHORT_HEADER_BYTES = 64,
+};
+_Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + sizeof PAGE_POLICY + ANSWER_HEADERS * SHORT_HEADER_BYTES <=
+                   LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
+               "http keeps room for the longest headers");
+
+void request_hand_out(struct request *request)
+{
+    struct web_file file;
+    if (!web_find(exchange_path(request->exchange), &file)) {
+        request_refuse(request, API_NOT_FOUND, "This version has no such file. Load the page again.");
+        return;
+    }
+    struct api_answer answer;
+    struct answer_headers headers;
+    api_answer_init(&answer);
+    answer.status = 200;
+    answer.content_type = file.content_type;
+    answer_headers_fill(&headers, request->service, &answer);
+    answer_headers_add(&headers, "Content-Security-Policy", PAGE_POLICY);
+    answer_headers_add(&headers, "X-Content-Type-Options", "nosniff");
+    answer_headers_add(&headers, "Referrer-Policy", "no-referrer");
+    answer_headers_add(&headers, "Cache-Control", "no-cache");
+    request_count_answer(request, answer.status);
+    exchange_answer(request->exchange, answer.status, headers.list, headers.n, file.bytes);
+    api_answer_close(&answer);
+    request_release(request);
+}

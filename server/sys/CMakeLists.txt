@@ -1,0 +1,7 @@
+baton_room(sys
+    SOURCES
+        log_writer.c
+        loop_uv.c
+        proc_stats.c
+        sd_notify.c
+    LINK baton_base PkgConfig::UV)

@@ -1,0 +1,10 @@
+baton_room(tools
+    SOURCES
+        common.c
+        healthcheck_curl.c
+        inspect.c
+        new_cluster.c
+        printer.c
+        restore.c
+        restore_reboots.c
+    LINK baton_config baton_sys baton_replica baton_storage baton_api baton_codec baton_core baton_base PkgConfig::CURL)

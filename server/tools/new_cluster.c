@@ -1,0 +1,379 @@
+/* A new cluster of one node in a data directory.
+ *
+ * The new directory is made whole below the data directory (new.tmp), gets the name that says so (new), and then takes its
+ * place by renames. A start refuses to go on beside either, whatever else is there, until the same command was run again: it
+ * begins anew, unless the old identity has gone already; then `recover` finishes. What was there before stays beside it, in
+ * before-recovery-1 and so on. */
+#include <errno.h>
+#include <ftw.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "codec/backup.h"
+#include "replica/offline.h"
+#include "storage/storage.h"
+#include "tools/new_cluster.h"
+#include "tools/printer.h"
+
+#define KEPT "before-recovery-"
+
+enum { PATH_BYTES = 4096, NAME_BYTES = 32 };
+
+/* ---- arguments ---- */
+
+static int arguments_read(struct founding_tool *tool, int argc, char *argv[], bool is_restore)
+{
+    struct error_text text = {{0}};
+    const struct tool_flag flags[] = {{"--min-token", &tool->min_token, NULL}, {"--from", &tool->from, NULL}};
+    enum error error = tool_take_flags(&argc, argv, flags, is_restore ? 2 : 1, &text);
+    if (error == ERROR_NONE && tool->min_token != NULL) {
+        error = tool_parse_number("--min-token", tool->min_token, &tool->next_token, &text);
+    }
+    if (error == ERROR_NONE && is_restore && tool->from == NULL) {
+        error = error_set(&text, ERROR_INVALID, "say which backup: --from FILE");
+    }
+    if (error != ERROR_NONE) {
+        return tool_fail(error, "", &text);
+    }
+    switch (options_parse(&tool->options, argc, argv, getenv, &text)) {
+    case OPTIONS_RUN:
+        tool->options.insecure = true; /* nothing listens */
+        return EXIT_ASKED;
+    case OPTIONS_WRONG:
+        return tool_fail(ERROR_INVALID, "", &text);
+    default:
+        return tool_fail(ERROR_INVALID, "", &(struct error_text){"see batond --help"});
+    }
+}
+
+enum error founding_choose_self(struct founding_tool *tool, const struct spec *spec)
+{
+    struct options *options = &tool->options;
+    struct endpoints endpoints;
+    char host[LIMIT_NAME_BYTES + 1] = "localhost";
+    enum error error = options_resolve(options, spec, &endpoints, &tool->text);
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    if (spec != NULL) {
+        const struct replica_member *own = spec_find(spec, options->node);
+        spec_single(own->name, own->host, own->http_port, own->raft_port, &tool->self);
+        return ERROR_NONE;
+    }
+    (void)gethostname(host, sizeof host - 1);
+    spec_single(options->node, host_is_any(endpoints.raft.host) ? host : endpoints.raft.host, endpoints.http.port,
+                endpoints.raft.port, &tool->self);
+    return ERROR_NONE;
+}
+
+/* ---- the state ---- */
+
+static void state_revive(struct founding_tool *tool)
+{
+    const struct revival revival = {
+        .next_token = tool->next_token,
+        .wall_ms = loop_wall_ms(&tool->world.loop),
+        .reason = buffer_slice(&tool->reason),
+    };
+    lock_table_revive(tool->table, &revival);
+}
+
+/* ---- the new directory ---- */
+
+static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *where)
+{
+    (void)status;
+    (void)kind;
+    (void)where;
+    return remove(path);
+}
+
+/* What can't be removed is in the way of what comes next, and told then. */
+static void tree_remove(const struct founding_tool *tool, const char *name)
+{
+    char path[PATH_BYTES];
+    if (snprintf(path, sizeof path, "%s/%s", tool->options.data_dir, name) < PATH_BYTES) {
+        (void)nftw(path, remove_one, 8, FTW_DEPTH | FTW_PHYS);
+    }
+}
+
+static void storage_closed(void *arg)
+{
+    struct founding_tool *tool = arg;
+    loop_uv_stop(tool->world.uv);
+}
+
+static void found_done(struct offline_founding *founding, enum error error)
+{
+    struct founding_tool *tool = founding->data;
+    tool->error = error;
+    storage_close(tool->storage, error == ERROR_NONE, storage_closed, tool);
+}
+
+static enum error new_fill(struct founding_tool *tool)
+{
+    const struct storage_options options = {
+        .disk = &tool->new_disk,
+        .loop = &tool->world.loop,
+        .segment_bytes = LIMIT_SEGMENT_BYTES,
+        .snapshot_reserve_bytes = LIMIT_SEGMENT_BYTES,
+        .fatal = tool_storage_failed,
+    };
+    struct lock_table_counts counts;
+    enum error error = storage_open(&options, &tool->storage, &tool->text);
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    lock_table_count(tool->table, &counts);
+    struct offline_founding founding = {
+        .storage = tool->storage,
+        .loop = &tool->world.loop,
+        .self = &tool->self.members[0],
+        .table = tool->table,
+        .node_id = counts.next_member_id - 1,
+        .done = found_done,
+        .data = tool,
+    };
+    offline_found(&founding);
+    loop_uv_run(tool->world.uv);
+    if (tool->error != ERROR_NONE) {
+        tool->text = founding.text;
+    }
+    return tool->error;
+}
+
+static enum error path_join(struct founding_tool *tool, const char *name, char path[PATH_BYTES])
+{
+    int len = snprintf(path, PATH_BYTES, "%s/%s", tool->options.data_dir, name);
+    return len < PATH_BYTES ? ERROR_NONE : error_set(&tool->text, ERROR_INVALID, "its path is too long");
+}
+
+enum error founding_look(struct founding_tool *tool, const struct disk *disk, struct storage **storage)
+{
+    const struct storage_options look = {
+        .disk = disk,
+        .loop = &tool->world.loop,
+        .segment_bytes = LIMIT_SEGMENT_BYTES,
+        .fatal = tool_storage_failed,
+        .only_look = true,
+    };
+    return storage_open(&look, storage, &tool->text);
+}
+
+/* As the first start will: what it would refuse takes nobody's place. */
+static enum error new_read(struct founding_tool *tool)
+{
+    struct storage *storage = NULL;
+    lock_table_close(tool->table);
+    tool->table = lock_table_open();
+    enum error error = founding_look(tool, &tool->new_disk, &storage);
+    if (error == ERROR_NONE) {
+        error = offline_load(storage, tool->table, &tool->text);
+    }
+    if (storage != NULL) {
+        storage_crash(storage);
+    }
+    return error;
+}
+
+static enum error new_make(struct founding_tool *tool)
+{
+    char path[PATH_BYTES];
+    enum error error = path_join(tool, STORAGE_NEW_TMP, path);
+    if (error == ERROR_NONE && access(path, F_OK) == 0) {
+        return error_set(&tool->text, ERROR_EXISTS, "%s is left of an earlier attempt: remove it", STORAGE_NEW_TMP);
+    }
+    if (error == ERROR_NONE) {
+        error = disk_uv_open(&tool->new_disk, loop_uv_handle(tool->world.uv), path, DISK_UV_POOL, &tool->text);
+    }
+    if (error == ERROR_NONE) {
+        error = new_fill(tool);
+        error = error == ERROR_NONE ? new_read(tool) : error;
+        tool_disk_close(&tool->world, &tool->new_disk);
+    }
+    if (error != ERROR_NONE) {
+        tree_remove(tool, STORAGE_NEW_TMP);
+    }
+    return error;
+}
+
+/* ---- its place ---- */
+
+static enum error disk_refuse(struct founding_tool *tool, enum error error, const char *what, int os_error)
+{
+    return error_set(&tool->text, error, "%s: %s", what, strerror(os_error));
+}
+
+static const char *const parts[] = {"log", "snapshot", "vote", NULL}; /* of a node, besides its identity */
+static const char *const nobodys[] = {"lock", "lost+found", STORAGE_NEW, STORAGE_NEW_TMP, NULL};
+
+static bool is_one_of(const char *name, const char *const *names)
+{
+    while (*names != NULL && strcmp(name, *names) != 0) {
+        names++;
+    }
+    return *names != NULL;
+}
+
+static void names_each(void *arg, const char *name)
+{
+    struct names *names = arg;
+    if (strncmp(name, KEPT, sizeof KEPT - 1) == 0) {
+        unsigned long number = strtoul(name + sizeof KEPT - 1, NULL, 10);
+        names->kept = number > names->kept && number < 1000000 ? (unsigned)number : names->kept;
+    }
+    names->has_identity = names->has_identity || strcmp(name, "identity") == 0;
+    names->has_new = names->has_new || strcmp(name, STORAGE_NEW) == 0;
+    names->has_new_tmp = names->has_new_tmp || strcmp(name, STORAGE_NEW_TMP) == 0;
+    names->has_parts = names->has_parts || is_one_of(name, parts);
+    names->has_others = names->has_others || !(is_one_of(name, parts) || is_one_of(name, nobodys));
+}
+
+enum error founding_clear(struct founding_tool *tool, const struct names *names)
+{
+    int os_error = 0;
+    if (names->has_new) {
+        tree_remove(tool, STORAGE_NEW_TMP);
+        enum error error = tool->disk.rename(tool->disk.impl, STORAGE_NEW, STORAGE_NEW_TMP, &os_error);
+        if (error != ERROR_NONE) {
+            return disk_refuse(tool, error, "can't be written", os_error);
+        }
+    }
+    for (size_t i = 0; parts[i] != NULL && !names->has_identity; i++) {
+        tree_remove(tool, parts[i]);
+    }
+    tree_remove(tool, STORAGE_NEW_TMP);
+    return ERROR_NONE;
+}
+
+enum error founding_read_names(struct founding_tool *tool, struct names *names)
+{
+    char path[PATH_BYTES];
+    int os_error = 0;
+    *names = (struct names){.kept = 0};
+    enum error error = tool->disk.list(tool->disk.impl, ".", names_each, names, &os_error);
+    if (error != ERROR_NONE) {
+        return disk_refuse(tool, error, "can't be read", os_error);
+    }
+    names->is_free = !names->has_others && (!names->has_parts || names->has_new || names->has_new_tmp);
+    error = path_join(tool, STORAGE_NEW "/identity", path);
+    names->is_half = error == ERROR_NONE && !names->has_identity && access(path, F_OK) == 0;
+    return error;
+}
+
+/* Of the new directory nothing is left but what its own process locked. */
+static void new_remove(struct founding_tool *tool)
+{
+    char path[PATH_BYTES];
+    int os_error = 0;
+    (void)!tool->disk.unlink(tool->disk.impl, STORAGE_NEW "/lock", &os_error);
+    if (path_join(tool, STORAGE_NEW, path) == ERROR_NONE && rmdir(path) != 0) {
+        (void)fprintf(stderr, "batond: all is done, and %s can be removed\n", path);
+    }
+}
+
+enum error founding_go_on(struct founding_tool *tool, unsigned kept)
+{
+    char name[NAME_BYTES];
+    (void)snprintf(name, sizeof name, KEPT "%u", kept);
+    enum error error = storage_replace(&tool->disk, STORAGE_NEW, kept == 0 ? NULL : name, &tool->text);
+    if (error == ERROR_NONE) {
+        new_remove(tool);
+    }
+    return error;
+}
+
+static enum error new_take_place(struct founding_tool *tool, unsigned kept)
+{
+    char name[NAME_BYTES];
+    int os_error = 0;
+    const struct disk *disk = &tool->disk;
+    enum error error = ERROR_NONE;
+    (void)snprintf(name, sizeof name, KEPT "%u", kept);
+    if (kept > 0) {
+        error = disk->make_directory(disk->impl, name, &os_error);
+    }
+    if (error == ERROR_NONE) {
+        error = disk->rename(disk->impl, STORAGE_NEW_TMP, STORAGE_NEW, &os_error);
+    }
+    if (error == ERROR_NONE) {
+        error = disk->sync_directory(disk->impl, ".", &os_error);
+    }
+    return error == ERROR_NONE ? founding_go_on(tool, kept) : disk_refuse(tool, error, "can't be written", os_error);
+}
+
+enum error founding_make(struct founding_tool *tool, unsigned kept)
+{
+    state_revive(tool);
+    enum error error = new_make(tool);
+    return error == ERROR_NONE ? new_take_place(tool, kept) : error;
+}
+
+/* ---- beginning and end ---- */
+
+int founding_begin(struct founding_tool *tool, int argc, char *argv[], bool is_restore)
+{
+    *tool = (struct founding_tool){.from = NULL};
+    int exit_code = arguments_read(tool, argc, argv, is_restore);
+    if (exit_code != EXIT_ASKED) {
+        options_close(&tool->options);
+        return exit_code;
+    }
+    tool_world_open(&tool->world);
+    tool->table = lock_table_open();
+    return EXIT_ASKED;
+}
+
+enum error founding_take_directory(struct founding_tool *tool, enum disk_uv_io io)
+{
+    int os_error = 0;
+    enum error error =
+        disk_uv_open(&tool->disk, loop_uv_handle(tool->world.uv), tool->options.data_dir, io, &tool->text);
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    tool->has_disk = true;
+    error = tool->disk.lock(tool->disk.impl, "lock", &os_error);
+    return error == ERROR_LOCKED ? error_set(&tool->text, error, "another process uses it; stop it first")
+           : error != ERROR_NONE ? disk_refuse(tool, error, "can't be locked", os_error)
+                                 : ERROR_NONE;
+}
+
+void founding_tell(const struct founding_tool *tool, unsigned kept)
+{
+    struct report report;
+    struct lock_table_counts counts;
+    char name[NAME_BYTES];
+    (void)snprintf(name, sizeof name, KEPT "%u", kept);
+    lock_table_count(tool->table, &counts);
+    report_open(&report, false);
+    report_word(&report, "data_dir", tool->options.data_dir);
+    report_word(&report, "node", tool->self.members[0].name);
+    report_word(&report, "address", tool->self.members[0].host);
+    report_number(&report, "locks", counts.held);
+    report_number(&report, "schedules", counts.schedules);
+    report_number(&report, "next_token", counts.next_token);
+    report_text(&report, "frozen", buffer_slice(&tool->reason));
+    if (kept > 0) {
+        report_word(&report, "old_files", name);
+    }
+    report_word(&report, "next", "start it, and let others join it (--join) with empty directories");
+    report_print(&report);
+    founding_tell_reboots(tool);
+}
+
+int founding_end(struct founding_tool *tool, enum error error)
+{
+    int exit_code = error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, tool->options.data_dir, &tool->text);
+    if (tool->has_disk) {
+        tool_disk_close(&tool->world, &tool->disk);
+    }
+    tool_world_close(&tool->world);
+    lock_table_close(tool->table);
+    buffer_close(&tool->reason);
+    spec_close(&tool->self);
+    options_close(&tool->options);
+    return exit_code;
+}

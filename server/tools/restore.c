@@ -1,0 +1,188 @@
+/* batond restore, batond recover: a new cluster of one node, from a backup or from what a node of a lost cluster still has. */
+#include <stdio.h>
+#include <string.h>
+
+#include "codec/backup.h"
+#include "replica/offline.h"
+#include "tools/new_cluster.h"
+#include "tools/printer.h"
+
+static void reason_write(struct founding_tool *tool, const char *what, int64_t wall_ms)
+{
+    char at[REPORT_INSTANT_BYTES];
+    report_instant_text(wall_ms, at);
+    buffer_printf(
+        &tool->reason,
+        "%s: what was granted after %s isn't known here, and those jobs may still run. When none of them does, lift "
+        "this with DELETE /freezes/*",
+        what, at);
+}
+
+/* ---- restore ---- */
+
+static enum error restore(struct founding_tool *tool)
+{
+    struct names names;
+    struct backup_info info;
+    struct error_text why = {{0}};
+    const struct options *options = &tool->options;
+    enum error error = founding_choose_self(tool, options->has_cluster ? &options->cluster : NULL);
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    /* All of it, before anything is made. */
+    error = tool_read_backup(tool->from, tool->table, &info, &why);
+    if (error != ERROR_NONE) {
+        return error_set(&tool->text, error, "nothing was restored: %.100s: %.300s", tool->from, why.text);
+    }
+    error = founding_take_directory(tool, DISK_UV_POOL);
+    if (error == ERROR_NONE) {
+        error = founding_read_names(tool, &names);
+    }
+    if (error == ERROR_NONE && !names.is_free) {
+        error = error_set(&tool->text, ERROR_EXISTS, "isn't empty: give another directory, or move away what is in it");
+    }
+    if (error == ERROR_NONE) {
+        error = founding_clear(tool, &names);
+    }
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    reason_write(tool, "restored from a backup", info.head.taken_wall_ms);
+    return founding_make(tool, 0);
+}
+
+int tool_restore(int argc, char *argv[])
+{
+    struct founding_tool tool;
+    int exit_code = founding_begin(&tool, argc, argv, true);
+    if (exit_code != EXIT_ASKED) {
+        return exit_code;
+    }
+    enum error error = restore(&tool);
+    if (error == ERROR_NONE) {
+        founding_tell(&tool, 0);
+    }
+    return founding_end(&tool, error);
+}
+
+/* ---- recover ---- */
+
+static void warn(const struct lock_table *table)
+{
+    struct lock_table_counts counts;
+    lock_table_count(table, &counts);
+    (void)fprintf(
+        stderr,
+        "batond: WARNING: the newest entry that this node has is %llu. What the lost cluster acknowledged after it is "
+        "lost: locks that were granted, renewed or released, runs, policies and freezes. If another of its nodes has a "
+        "later one (batond inspect says so), recover from that instead. None of its other nodes may ever start with "
+        "its old directory again: empty it, and let the node join.\n",
+        (unsigned long long)counts.index);
+}
+
+/* Whose directory is it, and is there anything in it? A node that joined has nothing before it was sent all. */
+static enum error check_owner(struct founding_tool *tool, const struct storage *storage)
+{
+    struct storage_loaded loaded = {.n_entries = 0};
+    struct options *options = &tool->options;
+    const struct storage_identity *identity = storage_identity(storage);
+    if (identity != NULL && identity->initialised) {
+        storage_loaded(storage, &loaded);
+    }
+    if (loaded.n_entries == 0 && loaded.snapshot.index == 0) {
+        return error_set(&tool->text, ERROR_NOT_FOUND, "has no state to recover");
+    }
+    if (identity->removed) {
+        return error_set(&tool->text, ERROR_FOREIGN,
+                         "is of a node that was removed from its cluster, which went on without it: recover from the "
+                         "directory of a member");
+    }
+    if (options->has_node && strcmp(options->node, identity->name) != 0) {
+        return error_set(&tool->text, ERROR_FOREIGN, "belongs to node %s, not to %s", identity->name, options->node);
+    }
+    memcpy(options->node, identity->name, sizeof options->node);
+    return ERROR_NONE;
+}
+
+static enum error choose_self(struct founding_tool *tool, struct slice first_spec)
+{
+    struct spec spec;
+    if (tool->options.has_cluster) {
+        return founding_choose_self(tool, &tool->options.cluster);
+    }
+    enum error error = spec_parse(first_spec, &spec, &tool->text);
+    if (error == ERROR_NONE) {
+        error = founding_choose_self(tool, &spec);
+    }
+    spec_close(&spec);
+    return error;
+}
+
+/* The lost cluster's last word, as this node has it. */
+static enum error state_read(struct founding_tool *tool)
+{
+    struct storage *storage = NULL;
+    enum error error = founding_look(tool, &tool->disk, &storage);
+    if (error == ERROR_NONE) {
+        error = check_owner(tool, storage);
+    }
+    if (error == ERROR_NONE) {
+        error = choose_self(tool, storage_identity(storage)->spec);
+    }
+    if (error == ERROR_NONE) {
+        error = offline_load(storage, tool->table, &tool->text);
+    }
+    if (storage != NULL) {
+        storage_crash(storage);
+    }
+    return error;
+}
+
+static enum error recover(struct founding_tool *tool, unsigned *kept)
+{
+    struct names names;
+    struct lock_table_counts counts;
+    enum error error = founding_take_directory(tool, DISK_UV_LOOK);
+    if (error == ERROR_NONE) {
+        error = founding_read_names(tool, &names);
+    }
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    if (names.is_half) {
+        *kept = 0;
+        return founding_go_on(tool, names.kept);
+    }
+    if (names.has_identity) {
+        error = founding_clear(tool, &names);
+    }
+    if (error == ERROR_NONE) {
+        error = state_read(tool);
+    }
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    warn(tool->table);
+    lock_table_count(tool->table, &counts);
+    reason_write(tool, "recovered from one node after the loss of a majority", counts.wall_ms);
+    *kept = names.kept + 1;
+    return founding_make(tool, *kept);
+}
+
+int tool_recover(int argc, char *argv[])
+{
+    struct founding_tool tool;
+    unsigned kept = 0;
+    int exit_code = founding_begin(&tool, argc, argv, false);
+    if (exit_code != EXIT_ASKED) {
+        return exit_code;
+    }
+    enum error error = recover(&tool, &kept);
+    if (error == ERROR_NONE && kept > 0) {
+        founding_tell(&tool, kept);
+    } else if (error == ERROR_NONE) {
+        (void)printf("an earlier attempt was finished: the node can be started\n");
+    }
+    return founding_end(&tool, error);
+}

@@ -1,0 +1,48 @@
+/* What a restored state says of machines that were rebooting: no freeze outlasts a lock without an end, so whoever lifts the
+ * freeze has to know of them. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "api/api.h"
+#include "base/check.h"
+#include "base/limits.h"
+#include "tools/new_cluster.h"
+#include "tools/printer.h"
+
+static void print_one(const struct grant_view *lock, bool is_first)
+{
+    char since[REPORT_INSTANT_BYTES];
+    report_instant_text(lock->acquired_wall_ms, since);
+    (void)printf("%s  %.*s by %.*s since %s, token %llu\n",
+                 is_first ? "\nlocks without an end, of machines that were rebooting (FleetLock):\n" : "",
+                 SLICE_PRINT(lock->schedule_id), SLICE_PRINT(lock->holder), since, (unsigned long long)lock->token);
+}
+
+void founding_tell_reboots(const struct founding_tool *tool)
+{
+    struct grant_view *page = calloc(LIMIT_LIST, sizeof *page);
+    struct list_query query = {.prefix = slice_of(API_REBOOT_PREFIX), .limit = LIMIT_LIST};
+    enum list_rest rest = LIST_REST_OTHERS;
+    bool is_first = true;
+    CHECK(page != NULL);
+    while (rest != LIST_REST_NONE) {
+        size_t n = lock_table_list_locks(tool->table, &query, page, &rest);
+        for (size_t i = 0; i < n; i++) {
+            if (grant_is_endless(&page[i])) {
+                print_one(&page[i], is_first);
+                is_first = false;
+            }
+        }
+        if (rest != LIST_REST_NONE) {
+            query.after_id = page[n - 1].schedule_id;
+            query.after_token = rest == LIST_REST_SAME ? page[n - 1].token : 0;
+        }
+    }
+    if (!is_first) {
+        (void)printf(
+            "Others may have been granted that aren't known here. Look whether every machine is back before you lift "
+            "the "
+            "freeze, and take their locks from those that are: baton revoke SCHEDULE TOKEN --reason restored\n");
+    }
+    free(page);
+}
