@@ -69,7 +69,7 @@ endif()
 # baton_room(NAME SOURCES … LINK …): one room of the server as a static library.
 function(baton_room name)
     cmake_parse_arguments(ROOM "" "" "SOURCES;LINK" ${ARGN})
-    file(GLOB planted RELATIVE ${PLANTED_DIR}/${name} ${PLANTED_DIR}/${name}/*.c)
+    file(GLOB_RECURSE planted RELATIVE ${PLANTED_DIR}/${name} ${PLANTED_DIR}/${name}/*.c)
     foreach(source IN LISTS planted)
         list(REMOVE_ITEM ROOM_SOURCES ${source})
         list(APPEND ROOM_SOURCES ${PLANTED_DIR}/${name}/${source})

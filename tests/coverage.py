@@ -28,7 +28,7 @@ def measured(build, paths):
     for notes in sorted(build.rglob("*.gcno")):
         # build/server/core/CMakeFiles/baton_core.dir/view.c.gcno
         folder = notes.relative_to(build).as_posix().split("/CMakeFiles/")[0]
-        name = f"{folder}/{notes.name.removesuffix('.gcno')}"
+        name = f"{folder}/{notes.as_posix().rsplit('.dir/', 1)[-1].removesuffix('.gcno')}"
         if not any(name == path or name.startswith(path.rstrip("/") + "/") for path in paths):
             continue
         if not (TOP / name).is_file():

@@ -1,1 +1,13 @@
-baton_room(base SOURCES check.c checksum.c error.c histogram.c log.c loop.c slice.c LINK PkgConfig::XXHASH)
+baton_room(base
+    SOURCES
+        check.c
+        checksum.c
+        error.c
+        hash_table.c
+        histogram.c
+        list.c
+        log.c
+        loop.c
+        min_heap.c
+        slice.c
+    LINK PkgConfig::XXHASH)

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "batond/daemon.h"
 #include "peer/network_uv.h"
-#include "replica/founding.h"
+#include "replica/cluster/bootstrap.h"
 #include "storage/disk_uv.h"
 
 /* Members dial each other at least every 4 s (peer_internal.h). Only who can be reached from other hosts listens so long: on

@@ -1,5 +1,5 @@
 /* Changes of the members, as far as they are state: which one is wanted. There is one at a time. Who the members are is the
- * consensus library's configuration, which a leader changes step by step until it is as wanted (replica/changing.c); then it
+ * consensus library's configuration, which a leader changes step by step until it is as wanted (replica/cluster/reconfigure.c); then it
  * proposes the end. So a leader that dies in between leaves nothing half done that the next one doesn't know of.
  *
  * Ids come from a counter and are never used again: whoever has an id below the counter, is in no configuration and in no

@@ -1,5 +1,35 @@
 baton_room(replica
-    SOURCES batches.c calling.c changing.c chain.c clock.c copies.c elections.c founding.c freeing.c guards.c hashed.c joining.c kin.c looking.c machine.c members.c
-            min_heap.c noting.c opening.c operations.c outbox.c parting.c passing.c raft_io.c raising.c reads.c replica.c
-            snapshots.c status.c strangers.c transfer.c waiters.c waiting.c lending.c offline.c
+    SOURCES
+        cluster/bootstrap.c
+        cluster/failover.c
+        cluster/join.c
+        cluster/members.c
+        cluster/outbox.c
+        cluster/reconfigure.c
+        cluster/unknown_peers.c
+        copies.c
+        libraft/deferred_free.c
+        libraft/workarounds.c
+        offline.c
+        raft_io.c
+        replica.c
+        requests/apply.c
+        requests/batches.c
+        requests/forward.c
+        requests/operations.c
+        requests/read_index.c
+        requests/wait_cancel.c
+        requests/wait_ops.c
+        requests/wait_scheduler.c
+        requests/wait_wakeup.c
+        snapshot/backup_view.c
+        snapshot/install.c
+        snapshot/snapshot.c
+        startup.c
+        state/cluster_time.c
+        state/feature_version.c
+        status.c
+        wait/duplicates.c
+        wait/queue.c
+        wait/ready_list.c
     LINK baton_storage baton_peer baton_codec baton_core baton_base PkgConfig::RAFT)

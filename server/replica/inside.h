@@ -11,10 +11,10 @@
 #include "base/limits.h"
 #include "codec/entry.h"
 #include "peer/peer.h"
-#include "replica/founding.h"
-#include "replica/guards.h"
+#include "replica/cluster/bootstrap.h"
+#include "replica/libraft/workarounds.h"
 #include "replica/replica.h"
-#include "replica/waiters.h"
+#include "replica/wait/queue.h"
 
 #define REPLICA_TICK_MS            10u
 #define REPLICA_THRESHOLD_IDLE     (1u << 30) /* of libraft's own snapshots: never */
@@ -47,12 +47,12 @@ struct outbox {
     size_t bytes;
 };
 
-struct sending; /* transfer.c */
+struct sending; /* install.c */
 
 struct member {
     uint64_t id; /* 0 while the founders are not known */
     bool is_self;
-    bool is_guest; /* the configuration here doesn't know it yet: strangers.c */
+    bool is_guest; /* the configuration here doesn't know it yet: unknown_peers.c */
     struct address address;
     char advertised[LIMIT_NAME_BYTES + 16]; /* HTTP address of its newest hello; empty: none yet */
     struct peer *peer;                      /* NULL: this node, or a newer member has the name */
@@ -141,7 +141,7 @@ struct raft_side {
     size_t n_callbacks, capacity;
     struct io_append *appends; /* on their way to the disk */
     bool refuse_send;          /* while closing: see snapshot_get */
-    bool silent;               /* vote requests are not sent: elections.c */
+    bool silent;               /* vote requests are not sent: failover.c */
 };
 
 void raft_side_init(struct replica *replica);
@@ -423,7 +423,7 @@ struct snapshots {
     struct discarded *discarded; /* old tables, being freed on the pool */
 };
 
-/* ---- freeing.c ---- */
+/* ---- deferred_free.c ---- */
 
 /* Blocks of libraft's that are to be freed; the last one goes first. */
 struct freeing {

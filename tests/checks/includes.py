@@ -46,7 +46,7 @@ FOREIGN = [
     (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
     (r"cyaml/.*|yaml\.h", r"client/agent/"),
     (r"cmocka\.h", r"tests/"),
-    (r"sanitizer/asan_interface\.h", r"server/replica/freeing\.c$"),  # only in builds with the sanitizer
+    (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
 ]
 
 # The C library's and the kernel's headers that the server may use; a new one is added here, a new library above.

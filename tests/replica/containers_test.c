@@ -8,9 +8,9 @@
 #include <cmocka.h>
 
 #include "../sim/world.h"
-#include "replica/chain.h"
-#include "replica/hashed.h"
-#include "replica/min_heap.h"
+#include "base/hash_table.h"
+#include "base/list.h"
+#include "base/min_heap.h"
 
 #define THINGS 200u
 #define STEPS  20000u

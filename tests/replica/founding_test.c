@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "replica/founding.h"
+#include "replica/cluster/bootstrap.h"
 
 static const struct replica_member members[3] = {
     {.name = "n1", .host = "h1", .http_port = 7420, .raft_port = 7421},

@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "replica/guards.h"
+#include "replica/libraft/workarounds.h"
 
 #define RIG_ENTRIES     128u
 #define RIG_LETTERS     1024u

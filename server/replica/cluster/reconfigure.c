@@ -1,0 +1,376 @@
+/* reconfigure: from the configuration as it is to the one that is wanted.
+ *
+ * What is wanted stands in the replicated state (core/member.c), one change at a time. Whoever leads compares it with
+ * libraft's configuration and takes the next step: add as a spare, make it a stand-by, promote it when it has caught up,
+ * remove whom it replaces. Nothing else is remembered, so that a new leader goes on where the old one was. A leader that is
+ * to be removed lets another one lead, which then removes it.
+ *
+ * When the last step is committed, an empty entry is proposed behind it: whoever has stored that knows that the change is
+ * committed. Only when this is so for every voter that can be reached is the change over, and its end proposed: until then
+ * a member that is gone might still be counted by somebody. */
+#include <string.h>
+
+#include "replica/inside.h"
+
+#define CAUGHT_UP_ENTRIES 1000u /* a stand-by that lacks no more is promoted: libraft waits for the rest */
+#define VOTERS_TO_KEEP    3u    /* once there are as many */
+#define NAME_KEPT_MS      10000u
+
+/* ---- who can be counted on ---- */
+
+struct voters {
+    unsigned n;
+    unsigned reachable;
+};
+
+static struct voters count_voters_without(struct replica *replica, uint64_t id)
+{
+    const struct raft_configuration *configuration = &replica->raft.configuration;
+    struct voters voters = {0};
+    for (unsigned i = 0; i < configuration->n; i++) {
+        const struct raft_server *server = &configuration->servers[i];
+        const struct member *member = member_by_id(replica, server->id);
+        if (server->role == RAFT_VOTER && server->id != id) {
+            voters.n++;
+            voters.reachable += member != NULL && member_answers(replica, member);
+        }
+    }
+    return voters;
+}
+
+static bool is_quorum(struct voters voters)
+{
+    return voters.reachable > voters.n / 2;
+}
+
+static enum member_objection removal_objection(struct replica *replica, uint64_t id)
+{
+    const struct raft_server *server = guards_server(&replica->raft, id);
+    if (server == NULL || server->role != RAFT_VOTER) {
+        return OBJECTION_NONE;
+    }
+    struct voters left = count_voters_without(replica, id);
+    if (left.n == 0) {
+        return OBJECTION_LAST_VOTER;
+    }
+    return is_quorum(left) ? OBJECTION_NONE : OBJECTION_QUORUM;
+}
+
+/* Asked for once: who was let go before it became the third voter must not stay because it did so meanwhile. */
+static enum member_objection wish_objection(struct replica *replica, uint64_t id)
+{
+    const struct raft_server *server = guards_server(&replica->raft, id);
+    bool is_voter = server != NULL && server->role == RAFT_VOTER;
+    return is_voter && count_voters_without(replica, id).n + 1 == VOTERS_TO_KEEP ? OBJECTION_QUORUM
+                                                                                 : removal_objection(replica, id);
+}
+
+/* The newest one of this name in the configuration; NULL: none. */
+static const struct member *member_named(const struct replica *replica, struct slice name)
+{
+    const struct member *newest = NULL;
+    for (size_t i = 0; i < replica->members.n; i++) {
+        const struct member *member = replica->members.list[i];
+        if (slice_equal(slice_of(member->address.name), name) && guards_server(&replica->raft, member->id) != NULL &&
+            (newest == NULL || newest->id < member->id)) {
+            newest = member;
+        }
+    }
+    return newest;
+}
+
+/* Its name is its own while it may only be starting again: another one that takes it ends it for good. */
+static bool is_missed(const struct replica *replica, const struct member *member)
+{
+    uint64_t since_ns = replica->leader_since_ns;
+    since_ns = member->heard && member->heard_ns > since_ns ? member->heard_ns : since_ns;
+    return !member_reachable(member) && replica_now_ns(replica) - since_ns >= NAME_KEPT_MS * NS_PER_MS;
+}
+
+/* ---- facts ---- */
+
+static void complete_add(struct replica *replica, struct add_member_command *add)
+{
+    const struct member *member = member_named(replica, add->name);
+    struct member_facts *facts = &add->facts;
+    *facts = (struct member_facts){0};
+    if (member != NULL) {
+        facts->id = member->id;
+        facts->is_same = memcmp(member->address.incarnation, add->incarnation, sizeof add->incarnation) == 0;
+    }
+    if (member != NULL && !facts->is_same && !is_missed(replica, member)) {
+        facts->objection = OBJECTION_NAME_IN_USE;
+    } else if (replica->raft.configuration.n >= LIMIT_MEMBERS) {
+        facts->objection = OBJECTION_FULL;
+    }
+}
+
+static void complete_remove(struct replica *replica, struct remove_member_command *remove)
+{
+    const struct member_change *change = lock_table_member_change(replica->table);
+    const struct member *member = member_named(replica, remove->name);
+    bool gives_up = change->kind == MEMBER_CHANGE_ADD && slice_equal(slice_of(change->name), remove->name);
+    uint64_t id = gives_up ? change->id : member != NULL ? member->id : 0;
+    remove->facts = (struct member_facts){
+        .id = id,
+        .objection = id == 0 ? OBJECTION_UNKNOWN : wish_objection(replica, id),
+    };
+}
+
+static void complete_transfer(struct replica *replica, struct transfer_command *transfer)
+{
+    struct member_facts *facts = &transfer->facts;
+    *facts = (struct member_facts){0};
+    if (!slice_is_present(transfer->to)) {
+        struct voters others = count_voters_without(replica, replica->raft.id);
+        facts->objection = others.n == 0           ? OBJECTION_LAST_VOTER
+                           : others.reachable == 0 ? OBJECTION_QUORUM
+                                                   : OBJECTION_NONE;
+        return;
+    }
+    const struct member *member = member_named(replica, transfer->to);
+    if (member == NULL) {
+        facts->objection = OBJECTION_UNKNOWN;
+        return;
+    }
+    facts->id = member->id;
+    bool is_fit = guards_server(&replica->raft, member->id)->role == RAFT_VOTER && member_answers(replica, member);
+    facts->objection = is_fit ? OBJECTION_NONE : OBJECTION_QUORUM;
+}
+
+void changing_complete(struct replica *replica, struct command *command)
+{
+    switch (command->kind) {
+    case COMMAND_ADD_MEMBER:
+        complete_add(replica, &command->add_member);
+        break;
+    case COMMAND_REMOVE_MEMBER:
+        complete_remove(replica, &command->remove_member);
+        break;
+    case COMMAND_TRANSFER:
+        complete_transfer(replica, &command->transfer);
+        break;
+    default:
+        break;
+    }
+}
+
+/* ---- steps ---- */
+
+static void log_step(const struct replica *replica, const struct raft_server *server, uint64_t id, const char *role)
+{
+    struct address address = {0};
+    bool is_known = server != NULL && address_parse(server->address, &address);
+    log_info(replica->options.log, "member changes", LOG_TEXT("member", is_known ? address.name : ""),
+             LOG_U64("id", id), LOG_TEXT("role", role));
+}
+
+/* What libraft refuses now it is asked again with the next tick. */
+static void step_taken(struct replica *replica, int rv)
+{
+    struct raft *raft = &replica->raft;
+    if (rv == 0) {
+        return;
+    }
+    if (raft->legacy.change == &replica->changing.request) {
+        raft->legacy.change = NULL;
+    }
+    if (rv != RAFT_CANTCHANGE && rv != RAFT_NOTLEADER) {
+        replica_fatal(replica, REPLICA_EXIT_FAILURE, "the consensus library refused a change of the members: %s",
+                      raft_strerror(rv));
+    }
+}
+
+static void add_spare(struct replica *replica, const struct member_change *change)
+{
+    struct buffer address;
+    buffer_init(&address);
+    buffer_printf(&address, "%s ", change->name);
+    for (size_t i = 0; i < sizeof change->incarnation; i++) {
+        buffer_printf(&address, "%02x", change->incarnation[i]);
+    }
+    buffer_printf(&address, " %s %s", change->raft, change->http);
+    buffer_append(&address, "", 1);
+    struct address parsed;
+    if (address_parse((const char *)address.base,
+                      &parsed)) { /* api and codec have looked; a spare that isn't added waits */
+        int rv = raft_add(&replica->raft, &replica->changing.request, change->id, (const char *)address.base, NULL);
+        step_taken(replica, rv);
+        log_step(replica, guards_server(&replica->raft, change->id), change->id, "spare");
+    }
+    buffer_close(&address);
+}
+
+static void assign(struct replica *replica, const struct raft_server *server, int role)
+{
+    struct raft *raft = &replica->raft;
+    uint64_t id = server->id;
+    log_step(replica, server, id, role == RAFT_VOTER ? "voter" : "standby");
+    raft_set_heartbeat_timeout(raft, 0);
+    int rv = raft_assign(raft, &replica->changing.request, id, role, NULL);
+    raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
+    step_taken(replica, rv);
+}
+
+static void tell_too_old(struct replica *replica, const struct member *member)
+{
+    uint32_t in_force = raising_in_force(replica);
+    bool has_said = member != NULL && member->rules_newest != 0;
+    if (replica->changing.is_told || !has_said || member->rules_newest >= in_force) {
+        return;
+    }
+    replica->changing.is_told = true;
+    log_error(replica->options.log, "a node that wants to join is too old: start it with a newer batond, or remove it",
+              LOG_TEXT("member", member->address.name), LOG_U64("knows_rules", member->rules_newest),
+              LOG_U64("rules", in_force));
+}
+
+/* A build that doesn't know the rules in force would end with the first entry that it can't apply. */
+static bool can_follow(const struct replica *replica, const struct member *member)
+{
+    return member != NULL && member_reachable(member) && member->rules_newest >= raising_in_force(replica);
+}
+
+static bool can_vote(struct replica *replica, const struct raft_server *server)
+{
+    raft_index match;
+    const struct member *member = member_by_id(replica, server->id);
+    struct voters voters = count_voters_without(replica, server->id);
+    voters.n++;
+    voters.reachable++;
+    return can_follow(replica, member) && is_quorum(voters) &&
+           raft_match_index(&replica->raft, server->id, &match) == 0 && match > 0 &&
+           match + CAUGHT_UP_ENTRIES >= raft_last_index(&replica->raft);
+}
+
+/* True when it is no member any more. */
+static bool remove_step(struct replica *replica, uint64_t id)
+{
+    struct raft *raft = &replica->raft;
+    const struct raft_server *server = guards_server(raft, id);
+    if (server == NULL) {
+        return true;
+    }
+    if (removal_objection(replica, id) != OBJECTION_NONE) {
+        return false; /* not now: who was there when it was wanted is away */
+    }
+    if (id == raft->id) {
+        elections_resign(replica, 0);
+        return false;
+    }
+    log_step(replica, server, id, "removed");
+    step_taken(replica, raft_remove(raft, &replica->changing.request, id, NULL));
+    return false;
+}
+
+/* True when it is a voter, and nobody else has its name. */
+static bool add_step(struct replica *replica, const struct member_change *change)
+{
+    const struct raft_server *server = guards_server(&replica->raft, change->id);
+    const struct member *member = member_by_id(replica, change->id);
+    if (server == NULL) {
+        add_spare(replica, change);
+        return false;
+    }
+    switch (server->role) {
+    case RAFT_SPARE:
+        if (can_follow(replica, member)) {
+            assign(replica, server, RAFT_STANDBY);
+        } else {
+            tell_too_old(replica, member);
+        }
+        return false;
+    case RAFT_STANDBY:
+        if (can_vote(replica, server)) {
+            assign(replica, server, RAFT_VOTER);
+        }
+        return false;
+    default:
+        return change->replaced_id == 0 || remove_step(replica, change->replaced_id);
+    }
+}
+
+static bool may_step(const struct replica *replica)
+{
+    const struct raft *raft = &replica->raft;
+    return replica_leads(replica) && replica->clock.ready && replica->closing == CLOSING_NOT &&
+           raft->legacy.change == NULL && raft->configuration_uncommitted_index == 0 &&
+           raft->leader_state.promotee_id == 0;
+}
+
+void changing_tick(struct replica *replica)
+{
+    struct changing *changing = &replica->changing;
+    if (!may_step(replica)) {
+        return;
+    }
+    const struct member_change *change = lock_table_member_change(replica->table);
+    if (changing->term != replica->raft.current_term || changing->kind != change->kind || changing->id != change->id) {
+        changing->term = replica->raft.current_term;
+        changing->kind = change->kind;
+        changing->id = change->id;
+        changing->is_made = false;
+        changing->mark = 0;
+        changing->ended = false;
+        changing->is_told = false;
+    }
+    if (change->kind != MEMBER_CHANGE_NONE && !changing->is_made) {
+        changing->is_made =
+            change->kind == MEMBER_CHANGE_ADD ? add_step(replica, change) : remove_step(replica, change->id);
+    }
+}
+
+/* ---- the end of a change ---- */
+
+static bool all_have(struct replica *replica, raft_index mark)
+{
+    const struct raft *raft = &replica->raft;
+    for (unsigned i = 0; i < raft->configuration.n; i++) {
+        const struct raft_server *server = &raft->configuration.servers[i];
+        const struct member *member = member_by_id(replica, server->id);
+        raft_index match;
+        bool is_there = member != NULL && member_reachable(member) && !member_is_silent(replica, member);
+        if (server->role == RAFT_VOTER && is_there &&
+            (raft_match_index(raft, server->id, &match) != 0 || match < mark)) {
+            return false;
+        }
+    }
+    return raft->commit_index >= mark;
+}
+
+bool changing_due(struct replica *replica, struct command *command)
+{
+    struct changing *changing = &replica->changing;
+    if (!changing->is_made || changing->ended || changing->term != replica->raft.current_term) {
+        return false;
+    }
+    if (changing->mark == 0) {
+        changing->mark = raft_last_index(&replica->raft) + 1;
+        *command = (struct command){.kind = COMMAND_NOOP};
+        return true;
+    }
+    changing->ended = all_have(replica, changing->mark);
+    *command = (struct command){.kind = COMMAND_END_CHANGE,
+                                .end_change = {.id = changing->id, .removes = changing->kind == MEMBER_CHANGE_REMOVE}};
+    return changing->ended;
+}
+
+/* ---- another leader ---- */
+
+/* Inside apply, of an entry that this process proposed. */
+void changing_noted(struct replica *replica, const struct command *command, const struct outcome *outcome)
+{
+    if (command->kind == COMMAND_TRANSFER && outcome->code == OUTCOME_DONE && outcome->member.id != replica->raft.id) {
+        replica->changing.resigns = true;
+        replica->changing.heir_id = outcome->member.id;
+        replica_want_turn(replica);
+    }
+}
+
+void changing_turn(struct replica *replica)
+{
+    if (replica->changing.resigns) {
+        replica->changing.resigns = false;
+        elections_resign(replica, replica->changing.heir_id);
+    }
+}

@@ -1,0 +1,140 @@
+/* deferred_free: what libraft frees all at once is freed a little in each turn. When a snapshot is published the log behind it
+ * goes, and when one is received all of the log, and with it ten thousand blocks and more: 3 ms and more of a loop that has
+ * locks to renew.
+ *
+ * libraft has one allocator for the whole process. So it is replaced for the length of one call, by one that does all as
+ * the usual one, but keeps what is to be freed. */
+#include "replica/inside.h"
+
+#include <stdlib.h>
+
+/* A block may be an entry of half a megabyte. Of many they are more, so that a node that catches up frees what it gets. */
+#define FREED_PER_TURN 16u
+#define FREED_SHARE    512u
+#define PART_BLOCKS    100u /* a larger part would be a large request to glibc, see core/table.h */
+
+struct freeing_part {
+    struct freeing_part *next;
+    size_t len;
+    void *blocks[PART_BLOCKS];
+};
+
+static struct raft_heap usual;
+
+/* Whoever uses a kept block is found as if it had been freed. */
+#ifdef __SANITIZE_ADDRESS__
+#include <malloc.h>
+#include <sanitizer/asan_interface.h>
+static void poison(void *block)
+{
+    ASAN_POISON_MEMORY_REGION(block, malloc_usable_size(block));
+}
+static void unpoison(void *block)
+{
+    ASAN_UNPOISON_MEMORY_REGION(block, malloc_usable_size(block));
+}
+#else
+static void poison(void *block)
+{
+    (void)block;
+}
+static void unpoison(void *block)
+{
+    (void)block;
+}
+#endif
+
+static void *freeing_malloc(void *data, size_t size)
+{
+    (void)data;
+    return usual.malloc(usual.data, size);
+}
+
+static void *freeing_calloc(void *data, size_t count, size_t size)
+{
+    (void)data;
+    return usual.calloc(usual.data, count, size);
+}
+
+static void *freeing_realloc(void *data, void *block, size_t size)
+{
+    (void)data;
+    return usual.realloc(usual.data, block, size);
+}
+
+static void *freeing_aligned_alloc(void *data, size_t alignment, size_t size)
+{
+    (void)data;
+    return usual.aligned_alloc(usual.data, alignment, size);
+}
+
+static void freeing_aligned_free(void *data, size_t alignment, void *block)
+{
+    (void)data;
+    usual.aligned_free(usual.data, alignment, block);
+}
+
+static void freeing_keep(void *data, void *block)
+{
+    struct freeing *freeing = data;
+    if (block == NULL) {
+        return;
+    }
+    struct freeing_part *part = freeing->parts;
+    if (part == NULL || part->len == PART_BLOCKS) {
+        part = malloc(sizeof *part);
+        CHECK(part != NULL);
+        part->next = freeing->parts;
+        part->len = 0;
+        freeing->parts = part;
+    }
+    part->blocks[part->len++] = block;
+    freeing->len++;
+    poison(block);
+}
+
+void freeing_begin(struct freeing *freeing)
+{
+    static struct raft_heap keeping = {
+        .malloc = freeing_malloc,
+        .free = freeing_keep,
+        .calloc = freeing_calloc,
+        .realloc = freeing_realloc,
+        .aligned_alloc = freeing_aligned_alloc,
+        .aligned_free = freeing_aligned_free,
+    };
+    CHECK(raft_heap_get() != &keeping);
+    usual = *raft_heap_get();
+    keeping.data = freeing;
+    raft_heap_set(&keeping);
+}
+
+void freeing_end(void)
+{
+    raft_heap_set(&usual);
+}
+
+static void free_some(struct freeing *freeing, size_t most)
+{
+    for (; most > 0 && freeing->len > 0; most--) {
+        struct freeing_part *part = freeing->parts;
+        void *block = part->blocks[--part->len];
+        freeing->len--;
+        if (part->len == 0) {
+            freeing->parts = part->next;
+            free(part);
+        }
+        unpoison(block);
+        raft_free(block);
+    }
+}
+
+void freeing_turn(struct freeing *freeing)
+{
+    free_some(freeing, FREED_PER_TURN + freeing->len / FREED_SHARE);
+}
+
+void freeing_close(struct freeing *freeing)
+{
+    free_some(freeing, SIZE_MAX);
+}

@@ -1,0 +1,105 @@
+/* feature_version: which rules are in force, and when they are raised (law 1).
+ *
+ * The state's rules_version is what every build of the cluster applies. The leader raises it as soon as all members of the
+ * newest configuration, spares included, have said in a hello that their builds know a newer one: what one of them could
+ * not apply would end its process. A member that is away keeps what its last hello to this process said; one that has
+ * said nothing yet is waited for. Both only for some minutes: a member that is gone for good can't be replaced before the
+ * rules are those that know how, and one that does come back with an old build is told to bring a newer one. */
+#include <stdio.h>
+
+#include "core/rules.h"
+#include "replica/inside.h"
+
+#define PATIENCE_MS 600000ull
+
+uint32_t raising_in_force(const struct replica *replica)
+{
+    struct lock_table_counts counts;
+    lock_table_count(replica->table, &counts);
+    return counts.rules_version;
+}
+
+bool raising_allows(const struct replica *replica, const struct command *command)
+{
+    return rules_version_needed(command) <= raising_in_force(replica);
+}
+
+bool raising_allows_wait(const struct replica *replica)
+{
+    return raising_in_force(replica) >= RULES_VERSION_GROUPS;
+}
+
+bool raising_fits(const struct lock_table *table, const struct entry *entry)
+{
+    struct lock_table_counts counts;
+    lock_table_count(table, &counts);
+    uint32_t in_force = counts.rules_version;
+    for (size_t i = 0; i < entry->n_commands && in_force < entry->rules_version; i++) {
+        uint32_t needed = rules_version_needed(&entry->commands[i]);
+        if (entry->commands[i].kind == COMMAND_RULES) {
+            in_force = needed > in_force ? needed : in_force;
+        } else if (needed > in_force) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* 0: it hasn't said. */
+static uint32_t newest_of(const struct member *member)
+{
+    if (member == NULL) {
+        return 0;
+    }
+    return member->is_self ? rules_version_newest() : member->rules_newest;
+}
+
+static bool is_given_up(const struct replica *replica, const struct member *member)
+{
+    uint64_t since_ns = replica->leader_since_ns;
+    since_ns = member->heard && member->heard_ns > since_ns ? member->heard_ns : since_ns;
+    return !member_reachable(member) && replica_now_ns(replica) - since_ns >= PATIENCE_MS * NS_PER_MS;
+}
+
+uint32_t raising_due(struct replica *replica)
+{
+    uint32_t in_force = raising_in_force(replica);
+    uint32_t all = rules_version_newest();
+    if (in_force >= all) {
+        return 0;
+    }
+    const struct raft_configuration *configuration = &replica->raft.configuration;
+    for (unsigned i = 0; i < configuration->n; i++) {
+        const struct member *member = member_by_id(replica, configuration->servers[i].id);
+        uint32_t newest = newest_of(member);
+        all = newest < all && (member == NULL || !is_given_up(replica, member)) ? newest : all;
+    }
+    return all > in_force && all > replica->operations.rules_proposed ? all : 0;
+}
+
+const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
+{
+    if (!replica_running(replica) || raising_in_force(replica) >= version) {
+        return NULL;
+    }
+    const char *silent = NULL;
+    for (size_t i = 0; i < replica->members.n; i++) {
+        const struct member *member = replica->members.list[i];
+        uint32_t newest = newest_of(member);
+        if (newest != 0 && newest < version) {
+            (void)snprintf(replica->rules_wait, sizeof replica->rules_wait,
+                           "%s only knows rules %u; upgrade its batond to one that knows rules %u",
+                           member->address.name, (unsigned)newest, (unsigned)version);
+            return replica->rules_wait;
+        }
+        silent = newest == 0 ? member->address.name : silent;
+    }
+    if (silent == NULL) {
+        return NULL;
+    }
+    (void)snprintf(replica->rules_wait, sizeof replica->rules_wait,
+                   "%s hasn't been heard of since this node started; start it with a batond that knows rules %u, or "
+                   "wait ten minutes until the others go on without it",
+                   silent, (unsigned)version);
+    return replica->rules_wait;
+}
