@@ -12,8 +12,8 @@
 #include "base/error.h"
 #include "base/log.h"
 #include "base/slice.h"
-#include "core/command.h"
 #include "core/lock_table.h"
+#include "core/model/command.h"
 
 struct api_pair {
     struct slice name;

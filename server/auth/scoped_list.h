@@ -4,7 +4,7 @@
 #define BATON_AUTH_SCOPED_LIST_H
 
 #include "core/lock_table.h"
-#include "core/permit.h"
+#include "core/model/permit.h"
 
 /* As the functions of lock_table, and with `permit` NULL the same. */
 size_t covered_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,

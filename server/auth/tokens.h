@@ -16,7 +16,7 @@
 #include "base/check.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "core/permit.h"
+#include "core/model/permit.h"
 
 #define TOKEN_DIGEST_BYTES 32u
 

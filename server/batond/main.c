@@ -10,7 +10,7 @@
 #include "batond/node.h"
 #include "codec/frame.h"
 #include "config/options.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "storage/storage.h"
 #include "tools/common.h"
 

@@ -1,7 +1,7 @@
 /* Commands as messages. A command that breaks the contract's rules is never encoded: once in the log it would be refused
  * by every node, which then stops (law 9). So a broken one aborts the one process whose bug it is. */
 #include "codec/wire.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 /* The numbers on the disk are those of the .proto file; for this enumeration they happen to be those of the header. */
 _Static_assert(RUN_RUNNING == (int)WIRE__RUN_OUTCOME__RUN_RUNNING, "number on the wire");

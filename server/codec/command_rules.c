@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "codec/wire.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 static bool ttl_is_valid(bool has_ttl, uint64_t ttl_ms)
 {

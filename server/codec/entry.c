@@ -15,7 +15,7 @@
 #include "base/limits.h"
 #include "codec/entry.pb-c.h"
 #include "codec/wire.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 #define ENTRY_MAGIC        "BTNE"
 #define ENTRY_FORMAT       1u

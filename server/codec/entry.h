@@ -7,7 +7,7 @@
 
 #include "base/error.h"
 #include "base/slice.h"
-#include "core/command.h"
+#include "core/model/command.h"
 
 struct entry {
     uint8_t run_id[16]; /* the proposing process */

@@ -4,7 +4,7 @@
 
 #include "codec/frame_wire.h"
 #include "codec/snapshot.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 _Static_assert(FOUNDING_EMPTY == (int)WIRE__FOUNDING_STATE__FOUNDING_EMPTY, "number on the wire");
 _Static_assert(FOUNDING_LIST == (int)WIRE__FOUNDING_STATE__FOUNDING_LIST, "number on the wire");

@@ -9,8 +9,8 @@
 #include "base/checksum.h"
 #include "base/error.h"
 #include "base/slice.h"
-#include "core/command.h"
-#include "core/permit.h"
+#include "core/model/command.h"
+#include "core/model/permit.h"
 
 #define PROTOCOL_VERSION_OLDEST 1u
 /* 2: waits, permits, counts of those that wait, cancels. A receiver that speaks 1 only would close the connection at any of

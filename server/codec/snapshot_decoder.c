@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "codec/snapshot.pb-c.h"
 #include "codec/wire.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 struct snapshot_part {
     uint64_t announced;

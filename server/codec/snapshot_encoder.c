@@ -9,7 +9,7 @@
 #include "base/limits.h"
 #include "codec/snapshot.pb-c.h"
 #include "codec/wire.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 struct snapshot_counts {
     uint64_t groups;

@@ -10,7 +10,7 @@
 #include "base/limits.h"
 #include "base/slice.h"
 #include "codec/command.pb-c.h"
-#include "core/command.h"
+#include "core/model/command.h"
 
 /* A wrong field's name is short; a bound keeps a hostile one from filling a log line. */
 #define OUTCOME_FIELD_BYTES LIMIT_NAME_BYTES

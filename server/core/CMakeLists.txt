@@ -1,6 +1,33 @@
 baton_room(core
-    SOURCES acquire.c acquire_checks.c deadline_heap.c digest.c event.c forgetting.c freeze.c group.c held_lock.c index.c index_load.c
-            instant.c invariant.c list.c load.c lock_table.c ordered.c outcome.c permit.c policy.c renew_batch.c revoke.c rules.c
-            schedule.c member.c revive.c
-            schedule_pack.c scope.c slab.c view.c
+    SOURCES
+        commands/acquire.c
+        commands/acquire_checks.c
+        commands/member.c
+        commands/policy.c
+        commands/renew_batch.c
+        commands/renew_release.c
+        commands/revoke.c
+        cow_snapshot.c
+        digest.c
+        invariant.c
+        load.c
+        lock_table.c
+        model/btree.c
+        model/feature_version.c
+        model/outcome.c
+        model/permit.c
+        model/rfc3339.c
+        model/schedule.c
+        model/schedule_pack.c
+        restore.c
+        store/deadline_heap.c
+        store/event.c
+        store/freezes.c
+        store/group.c
+        store/index.c
+        store/index_load.c
+        store/paging.c
+        store/retention.c
+        store/slab.c
+        store/view.c
     LINK baton_base)

@@ -5,11 +5,11 @@
  * they are absent and else their length + 1. They have nothing to do with the packed form, which every build may change:
  * members of different builds compare digests. So what stands here never changes for a version that was released; a field
  * that a later version adds is added for states of that version only. */
-#include "core/table.h"
+#include "core/store/table.h"
 
 #include <string.h>
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 static void add_number(struct buffer *bytes, uint64_t value)
 {

@@ -1,6 +1,6 @@
 /* The invariants of the whole table, for tests and the simulator: every schedule is sound, and slots, heap,
  * forgetting, indexes, groups and sums agree about it; and so are groups and freezes. */
-#include "core/table.h"
+#include "core/store/table.h"
 
 #include <stdlib.h>
 

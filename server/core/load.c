@@ -3,9 +3,9 @@
  *
  * One thing isn't looked at, since it would take an index that nothing else needs: that no token stands in two
  * schedules, unless both take slots of one group. */
-#include "core/table.h"
+#include "core/store/table.h"
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 /* As many as the newest grant may leave: one live one counts towards the limit, the others go beyond it; and when they
  * are revoked none of them is forgotten yet. */
@@ -299,7 +299,7 @@ enum error lock_table_load_table(struct lock_table *table, const struct table_im
     return ERROR_NONE;
 }
 
-/* Groups and freezes come before all schedules, and there is always room for them alone (group.c, scope.c). */
+/* Groups and freezes come before all schedules, and there is always room for them alone (group.c, freezes.c). */
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image)
 {
     if (table->numbers.rules_version < RULES_VERSION_GROUPS || !group_image_is_sound(image) ||

@@ -2,12 +2,12 @@
  * one after another. A command unpacks its schedule into the table's draft, decides, and either refuses, leaving
  * everything as it was, or commits the draft. Nothing here can fail but for a bug or for want of memory, and both end
  * the process (law 8). */
-#include "core/table.h"
+#include "core/store/table.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 struct lock_table *lock_table_open(void)
 {

@@ -19,7 +19,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "base/slice.h"
-#include "core/command.h"
+#include "core/model/command.h"
 
 struct lock_table;
 

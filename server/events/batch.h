@@ -11,7 +11,7 @@
 #include "base/limits.h"
 #include "base/slice.h"
 #include "core/lock_table.h"
-#include "core/permit.h"
+#include "core/model/permit.h"
 #include "http/http.h"
 
 /* What filters ask about an event. */

@@ -12,8 +12,8 @@
 
 #include "api/api.h"
 #include "codec/frame.h"
-#include "core/command.h"
 #include "core/lock_table.h"
+#include "core/model/command.h"
 #include "events/subscribers.h"
 #include "metrics/fleetlock_stats.h"
 #include "metrics/schedule_metrics.h"

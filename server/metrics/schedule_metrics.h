@@ -14,7 +14,7 @@
 #include "base/limits.h"
 #include "base/slice.h"
 #include "core/lock_table.h"
-#include "core/permit.h"
+#include "core/model/permit.h"
 
 #define SCHEDULE_METRICS_FAMILIES 9u
 #define SCHEDULE_METRICS_PORTION  250u /* schedules */

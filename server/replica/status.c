@@ -1,7 +1,7 @@
 /* status: looking in. Nothing here changes anything. */
 #include <stdio.h>
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "replica/inside.h"
 
 const char *replica_role_name(enum replica_role role)

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "service/request.h"
 
 enum {

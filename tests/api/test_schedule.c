@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "support.h"
 
 static struct policy put(struct parsed *parsed, const char *body)

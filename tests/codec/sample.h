@@ -6,7 +6,7 @@
 #include "base/slice.h"
 #include "codec/entry.h"
 #include "codec/frame.h"
-#include "core/command.h"
+#include "core/model/command.h"
 
 /* The values a good generator gives for a seed, the same on every machine. */
 struct sample_random {

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "sample.h"
 
 /* ---- chance ---- */

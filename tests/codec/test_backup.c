@@ -8,7 +8,7 @@
 
 #include "base/checksum.h"
 #include "codec/backup.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "sample.h"
 
 #define HEAD_BYTES 56u

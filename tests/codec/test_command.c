@@ -9,7 +9,7 @@
 
 #include "base/limits.h"
 #include "codec/frame.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "fixture.h"
 
 static struct command good_acquire(void)

@@ -9,7 +9,7 @@
 
 #include "base/limits.h"
 #include "codec/entry.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "sample.h"
 
 #define ARENA_FACTOR 64u

@@ -10,7 +10,7 @@
 #include "base/limits.h"
 #include "codec/frame.h"
 #include "codec/snapshot.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "fixture.h"
 
 static const struct frame *sample_of(const struct fixture *f, const char *name)

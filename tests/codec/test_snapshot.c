@@ -9,7 +9,7 @@
 #include "base/limits.h"
 #include "chunks.h"
 #include "codec/snapshot.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "sample.h"
 
 static void fix_two_schedules(struct chunks *f)

@@ -9,7 +9,7 @@
 #include "base/limits.h"
 #include "chunks.h"
 #include "codec/snapshot.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "sample.h"
 
 enum { TABLE, GROUPS, FREEZES, SCHEDULES, ALL }; /* numbers of the chunks of a small table */

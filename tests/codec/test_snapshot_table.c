@@ -8,7 +8,7 @@
 
 #include "codec/snapshot.h"
 #include "core/lock_table.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "sample.h"
 
 /* Few schedules, holders, keys and occurrences, so that they meet. */

@@ -6,7 +6,7 @@
 #define BATON_TESTS_CORE_FIXTURE_H
 
 #include "core/lock_table.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 #define MINUTE_MS 60000ull
 #define HOUR_MS   (60 * MINUTE_MS)

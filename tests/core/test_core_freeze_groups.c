@@ -10,7 +10,7 @@
 #include "fixture.h"
 
 #include "base/limits.h"
-#include "core/table.h"
+#include "core/store/table.h"
 
 #include <pthread.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "core/instant.h"
+#include "core/model/rfc3339.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -11,8 +11,8 @@
 #include "fixture.h"
 
 #include "base/limits.h"
-#include "core/ordered.h"
-#include "core/schedule.h"
+#include "core/model/btree.h"
+#include "core/model/schedule.h"
 
 #include <stdio.h>
 #include <string.h>

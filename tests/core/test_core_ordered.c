@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "core/ordered.h"
+#include "core/model/btree.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 
 #include "fixture.h"
 
-#include "core/permit.h"
+#include "core/model/permit.h"
 
 static const struct slice some_prefixes[] = {{(const uint8_t *)"app.", 4}, {(const uint8_t *)"web", 3}};
 static const struct slice every_prefix[] = {{(const uint8_t *)"", 0}};

@@ -8,7 +8,7 @@
 
 #include "fixture.h"
 
-#include "core/table.h"
+#include "core/store/table.h"
 
 #include <stdio.h>
 

@@ -9,7 +9,7 @@
 #include "fixture.h"
 
 #include "base/limits.h"
-#include "core/table.h"
+#include "core/store/table.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #define BATON_FUZZ_NEWEST_H
 
 #include "core/lock_table.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 /* Its first entry is `context`'s. */
 static inline struct lock_table *newest_table_open(const struct apply_context *context)

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "base/limits.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 static const struct histogram no_writes;
 

@@ -4,7 +4,7 @@
 #ifndef BATON_TESTS_REPLICA_RULES_STEERED_H
 #define BATON_TESTS_REPLICA_RULES_STEERED_H
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 extern uint32_t rules_steered_newest;
 

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 static void open_with_rules(struct cluster *cluster, uint64_t seed, const uint32_t *newest, unsigned n)
 {

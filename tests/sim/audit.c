@@ -4,7 +4,7 @@
 
 #include "audit_private.h"
 #include "codec/entry.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 void *audit_grow(void *base, size_t n, size_t *capacity, size_t size)
 {

@@ -19,8 +19,8 @@
 #define BATON_SIM_AUDIT_H
 
 #include "contract_model.h"
-#include "core/command.h"
 #include "core/lock_table.h"
+#include "core/model/command.h"
 #include "counts.h"
 #include "world.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "audit_private.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 struct grant *audit_find_grant(struct audit *audit, uint64_t token)
 {

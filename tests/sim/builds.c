@@ -2,7 +2,7 @@
  * linker's --wrap (CMakeLists.txt) lets everybody's question which rules the build knows pass through here: it is answered
  * for the node whose code runs. */
 #include "cluster.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 
 #define RAISED_NS (2 * SIM_S) /* after the last member has got the newest build */
 

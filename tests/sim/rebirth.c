@@ -9,7 +9,7 @@
 
 #include "cluster.h"
 #include "codec/backup.h"
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "replica/offline.h"
 
 #define LOCKS      64u

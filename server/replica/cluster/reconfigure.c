@@ -1,6 +1,6 @@
 /* reconfigure: from the configuration as it is to the one that is wanted.
  *
- * What is wanted stands in the replicated state (core/member.c), one change at a time. Whoever leads compares it with
+ * What is wanted stands in the replicated state (core/commands/member.c), one change at a time. Whoever leads compares it with
  * libraft's configuration and takes the next step: add as a spare, make it a stand-by, promote it when it has caught up,
  * remove whom it replaces. Nothing else is remembered, so that a new leader goes on where the old one was. A leader that is
  * to be removed lets another one lead, which then removes it.

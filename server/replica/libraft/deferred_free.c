@@ -11,7 +11,7 @@
 /* A block may be an entry of half a megabyte. Of many they are more, so that a node that catches up frees what it gets. */
 #define FREED_PER_TURN 16u
 #define FREED_SHARE    512u
-#define PART_BLOCKS    100u /* a larger part would be a large request to glibc, see core/table.h */
+#define PART_BLOCKS    100u /* a larger part would be a large request to glibc, see core/store/table.h */
 
 struct freeing_part {
     struct freeing_part *next;

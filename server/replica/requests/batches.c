@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "replica/inside.h"
 
 /* ---- packing ---- */

@@ -7,7 +7,7 @@
  * rules are those that know how, and one that does come back with an old build is told to bring a newer one. */
 #include <stdio.h>
 
-#include "core/rules.h"
+#include "core/model/feature_version.h"
 #include "replica/inside.h"
 
 #define PATIENCE_MS 600000ull

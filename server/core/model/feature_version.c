@@ -1,0 +1,81 @@
+/* Rules 1 to 4. What a version once said it says for ever: logs that were written under it are replayed.
+ *
+ * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
+ * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
+ * occurrence, too.
+ *
+ * Rules 3 add grants without an end.
+ *
+ * Rules 4 correct one result: a renewal never moves a deadline earlier. */
+#include "core/model/feature_version.h"
+
+#include <stddef.h>
+
+#include "base/limits.h"
+
+static const struct policy default_policy = {
+    .margin_ms = LIMIT_DEFAULT_MARGIN_MS,
+    .max_ttl_ms = LIMIT_TTL_MS,
+    .slots = 1,
+    .max_attempts = 1,
+};
+
+uint32_t rules_version_newest(void)
+{
+    return RULES_VERSION_MONOTONIC_DEADLINE;
+}
+
+static uint32_t version_needed_by_policy(const struct policy *policy)
+{
+    return slice_is_present(policy->group) || policy->expected_every_ms != 0 ? RULES_VERSION_GROUPS
+                                                                             : RULES_VERSION_FIRST;
+}
+
+static uint32_t version_needed_by_holder(struct slice bound_holder)
+{
+    return slice_is_present(bound_holder) ? RULES_VERSION_GROUPS : RULES_VERSION_FIRST;
+}
+
+static uint32_t version_needed_by_release(const struct release_command *release)
+{
+    return release->is_endless ? RULES_VERSION_ENDLESS : version_needed_by_holder(release->bound_holder);
+}
+
+uint32_t rules_version_needed(const struct command *command)
+{
+    switch (command->kind) {
+    case COMMAND_RENEW:
+        return version_needed_by_holder(command->renew.bound_holder);
+    case COMMAND_RELEASE:
+        return version_needed_by_release(&command->release);
+    case COMMAND_ACQUIRE:
+        return command->acquire.is_endless || command->acquire.needs_policy ? RULES_VERSION_ENDLESS
+                                                                            : RULES_VERSION_FIRST;
+    case COMMAND_NOOP:
+    case COMMAND_LEADER:
+    case COMMAND_DELETE_SCHEDULE:
+    case COMMAND_REVOKE:
+        return RULES_VERSION_FIRST;
+    case COMMAND_RULES:
+        return command->rules.version;
+    case COMMAND_PUT_SCHEDULE:
+        return version_needed_by_policy(&command->put_schedule.policy);
+    case COMMAND_RENEW_BATCH:
+    case COMMAND_PUT_GROUP:
+    case COMMAND_DELETE_GROUP:
+    case COMMAND_PUT_FREEZE:
+    case COMMAND_DELETE_FREEZE:
+    case COMMAND_ADD_MEMBER:
+    case COMMAND_REMOVE_MEMBER:
+    case COMMAND_END_CHANGE:
+    case COMMAND_TRANSFER:
+        return RULES_VERSION_GROUPS;
+    }
+    CHECK(!"a command of a known kind");
+}
+
+const struct policy *rules_default_policy(uint32_t rules_version)
+{
+    CHECK(rules_version >= RULES_VERSION_FIRST && rules_version <= rules_version_newest());
+    return &default_policy;
+}

@@ -1,0 +1,95 @@
+#include "core/model/permit.h"
+
+#include <string.h>
+
+bool permit_role_parse(struct slice name, enum permit_role *role)
+{
+    static const char *const names[] = {[PERMIT_READ] = "read", [PERMIT_LOCK] = "lock", [PERMIT_ADMIN] = "admin"};
+    for (int i = PERMIT_READ; i <= PERMIT_ADMIN; i++) {
+        if (slice_equal(name, slice_of(names[i]))) {
+            *role = (enum permit_role)i;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- what is covered ---- */
+
+static bool slice_begins(struct slice slice, struct slice prefix)
+{
+    return slice.len >= prefix.len && (prefix.len == 0 || memcmp(slice.base, prefix.base, prefix.len) == 0);
+}
+
+bool permit_covers_all(const struct permit *permit)
+{
+    return permit == NULL || permit->prefixes[0].len == 0;
+}
+
+bool permit_covers(const struct permit *permit, struct slice name)
+{
+    for (size_t i = 0; permit != NULL && i < permit->n_prefixes; i++) {
+        if (slice_begins(name, permit->prefixes[i])) {
+            return true;
+        }
+    }
+    return permit == NULL;
+}
+
+bool permit_meets(const struct permit *permit, struct slice scope)
+{
+    bool is_prefix = scope.len > 0 && scope.base[scope.len - 1] == '*';
+    struct slice begin = {.base = scope.base, .len = scope.len - is_prefix};
+    for (size_t i = 0; permit != NULL && is_prefix && i < permit->n_prefixes; i++) {
+        if (slice_begins(permit->prefixes[i], begin)) {
+            return true;
+        }
+    }
+    return permit_covers(permit, begin);
+}
+
+/* ---- commands ---- */
+
+static const char not_covered[] = "The token's prefixes don't cover this schedule. Use a token that has it.";
+static const char not_its_holder[] =
+    "The token is bound to another holder. Send the request as that one, or with another token.";
+static const char too_weak[] = "The token's role doesn't allow this. Use a token with a stronger one.";
+
+static const char *refuse_lock(const struct permit *permit, struct slice schedule_id, struct slice holder)
+{
+    if (!permit_covers(permit, schedule_id)) {
+        return not_covered;
+    }
+    return slice_is_present(permit->holder) && !slice_equal(permit->holder, holder) ? not_its_holder : NULL;
+}
+
+static const char *refuse_batch(const struct permit *permit, const struct renew_batch_command *batch)
+{
+    const char *refused = NULL;
+    for (size_t i = 0; i < batch->n_renewals && refused == NULL; i++) {
+        refused = refuse_lock(permit, batch->renewals[i].schedule_id, batch->bound_holder);
+    }
+    return refused;
+}
+
+const char *permit_refuse(const struct permit *permit, const struct command *command)
+{
+    if (permit == NULL || permit->role == PERMIT_ADMIN) {
+        return NULL;
+    }
+    if (permit->role != PERMIT_LOCK) {
+        return too_weak;
+    }
+    switch (command->kind) {
+    case COMMAND_ACQUIRE:
+        return refuse_lock(permit, command->acquire.schedule_id, command->acquire.holder);
+    case COMMAND_RENEW:
+        return refuse_lock(permit, command->renew.schedule_id, command->renew.bound_holder);
+    case COMMAND_RELEASE:
+        return refuse_lock(permit, command->release.schedule_id, command->release.bound_holder);
+    case COMMAND_RENEW_BATCH:
+        return refuse_batch(permit, &command->renew_batch);
+    default:
+        return too_weak;
+    }
+}

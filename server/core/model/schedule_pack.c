@@ -1,0 +1,535 @@
+/* The packed form: the image field by field, numbers in base 128 (least significant first, the high bit says that more
+ * follows), signed ones folded so that small magnitudes stay short, strings behind their length + 1 (0: absent).
+ *
+ * Most numbers of a schedule are small (durations, attempts) or near another one: a run's token is that of the grant, a
+ * deadline the time of the grant and the TTL, a longest TTL the default. So it is mostly differences that are written, and
+ * all takes a quarter of the structs. These bytes never leave memory: what is read here was written here, by this process,
+ * and a mismatch is a bug. */
+#include "core/model/schedule.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* What is done with each field is inline: it runs some 200 times for each command, and calls take a sixth of the time that
+ * an acquire with its release does. */
+
+/* Where the next byte goes; schedule_pack has made room for all of them. */
+struct packing {
+    uint8_t *at;
+};
+
+static inline void put_number(struct packing *out, uint64_t value)
+{
+    while (value >= 0x80) {
+        *out->at++ = (uint8_t)(value | 0x80);
+        value >>= 7;
+    }
+    *out->at++ = (uint8_t)value;
+}
+
+/* 0, −1, 1, −2, … become 0, 1, 2, 3, … */
+static inline void put_signed(struct packing *out, int64_t value)
+{
+    put_number(out, (uint64_t)value << 1 ^ (value < 0 ? UINT64_MAX : 0));
+}
+
+static inline void put_bytes(struct packing *out, const void *bytes, size_t len)
+{
+    if (len > 0) {
+        memcpy(out->at, bytes, len);
+        out->at += len;
+    }
+}
+
+/* The slice moves along. */
+static inline void put_slice(struct packing *out, struct slice *slice)
+{
+    if (slice->base == NULL) {
+        put_number(out, 0);
+        return;
+    }
+    put_number(out, slice->len + 1);
+    const uint8_t *begin = out->at;
+    put_bytes(out, slice->base, slice->len);
+    slice->base = begin;
+}
+
+/* Any two numbers have one: what overflows in between comes back when they are read. */
+static inline void put_difference(struct packing *out, uint64_t value, uint64_t from)
+{
+    put_signed(out, (int64_t)(value - from));
+}
+
+/* Which fields of a grant aren't what they mostly are. */
+#define GRANT_HAS_OTHER_DEADLINE 1u /* than its TTL after the grant: it was renewed */
+#define GRANT_HAS_OTHER_TTL      2u /* now than when it was granted */
+#define GRANT_HAS_ESTIMATE       4u
+#define GRANT_HAS_OTHER_MARGIN   8u /* than without a policy; and so below */
+#define GRANT_HAS_OTHER_MAX_TTL  16u
+#define GRANT_HAS_METADATA       32u
+
+static unsigned grant_flags(const struct grant_image *grant)
+{
+    return (grant->deadline_ms != grant->granted_ms + grant->ttl_ms ? GRANT_HAS_OTHER_DEADLINE : 0) |
+           (grant->granted_ttl_ms != grant->ttl_ms ? GRANT_HAS_OTHER_TTL : 0) |
+           (grant->estimate_ms != 0 ? GRANT_HAS_ESTIMATE : 0) |
+           (grant->margin_ms != LIMIT_DEFAULT_MARGIN_MS ? GRANT_HAS_OTHER_MARGIN : 0) |
+           (grant->max_ttl_ms != LIMIT_TTL_MS ? GRANT_HAS_OTHER_MAX_TTL : 0) |
+           (slice_is_present(grant->metadata) ? GRANT_HAS_METADATA : 0);
+}
+
+/* When it was granted its run says. */
+static void pack_grant(struct packing *out, struct grant_image *grant)
+{
+    unsigned flags = grant_flags(grant);
+    put_number(out, flags);
+    put_number(out, grant->ttl_ms);
+    if ((flags & GRANT_HAS_OTHER_DEADLINE) != 0) {
+        put_difference(out, grant->deadline_ms, grant->granted_ms + grant->ttl_ms);
+    }
+    if ((flags & GRANT_HAS_OTHER_TTL) != 0) {
+        put_number(out, grant->granted_ttl_ms);
+    }
+    if ((flags & GRANT_HAS_ESTIMATE) != 0) {
+        put_number(out, grant->estimate_ms);
+    }
+    if ((flags & GRANT_HAS_OTHER_MARGIN) != 0) {
+        put_number(out, grant->margin_ms);
+    }
+    if ((flags & GRANT_HAS_OTHER_MAX_TTL) != 0) {
+        put_number(out, grant->max_ttl_ms);
+    }
+    if ((flags & GRANT_HAS_METADATA) != 0) {
+        put_slice(out, &grant->metadata);
+    }
+}
+
+/* ---- keys that a node made ----
+ * Each command converts the keys of all runs, there and back. So a byte holds a digit of the first half and the same one of the
+ * second, and all sixteen are done at once. Of a comparison of vectors, what is true has all bits set. */
+
+#define KEY_HALF (DRAFT_KEY_BYTES / 2)
+typedef uint8_t key_half __attribute__((vector_size(KEY_HALF)));
+
+static inline key_half digits_of(const uint8_t *text)
+{
+    key_half characters;
+    memcpy(&characters, text, KEY_HALF);
+    return (characters + ((key_half)(characters > '9') & 9)) & 15;
+}
+
+static inline void put_digits(uint8_t *text, key_half digits)
+{
+    key_half characters = digits + '0' + ((key_half)(digits > 9) & ('a' - 10 - '0'));
+    memcpy(text, &characters, KEY_HALF);
+}
+
+static inline struct slice key_of_bytes(const uint8_t bytes[KEY_HALF], uint8_t text[DRAFT_KEY_BYTES])
+{
+    key_half both;
+    memcpy(&both, bytes, KEY_HALF);
+    put_digits(text, both >> 4);
+    put_digits(text + KEY_HALF, both & 15);
+    return (struct slice){.base = text, .len = DRAFT_KEY_BYTES};
+}
+
+/* False: it is another one, which wouldn't come back as it is, and stays text. */
+static inline bool key_to_bytes(struct slice key, uint8_t bytes[KEY_HALF])
+{
+    uint8_t again[DRAFT_KEY_BYTES];
+    if (key.len != DRAFT_KEY_BYTES) {
+        return false;
+    }
+    key_half both = digits_of(key.base) << 4 | digits_of(key.base + KEY_HALF);
+    memcpy(bytes, &both, KEY_HALF);
+    return memcmp(key_of_bytes(bytes, again).base, key.base, DRAFT_KEY_BYTES) == 0;
+}
+
+/* What a run has besides its numbers and its holder, in the number that begins with its outcome. */
+#define RUN_IS_RELEASED    1u
+#define RUN_HAS_OCCURRENCE 2u /* and which attempt at it this is */
+#define RUN_HAS_REVOKER    4u
+#define RUN_HAS_MADE_KEY   8u
+#define RUN_OUTCOME_SHIFT  4u
+
+static unsigned run_flags(const struct run_image *run)
+{
+    return (run->is_released ? RUN_IS_RELEASED : 0) | (slice_is_present(run->occurrence) ? RUN_HAS_OCCURRENCE : 0) |
+           (slice_is_present(run->actor) ? RUN_HAS_REVOKER : 0);
+}
+
+/* What a run's numbers are near: those of the run before. For the first it is the token of the first grant, since mostly
+ * there is one grant, of the only run or of the newest. */
+struct near {
+    uint64_t token;
+    uint64_t granted_ms;
+    uint64_t wall_ahead_ms; /* of cluster time */
+};
+
+static inline struct near near_of(const struct schedule_draft *draft, size_t position)
+{
+    if (position == 0) {
+        return (struct near){.token = draft->image.n_grants > 0 ? draft->grants[0].token : 0};
+    }
+    const struct run_image *run = &draft->runs[position - 1];
+    return (struct near){run->token, run->granted_ms, (uint64_t)run->acquired_wall_ms - run->granted_ms};
+}
+
+static void pack_run(struct packing *out, struct schedule_draft *draft, size_t position)
+{
+    struct run_image *run = &draft->runs[position];
+    uint8_t key[KEY_HALF] = {0};
+    unsigned flags = run_flags(run) | (key_to_bytes(run->idempotency_key, key) ? RUN_HAS_MADE_KEY : 0);
+    put_number(out, (uint64_t)run->outcome << RUN_OUTCOME_SHIFT | flags);
+    const struct near near = near_of(draft, position);
+    put_difference(out, run->token, near.token);
+    put_number(out, run->granted_ms - near.granted_ms);
+    put_difference(out, (uint64_t)run->acquired_wall_ms, run->granted_ms + near.wall_ahead_ms);
+    if (run->outcome != RUN_RUNNING) {
+        put_number(out, run->ended_ms - run->granted_ms);
+        put_signed(out, run->ended_wall_ms - run->acquired_wall_ms);
+        put_signed(out, run->late_outcome);
+    }
+    put_bytes(out, run->fingerprint.bytes, sizeof run->fingerprint.bytes);
+    put_slice(out, &run->holder);
+    if ((flags & RUN_HAS_MADE_KEY) != 0) {
+        put_bytes(out, key, sizeof key);
+        run->idempotency_key = key_of_bytes(key, draft->keys[position]);
+    } else {
+        put_slice(out, &run->idempotency_key);
+    }
+    if ((flags & RUN_HAS_OCCURRENCE) != 0) {
+        put_number(out, run->attempt);
+        put_slice(out, &run->occurrence);
+    }
+    if ((flags & RUN_HAS_REVOKER) != 0) {
+        put_slice(out, &run->actor);
+        put_slice(out, &run->reason);
+    }
+}
+
+static void pack_occurrence(struct packing *out, struct occurrence_image *occurrence)
+{
+    put_slice(out, &occurrence->name);
+    put_number(out, (occurrence->is_instant ? 1u : 0u) | (occurrence->succeeded ? 2u : 0u));
+    if (occurrence->is_instant) {
+        put_signed(out, occurrence->instant_s);
+        put_number(out, occurrence->instant_ns);
+    }
+    put_number(out, occurrence->attempts);
+    put_number(out, occurrence->run_token);
+    put_number(out, occurrence->order);
+}
+
+/* Goes before everything else but the id: what the indexes are made of. Most grants are of no group, which shall cost no
+ * byte: a bit of the token says whether there is one. */
+static void pack_head(struct packing *out, struct schedule_draft *draft)
+{
+    struct schedule_image *image = &draft->image;
+    put_number(out, (uint64_t)image->n_grants << 1 | (image->has_policy ? 1u : 0u));
+    if (image->has_policy) {
+        put_slice(out, &image->policy.policy.group);
+    }
+    for (size_t i = 0; i < image->n_grants; i++) {
+        struct grant_image *grant = &draft->grants[i];
+        bool has_group = slice_is_present(grant->group);
+        put_number(out, grant->token << 1 | (has_group ? 1u : 0u));
+        if (has_group) {
+            put_slice(out, &grant->group);
+        }
+    }
+}
+
+static void pack_policy(struct packing *out, struct policy_image *image)
+{
+    put_number(out, image->policy.estimate_ms);
+    put_number(out, image->policy.margin_ms);
+    put_number(out, image->policy.max_ttl_ms);
+    put_number(out, image->policy.min_hold_ms);
+    put_number(out, image->policy.slots);
+    put_number(out, image->policy.max_attempts);
+    put_slice(out, &image->policy.description);
+    put_number(out, image->policy.expected_every_ms);
+    put_number(out, image->created_ms);
+}
+
+static void pack_rest(struct packing *out, struct schedule_draft *draft)
+{
+    struct schedule_image *image = &draft->image;
+    if (image->n_grants == 0 && !image->has_policy) {
+        put_number(out, image->forget_ms);
+    }
+    put_number(out, (uint64_t)image->n_runs << 2 | (image->has_success ? 2u : 0u) | (image->has_floor ? 1u : 0u));
+    if (image->has_policy) {
+        pack_policy(out, &image->policy);
+    }
+    if (image->has_success) {
+        put_number(out, image->last_success_ms);
+        put_signed(out, image->last_success_wall_ms);
+    }
+    if (image->has_floor) {
+        put_signed(out, image->floor_s);
+        put_number(out, image->floor_ns);
+    }
+    put_number(out, image->next_order);
+    put_number(out, image->n_occurrences);
+    for (size_t i = 0; i < image->n_grants; i++) {
+        pack_grant(out, &draft->grants[i]);
+    }
+    for (size_t i = 0; i < image->n_runs; i++) {
+        pack_run(out, draft, i);
+    }
+    for (size_t i = 0; i < image->n_occurrences; i++) {
+        pack_occurrence(out, &draft->occurrences[i]);
+    }
+}
+
+/* More than the fields of one grant, run, occurrence or policy can take, but for its strings: at most ten numbers of at
+ * most ten bytes, a fingerprint, and the lengths. */
+#define PACKED_ITEM_BYTES 160u
+
+struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch)
+{
+    struct schedule_image *image = &draft->image;
+    uint32_t counted_bytes = schedule_image_count_bytes(image); /* all strings are in there */
+    size_t items = 2 + image->n_grants + image->n_runs + image->n_occurrences;
+    size_t room = counted_bytes + items * PACKED_ITEM_BYTES;
+    buffer_clear(scratch);
+    uint8_t *begin = buffer_extend(scratch, room);
+    struct packing out = {.at = begin};
+    put_bytes(&out, image->id.base, image->id.len);
+    image->id.base = begin;
+    pack_head(&out, draft);
+    pack_rest(&out, draft);
+    size_t len = (size_t)(out.at - begin);
+    CHECK(len <= room && len < 1u << SCHEDULE_LEN_BITS && image->id.len <= LIMIT_NAME_BYTES);
+    struct schedule *schedule = malloc(offsetof(struct schedule, bytes) + len);
+    CHECK(schedule != NULL);
+    schedule->epoch = epoch;
+    schedule->counted_bytes = counted_bytes;
+    schedule->packed_len = len & ((1u << SCHEDULE_LEN_BITS) - 1);
+    schedule->id_len = image->id.len & 511u;
+    memcpy(schedule->bytes, begin, len);
+    return schedule;
+}
+
+struct packed {
+    const uint8_t *at;
+    const uint8_t *end;
+};
+
+/* Most numbers are one byte. */
+static inline uint64_t take_number(struct packed *in)
+{
+    CHECK(in->at < in->end);
+    uint8_t byte = *in->at++;
+    uint64_t value = byte & 0x7f;
+    for (unsigned shift = 7; byte >= 0x80; shift += 7) {
+        CHECK(in->at < in->end && shift < 64);
+        byte = *in->at++;
+        value |= (uint64_t)(byte & 0x7f) << shift;
+    }
+    return value;
+}
+
+static inline int64_t take_signed(struct packed *in)
+{
+    uint64_t folded = take_number(in);
+    return (int64_t)(folded >> 1 ^ (0 - (folded & 1)));
+}
+
+static inline const uint8_t *take_bytes(struct packed *in, size_t len)
+{
+    const uint8_t *bytes = in->at;
+    CHECK(len <= (size_t)(in->end - in->at));
+    in->at += len;
+    return bytes;
+}
+
+static inline uint64_t take_difference(struct packed *in, uint64_t from)
+{
+    return from + (uint64_t)take_signed(in);
+}
+
+static inline struct slice take_slice(struct packed *in)
+{
+    struct slice slice = {0};
+    uint64_t len = take_number(in);
+    if (len > 0) {
+        slice = (struct slice){.base = in->at, .len = (size_t)(len - 1)};
+        CHECK(slice.len <= (size_t)(in->end - in->at));
+        in->at += slice.len;
+    }
+    return slice;
+}
+
+static void unpack_grant(struct packed *in, struct grant_image *grant)
+{
+    uint64_t flags = take_number(in);
+    grant->ttl_ms = take_number(in);
+    grant->deadline_ms = grant->ttl_ms; /* with the next line: after the grant, see complete_grant */
+    grant->deadline_ms += (flags & GRANT_HAS_OTHER_DEADLINE) != 0 ? take_difference(in, 0) : 0;
+    grant->granted_ttl_ms = (flags & GRANT_HAS_OTHER_TTL) != 0 ? take_number(in) : grant->ttl_ms;
+    grant->estimate_ms = (flags & GRANT_HAS_ESTIMATE) != 0 ? take_number(in) : 0;
+    grant->margin_ms = (flags & GRANT_HAS_OTHER_MARGIN) != 0 ? take_number(in) : LIMIT_DEFAULT_MARGIN_MS;
+    grant->max_ttl_ms = (flags & GRANT_HAS_OTHER_MAX_TTL) != 0 ? take_number(in) : LIMIT_TTL_MS;
+    grant->metadata = (flags & GRANT_HAS_METADATA) != 0 ? take_slice(in) : (struct slice){0};
+    grant->granted_ms = 0;
+    grant->is_revoking = false;
+}
+
+static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t position)
+{
+    struct run_image *run = &draft->runs[position];
+    uint64_t head = take_number(in);
+    run->outcome = (int)(head >> RUN_OUTCOME_SHIFT);
+    run->is_released = (head & RUN_IS_RELEASED) != 0;
+    const struct near near = near_of(draft, position);
+    run->token = take_difference(in, near.token);
+    run->granted_ms = near.granted_ms + take_number(in);
+    run->acquired_wall_ms = (int64_t)take_difference(in, run->granted_ms + near.wall_ahead_ms);
+    run->ended_ms = 0;
+    run->ended_wall_ms = 0;
+    run->late_outcome = RUN_OUTCOME_NONE;
+    if (run->outcome != RUN_RUNNING) {
+        run->ended_ms = run->granted_ms + take_number(in);
+        run->ended_wall_ms = run->acquired_wall_ms + take_signed(in);
+        run->late_outcome = (int)take_signed(in);
+    }
+    memcpy(run->fingerprint.bytes, take_bytes(in, sizeof run->fingerprint.bytes), sizeof run->fingerprint.bytes);
+    run->holder = take_slice(in);
+    run->idempotency_key =
+        (head & RUN_HAS_MADE_KEY) != 0 ? key_of_bytes(take_bytes(in, KEY_HALF), draft->keys[position]) : take_slice(in);
+    bool has_occurrence = (head & RUN_HAS_OCCURRENCE) != 0;
+    run->attempt = has_occurrence ? (uint32_t)take_number(in) : 0;
+    run->occurrence = has_occurrence ? take_slice(in) : (struct slice){0};
+    bool has_revoker = (head & RUN_HAS_REVOKER) != 0;
+    run->actor = has_revoker ? take_slice(in) : (struct slice){0};
+    run->reason = has_revoker ? take_slice(in) : (struct slice){0};
+}
+
+static void unpack_occurrence(struct packed *in, struct occurrence_image *occurrence)
+{
+    occurrence->name = take_slice(in);
+    uint64_t flags = take_number(in);
+    occurrence->is_instant = (flags & 1) != 0;
+    occurrence->succeeded = (flags & 2) != 0;
+    occurrence->instant_s = occurrence->is_instant ? take_signed(in) : 0;
+    occurrence->instant_ns = occurrence->is_instant ? (uint32_t)take_number(in) : 0;
+    occurrence->attempts = (uint32_t)take_number(in);
+    occurrence->run_token = take_number(in);
+    occurrence->order = take_number(in);
+}
+
+static struct packed packed_of(const struct schedule *schedule)
+{
+    struct packed in = {.at = schedule->bytes + schedule->id_len, .end = schedule->bytes + schedule->packed_len};
+    return in;
+}
+
+/* Gives the number of grants, with which unpack_token goes on. */
+static size_t unpack_head(struct packed *in, bool *has_policy, struct slice *policy_group)
+{
+    uint64_t head = take_number(in);
+    *has_policy = (head & 1) != 0;
+    *policy_group = *has_policy ? take_slice(in) : (struct slice){0};
+    CHECK(head >> 1 <= DRAFT_GRANTS);
+    return (size_t)(head >> 1);
+}
+
+static inline uint64_t unpack_token(struct packed *in, struct slice *group)
+{
+    uint64_t token = take_number(in);
+    *group = (token & 1) != 0 ? take_slice(in) : (struct slice){0};
+    return token >> 1;
+}
+
+void schedule_glance(const struct schedule *schedule, struct schedule_glance *glance)
+{
+    struct packed in = packed_of(schedule);
+    glance->n_grants = unpack_head(&in, &glance->has_policy, &glance->policy_group);
+    for (size_t i = 0; i < glance->n_grants; i++) {
+        glance->tokens[i] = unpack_token(&in, &glance->groups[i]);
+    }
+}
+
+uint64_t schedule_forget_ms(const struct schedule *schedule)
+{
+    struct packed in = packed_of(schedule);
+    bool has_policy;
+    struct slice policy_group;
+    size_t n_grants = unpack_head(&in, &has_policy, &policy_group);
+    return n_grants > 0 || has_policy ? 0 : take_number(&in);
+}
+
+static void unpack_policy(struct packed *in, struct policy_image *image)
+{
+    image->policy.estimate_ms = take_number(in);
+    image->policy.margin_ms = take_number(in);
+    image->policy.max_ttl_ms = take_number(in);
+    image->policy.min_hold_ms = take_number(in);
+    image->policy.slots = (uint32_t)take_number(in);
+    image->policy.max_attempts = (uint32_t)take_number(in);
+    image->policy.description = take_slice(in);
+    image->policy.expected_every_ms = take_number(in);
+    image->created_ms = take_number(in);
+}
+
+/* All but the arrays. */
+static void unpack_image(struct packed *in, struct schedule_image *image)
+{
+    image->forget_ms = image->n_grants > 0 || image->has_policy ? 0 : take_number(in);
+    uint64_t flags = take_number(in);
+    image->n_runs = (size_t)(flags >> 2);
+    image->has_floor = (flags & 1) != 0;
+    image->has_success = (flags & 2) != 0;
+    if (image->has_policy) {
+        unpack_policy(in, &image->policy);
+    }
+    if (image->has_success) {
+        image->last_success_ms = take_number(in);
+        image->last_success_wall_ms = take_signed(in);
+    }
+    if (image->has_floor) {
+        image->floor_s = take_signed(in);
+        image->floor_ns = (uint32_t)take_number(in);
+    }
+    image->next_order = take_number(in);
+    image->n_occurrences = (size_t)take_number(in);
+}
+
+/* What its run says of a grant needs no bytes of its own: when it was granted, and whether it is being revoked. */
+static void complete_grant(struct schedule_draft *draft, const struct run_image *run)
+{
+    bool may_live = run->outcome == RUN_RUNNING || run->outcome == RUN_REVOKED;
+    struct grant_image *grant = may_live ? draft_find_grant(draft, run->token) : NULL;
+    if (grant != NULL) {
+        grant->granted_ms = run->granted_ms;
+        grant->deadline_ms += run->granted_ms;
+        grant->is_revoking = run->outcome == RUN_REVOKED;
+    }
+}
+
+void schedule_unpack(const struct schedule *schedule, struct schedule_draft *draft)
+{
+    struct packed in = packed_of(schedule);
+    schedule_draft_init(draft, schedule_id(schedule));
+    struct schedule_image *image = &draft->image;
+    image->n_grants = unpack_head(&in, &image->has_policy, &image->policy.policy.group);
+    for (size_t i = 0; i < image->n_grants; i++) {
+        draft->grants[i].token = unpack_token(&in, &draft->grants[i].group);
+    }
+    unpack_image(&in, image);
+    CHECK(image->n_runs <= DRAFT_RUNS && image->n_occurrences <= DRAFT_OCCURRENCES);
+    for (size_t i = 0; i < image->n_grants; i++) {
+        unpack_grant(&in, &draft->grants[i]);
+    }
+    for (size_t i = 0; i < image->n_runs; i++) {
+        unpack_run(&in, draft, i);
+        complete_grant(draft, &draft->runs[i]);
+    }
+    for (size_t i = 0; i < image->n_occurrences; i++) {
+        unpack_occurrence(&in, &draft->occurrences[i]);
+    }
+    CHECK(in.at == in.end);
+}

@@ -1,0 +1,48 @@
+/* A saved state goes on in another cluster. It isn't apply: it happens once, before the first entry of the new cluster.
+ *
+ * Nobody knows here what the old cluster granted after the state was saved. So tokens go on above all that it can have given,
+ * and everything is frozen until a lock that is missing here must have ended. */
+#include "core/store/table.h"
+
+#include "core/model/feature_version.h"
+
+#define TOKENS_PER_S (1ull << 20) /* more than any cluster ever grants in a second */
+
+/* More than are granted in that time; 0 when there is none. */
+static uint64_t tokens_in(int64_t span_ms)
+{
+    uint64_t ms = span_ms > 0 ? (uint64_t)span_ms : 0;
+    return ms / 1000 * TOKENS_PER_S + ms % 1000 * TOKENS_PER_S / 1000;
+}
+
+/* Above what was granted after the state was saved. It may have been revived before, and have become several clusters. Only the
+ * clock is ahead of them all: each began with the number of its first instant, and none grants as fast as the numbers pass.
+ * When the clock is behind the state, as that of a machine without a battery is, the time since still counts. */
+static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
+{
+    uint64_t by_clock = tokens_in(now_ms);
+    if (now_ms >= saved->wall_ms && by_clock > saved->next_token) {
+        return by_clock;
+    }
+    return saved->next_token + (1ull << 40) + tokens_in(now_ms - saved->wall_ms);
+}
+
+void lock_table_revive(struct lock_table *table, const struct revival *revival)
+{
+    struct table_image *numbers = &table->numbers;
+    CHECK(table_wall_is_sound(revival->wall_ms));
+    numbers->rules_version = rules_version_newest(); /* whoever joins knows them, too */
+    uint64_t above = tokens_above(numbers, revival->wall_ms);
+    numbers->next_token = revival->next_token > above ? revival->next_token : above;
+    /* When there aren't as many left, none is granted any more. */
+    numbers->next_token = numbers->next_token <= LIMIT_NUMBER_MAX ? numbers->next_token : LIMIT_NUMBER_MAX + 1;
+    numbers->wall_ms = revival->wall_ms;
+    numbers->next_member_id++;
+    numbers->change = (struct member_change){0}; /* it was wanted of other members */
+    freezes_force(table, &(struct freeze_image){.scope = slice_of("*"),
+                                                .actor = slice_of(REVIVAL_ACTOR),
+                                                .reason = revival->reason,
+                                                .ttl_ms = LIMIT_TTL_MS,
+                                                .deadline_ms = numbers->now_ms + LIMIT_TTL_MS,
+                                                .created_wall_ms = revival->wall_ms});
+}

@@ -1,0 +1,174 @@
+/* The binary heap of what is due: of the schedules with a live grant that has an end, the one that ends first is at 0. The dues stand in
+ * the heap itself, since at a million schedules each look at a node would miss the cache. Each node knows its position, so
+ * that a renewal moves it in place. It lies in blocks that never move: one array would be copied when it grows, which with a
+ * million schedules held up the loop for 8 to 28 ms.
+ *
+ * An entry is two words: of the deadline as many low bits as fit above the slot, and the token. Which of two ends first
+ * they tell as on the face of a clock, for all lie within LIMIT_TTL_MS behind `heap_base_ms`: the time moves on only when
+ * everything that is due by then has ended. */
+#include "core/store/table.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#define SLOT_BITS      24u
+#define SLOT_MASK      ((1ull << SLOT_BITS) - 1)
+#define AT_MASK        (UINT64_MAX >> SLOT_BITS)
+#define HEAP_BLOCK_LEN 32u /* with 64 it would be a large request to glibc, see table.h */
+static_assert(LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE < 1u << SLOT_BITS, "a slot fits below the deadline");
+static_assert(LIMIT_TTL_MS < 1ull << (63 - SLOT_BITS), "what is held ends within half the clock's face");
+
+bool due_before(struct schedule_due a, struct schedule_due b)
+{
+    return a.at_ms != b.at_ms ? a.at_ms < b.at_ms : a.token < b.token;
+}
+
+static bool ends_before(struct heap_entry a, struct heap_entry b)
+{
+    int64_t ahead = (int64_t)((a.at_and_slot & ~SLOT_MASK) - (b.at_and_slot & ~SLOT_MASK));
+    return ahead != 0 ? ahead < 0 : a.token < b.token;
+}
+
+static struct table_node *node_of(const struct lock_table *table, struct heap_entry entry)
+{
+    return table_node(table, (uint32_t)(entry.at_and_slot & SLOT_MASK));
+}
+
+static struct heap_entry *heap_at(const struct lock_table *table, size_t position)
+{
+    return &table->heap[position / HEAP_BLOCK_LEN][position % HEAP_BLOCK_LEN];
+}
+
+static void heap_put(struct lock_table *table, size_t position, struct heap_entry entry)
+{
+    *heap_at(table, position) = entry;
+    node_of(table, entry)->heap_position = (uint32_t)position;
+}
+
+/* Both give the position where the entry belongs when it starts from `position`, which they leave free. */
+static size_t heap_free_above(struct lock_table *table, size_t position, struct heap_entry entry)
+{
+    while (position > 0) {
+        size_t above = (position - 1) / 2;
+        if (!ends_before(entry, *heap_at(table, above))) {
+            break;
+        }
+        heap_put(table, position, *heap_at(table, above));
+        position = above;
+    }
+    return position;
+}
+
+static size_t heap_free_below(struct lock_table *table, size_t position, struct heap_entry entry)
+{
+    for (;;) {
+        size_t below = 2 * position + 1;
+        if (below + 1 < table->heap_len && ends_before(*heap_at(table, below + 1), *heap_at(table, below))) {
+            below++;
+        }
+        if (below >= table->heap_len || !ends_before(*heap_at(table, below), entry)) {
+            return position;
+        }
+        heap_put(table, position, *heap_at(table, below));
+        position = below;
+    }
+}
+
+static void heap_place(struct lock_table *table, size_t position, struct heap_entry entry)
+{
+    position = heap_free_above(table, position, entry);
+    position = heap_free_below(table, position, entry);
+    heap_put(table, position, entry);
+}
+
+static void heap_remove(struct lock_table *table, struct table_node *node)
+{
+    size_t position = node->heap_position;
+    struct heap_entry last = *heap_at(table, --table->heap_len);
+    node->heap_position = TABLE_NOT_DUE;
+    if (position < table->heap_len) {
+        heap_place(table, position, last);
+    }
+}
+
+static size_t heap_append(struct lock_table *table)
+{
+    if (table->heap_len == table->heap_blocks * HEAP_BLOCK_LEN) {
+        if (table->heap_blocks == table->heap_capacity) {
+            table->heap_capacity = table->heap_capacity == 0 ? 16 : 2 * table->heap_capacity;
+            table->heap = realloc(table->heap, table->heap_capacity * sizeof *table->heap);
+            CHECK(table->heap != NULL);
+        }
+        table->heap[table->heap_blocks] = malloc(HEAP_BLOCK_LEN * sizeof(struct heap_entry));
+        CHECK(table->heap[table->heap_blocks++] != NULL);
+    }
+    return table->heap_len++;
+}
+
+void heap_close(struct lock_table *table)
+{
+    for (size_t i = 0; i < table->heap_blocks; i++) {
+        free(table->heap[i]);
+    }
+    free(table->heap);
+}
+
+void heap_set(struct lock_table *table, struct table_node *node, struct schedule_due due)
+{
+    bool is_in = node->heap_position != TABLE_NOT_DUE;
+    if (due.at_ms != SCHEDULE_NEVER_MS) {
+        struct heap_entry entry = {.at_and_slot = due.at_ms << SLOT_BITS | node->slot, .token = due.token};
+        heap_place(table, is_in ? node->heap_position : heap_append(table), entry);
+    } else if (is_in) {
+        heap_remove(table, node);
+    }
+}
+
+struct schedule_due heap_due(const struct lock_table *table, size_t position)
+{
+    if (position >= table->heap_len) {
+        return (struct schedule_due){.at_ms = SCHEDULE_NEVER_MS};
+    }
+    const struct heap_entry *entry = heap_at(table, position);
+    uint64_t ahead_ms = ((entry->at_and_slot >> SLOT_BITS) - table->heap_base_ms) & AT_MASK;
+    return (struct schedule_due){.at_ms = table->heap_base_ms + ahead_ms, .token = entry->token};
+}
+
+/* Each parent before its children, and none below one that isn't due. */
+size_t heap_count_due(const struct lock_table *table, uint64_t until_ms, size_t most)
+{
+    size_t count = 0;
+    size_t position = 0;
+    while (count < most) {
+        if (heap_due(table, position).at_ms <= until_ms) {
+            count++;
+            position = 2 * position + 1;
+            continue;
+        }
+        while (position % 2 == 0 && position > 0) { /* a right child: what is below its parent is done */
+            position = (position - 1) / 2;
+        }
+        if (position == 0) {
+            break;
+        }
+        position++;
+    }
+    return count;
+}
+
+struct table_node *heap_first(const struct lock_table *table)
+{
+    CHECK(table->heap_len > 0);
+    return node_of(table, *heap_at(table, 0));
+}
+
+bool heap_has(const struct lock_table *table, const struct table_node *node, struct schedule_due due)
+{
+    size_t position = node->heap_position;
+    if (due.at_ms == SCHEDULE_NEVER_MS) {
+        return position == TABLE_NOT_DUE;
+    }
+    struct schedule_due found = heap_due(table, position);
+    return position < table->heap_len && node_of(table, *heap_at(table, position)) == node &&
+           found.at_ms == due.at_ms && found.token == due.token;
+}

@@ -1,0 +1,136 @@
+/* The indexes of a table that was loaded, which are made when all schedules are there.
+ *
+ * A schedule that is added alone is looked for in each index, and with a million of them most of that time is spent waiting
+ * for memory. Here they are sorted first, by id, and then their holders, by hash: so each goes where the one before it went,
+ * and mostly behind all others. */
+#include "core/store/table.h"
+
+#include <stdlib.h>
+
+struct loaded_schedule {
+    const struct schedule *schedule;
+    uint32_t slot;
+};
+
+/* A live grant. The name is that in the schedule's block. */
+struct loaded_grant {
+    uint64_t hash; /* of the name */
+    struct slice holder;
+    uint32_t slot;
+    uint32_t rank; /* of the schedule, by id */
+};
+
+/* ---- schedules ---- */
+
+static int compare_schedules(const void *left, const void *right)
+{
+    const struct loaded_schedule *a = left;
+    const struct loaded_schedule *b = right;
+    return slice_compare(schedule_id(a->schedule), schedule_id(b->schedule));
+}
+
+/* A table that was filled in the order of ids comes back so, and needs no sorting. */
+static void sort_schedules(struct loaded_schedule *schedules, size_t n)
+{
+    for (size_t i = 1; i < n; i++) {
+        if (compare_schedules(&schedules[i - 1], &schedules[i]) > 0) {
+            qsort(schedules, n, sizeof *schedules, compare_schedules);
+            return;
+        }
+    }
+}
+
+static struct loaded_schedule *list_schedules(const struct lock_table *table, uint32_t n)
+{
+    struct loaded_schedule *schedules = calloc(n, sizeof *schedules);
+    CHECK(schedules != NULL);
+    for (uint32_t slot = 0; slot < n; slot++) {
+        schedules[slot] = (struct loaded_schedule){.schedule = table_schedule_at(table, slot), .slot = slot};
+    }
+    sort_schedules(schedules, n);
+    return schedules;
+}
+
+/* ---- holders ---- */
+
+static int compare_numbers(uint64_t a, uint64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+/* The order in which the index has holders, and that of each one's schedules. */
+static int compare_grants(const void *left, const void *right)
+{
+    const struct loaded_grant *a = left;
+    const struct loaded_grant *b = right;
+    int order = compare_numbers(a->hash, b->hash);
+    return order != 0 ? order : compare_numbers(a->rank, b->rank);
+}
+
+/* In this order names lie all over the memory. So each is asked for while this many before it are still worked on. */
+#define NAMES_AHEAD 16u
+
+static void add_holdings(struct lock_table *table, struct loaded_grant *grants, size_t n)
+{
+    qsort(grants, n, sizeof *grants, compare_grants);
+    for (size_t i = 0; i < n; i++) {
+        __builtin_prefetch(grants[i + NAMES_AHEAD < n ? i + NAMES_AHEAD : i].holder.base);
+        index_add_holding(table, grants[i].holder, grants[i].slot);
+    }
+}
+
+/* ---- both ---- */
+
+/* That which is in the table's draft. Gives the number of its grants, which it puts to `grants`. */
+static size_t add_schedule(struct lock_table *table, const struct loaded_schedule *loaded, uint32_t rank,
+                           struct loaded_grant *grants)
+{
+    const struct schedule_image *image = &table->draft.image;
+    index_add_schedule(table, table_node(table, loaded->slot), image);
+    for (size_t i = 0; i < image->n_grants; i++) {
+        const struct slice holder = schedule_image_find_run(image, image->grants[i].token)->holder;
+        grants[i] = (struct loaded_grant){
+            .hash = checksum_64(holder.base, holder.len), .holder = holder, .slot = loaded->slot, .rank = rank};
+    }
+    return image->n_grants;
+}
+
+static enum error add_schedules(struct lock_table *table, const struct loaded_schedule *schedules, uint32_t n,
+                                struct loaded_grant *grants)
+{
+    size_t n_grants = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        if (i > 0 && compare_schedules(&schedules[i - 1], &schedules[i]) == 0) {
+            return ERROR_CORRUPT;
+        }
+        schedule_unpack(schedules[i].schedule, &table->draft);
+        if (groups_have_grants(table, &table->draft.image)) {
+            return ERROR_CORRUPT;
+        }
+        n_grants += add_schedule(table, &schedules[i], i, grants + n_grants);
+        if (!groups_are_within_limits(table, &table->draft.image)) {
+            return ERROR_CORRUPT;
+        }
+    }
+    CHECK(n_grants == table->held);
+    return ERROR_NONE;
+}
+
+enum error index_load(struct lock_table *table)
+{
+    const uint32_t n = table->n_slots;
+    CHECK(table->index.by_id.count == 0 && n == table->n_schedules);
+    if (n == 0) {
+        return ERROR_NONE;
+    }
+    struct loaded_schedule *schedules = list_schedules(table, n);
+    struct loaded_grant *grants = calloc(table->held + 1, sizeof *grants);
+    CHECK(grants != NULL);
+    enum error error = add_schedules(table, schedules, n, grants);
+    free(schedules); /* now, for the holders to take its place */
+    if (error == ERROR_NONE) {
+        add_holdings(table, grants, table->held);
+    }
+    free(grants);
+    return error;
+}
