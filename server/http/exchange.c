@@ -7,8 +7,8 @@
  *                          └────────(owner answers at once)──────────────┘
  *
  * An answer without an end goes other ways behind `answered`; they are in stream.c. While an exchange is parked its owner
- * may have its client watched (watch_uv.c), which ends with the answer. One that is parked for long leaves MHD (away.c);
- * one whose answer comes soon isn't parked at all (held.c).
+ * may have its client watched (hangup_uv.c), which ends with the answer. One that is parked for long leaves MHD (detached.c);
+ * one whose answer comes soon isn't parked at all (inline_wait.c).
  *
  * A body over its bound is answered at the first call when Content-Length says so. Else it is thrown away until it ends,
  * and answered then; if it goes on for too long, the exchange is cut: MHD queues no answer in the middle of a body, so

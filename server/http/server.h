@@ -1,6 +1,6 @@
 /* server: what the files of this room share.
  *
- * A connection is a client's socket, which MHD has but while a request waits long, or while one of a crowd is silent (away.c);
+ * A connection is a client's socket, which MHD has but while a request waits long, or while one of a crowd is silent (detached.c);
  * it carries one exchange at a time. Time limits hang on connections, because a client that is slow before its request line is complete
  * has no exchange yet. A connection is in exactly one place:
  *
@@ -12,7 +12,7 @@
  *                    │                         └─(stream ended, or full)─> ending ─(sent)─> as from busy        │
  *                    └──────────────────────────────────────────────────────────────┴───────────────────────────┘
  *
- * Like `patient` there is `held`, where the owner expects to answer soon (held.c). Whether more bytes were here is asked after a
+ * Like `patient` there is `held`, where the owner expects to answer soon (inline_wait.c). Whether more bytes were here is asked after a
  * moment of `resting` behind the answer: a client that keeps asking has its next request here before, and saves a system call.
  * When many are `waiting` already it is `idle` in place of that, away from MHD, until its first bytes.
  *
@@ -181,7 +181,7 @@ void server_release_handle(
 void connection_move(struct connection *connection, enum connection_place place);
 void connection_free(struct connection *connection); /* its socket is closed, or about to be */
 
-/* ---- held.c ---- */
+/* ---- inline_wait.c ---- */
 
 void exchange_hold_or_park(struct exchange *exchange);              /* from MHD's handler, which has no answer yet */
 void exchange_orphan(struct exchange *exchange);                    /* MHD is about to close its connection */
@@ -190,7 +190,7 @@ void server_end_holds(struct http_server *server, uint64_t now_ms); /* those tha
 /* MHD wants to run at once: false when that is only for those that are held. */
 bool server_may_have_work(const struct http_server *server);
 
-/* ---- away.c ---- */
+/* ---- detached.c ---- */
 
 enum error away_open(struct http_server *server, struct error_text *text) MUST_CHECK;
 void away_close(struct http_server *server);                    /* sends what is taken at once; MHD has stopped */
@@ -203,7 +203,7 @@ void connection_give(struct connection *connection); /* to MHD; freed when that 
 void away_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                  struct slice body);
 
-/* ---- answer.c ---- */
+/* ---- raw_response.c ---- */
 
 /* An answer as MHD would write it, for those that it doesn't write. */
 void answer_render(const struct exchange *exchange, unsigned status, enum answer_end end,
@@ -234,13 +234,13 @@ void stream_finish(struct exchange *exchange);    /* takes it off its connection
 void stream_call(struct exchange *exchange, enum exchange_call call);
 void exchange_stream_free(struct stream *stream); /* NULL does nothing */
 
-/* ---- tell.c: the calls to owners ---- */
+/* ---- callbacks.c: the calls to owners ---- */
 
 void exchange_tell_later(struct exchange *exchange, enum exchange_call call); /* in place of what it was to be told */
 void exchange_tell_not(struct exchange *exchange);
 void server_tell(struct http_server *server, size_t n); /* makes up to `n` calls */
 
-/* ---- watch_uv.c: who hangs up, or takes the rest of an answer ---- */
+/* ---- hangup_uv.c: who hangs up, or takes the rest of an answer ---- */
 
 enum error watch_open(struct http_server *server, struct error_text *text) MUST_CHECK;
 void watch_start(struct http_server *server); /* its handle, on the loop */
@@ -252,7 +252,7 @@ bool watch_silent(
     struct connection *connection); /* until it speaks or ends, when MHD gets it; false: it can't be watched */
 void watch_collect(struct http_server *server);
 
-/* ---- head.c ---- */
+/* ---- headers.c ---- */
 
 /* As MHD has it, and goes by itself: blanks may be left in front of it and behind it. */
 struct slice exchange_raw_header(const struct exchange *exchange, const char *name, size_t *count);

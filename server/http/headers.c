@@ -1,4 +1,4 @@
-/* head: what a request's line, headers and parameters say, and how much of the connection's memory they take. */
+/* headers: what a request's line, headers and parameters say, and how much of the connection's memory they take. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

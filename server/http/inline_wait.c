@@ -1,4 +1,4 @@
-/* held: requests whose answers come in a moment, and which MHD isn't asked to suspend.
+/* inline_wait: requests whose answers come in a moment, and which MHD isn't asked to suspend.
  *
  * To suspend and resume costs four system calls (out of the epoll set, a wake-up, a read that finds nothing, into the set), where
  * the request itself takes two. A handler may as well return without an answer, and is then asked again in each run. That has

@@ -6,7 +6,7 @@
  * that sends its next request early wakes nobody. Events are level-triggered: a hang-up before the watch began shows up
  * in it at once, and what one turn doesn't collect the next one does.
  *
- * The rest of an answer that MHD doesn't send (away.c) waits here for room in its socket, and for nothing else; a
+ * The rest of an answer that MHD doesn't send (detached.c) waits here for room in its socket, and for nothing else; a
  * connection of a crowd waits for the first bytes of a request.
  *
  * A set knows a socket by its open file, not by its number, and a drain may keep that open after MHD closed its number:

@@ -1,4 +1,4 @@
-/* away: connections without MHD: those whose requests wait long, and those of a crowd while they are silent.
+/* detached: connections without MHD: those whose requests wait long, and those of a crowd while they are silent.
  *
  * MHD keeps what is suspended in one list, and walks all of it whenever anything is resumed, which is with nearly every
  * answer; and each of these keeps the memory that its request was read into. So a request whose owner expects a wait, and

@@ -1,4 +1,4 @@
-/* tell: the calls to owners that nobody of theirs asked for at that moment: a client has gone, a stream has room, a stream
+/* callbacks: the calls to owners that nobody of theirs asked for at that moment: a client has gone, a stream has room, a stream
  * is over.
  *
  * What happens is only recorded where it happens, which is inside MHD or inside a function that the owner calls. The calls

@@ -1,4 +1,4 @@
-/* answer: the bytes of an answer that MHD doesn't write, because it lets nobody answer in the middle of a body, or has
+/* raw_response: the bytes of an answer that MHD doesn't write, because it lets nobody answer in the middle of a body, or has
  * forgotten the request. They are those that it would write. */
 #include <time.h>
 
