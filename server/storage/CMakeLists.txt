@@ -1,4 +1,17 @@
 baton_room(storage
-    SOURCES disk_uv.c storage.c storage_file.c storage_identity.c storage_load.c storage_log.c storage_publish.c
-            storage_record.c storage_replace.c storage_replay.c storage_segment.c storage_slot.c storage_snapshot.c storage_span.c
+    SOURCES
+        disk_uv.c
+        dual_copy.c
+        file.c
+        identity.c
+        load.c
+        publish.c
+        record.c
+        replace.c
+        replay.c
+        segment.c
+        snapshot.c
+        span.c
+        storage.c
+        wal.c
     LINK baton_base PkgConfig::UV ${AIO_LIBRARY})

@@ -1,6 +1,6 @@
 /* The life of a storage: open, close, crash; and its figures.
  *
- * Open takes the lock, reads who we are, and, once the directory is initialised, verifies all of it (storage_load.c).
+ * Open takes the lock, reads who we are, and, once the directory is initialised, verifies all of it (load.c).
  * Close waits for everything in flight, cancels what is queued, ends the log with a closed record, and frees. A failed
  * write in between tells `fatal` and leaves a dead storage that calls nobody back. */
 #include <stdarg.h>

@@ -1,18 +1,18 @@
 /* storage_private: what the files of this room share. Nobody outside includes it.
  *
  *   storage.c           opening, closing, figures
- *   storage_file.c      names, the prefix of every file, calls of the disk that remember what failed
- *   storage_slot.c      two-slot files: vote, highest segment, newest snapshot
- *   storage_identity.c  who we are; bootstrap
- *   storage_record.c    one record of the log as bytes
- *   storage_segment.c   making, recycling, listing and dropping segments
- *   storage_log.c       appends: queue, merge, two writes in flight, acknowledging in order, installs
- *   storage_span.c      how much log lies behind the newest snapshot
- *   storage_replay.c    reading the log back; torn or corrupt
- *   storage_load.c      the verification of everything at start, then the repairs
- *   storage_snapshot.c  a snapshot's file: writer, reader, verification
- *   storage_publish.c   a snapshot becomes the newest one
- *   storage_replace.c   one directory in the place of another
+ *   file.c      names, the prefix of every file, calls of the disk that remember what failed
+ *   dual_copy.c      two-slot files: vote, highest segment, newest snapshot
+ *   identity.c  who we are; bootstrap
+ *   record.c    one record of the log as bytes
+ *   segment.c   making, recycling, listing and dropping segments
+ *   wal.c       appends: queue, merge, two writes in flight, acknowledging in order, installs
+ *   span.c      how much log lies behind the newest snapshot
+ *   replay.c    reading the log back; torn or corrupt
+ *   load.c      the verification of everything at start, then the repairs
+ *   snapshot.c  a snapshot's file: writer, reader, verification
+ *   publish.c   a snapshot becomes the newest one
+ *   replace.c   one directory in the place of another
  *
  * The bytes are described in docs/storage-format.md. */
 #ifndef BATON_STORAGE_STORAGE_PRIVATE_H
@@ -28,7 +28,7 @@
 #define STORAGE_PATH_BYTES 64u
 #define STORAGE_ADVICE     "nothing was changed; replace this member, or restore a backup"
 
-/* ---- files ---- storage_file.c */
+/* ---- files ---- file.c */
 
 enum storage_file {
     STORAGE_FILE_IDENTITY,
@@ -116,7 +116,7 @@ void storage_names_add(struct storage_names *names, const char *name);
 bool storage_names_contain(const struct storage_names *names, const char *name);
 void storage_names_close(struct storage_names *names);
 
-/* ---- two-slot files ---- storage_slot.c */
+/* ---- two-slot files ---- dual_copy.c */
 
 /* Two copies of a few numbers, a block each. Both are written at each change, one after the other, so that neither a
  * torn write nor one flipped bit forgets: whichever is whole and newer counts. */
@@ -141,7 +141,7 @@ enum error storage_slot_write(struct storage_slot *slot, const struct disk *disk
                               const uint64_t values[2], struct storage_failure *failure) MUST_CHECK;
 void storage_slot_close(struct storage_slot *slot, const struct disk *disk);
 
-/* ---- records ---- storage_record.c */
+/* ---- records ---- record.c */
 
 enum storage_record_kind {
     STORAGE_RECORD_ENTRIES = 1,
@@ -189,7 +189,7 @@ struct storage_begin {
     uint64_t chain;
 };
 
-/* ---- segments ---- storage_segment.c */
+/* ---- segments ---- segment.c */
 
 /* One file of the log. Numbers in storage.segments are contiguous. A segment takes its number, and the slot `highest` is
  * raised to it, before its first record: so a ready one is simply the one after the current. */
@@ -403,11 +403,11 @@ void storage_note(struct storage *storage, const char *format, ...) PRINTF_LIKE(
 /* Something that was in flight is over. Frees the storage when that was what a close waited for: call it last. */
 void storage_settle(struct storage *storage);
 
-/* ---- identity ---- storage_identity.c */
+/* ---- identity ---- identity.c */
 /* NOT_FOUND when there is none. */
 enum error storage_identity_read(struct storage *storage, struct error_text *text) MUST_CHECK;
 
-/* ---- log ---- storage_log.c */
+/* ---- log ---- wal.c */
 void storage_log_init(struct storage *storage);
 /* After everything was loaded: a ready segment, and a witness for the last record. */
 void storage_log_start(struct storage *storage);
@@ -425,13 +425,13 @@ void storage_log_write_closed(struct storage *storage);
 void storage_log_install(struct storage *storage, const struct storage_begin *begin);
 void storage_log_quiet(struct storage *storage); /* starts the marker's timer when there is something to witness */
 
-/* ---- figures ---- storage_span.c */
+/* ---- figures ---- span.c */
 void storage_spans_add(struct storage_spans *spans, const struct storage_span *span);
 void storage_spans_truncate(struct storage_spans *spans, uint64_t first_index); /* from there on */
 void storage_spans_drop(struct storage_spans *spans, uint64_t last_index);      /* up to there */
 void storage_spans_close(struct storage_spans *spans);
 
-/* ---- start ---- storage_replay.c, storage_load.c */
+/* ---- start ---- replay.c, load.c */
 /* Reads the log from storage.begin to storage.highest; sets segments, current, offset, sequence, chain and entries, and
  * fits it to the newest snapshot. Changes nothing on the disk. */
 enum error storage_replay(struct storage *storage, struct error_text *text) MUST_CHECK;
@@ -439,7 +439,7 @@ enum error storage_replay(struct storage *storage, struct error_text *text) MUST
 enum error storage_replay_check_unused(struct storage *storage, uint64_t number, struct error_text *text) MUST_CHECK;
 enum error storage_load(struct storage *storage, struct error_text *text) MUST_CHECK;
 
-/* ---- snapshots ---- storage_snapshot.c, storage_publish.c */
+/* ---- snapshots ---- snapshot.c, publish.c */
 #define STORAGE_SNAPSHOT_FIRST_CHUNK LIMIT_BLOCK_BYTES
 void storage_snapshot_header_encode(uint8_t *block, const struct storage_snapshot_writer *writer,
                                     const struct storage_begin *begin, const struct storage_owner *owner);

@@ -15,4 +15,4 @@ cmake --build "$build" -j "$jobs" --target sim >/dev/null
 tests/coverage.py "$build" clear
 "$build/tests/sim/sim" --seeds "${1:-200}" --from 1 --jobs "$jobs"
 tests/coverage.py "$build" branches tests/sim/unreached.txt server/replica/libraft/workarounds.c \
-    server/storage/storage_load.c server/storage/storage_replay.c server/storage/storage_record.c server/storage/storage_slot.c
+    server/storage/load.c server/storage/replay.c server/storage/record.c server/storage/dual_copy.c

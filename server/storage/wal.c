@@ -7,7 +7,7 @@
  * and a slot is free again only when it is acknowledged: so a record two further on proves that this one was durable.
  *
  * What goes wrong: a failed write is `fatal` and nobody hears of anything any more. A segment that isn't ready yet holds
- * the queue up until it is. An install (storage_publish.c) waits until all before it is acknowledged; what comes after is
+ * the queue up until it is. An install (publish.c) waits until all before it is acknowledged; what comes after is
  * held until it is in place. */
 #include <stdlib.h>
 #include <string.h>

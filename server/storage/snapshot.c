@@ -1,7 +1,7 @@
 /* A snapshot's file: a header block, chunks with a header each, and a closing record with the members' configuration.
  *
  * It is written under a temporary name: chunks as they come, the closing record and a sync by finish. The header block
- * comes last, when it is published (storage_publish.c), because only then is it known where the log begins that goes with
+ * comes last, when it is published (publish.c), because only then is it known where the log begins that goes with
  * it. At start the newest file is read and verified whole; later reads verify each chunk again. */
 #include <stdlib.h>
 #include <string.h>
