@@ -6,8 +6,19 @@
 # libbaton.so apart, as component libbaton0, for whoever only runs programs that use it.
 include(CMakePackageConfigHelpers)
 
-add_library(baton_objects OBJECT acquire.c call.c client.c deadline.c endpoint.c exchange.c keep.c lock.c plan.c result.c
-            sentry.c show.c)
+add_library(baton_objects OBJECT
+    acquire.c
+    call.c
+    client.c
+    deadline.c
+    endpoint.c
+    exchange.c
+    keepalive.c
+    lock.c
+    result.c
+    retry.c
+    revocation_watch.c
+    show.c)
 set_target_properties(baton_objects PROPERTIES C_VISIBILITY_PRESET hidden)
 target_include_directories(baton_objects PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_objects PUBLIC PkgConfig::JANSSON PRIVATE PkgConfig::CURL)

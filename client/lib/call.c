@@ -7,8 +7,8 @@
 
 #include "lib/deadline.h"
 #include "lib/exchange.h"
-#include "lib/plan.h"
 #include "lib/result.h"
+#include "lib/retry.h"
 
 /* A problem by its meaning: 503 changed nothing, 507 is decided, and any other 5xx may be anything. */
 static enum verdict judge_problem(struct exchange *exchange, const json_t *answer)

@@ -36,9 +36,9 @@ struct baton {
     baton_log *log;
     void *log_context;
     CURLM *multi;                   /* keeps the connections */
-    struct curl_waitfd wake_fds[2]; /* what else ends a turn (keep.c) */
+    struct curl_waitfd wake_fds[2]; /* what else ends a turn (keepalive.c) */
     unsigned n_wake_fds;
-    atomic_bool stopping;     /* every wait ends at once (keep.c) */
+    atomic_bool stopping;     /* every wait ends at once (keepalive.c) */
     pid_t process;            /* a child of fork has the memory, but not the connections */
     struct baton_lock *locks; /* granted and not released */
 };

@@ -10,7 +10,7 @@
 #include "baton.h"
 #include "lib/deadline.h"
 
-struct keeper; /* keep.c */
+struct keeper; /* keepalive.c */
 
 struct baton_lock {
     struct baton *client;
@@ -36,7 +36,7 @@ bool lock_read(const json_t *answer, const char *schedule, const char *holder, s
 enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint64_t ttl_ms, uint64_t timeout_ms,
                              json_t **answer, struct baton_result *result);
 
-/* keep.c: ends the thread and frees it. */
+/* keepalive.c: ends the thread and frees it. */
 void keeper_close(struct keeper *keeper);
 
 #endif

@@ -1,11 +1,11 @@
-/* sentry: notices that a lock has ended before its time, while the job runs. Private to libbaton.
+/* revocation_watch: notices that a lock has ended before its time, while the job runs. Private to libbaton.
  *
  * The service tells who listens to the events of a schedule at once, and that costs both sides next to nothing: a connection
  * and a comment each 15 s, where asking each second would be thousands of requests a second for thousands of locks. A node has
  * room for 1,000 listeners, though, and one that lost its leader hears of nothing; so while no stream can be relied on, the
  * lock is looked at instead, often enough. What is noticed is a hint only: the renewal that follows it decides. */
-#ifndef BATON_LIB_SENTRY_H
-#define BATON_LIB_SENTRY_H
+#ifndef BATON_LIB_REVOCATION_WATCH_H
+#define BATON_LIB_REVOCATION_WATCH_H
 
 #include <stdbool.h>
 #include <stdint.h>

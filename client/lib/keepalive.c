@@ -13,9 +13,9 @@
 
 #include "lib/client.h"
 #include "lib/lock.h"
-#include "lib/plan.h"
 #include "lib/result.h"
-#include "lib/sentry.h"
+#include "lib/retry.h"
+#include "lib/revocation_watch.h"
 
 #define NS_PER_MS 1000000ull
 

@@ -1,6 +1,6 @@
 /* Endpoints are asked in turn, beginning with the one that answered last; after a round of failures comes a pause, which
  * grows. Whoever says Retry-After is left alone for so long. */
-#include "lib/plan.h"
+#include "lib/retry.h"
 
 #include <stdio.h>
 #include <string.h>

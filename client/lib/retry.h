@@ -1,6 +1,6 @@
-/* plan: which endpoint is asked next, for how long, and when it is no use any more. Private to libbaton. */
-#ifndef BATON_LIB_PLAN_H
-#define BATON_LIB_PLAN_H
+/* retry: which endpoint is asked next, for how long, and when it is no use any more. Private to libbaton. */
+#ifndef BATON_LIB_RETRY_H
+#define BATON_LIB_RETRY_H
 
 #include "lib/client.h"
 #include "lib/exchange.h"

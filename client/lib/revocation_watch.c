@@ -1,5 +1,5 @@
 /* A stream of events as long as there is one to be had, and questions while there is none. */
-#include "lib/sentry.h"
+#include "lib/revocation_watch.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -7,8 +7,8 @@
 
 #include "lib/call.h"
 #include "lib/deadline.h"
-#include "lib/plan.h"
 #include "lib/result.h"
+#include "lib/retry.h"
 
 #define NS_PER_MS 1000000ull
 #define NEVER     UINT64_MAX
