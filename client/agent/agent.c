@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "baton.h"
-#include "command/command.h"
-#include "command/options.h"
+#include "command/cmd/command.h"
+#include "common/options.h"
 
 enum { EXIT_CONFIG = 78 }; /* as in sysexits.h; a service manager needn't try again */
 

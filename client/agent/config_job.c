@@ -7,8 +7,8 @@
 
 #include "agent/config_reader.h"
 #include "baton.h"
-#include "command/duration.h"
-#include "command/run.h"
+#include "command/cmd/run.h"
+#include "common/duration.h"
 
 enum { HOUR_MS = 3600000, WEEK_MS = 7 * 24 * HOUR_MS, RETRY_MAX = 100 };
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "agent/config.h"
-#include "command/options.h"
+#include "common/options.h"
 
 enum { TEXT_BYTES_MAX = 4096, ARGUMENTS_MAX = 1024, ENDPOINTS_MAX = 64 };
 

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "agent/log.h"
-#include "command/duration.h"
+#include "common/duration.h"
 
 /* ---- arguments ---- */
 

@@ -1,10 +1,33 @@
-# What the subcommands share, for the program, for `baton agent` and for tests.
-add_library(baton_command STATIC acquire.c actor.c ask.c cluster.c common.c complain.c dispatch.c duration.c event_line.c
-            event_stream.c explain.c fence_check.c fence_file.c freeze.c group.c locks.c look.c member.c options.c options_nearest.c
-            output.c phrase.c schedule.c show.c table.c text.c token.c watch.c)
-target_include_directories(baton_command PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_command PUBLIC baton_lib PkgConfig::JANSSON PkgConfig::GNUTLS)
+# The subcommands, for the program and for tests.
+add_library(baton_command STATIC
+    api/actor.c
+    api/event_stream.c
+    api/request.c
+    cmd/acquire.c
+    cmd/cluster.c
+    cmd/dispatch.c
+    cmd/fence_check.c
+    cmd/fence_file.c
+    cmd/freeze.c
+    cmd/group.c
+    cmd/list.c
+    cmd/locks.c
+    cmd/member.c
+    cmd/run.c
+    cmd/run_environment.c
+    cmd/run_job.c
+    cmd/run_status.c
+    cmd/schedule.c
+    cmd/token.c
+    cmd/watch.c
+    format/event_line.c
+    format/explain.c
+    format/output.c
+    format/phrase.c
+    format/show.c
+    format/table.c)
+target_link_libraries(baton_command PUBLIC baton_common baton_job baton_lib PkgConfig::JANSSON PkgConfig::GNUTLS)
 
-add_executable(baton main.c run.c run_environment.c run_job.c run_status.c)
-target_link_libraries(baton PRIVATE baton_command baton_job baton_agent)
+add_executable(baton main.c)
+target_link_libraries(baton PRIVATE baton_command baton_agent)
 install(TARGETS baton RUNTIME DESTINATION bin COMPONENT baton)

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "command/command.h"
+#include "command/cmd/command.h"
 
 /* In the order of --help. */
 static const struct command commands[] = {

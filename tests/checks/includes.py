@@ -28,8 +28,9 @@ ROOMS.update(dict.fromkeys(UPPER, UPPER | set(ROOMS)))
 CLIENT_ROOMS = {
     "lib": set(),
     "job": set(),
-    "command": {"lib", "job"},
-    "agent": {"command"},
+    "common": {"command"},
+    "command": {"lib", "job", "common"},
+    "agent": {"command", "common"},
 }
 
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
@@ -41,7 +42,7 @@ FOREIGN = [
     (r"raft(/.*)?\.h", r"server/replica/"),
     (r"microhttpd\.h", r"server/http/|client/agent/"),
     (r"jansson\.h", r"server/api/|client/(lib|command|agent)/"),
-    (r"gnutls/.*", r".*_tls\.[ch]$|client/command/token\.c$"),
+    (r"gnutls/.*", r".*_tls\.[ch]$|client/command/cmd/token\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
     (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
     (r"cyaml/.*|yaml\.h", r"client/agent/"),
@@ -152,7 +153,7 @@ def self_test():
         ("client/command/a.c", '"', "lib/call.h"),
         ("client/command/a.c", '"', "job/job.h"),
         ("client/command/a.c", '"', "baton.h"),
-        ("client/agent/a.c", '"', "command/duration.h"),
+        ("client/agent/a.c", '"', "common/duration.h"),
         ("client/agent/a.c", "<", "cyaml/cyaml.h"),
         ("client/agent/a.c", "<", "microhttpd.h"),
         ("tests/core/a.c", "<", "cmocka.h"),
@@ -180,7 +181,7 @@ def self_test():
         ("server/batond/a.c", '"', "other.h"),
         ("server/batond/a.c", "<", "openssl/ssl.h"),
         ("client/lib/a.c", '"', "base/check.h"),
-        ("client/lib/a.c", '"', "command/duration.h"),
+        ("client/lib/a.c", '"', "common/duration.h"),
         ("client/lib/a.c", '"', "call.h"),
         ("client/lib/a.c", "<", "functional"),
         ("client/lib/a.c", "<", "gnutls/gnutls.h"),

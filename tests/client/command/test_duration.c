@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "command/duration.h"
+#include "common/duration.h"
 
 static void what_people_write_is_understood(void **state)
 {

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "command/command.h"
-#include "command/common.h"
+#include "command/cmd/command.h"
+#include "common/global_options.h"
 
 struct values {
     const char *text;

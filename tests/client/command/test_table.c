@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "command/table.h"
+#include "command/format/table.h"
 
 static const struct table_column columns[] = {
     {"NAME", TABLE_LEFT, true}, {"N", TABLE_RIGHT, false}, {"NOTE", TABLE_LEFT, true}, {"LAST", TABLE_LEFT, true}};

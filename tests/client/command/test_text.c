@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "command/text.h"
+#include "common/text.h"
 
 static void controls_are_written_out(void **state)
 {

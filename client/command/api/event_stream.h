@@ -1,0 +1,28 @@
+/* event_stream: server-sent events out of bytes as they arrive. Pure. Comments end here; so do events without data. */
+#ifndef BATON_COMMAND_API_EVENT_STREAM_H
+#define BATON_COMMAND_API_EVENT_STREAM_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum { EVENT_STREAM_LINE_MAX = 65536, EVENT_STREAM_WORD_MAX = 256 };
+
+/* An event of the service has one line of data; of several the last one counts. */
+struct event_stream {
+    char line[EVENT_STREAM_LINE_MAX + 1];
+    size_t len;
+    char kind[EVENT_STREAM_WORD_MAX + 1];
+    char id[EVENT_STREAM_WORD_MAX + 1]; /* of the event that is being read; "": it has none */
+    char *data;                         /* NULL: none yet */
+    /* False ends the reading. */
+    bool (*take)(void *context, const char *kind, const char *id, const char *data);
+    void *context;
+};
+
+/* False: `take` wants no more, or a line is too long for what the service sends. */
+bool event_stream_feed(struct event_stream *stream, const char *bytes, size_t len);
+
+/* What was half read is dropped: another connection begins. */
+void event_stream_reset(struct event_stream *stream);
+
+#endif

@@ -1,0 +1,167 @@
+/* baton acquire: a lock for a shell script. The token goes to standard output, and nothing else. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
+#include "command/api/request.h"
+#include "command/cmd/command.h"
+
+struct wanted {
+    uint64_t ttl_ms;
+    uint64_t estimate_ms;
+    uint64_t wait_ms;
+    const char *occurrence;
+    const char *metadata;
+    const char *key;
+};
+
+/* NULL: it was said what is wrong. */
+static json_t *body_of(struct ask *ask, const struct wanted *wanted)
+{
+    json_t *body = json_pack("{s:s, s:s*}", "holder", baton_holder(ask->client), "occurrence", wanted->occurrence);
+    if (body == NULL) {
+        command_complain("--holder and --occurrence are printable ASCII without blanks");
+        return NULL;
+    }
+    const struct {
+        const char *key;
+        uint64_t ms;
+    } durations[] = {
+        {"ttl_ms", wanted->ttl_ms}, {"estimated_duration_ms", wanted->estimate_ms}, {"wait_ms", wanted->wait_ms}};
+    for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
+        if (durations[i].ms != OPTION_ABSENT) {
+            json_object_set_new(body, durations[i].key, json_integer((json_int_t)durations[i].ms));
+        }
+    }
+    if (wanted->metadata != NULL) {
+        json_error_t error;
+        json_t *metadata = json_loads(wanted->metadata, JSON_REJECT_DUPLICATES, &error);
+        if (!json_is_object(metadata)) {
+            command_complain("--metadata wants a JSON object such as {\"pid\": 4711}%s%s", metadata == NULL ? ": " : "",
+                             metadata == NULL ? error.text : "");
+            json_decref(metadata);
+            json_decref(body);
+            return NULL;
+        }
+        json_object_set_new(body, "metadata", metadata);
+    }
+    return body;
+}
+
+/* One key for all attempts of this call, so that an answer that was lost on the way doesn't lose the lock. */
+static void key_draw(char key[33])
+{
+    uint64_t parts[2];
+    if (getrandom(parts, sizeof parts, 0) != sizeof parts) {
+        abort(); /* so few bytes always come, from Linux 3.17 on */
+    }
+    (void)snprintf(key, 33, "%016" PRIx64 "%016" PRIx64, parts[0], parts[1]);
+}
+
+/* Nobody got the token: the lock would be taken until its time is over, and no job would run. */
+static void give_back(struct ask *ask, const char *schedule, const char *token)
+{
+    char *path = ask_query(ask_query(ask_path("/locks/", schedule, ""), "token", token), "outcome", "abandoned");
+    (void)baton_call(ask->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, NULL,
+                     NULL);
+    free(path);
+}
+
+/* What was waited for may have been granted a while ago: this way its time counts from now. */
+static json_t *renew_after_wait(struct ask *ask, const char *schedule, json_t *lock)
+{
+    char *path = ask_path("/locks/", schedule, "/renew");
+    json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));
+    json_t *renewed =
+        ask_call(ask, &(struct baton_call){.method = "POST", .path = path, .body = body, .may_repeat = true});
+    json_decref(body);
+    free(path);
+    return renewed;
+}
+
+static void acquire(struct ask *ask, const char *schedule, const struct wanted *wanted, const json_t *body)
+{
+    char drawn[33];
+    key_draw(drawn);
+    bool waits = wanted->wait_ms != OPTION_ABSENT && wanted->wait_ms > 0;
+    char *path = ask_path("/locks/", schedule, "");
+    json_t *lock = ask_call(ask, &(struct baton_call){.method = "POST",
+                                                      .path = path,
+                                                      .body = body,
+                                                      .idempotency_key = wanted->key != NULL ? wanted->key : drawn,
+                                                      .wait_ms = waits ? wanted->wait_ms : 0,
+                                                      .may_repeat = true});
+    free(path);
+    const json_t *number = json_object_get(lock, "token");
+    if (lock != NULL && (!json_is_integer(number) || json_integer_value(number) <= 0)) {
+        command_complain("the answer has no token: check --endpoint");
+        ask_fail(ask, EXIT_UNAVAILABLE);
+    }
+    if (ask->code != 0) {
+        json_decref(lock);
+        return;
+    }
+    char token[24];
+    (void)snprintf(token, sizeof token, "%" JSON_INTEGER_FORMAT, json_integer_value(number));
+    if (waits) {
+        json_t *renewed = renew_after_wait(ask, schedule, lock);
+        json_decref(lock);
+        lock = renewed;
+    }
+    if (lock != NULL && ask->common.json) {
+        output_json(&ask->output, lock);
+    } else if (lock != NULL) {
+        (void)fprintf(ask->output.file, "%s\n", token);
+    }
+    bool is_told = output_flush(&ask->output) && lock != NULL;
+    if (!is_told && wanted->key == NULL) { /* with his key the caller is given this very lock again */
+        give_back(ask, schedule, token);
+    }
+    json_decref(lock);
+}
+
+int command_acquire(int argc, char **argv)
+{
+    struct ask ask;
+    struct wanted wanted = {.ttl_ms = OPTION_ABSENT, .estimate_ms = OPTION_ABSENT, .wait_ms = OPTION_ABSENT};
+    const struct option_entry options[] = {
+        {"ttl", 0, "DUR", "how long the lock lasts unless it is renewed", .duration_ms = &wanted.ttl_ms},
+        {"estimate", 0, "DUR", "how long the job is expected to run; the TTL has to be longer",
+         .duration_ms = &wanted.estimate_ms},
+        {"occurrence", 0, "TEXT",
+         "which firing this is, best its planned instant:\none that has succeeded is never granted again",
+         .text = &wanted.occurrence},
+        {"wait", 0, "DUR", "wait for the lock, at most so long", .duration_ms = &wanted.wait_ms},
+        {"metadata", 0, "JSON", "an object that is shown with the lock", .text = &wanted.metadata},
+        {"key", 0, "TEXT", "an idempotency key: with the same one the same lock is given again", .text = &wanted.key},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "acquire",
+        .arguments = "SCHEDULE",
+        .about = "Asks for the lock of SCHEDULE and prints its token, for renew, release and what the job writes to.\n"
+                 "Nothing ends the job when the lock ends: `baton run` does that.",
+        .example = "token=$(baton acquire nightly --ttl 10m) || exit\n"
+                   "/usr/local/bin/nightly-job\n"
+                   "baton release nightly \"$token\"",
+        .options = options,
+        .common = &ask.common,
+        .least = 1,
+        .most = 1,
+    };
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    json_t *body = body_of(&ask, &wanted);
+    if (body == NULL) {
+        ask_fail(&ask, EXIT_USAGE);
+    } else {
+        acquire(&ask, arguments.list[0], &wanted, body);
+    }
+    json_decref(body);
+    return ask_close(&ask);
+}

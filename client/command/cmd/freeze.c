@@ -1,0 +1,103 @@
+/* baton freeze, unfreeze and freezes: no new locks for a while. */
+#include <stdlib.h>
+
+#include "command/api/actor.h"
+#include "command/api/request.h"
+#include "command/cmd/command.h"
+
+static const struct show_field record_fields[] = {
+    {"scope", "scope", SHOW_TEXT, false},
+    {"reason", "reason", SHOW_TEXT, false},
+    {"by", "actor", SHOW_TEXT, false},
+    {"left", "remaining_ms", SHOW_TIME, false},
+    {"until", "expires_at", SHOW_INSTANT, false},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+static const struct show_field list_fields[] = {
+    {"SCOPE", "scope", SHOW_TEXT, true},          {"LEFT", "remaining_ms", SHOW_TIME, false},
+    {"UNTIL", "expires_at", SHOW_INSTANT, false}, {"BY", "actor", SHOW_TEXT, true},
+    {"REASON", "reason", SHOW_TEXT, true},        {NULL, NULL, SHOW_TEXT, false},
+};
+
+struct freeze {
+    const char *reason;
+    const char *actor;
+    uint64_t ttl_ms;
+};
+
+static void freeze(struct ask *ask, const char *scope, const struct freeze *freeze)
+{
+    char user[ACTOR_BYTES];
+    actor_default(user);
+    json_t *body = json_pack("{s:s, s:s, s:I}", "actor", freeze->actor != NULL ? freeze->actor : user, "reason",
+                             freeze->reason, "ttl_ms", (json_int_t)freeze->ttl_ms);
+    if (body == NULL) {
+        command_complain("--actor and --reason are UTF-8");
+        ask_fail(ask, EXIT_USAGE);
+        return;
+    }
+    ask_record(ask, "PUT", ask_path("/freezes/", scope, ""), body, record_fields);
+    json_decref(body);
+}
+
+int command_freeze(int argc, char **argv)
+{
+    struct ask ask;
+    struct freeze wanted = {.ttl_ms = OPTION_ABSENT};
+    const struct option_entry options[] = {
+        {"for", 0, "DUR", "how long, at most 365d; required", .duration_ms = &wanted.ttl_ms},
+        REASON_OPTION(&wanted.reason),
+        ACTOR_OPTION(&wanted.actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "freeze",
+        .arguments = "SCOPE",
+        .about = "No lock in SCOPE is granted for a while; those that are held stay, and may be renewed.\n"
+                 "SCOPE is '*' for all, a schedule, or the beginning of schedules and then *; quote it for the shell.",
+        .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
+        .options = options,
+        .common = &ask.common,
+        .least = 1,
+        .most = 1};
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    if (wanted.ttl_ms == OPTION_ABSENT) {
+        command_complain("say how long: --for 2h (see baton freeze --help)");
+        ask_fail(&ask, EXIT_USAGE);
+    } else if (!reason_check(wanted.reason, usage.name)) {
+        ask_fail(&ask, EXIT_USAGE);
+    } else {
+        freeze(&ask, arguments.list[0], &wanted);
+    }
+    return ask_close(&ask);
+}
+
+int command_unfreeze(int argc, char **argv)
+{
+    return ask_named(
+        argc, argv,
+        &(struct named){.name = "unfreeze",
+                        .argument = "SCOPE",
+                        .about = "Lifts the freeze with exactly this SCOPE. Others that cover the same schedules stay.",
+                        .example = "baton unfreeze 'nightly-*'",
+                        .method = "DELETE",
+                        .path = "/freezes/",
+                        .what = "freeze"});
+}
+
+int command_freezes(int argc, char **argv)
+{
+    return ask_listed(argc, argv,
+                      &(struct listed){.name = "freezes",
+                                       .about = "The freezes in force, all or those whose scopes begin with PREFIX.",
+                                       .example = "baton freezes",
+                                       .path = "/freezes",
+                                       .key = "freezes",
+                                       .fields = list_fields,
+                                       .none = "nothing is frozen"});
+}

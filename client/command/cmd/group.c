@@ -1,0 +1,100 @@
+/* baton group: how many locks of several schedules may be held at once. */
+#include <stdlib.h>
+
+#include "command/api/request.h"
+#include "command/cmd/command.h"
+
+static const struct show_field record_fields[] = {
+    {"group", "name", SHOW_TEXT, false},  {"slots", "slots", SHOW_NUMBER, false},
+    {"held", "held", SHOW_NUMBER, false}, {"schedules", "schedules", SHOW_NUMBER, false},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+static const struct show_field list_fields[] = {
+    {"GROUP", "name", SHOW_TEXT, true},   {"SLOTS", "slots", SHOW_NUMBER, false},
+    {"HELD", "held", SHOW_NUMBER, false}, {"SCHEDULES", "schedules", SHOW_NUMBER, false},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+static int group_set(int argc, char **argv)
+{
+    struct ask ask;
+    uint64_t slots = OPTION_ABSENT;
+    const struct option_entry options[] = {
+        {"slots", 0, "N", "how many locks may be held at once; 0 stops all new ones", .number = &slots},
+        {0},
+    };
+    const struct usage usage = {.name = "group set",
+                                .arguments = "NAME",
+                                .about = "Makes a group, or gives it other slots.\n"
+                                         "Schedules join it with baton schedule set --group NAME.",
+                                .example = "baton group set database --slots 2",
+                                .options = options,
+                                .common = &ask.common,
+                                .least = 1,
+                                .most = 1};
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    if (slots == OPTION_ABSENT) {
+        command_complain("say how many locks may be held at once: --slots N (see baton group set --help)");
+        ask_fail(&ask, EXIT_USAGE);
+        return ask_close(&ask);
+    }
+    json_t *body = json_pack("{s:I}", "slots", (json_int_t)slots);
+    ask_record(&ask, "PUT", ask_path("/groups/", arguments.list[0], ""), body, record_fields);
+    json_decref(body);
+    return ask_close(&ask);
+}
+
+static int group_get(int argc, char **argv)
+{
+    return ask_named(
+        argc, argv,
+        &(struct named){.name = "group get",
+                        .argument = "NAME",
+                        .about = "The slots of a group, how many are taken, and how many schedules name it.",
+                        .example = "baton group get database",
+                        .method = "GET",
+                        .path = "/groups/",
+                        .what = "group",
+                        .fields = record_fields});
+}
+
+static int group_rm(int argc, char **argv)
+{
+    return ask_named(argc, argv,
+                     &(struct named){.name = "group rm",
+                                     .argument = "NAME",
+                                     .about = "Removes a group that no schedule names and no lock needs.",
+                                     .example = "baton group rm database",
+                                     .method = "DELETE",
+                                     .path = "/groups/",
+                                     .what = "group"});
+}
+
+static int group_list(int argc, char **argv)
+{
+    return ask_listed(argc, argv,
+                      &(struct listed){.name = "group list",
+                                       .about = "The groups, all or those that begin with PREFIX.",
+                                       .example = "baton group list",
+                                       .path = "/groups",
+                                       .key = "groups",
+                                       .fields = list_fields,
+                                       .none = "there are no groups"});
+}
+
+int command_group(int argc, char **argv)
+{
+    static const struct command commands[] = {
+        {"set", "make one, or give it other slots", group_set},
+        {"get", "show one", group_get},
+        {"list", "show all", group_list},
+        {"rm", "remove one", group_rm},
+        {NULL, NULL, NULL},
+    };
+    return command_dispatch("baton group", commands, argc, argv);
+}

@@ -1,0 +1,184 @@
+/* baton show, list and runs: who holds what, and what ran. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "command/api/request.h"
+#include "command/cmd/command.h"
+#include "command/format/phrase.h"
+
+/* ---- show ---- */
+
+static void line(struct table *table, enum table_colour colour, const char *title, const char *text)
+{
+    table_cell(table, TABLE_FAINT, title);
+    table_cell(table, colour, text);
+}
+
+static void holders_print(struct ask *ask, struct table *table, const json_t *holders)
+{
+    static const struct part parts[] = {
+        {"", "holder", SHOW_TEXT, ""},
+        {"token ", "token", SHOW_NUMBER, ""},
+        {"", "remaining_ms", SHOW_TIME, " left"},
+        {"since ", "acquired_at", SHOW_INSTANT, ""},
+        {"occurrence ", "occurrence", SHOW_TEXT, ""},
+        {"attempt ", "attempt", SHOW_NUMBER, ""},
+        {"being revoked: ", "revoking", SHOW_FLAG, ""},
+        {NULL, NULL, SHOW_TEXT, NULL},
+    };
+    size_t i;
+    const json_t *holder;
+    json_array_foreach(holders, i, holder)
+    {
+        char text[2048];
+        phrase(&ask->output, parts, holder, text, sizeof text);
+        line(table, TABLE_PLAIN, "holder", text);
+    }
+}
+
+static void last_run_print(struct ask *ask, struct table *table, const json_t *run)
+{
+    static const struct part parts[] = {
+        {"", "outcome", SHOW_OUTCOME, ""},
+        {"then reported as ", "late_outcome", SHOW_OUTCOME, ""},
+        {"", "holder", SHOW_TEXT, ""},
+        {"token ", "token", SHOW_NUMBER, ""},
+        {"began ", "acquired_at", SHOW_INSTANT, ""},
+        {"took ", "duration_ms", SHOW_TIME, ""},
+        {"occurrence ", "occurrence", SHOW_TEXT, ""},
+        {"revoked by ", "actor", SHOW_TEXT, ""},
+        {"because: ", "reason", SHOW_TEXT, ""},
+        {NULL, NULL, SHOW_TEXT, NULL},
+    };
+    static const struct show_field outcome = {"", "outcome", SHOW_OUTCOME, false};
+    char text[2048];
+    enum table_colour colour = show_value(&ask->output, &outcome, run, text, sizeof text);
+    phrase(&ask->output, parts, run, text, sizeof text);
+    line(table, colour, "last run", text);
+}
+
+static void status_print(struct ask *ask, const json_t *status)
+{
+    static const struct table_column columns[2];
+    struct table *table = table_open(&ask->output, columns, 2);
+    bool held = json_is_true(json_object_get(status, "held"));
+    bool frozen = json_is_true(json_object_get(status, "frozen"));
+    char waiting[32];
+    (void)snprintf(waiting, sizeof waiting, "%" JSON_INTEGER_FORMAT,
+                   json_integer_value(json_object_get(status, "waiting")));
+    line(table, TABLE_PLAIN, "schedule", json_string_value(json_object_get(status, "schedule_id")));
+    line(table, held ? TABLE_NOTABLE : TABLE_GOOD, "lock", held ? "held" : "free");
+    line(table, frozen ? TABLE_BAD : TABLE_PLAIN, "frozen", frozen ? "yes" : "no");
+    line(table, TABLE_PLAIN, "waiting", waiting);
+    holders_print(ask, table, json_object_get(status, "holders"));
+    last_run_print(ask, table, json_object_get(status, "last_run"));
+    table_close(table);
+}
+
+int command_show(int argc, char **argv)
+{
+    struct ask ask;
+    const struct usage usage = {.name = "show",
+                                .arguments = "SCHEDULE",
+                                .about = "Who holds a lock, who waits for it, and what ran last.",
+                                .example = "baton show nightly",
+                                .common = &ask.common,
+                                .least = 1,
+                                .most = 1};
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    char *path = ask_path("/locks/", arguments.list[0], "");
+    json_t *status = ask_call(&ask, &(struct baton_call){.method = "GET", .path = path, .may_repeat = true});
+    free(path);
+    if (status != NULL && ask.common.json) {
+        output_json(&ask.output, status);
+    } else if (status != NULL) {
+        status_print(&ask, status);
+    }
+    json_decref(status);
+    return ask_close(&ask);
+}
+
+/* ---- list ---- */
+
+static const struct show_field lock_fields[] = {
+    {"SCHEDULE", "schedule_id", SHOW_TEXT, true},  {"HOLDER", "holder", SHOW_TEXT, true},
+    {"TOKEN", "token", SHOW_NUMBER, false},        {"LEFT", "remaining_ms", SHOW_TIME, false},
+    {"SINCE", "acquired_at", SHOW_INSTANT, false}, {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
+    {"REVOKING", "revoking", SHOW_FLAG, false},    {NULL, NULL, SHOW_TEXT, false},
+};
+
+int command_list(int argc, char **argv)
+{
+    struct ask ask;
+    const char *holder = NULL;
+    const struct option_entry options[] = {
+        {"held-by", 0, "NAME", "only the locks of this holder", .text = &holder},
+        {0},
+    };
+    const struct usage usage = {.name = "list",
+                                .arguments = "[PREFIX]",
+                                .about =
+                                    "The locks that are held, of all schedules or of those that begin with PREFIX.",
+                                .example = "baton list nightly-",
+                                .options = options,
+                                .common = &ask.common,
+                                .most = 1};
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    char *path = ask_query(ask_query(ask_path("/locks", "", ""), "prefix", arguments.list[0]), "holder", holder);
+    ask_list(&ask, path, "locks", lock_fields, "no lock is held");
+    return ask_close(&ask);
+}
+
+/* ---- runs ---- */
+
+static const struct show_field run_fields[] = {
+    {"TOKEN", "token", SHOW_NUMBER, false},
+    {"HOLDER", "holder", SHOW_TEXT, true},
+    {"OUTCOME", "outcome", SHOW_OUTCOME, false},
+    {"STARTED", "acquired_at", SHOW_INSTANT, false},
+    {"TOOK", "duration_ms", SHOW_TIME, false},
+    {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
+    {"ATTEMPT", "attempt", SHOW_NUMBER, false},
+    {"REPORTED", "late_outcome", SHOW_OUTCOME, false},
+    {"BY", "actor", SHOW_TEXT, true},
+    {"REASON", "reason", SHOW_TEXT, true},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+int command_runs(int argc, char **argv)
+{
+    struct ask ask;
+    uint64_t limit = OPTION_ABSENT;
+    const struct option_entry options[] = {
+        {"limit", 'n', "N", "only the newest N", .number = &limit},
+        {0},
+    };
+    const struct usage usage = {.name = "runs",
+                                .arguments = "SCHEDULE",
+                                .about = "The last runs of a schedule, the newest first. The service keeps 16.",
+                                .example = "baton runs nightly -n 5",
+                                .options = options,
+                                .common = &ask.common,
+                                .least = 1,
+                                .most = 1};
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    char number[32];
+    (void)snprintf(number, sizeof number, "%" PRIu64, limit);
+    char *path = ask_path("/schedules/", arguments.list[0], "/runs");
+    path = ask_query(path, "limit", limit != OPTION_ABSENT ? number : NULL);
+    ask_list(&ask, path, "runs", run_fields, "nothing has run");
+    return ask_close(&ask);
+}

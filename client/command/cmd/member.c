@@ -1,0 +1,27 @@
+/* baton member: the nodes that the cluster counts on. */
+#include "command/api/request.h"
+#include "command/cmd/command.h"
+
+static int member_rm(int argc, char **argv)
+{
+    return ask_named(
+        argc, argv,
+        &(struct named){.name = "member rm",
+                        .argument = "NODE",
+                        .about =
+                            "Removes a node for good, whether it runs or not; if it leads, another one does first.\n"
+                            "Refused where too few would be left. baton cluster shows when it has left.",
+                        .example = "baton member rm n4",
+                        .method = "DELETE",
+                        .path = "/cluster/members/",
+                        .what = "member"});
+}
+
+int command_member(int argc, char **argv)
+{
+    static const struct command commands[] = {
+        {"rm", "remove one for good", member_rm},
+        {NULL, NULL, NULL},
+    };
+    return command_dispatch("baton member", commands, argc, argv);
+}

@@ -1,0 +1,261 @@
+/* baton token: secrets for clients of a `batond` with --tokens. Asks no service: whoever may change the file makes tokens. */
+#include <errno.h>
+#include <fcntl.h>
+#include <gnutls/crypto.h>
+#include <gnutls/gnutls.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "command/cmd/command.h"
+#include "command/format/output.h"
+#include "common/options.h"
+
+enum {
+    SECRET_BYTES = 32,
+    DIGEST_BYTES = 32,
+    NAME_BYTES = 256,
+    PREFIXES_MOST = 16, /* of one token */
+    LINE_BYTES = 8192,  /* room for as many of the longest, and all the rest */
+    TOKENS_MOST = 1000, /* in one file */
+    FILE_BYTES = 1024 * 1024,
+};
+
+struct wish {
+    const char *name;
+    const char *role;
+    const char *prefixes;
+    const char *holder;
+    const char *file;
+};
+
+/* ---- what the service takes ---- */
+
+static bool is_name_byte(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           (c != 0 && strchr("._:@~-", c) != NULL);
+}
+
+/* 0 to NAME_BYTES of a name's bytes, of which the first is a letter or a digit. */
+static bool is_name_begin(const char *text, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (!is_name_byte(text[i]) || (i == 0 && strchr("._:@~-", text[0]) != NULL)) {
+            return false;
+        }
+    }
+    return len <= NAME_BYTES;
+}
+
+static bool are_prefixes(const char *text)
+{
+    int n = 0;
+    for (const char *at = text; n <= PREFIXES_MOST; at++) {
+        size_t len = strcspn(at, ",");
+        if (len == 0 || at[len - 1] != '*' || !is_name_begin(at, len - 1)) {
+            return false;
+        }
+        n++;
+        at += len;
+        if (*at == 0) {
+            return n <= PREFIXES_MOST;
+        }
+    }
+    return false;
+}
+
+static bool is_holder(const char *text)
+{
+    size_t len = strlen(text);
+    for (size_t i = 0; i < len; i++) {
+        if (text[i] <= ' ' || text[i] > '~') {
+            return false;
+        }
+    }
+    return len <= NAME_BYTES;
+}
+
+/* NULL, or what is wrong. */
+static const char *wish_complaint(const struct wish *wish)
+{
+    bool is_lock = strcmp(wish->role, "lock") == 0;
+    bool is_admin = strcmp(wish->role, "admin") == 0;
+    if (wish->name[0] == 0 || !is_name_begin(wish->name, strlen(wish->name))) {
+        return "NAME is 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - and begins with a letter or digit";
+    }
+    if (!is_lock && !is_admin && strcmp(wish->role, "read") != 0) {
+        return "--role is one of read, lock, admin";
+    }
+    if (!are_prefixes(wish->prefixes)) {
+        return "--prefixes are up to 16 beginnings of schedule ids with a * behind each, as in web.*,cache.*";
+    }
+    if (is_admin && strcmp(wish->prefixes, "*") != 0) {
+        return "an admin may do everything: leave --prefixes out";
+    }
+    if (wish->holder != NULL && !is_lock) {
+        return "--holder goes with --role lock only";
+    }
+    return wish->holder == NULL || is_holder(wish->holder) ? NULL : "--holder is printable ASCII without spaces";
+}
+
+/* ---- the secret and its line ---- */
+
+/* malloc'd by GnuTLS. NULL: there is no chance to be had. */
+static char *secret_draw(void)
+{
+    uint8_t bytes[SECRET_BYTES];
+    const gnutls_datum_t random = {bytes, sizeof bytes};
+    gnutls_datum_t text = {NULL, 0};
+    bool is_drawn = gnutls_rnd(GNUTLS_RND_KEY, bytes, sizeof bytes) == 0 && gnutls_base64_encode2(&random, &text) == 0;
+    explicit_bzero(bytes, sizeof bytes);
+    return is_drawn ? (char *)text.data : NULL;
+}
+
+static bool line_render(const struct wish *wish, const char *secret, char line[LINE_BYTES])
+{
+    uint8_t digest[DIGEST_BYTES];
+    char hex[2 * DIGEST_BYTES + 1];
+    if (gnutls_hash_fast(GNUTLS_DIG_SHA256, secret, strlen(secret), digest) != 0) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof digest; i++) {
+        (void)snprintf(hex + 2 * i, 3, "%02x", digest[i]);
+    }
+    int len = snprintf(line, LINE_BYTES, "%s %s %s %s%s%s\n", wish->name, wish->role, wish->prefixes,
+                       wish->holder == NULL ? "" : wish->holder, wish->holder == NULL ? "" : " ", hex);
+    return len > 0 && len < LINE_BYTES;
+}
+
+/* All of the file, with a zero behind it; to be freed. NULL: `why` says so. */
+static char *file_read(int file, const char **why)
+{
+    struct stat about;
+    *why = NULL;
+    if (fstat(file, &about) != 0 || about.st_size > FILE_BYTES) {
+        *why = "it is larger than a file of tokens may be";
+        return NULL;
+    }
+    char *text = calloc(1, (size_t)about.st_size + 1);
+    if (text == NULL || pread(file, text, (size_t)about.st_size, 0) != about.st_size) {
+        *why = text == NULL ? strerror(ENOMEM) : "it can't be read";
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+/* What would make the service refuse the whole file; NULL: nothing. */
+static const char *file_complaint(const char *text, const char *name)
+{
+    int n = 0;
+    for (const char *line = text; *line != 0; line += strcspn(line, "\n"), line += *line == '\n') {
+        line += strspn(line, " \t");
+        size_t len = strcspn(line, " \t\r\n");
+        n += len > 0 && line[0] != '#';
+        if (len == strlen(name) && memcmp(line, name, len) == 0) {
+            return "it has a token of that name: choose another one, and remove the old line when nobody needs it";
+        }
+    }
+    return n >= TOKENS_MOST ? "it has 1000 tokens, which is all that a service takes" : NULL;
+}
+
+/* Nobody else's line comes between the look and the write: all who make tokens wait for each other. */
+static bool file_add(int file, const char *name, const char *line, const char **why)
+{
+    char *text = flock(file, LOCK_EX) == 0 ? file_read(file, why) : NULL;
+    if (text == NULL) {
+        return false;
+    }
+    *why = file_complaint(text, name);
+    size_t len = strlen(text);
+    bool is_open = len > 0 && text[len - 1] != '\n'; /* somebody's editor left the last line without an end */
+    free(text);
+    char added[LINE_BYTES + 1];
+    int wanted = snprintf(added, sizeof added, "%s%s", is_open ? "\n" : "", line);
+    return *why == NULL && write(file, added, (size_t)wanted) == wanted && fsync(file) == 0;
+}
+
+static bool line_append(const struct wish *wish, const char *line)
+{
+    const char *why = NULL;
+    int file = open(wish->file, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0640);
+    bool is_written = file >= 0 && file_add(file, wish->name, line, &why);
+    if (!is_written) {
+        command_complain("can't add to %s: %s", wish->file, why != NULL ? why : strerror(errno));
+    }
+    if (file >= 0) {
+        (void)close(file);
+    }
+    return is_written;
+}
+
+static int token_make(const struct wish *wish)
+{
+    struct output output;
+    char line[LINE_BYTES];
+    char *secret = secret_draw();
+    if (secret == NULL || !line_render(wish, secret, line)) {
+        gnutls_free(secret);
+        command_complain("no secret can be made: GnuTLS fails");
+        return EXIT_OUTPUT;
+    }
+    output_init(&output, stdout);
+    if (wish->file == NULL) {
+        (void)fprintf(output.file, "secret\t%s\nline\t%s", secret, line);
+    } else if (line_append(wish, line)) {
+        (void)fprintf(output.file, "%s\n", secret);
+    } else {
+        output.error = EIO; /* it was said */
+    }
+    gnutls_free(secret);
+    bool is_told = output.error == 0 && output_finish(&output);
+    return is_told ? EXIT_DONE : EXIT_OUTPUT;
+}
+
+static int token_new(int argc, char **argv)
+{
+    struct wish wish = {.role = "lock", .prefixes = "*"};
+    const struct option_entry options[] = {
+        {"role", 0, "ROLE", "read, lock or admin (default: lock)", .text = &wish.role},
+        {"prefixes", 0, "LIST", "beginnings of schedule ids, as in web.*,cache.* (default: *)", .text = &wish.prefixes},
+        {"holder", 0, "NAME", "only for locks of this holder", .text = &wish.holder},
+        {"file", 0, "FILE", "append the line to FILE, and print the secret alone", .text = &wish.file},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "token new",
+        .arguments = "NAME",
+        .about = "Makes a secret for a client, and the line for the file that batond has by --tokens. The secret is "
+                 "printed once\n"
+                 "and kept nowhere. The line counts when each batond has got its file and a SIGHUP.",
+        .example = "baton token new web-1 --prefixes 'web.*' --holder web-1 --file /etc/baton/tokens >web-1.secret",
+        .exits = "74   FILE, or the output, can't be written",
+        .options = options,
+        .least = 1,
+        .most = 1};
+    struct arguments arguments;
+    int code = options_parse(&usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    wish.name = arguments.list[0];
+    const char *wrong = wish_complaint(&wish);
+    if (wrong != NULL) {
+        command_complain("%s", wrong);
+        return EXIT_USAGE;
+    }
+    return token_make(&wish);
+}
+
+int command_token(int argc, char **argv)
+{
+    static const struct command commands[] = {
+        {"new", "make one: a secret, and its line for the file of --tokens", token_new},
+        {NULL, NULL, NULL},
+    };
+    return command_dispatch("baton token", commands, argc, argv);
+}

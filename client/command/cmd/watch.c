@@ -1,0 +1,188 @@
+/* baton watch: what happens, a line for each event, through broken connections and other nodes. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "command/api/event_stream.h"
+#include "command/api/request.h"
+#include "command/cmd/command.h"
+#include "command/format/event_line.h"
+
+struct watch {
+    struct ask *ask;
+    const char *only; /* kinds, comma-separated; NULL: all */
+    struct event_stream stream;
+    char header[EVENT_STREAM_WORD_MAX + 32]; /* "Last-Event-ID: …", or "" */
+    bool is_connected;                       /* something came since the last attempt began */
+    bool has_lost;                           /* it was said that the connection is gone */
+    bool is_over;                            /* nobody reads, or what comes is no stream of events */
+};
+
+static bool is_wanted(const char *list, const char *kind)
+{
+    size_t len = strlen(kind);
+    for (const char *at = list; at != NULL && len > 0; at = strchr(at, ',') != NULL ? strchr(at, ',') + 1 : NULL) {
+        if (strncmp(at, kind, len) == 0 && (at[len] == 0 || at[len] == ',')) {
+            return true;
+        }
+    }
+    return list == NULL;
+}
+
+/* From now on a new connection begins behind this event. False: no id can look so, and in a header it would do harm. */
+static bool go_on_behind(struct watch *watch, const char *id)
+{
+    for (const char *at = id; *at != 0; at++) {
+        if (*at <= ' ' || *at > '~') {
+            return false;
+        }
+    }
+    int len = snprintf(watch->header, sizeof watch->header, "Last-Event-ID: %s", id);
+    return (size_t)len < sizeof watch->header;
+}
+
+static void print_event(struct watch *watch, const char *kind, const char *id, const json_t *data)
+{
+    const struct output *output = &watch->ask->output;
+    if (watch->ask->common.json) {
+        json_t *event = json_pack("{s:s?, s:s, s:O}", "id", id[0] != 0 ? id : NULL, "event", kind, "data", data);
+        if (event != NULL) {
+            output_json(output, event);
+        }
+        json_decref(event);
+    } else {
+        event_line_print(output, kind, data);
+    }
+}
+
+static bool take_event(void *context, const char *kind, const char *id, const char *text)
+{
+    struct watch *watch = context;
+    if (id[0] != 0 && !go_on_behind(watch, id)) {
+        return false;
+    }
+    if (!is_wanted(watch->only, kind)) {
+        return true;
+    }
+    json_t *data = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+    if (json_is_object(data)) {
+        print_event(watch, kind, id, data);
+    }
+    json_decref(data);
+    watch->is_over = !output_flush(&watch->ask->output);
+    return !watch->is_over;
+}
+
+static bool take_bytes(void *context, const char *bytes, size_t len)
+{
+    struct watch *watch = context;
+    if (watch->has_lost) {
+        command_complain("connected again%s", watch->header[0] != 0 ? "" : ": what happened meanwhile isn't shown");
+        watch->has_lost = false;
+    }
+    watch->is_connected = true;
+    if (!event_stream_feed(&watch->stream, bytes, len) && !watch->is_over) {
+        command_complain("what answered isn't baton: check --endpoint");
+        ask_fail(watch->ask, EXIT_UNAVAILABLE);
+        watch->is_over = true;
+    }
+    /* Comments come when nothing happens, too: so `| head` doesn't stay until the next event. */
+    watch->is_over |= !output_is_read(&watch->ask->output);
+    return !watch->is_over;
+}
+
+/* One connection. False: there is to be no other. */
+static bool follow(struct watch *watch, const char *path, bool was_connected)
+{
+    struct baton_result result;
+    const char *headers[] = {watch->header[0] != 0 ? watch->header : NULL, NULL};
+    watch->is_connected = false;
+    event_stream_reset(&watch->stream);
+    enum baton_status status = baton_call_stream(watch->ask->client, path, headers, take_bytes, watch, &result);
+    if (watch->is_over) {
+        return false;
+    }
+    if (status != BATON_OK && (status != BATON_UNAVAILABLE || !(was_connected || watch->is_connected))) {
+        ask_complain(watch->ask, &result, NULL);
+        return false;
+    }
+    if (!watch->has_lost) {
+        command_complain("the connection is lost, trying again: %s",
+                         status == BATON_OK ? "the node ended it" : result.text);
+        watch->has_lost = true;
+    }
+    return true;
+}
+
+/* Frees `path`. An answer that ends at once shouldn't be asked for again at once. */
+static void follow_all(struct watch *watch, char *path)
+{
+    enum { PAUSE_FIRST_MS = 100, PAUSE_MOST_MS = 2000 };
+    unsigned pause_ms = PAUSE_FIRST_MS;
+    bool was_connected = false;
+    while (follow(watch, path, was_connected)) {
+        was_connected = true;
+        pause_ms = watch->is_connected ? PAUSE_FIRST_MS : pause_ms * 2;
+        pause_ms = pause_ms > PAUSE_MOST_MS ? PAUSE_MOST_MS : pause_ms;
+        (void)nanosleep(&(struct timespec){.tv_sec = pause_ms / 1000, .tv_nsec = pause_ms % 1000 * 1000000}, NULL);
+    }
+    free(path);
+}
+
+static char *watch_path(const char *prefix, const char *schedule, bool renewals)
+{
+    char *path = ask_query(ask_query(ask_path("/events", "", ""), "prefix", prefix), "schedule", schedule);
+    return ask_query(path, "renewals", renewals ? "true" : NULL);
+}
+
+int command_watch(int argc, char **argv)
+{
+    struct ask ask;
+    const char *schedule = NULL;
+    const char *since = NULL;
+    const char *only = NULL;
+    bool renewals = false;
+    const struct option_entry options[] = {
+        {"schedule", 0, "NAME", "only this schedule", .text = &schedule},
+        {"only", 0, "KIND,KIND",
+         "only granted, renewed, released, expired, revoked, policy,\ngroup, freeze, member, refused, admin, leader or "
+         "reset",
+         .text = &only},
+        {"renewals", 0, NULL, "renewals, too", .flag = &renewals},
+        {"since", 0, "ID", "begin behind the event with this id, as --json shows them", .text = &since},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "watch",
+        .arguments = "[PREFIX]",
+        .about = "Prints what happens until it is interrupted, of all or of what begins with PREFIX.\n"
+                 "When the connection breaks, it goes on at another node without a gap.",
+        .example = "baton watch nightly- --only granted,expired",
+        .options = options,
+        .common = &ask.common,
+        .most = 1};
+    struct arguments arguments;
+    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    if (code != OPTIONS_GO_ON) {
+        return code;
+    }
+    struct watch *watch = calloc(1, sizeof *watch);
+    if (watch == NULL) {
+        abort();
+    }
+    *watch = (struct watch){.ask = &ask, .only = only, .stream = {.take = take_event, .context = watch}};
+    if (only != NULL && !event_kinds_check(only)) {
+        command_complain("--only wants kinds of events with commas between them (see baton watch --help)");
+        ask_fail(&ask, EXIT_USAGE);
+    } else if (since != NULL && !go_on_behind(watch, since)) {
+        command_complain("--since wants the id of an event, as baton watch --json prints it");
+        ask_fail(&ask, EXIT_USAGE);
+    } else {
+        follow_all(watch, watch_path(arguments.list[0], schedule, renewals));
+    }
+    event_stream_reset(&watch->stream);
+    free(watch);
+    return ask_close(&ask);
+}

@@ -1,0 +1,57 @@
+#include "command/format/explain.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "command/format/phrase.h"
+
+/* A sentence is the phrase of some fields of the problem between two texts. */
+struct sentence {
+    const char *code;
+    const char *field; /* only when the problem's `field` is this one; NULL: any */
+    const char *before;
+    const struct part *parts;
+    const char *after;
+};
+
+static const struct part nothing[] = {{NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part minimum[] = {{"", "minimum_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part maximum[] = {{"", "maximum_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part remaining[] = {{"", "remaining_ms", SHOW_TIME, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part freeze[] = {{"", "scope", SHOW_TEXT, " is frozen"},
+                                     {"by ", "actor", SHOW_TEXT, ""},
+                                     {"for another ", "remaining_ms", SHOW_TIME, ""},
+                                     {"because: ", "reason", SHOW_TEXT, ""},
+                                     {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part group[] = {{"", "group", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+
+static const struct sentence sentences[] = {
+    {"ttl_too_short", NULL, "the TTL must cover the estimate and its margin: give --ttl ", minimum, " or more"},
+    {"ttl_too_long", NULL, "the policy allows no such long TTL: give --ttl ", maximum, " or less"},
+    {"invalid_field", "ttl_ms",
+     "the schedule has no estimate to make a TTL of, or this one isn't allowed: give --ttl DUR", nothing, ", up to 7d"},
+    {"invalid_field", "outcome", "say how the job ended: --outcome succeeded, failed or abandoned", nothing, ""},
+    {"frozen", NULL, "", freeze, "; baton unfreeze lifts it"},
+    {"cooling_down", NULL, "the last run began too short a time ago: try again in ", remaining, ", or give --wait DUR"},
+    {"group_full", NULL, "other schedules have taken all slots of group ", group,
+     ": try again later, or give --wait DUR"},
+};
+
+void explain(const struct baton_result *result, const json_t *problem, char *text, size_t size)
+{
+    static const struct output plain;
+    const char *field = json_string_value(json_object_get(problem, "field"));
+    for (size_t i = 0; problem != NULL && i < sizeof sentences / sizeof sentences[0]; i++) {
+        const struct sentence *sentence = &sentences[i];
+        if (strcmp(sentence->code, result->code) != 0 ||
+            (sentence->field != NULL && (field == NULL || strcmp(sentence->field, field) != 0))) {
+            continue;
+        }
+        char middle[2048];
+        phrase(&plain, sentence->parts, problem, middle, sizeof middle);
+        (void)snprintf(text, size, "%s%s%s", sentence->before, middle, sentence->after);
+        return;
+    }
+    (void)snprintf(text, size, "%s%s", result->status == BATON_UNAVAILABLE ? "the lock service is unavailable: " : "",
+                   result->text);
+}

@@ -1,0 +1,136 @@
+#include "command/format/show.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "common/duration.h"
+
+enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
+
+void show_local(const char *instant, char *text, size_t size)
+{
+    struct tm utc = {0};
+    const char *rest = strptime(instant, "%Y-%m-%dT%H:%M:%S", &utc);
+    struct tm local;
+    time_t seconds = rest != NULL && (*rest == '.' || *rest == 'Z') ? timegm(&utc) : -1;
+    if (seconds < 0 || localtime_r(&seconds, &local) == NULL ||
+        strftime(text, size, "%Y-%m-%d %H:%M:%S", &local) == 0) {
+        (void)snprintf(text, size, "%s", instant);
+    }
+}
+
+static void duration_value(const json_t *value, bool exact, char *text, size_t size)
+{
+    if (json_is_integer(value) && json_integer_value(value) >= 0) {
+        uint64_t ms = (uint64_t)json_integer_value(value);
+        duration_format(exact ? ms : duration_coarse(ms), text, size);
+    }
+}
+
+static void words_value(const json_t *value, char *text, size_t size)
+{
+    size_t len = 0;
+    size_t i;
+    const json_t *word;
+    json_array_foreach(value, i, word)
+    {
+        if (len < size && json_is_string(word)) {
+            len += (size_t)snprintf(text + len, size - len, "%s%s", len > 0 ? " " : "", json_string_value(word));
+        }
+    }
+}
+
+static enum table_colour outcome_colour(const char *outcome)
+{
+    static const struct {
+        const char *outcome;
+        enum table_colour colour;
+    } colours[] = {{"succeeded", TABLE_GOOD},  {"failed", TABLE_BAD},     {"expired", TABLE_BAD},
+                   {"revoked", TABLE_NOTABLE}, {"ok", TABLE_GOOD},        {"degraded", TABLE_NOTABLE},
+                   {"unavailable", TABLE_BAD}, {"unreachable", TABLE_BAD}};
+    for (size_t i = 0; i < sizeof colours / sizeof colours[0]; i++) {
+        if (strcmp(outcome, colours[i].outcome) == 0) {
+            return colours[i].colour;
+        }
+    }
+    return TABLE_PLAIN;
+}
+
+enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
+                             char *text, size_t size)
+{
+    const json_t *value = json_object_get(object, field->key);
+    const char *string = json_string_value(value);
+    text[0] = 0;
+    switch (field->kind) {
+    case SHOW_OUTCOME:
+    case SHOW_TEXT:
+        (void)snprintf(text, size, "%s", string != NULL ? string : "");
+        return field->kind == SHOW_OUTCOME ? outcome_colour(text) : TABLE_PLAIN;
+    case SHOW_NUMBER:
+        if (json_is_integer(value)) {
+            (void)snprintf(text, size, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+        }
+        break;
+    case SHOW_DURATION:
+    case SHOW_TIME:
+        duration_value(value, field->kind == SHOW_DURATION, text, size);
+        break;
+    case SHOW_INSTANT:
+        if (string != NULL && output->is_terminal) {
+            show_local(string, text, size);
+        } else if (string != NULL) {
+            (void)snprintf(text, size, "%s", string);
+        }
+        break;
+    case SHOW_WORDS:
+        words_value(value, text, size);
+        break;
+    case SHOW_FLAG:
+        (void)snprintf(text, size, "%s", json_is_true(value) ? "yes" : "");
+        break;
+    case SHOW_YES:
+        (void)snprintf(text, size, "%s", json_is_true(value) ? "yes" : json_is_false(value) ? "no" : "");
+        break;
+    }
+    return TABLE_PLAIN;
+}
+
+struct table *show_table(const struct output *output, const struct show_field *fields, struct table_column *columns)
+{
+    int n = 0;
+    for (; fields[n].title != NULL; n++) {
+        bool right = fields[n].kind == SHOW_NUMBER || fields[n].kind == SHOW_DURATION || fields[n].kind == SHOW_TIME;
+        columns[n] =
+            (struct table_column){fields[n].title, right ? TABLE_RIGHT : TABLE_LEFT, .shrinks = fields[n].shrinks};
+    }
+    return table_open(output, columns, n);
+}
+
+void show_row(struct table *table, const struct output *output, const struct show_field *fields, const json_t *object)
+{
+    char text[VALUE_BYTES];
+    for (; fields->title != NULL; fields++) {
+        enum table_colour colour = show_value(output, fields, object, text, sizeof text);
+        table_cell(table, colour, text);
+    }
+}
+
+void show_record(const struct output *output, const struct show_field *fields, const json_t *object)
+{
+    static const struct table_column columns[2];
+    struct table *table = table_open(output, columns, 2);
+    char text[VALUE_BYTES];
+    for (; fields->title != NULL; fields++) {
+        if (json_object_get(object, fields->key) == NULL) {
+            continue;
+        }
+        enum table_colour colour = show_value(output, fields, object, text, sizeof text);
+        table_cell(table, TABLE_FAINT, fields->title);
+        table_cell(table, colour, text);
+    }
+    table_close(table);
+}

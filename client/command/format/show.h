@@ -1,0 +1,46 @@
+/* show: fields of the service's answers as cells of a table. A field that is missing, null or of another type is "-": what
+ * answers may be of another version, or not be baton at all. */
+#ifndef BATON_COMMAND_FORMAT_SHOW_H
+#define BATON_COMMAND_FORMAT_SHOW_H
+
+#include <jansson.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "command/format/table.h"
+
+/* One column a field; the kind says how it is written. */
+enum show_kind {
+    SHOW_TEXT,
+    SHOW_NUMBER,
+    SHOW_DURATION, /* exact: what somebody has set */
+    SHOW_TIME,     /* a duration that passed or remains: coarse */
+    SHOW_INSTANT,  /* RFC 3339 in UTC; on a terminal local time to the second */
+    SHOW_OUTCOME,  /* how a run ended, coloured */
+    SHOW_YES,      /* a boolean: "yes" and "no" */
+    SHOW_FLAG,     /* a boolean: "yes" and nothing */
+    SHOW_WORDS,    /* an array of texts, with blanks between them */
+};
+
+struct show_field {
+    const char *title; /* of the column, or of the line of a record */
+    const char *key;
+    enum show_kind kind;
+    bool shrinks;
+};
+
+/* A table of such fields, `fields` ended by a NULL title. */
+struct table *show_table(const struct output *output, const struct show_field *fields, struct table_column *columns);
+void show_row(struct table *table, const struct output *output, const struct show_field *fields, const json_t *object);
+
+/* One object, a line for each of the fields that it has: "title  value". */
+void show_record(const struct output *output, const struct show_field *fields, const json_t *object);
+
+/* One field as text, at most `size` bytes with the zero, not escaped; "" when there is none. */
+enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
+                             char *text, size_t size);
+
+/* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
+void show_local(const char *instant, char *text, size_t size);
+
+#endif

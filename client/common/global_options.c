@@ -1,0 +1,104 @@
+#include "common/global_options.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "command/cmd/command.h"
+
+void common_options(struct common *common, struct option_entry table[COMMON_OPTIONS])
+{
+    *common = (struct common){.timeout_ms = OPTION_ABSENT};
+    const struct option_entry entries[COMMON_OPTIONS] = {
+        {"endpoint", 0, "URL,URL", "where the service is, any node or several\n(default: http://127.0.0.1:7420)",
+         .text = &common->endpoints, .variable = "BATON_ENDPOINT"},
+        {"holder", 0, "NAME", "who asks, unique among the nodes (default: the host's name)", .text = &common->holder,
+         .variable = "BATON_HOLDER"},
+        {"token-file", 0, "FILE", "holds the secret that the service wants", .text = &common->token_file,
+         .variable = "BATON_TOKEN_FILE"},
+        {"ca-file", 0, "FILE", "who may vouch for https endpoints (default: as the system has it)",
+         .text = &common->ca_file, .variable = "BATON_CA_FILE"},
+        {"timeout", 0, "DUR", "for an answer, over all endpoints (default: 10s)", .duration_ms = &common->timeout_ms,
+         .variable = "BATON_TIMEOUT"},
+        {"json", 0, NULL, "print what the service answers, for programs", .flag = &common->json},
+        {"verbose", 'v', NULL, "say what is done, on standard error", .flag = &common->verbose},
+        {"log-level", 0, "LEVEL", "error, warning, info or debug (default: warning)", .text = &common->log_level_text,
+         .variable = "BATON_LOG_LEVEL"},
+    };
+    memcpy(table, entries, sizeof entries);
+}
+
+bool common_check(struct common *common)
+{
+    static const char *const names[] = {
+        [BATON_DEBUG] = "debug", [BATON_INFO] = "info", [BATON_WARNING] = "warning", [BATON_ERROR] = "error"};
+    common->log_level = BATON_WARNING;
+    const char *text = common->log_level_text;
+    for (int i = BATON_DEBUG; text != NULL && i <= BATON_ERROR; i++) {
+        if (strcasecmp(text, names[i]) == 0 || (i == BATON_WARNING && strcasecmp(text, "warn") == 0)) {
+            common->log_level = (enum baton_level)i;
+            text = NULL;
+        }
+    }
+    if (text != NULL) {
+        command_complain("the log level is error, warning, info or debug, not \"%.100s\"", text);
+        return false;
+    }
+    if (common->timeout_ms == 0) {
+        command_complain("--timeout 0 leaves no time for an answer: give a duration such as 10s");
+        return false;
+    }
+    common->timeout_ms = common->timeout_ms == OPTION_ABSENT ? 0 : common->timeout_ms;
+    if (common->verbose) {
+        common->log_level = BATON_DEBUG;
+    }
+    return true;
+}
+
+void common_log(void *context, enum baton_level level, const char *line)
+{
+    const struct common *common = context;
+    if (level >= common->log_level) {
+        command_complain("%s", line);
+    }
+}
+
+int common_open(const struct common *common, struct baton **client)
+{
+    struct baton_result result;
+    struct baton_options options = {
+        .endpoints = common->endpoints,
+        .holder = common->holder,
+        .token_file = common->token_file,
+        .ca_file = common->ca_file,
+        .timeout_ms = common->timeout_ms,
+        .log = common_log,
+        .log_context = (void *)common,
+    };
+    if (baton_open(&options, client, &result) == BATON_OK) {
+        return OPTIONS_GO_ON;
+    }
+    command_complain("%s", result.text);
+    return common_exit(&result);
+}
+
+int common_exit(const struct baton_result *result)
+{
+    if (result->http_status == 401 || result->http_status == 403) {
+        return EXIT_DENIED;
+    }
+    switch (result->status) {
+    case BATON_OK:
+        return EXIT_DONE;
+    case BATON_HELD:
+        return EXIT_REFUSED;
+    case BATON_REFUSED:
+        return strcmp(result->code, "lock_lost") == 0 ? EXIT_LOST
+               : result->http_status == 400           ? EXIT_USAGE
+                                                      : EXIT_REFUSED;
+    case BATON_INVALID:
+        return EXIT_USAGE;
+    case BATON_UNAVAILABLE:
+        break;
+    }
+    return EXIT_UNAVAILABLE;
+}

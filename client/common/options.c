@@ -1,0 +1,399 @@
+/* Reads argv from left to right: a long option, a bundle of letters, or an argument. Variables of the environment come
+ * afterwards, for what wasn't given, so that a broken variable can be overruled. */
+#include "common/options.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "command/cmd/command.h"
+#include "common/duration.h"
+#include "common/global_options.h"
+
+enum { TABLES = 2, GIVEN_MAX = 64 };
+
+struct parser {
+    const struct usage *usage;
+    struct option_entry common[COMMON_OPTIONS];
+    const struct option_entry *tables[TABLES]; /* the usage's own, then the common ones; either may be NULL */
+    uint64_t given[TABLES];                    /* a bit for each entry */
+    struct arguments *arguments;
+};
+
+/* An entry and where it stands. */
+struct place {
+    int table;
+    int index;
+};
+
+/* ---- values ---- */
+
+static bool number_parse(const char *text, uint64_t *number)
+{
+    uint64_t value = 0;
+    const char *at = text;
+    for (; *at >= '0' && *at <= '9'; at++) {
+        value = value * 10 + (uint64_t)(*at - '0');
+        if (value >> 53 != 0) {
+            return false;
+        }
+    }
+    if (*at != 0 || at == text) {
+        return false;
+    }
+    *number = value;
+    return true;
+}
+
+static bool flag_parse(const char *text, bool *flag)
+{
+    bool yes = strcmp(text, "1") == 0 || strcmp(text, "true") == 0;
+    if (!yes && strcmp(text, "0") != 0 && strcmp(text, "false") != 0) {
+        return false;
+    }
+    *flag = yes;
+    return true;
+}
+
+/* `from` is "--ttl" or "BATON_TTL". */
+static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
+{
+    const char *wanted = NULL;
+    if (entry->text != NULL) {
+        *entry->text = value;
+        wanted = value[0] == 0 ? "a value that isn't empty" : NULL;
+    } else if (entry->duration_ms != NULL) {
+        wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as 90s, 10m or 1h30m";
+    } else if (entry->number != NULL) {
+        wanted = number_parse(value, entry->number) ? NULL : "a whole number";
+    } else {
+        wanted = flag_parse(value, entry->flag) ? NULL : "1 or 0";
+    }
+    if (wanted != NULL) {
+        command_complain("%s wants %s, not \"%.200s\" (see baton %s --help)", from, wanted, value, usage->name);
+    }
+    return wanted == NULL;
+}
+
+/* ---- finding ---- */
+
+/* By name, of which `len` bytes count, or by letter. */
+static const struct option_entry *entry_find(const struct parser *parser, const char *name, size_t len, char letter,
+                                             struct place *place)
+{
+    for (int table = 0; table < TABLES; table++) {
+        const struct option_entry *entries = parser->tables[table];
+        for (int i = 0; entries != NULL && entries[i].name != NULL; i++) {
+            bool same = name == NULL ? entries[i].letter == letter
+                                     : strlen(entries[i].name) == len && memcmp(entries[i].name, name, len) == 0;
+            if (same) {
+                *place = (struct place){table, i};
+                return &entries[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+static void complain_unknown(const struct parser *parser, const char *option)
+{
+    const char *names[GIVEN_MAX * TABLES + 2];
+    int count = 0;
+    for (int table = 0; table < TABLES; table++) {
+        const struct option_entry *entry = parser->tables[table];
+        for (; entry != NULL && entry->name != NULL; entry++) {
+            names[count++] = entry->name;
+        }
+    }
+    names[count++] = "help";
+    names[count] = NULL;
+    char name[64];
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(option, "="), option);
+    const char *nearest = strncmp(name, "--", 2) == 0 ? options_nearest(name + 2, names) : NULL;
+    if (nearest != NULL) {
+        command_complain("there is no option %.200s: did you mean --%s? (see baton %s --help)", option, nearest,
+                         parser->usage->name);
+    } else {
+        command_complain("there is no option %.200s (see baton %s --help)", option, parser->usage->name);
+    }
+}
+
+/* ---- help ---- */
+
+static void print_indented(const char *text, const char *indentation)
+{
+    while (*text != 0) {
+        size_t len = strcspn(text, "\n");
+        printf("%s%.*s\n", indentation, (int)len, text);
+        text += len + (text[len] == '\n');
+    }
+}
+
+static void print_entries(const struct option_entry *entry)
+{
+    enum { COLUMN = 26 };
+    for (; entry != NULL && entry->name != NULL; entry++) {
+        char letter[8] = "    ";
+        if (entry->letter != 0) {
+            (void)snprintf(letter, sizeof letter, "-%c, ", entry->letter);
+        }
+        int len = printf("  %s--%s%s%s", letter, entry->name, entry->value != NULL ? " " : "",
+                         entry->value != NULL ? entry->value : "");
+        if (len > COLUMN - 2) {
+            len = 0;
+            putchar('\n');
+        }
+        for (const char *at = entry->help; *at != 0;) {
+            size_t line = strcspn(at, "\n");
+            printf("%*s%.*s", COLUMN - len, "", (int)line, at);
+            at += line + (at[line] == '\n');
+            len = 0;
+            if (*at != 0) {
+                putchar('\n');
+            }
+        }
+        if (entry->variable != NULL) {
+            printf(" [%s]", entry->variable);
+        }
+        putchar('\n');
+    }
+}
+
+/* The line of `lines` that begins with `code` (-1: with none), behind `after`; NULL: there is no other. */
+static const char *exit_line(const char *lines, int code, const char *after)
+{
+    const char *line = after == NULL ? lines : strchr(after, '\n');
+    for (; line != NULL && line[0] != 0; line = strchr(line, '\n')) {
+        line += line[0] == '\n';
+        bool has_code = line[0] >= '0' && line[0] <= '9';
+        if (code < 0 ? !has_code : has_code && strtol(line, NULL, 10) == code) {
+            return line;
+        }
+    }
+    return NULL;
+}
+
+/* By number; what the subcommand says of one wins over what is usual. */
+static void print_exits(const struct usage *usage)
+{
+    static const struct {
+        int code;
+        const char *text;
+        bool is_asking; /* only of those that ask the service */
+    } usual[] = {
+        {EXIT_DONE, "0    done", false},
+        {EXIT_REFUSED, "1    refused by the service: held by somebody else, frozen, not found, …", true},
+        {EXIT_USAGE, "64   wrong usage, or a value that isn't allowed", false},
+        {EXIT_OUTPUT, "74   a file, or standard output, can't be read or written", false},
+        {EXIT_DENIED, "77   denied: the token is missing, unknown or too weak", true},
+        {EXIT_UNAVAILABLE, "125  the service can't be reached, or gave no answer that decides", true},
+    };
+    const char *own = usage->exits != NULL ? usage->exits : "";
+    for (int code = -1; code <= 255; code++) {
+        const char *line = exit_line(own, code, NULL);
+        for (size_t i = 0; line == NULL && i < sizeof usual / sizeof usual[0]; i++) {
+            bool is_said = !usual[i].is_asking || (usage->common != NULL && !(usage->command_follows && code == 1));
+            line = usual[i].code == code && is_said ? usual[i].text : NULL;
+        }
+        for (; line != NULL; line = exit_line(own, code, line)) {
+            printf("  %.*s\n", (int)strcspn(line, "\n"), line);
+        }
+    }
+}
+
+static void print_help(const struct parser *parser)
+{
+    const struct usage *usage = parser->usage;
+    printf("usage: baton %s [options]%s%s\n\n%s\n\n", usage->name, usage->arguments[0] != 0 ? " " : "",
+           usage->arguments, usage->about);
+    if (usage->example != NULL) {
+        printf("example:\n");
+        print_indented(usage->example, "  ");
+        putchar('\n');
+    }
+    printf("options:\n");
+    print_entries(parser->tables[0]);
+    print_entries(parser->tables[1]);
+    printf("  -h, --help              show this\n\nexit codes:\n");
+    print_exits(usage);
+}
+
+/* ---- parsing ---- */
+
+/* What became of one element of argv. */
+enum step { STEP_NEXT, STEP_HELP, STEP_WRONG, STEP_REST };
+
+static bool entry_is_flag(const struct option_entry *entry)
+{
+    return entry->flag != NULL;
+}
+
+static enum step entry_take(struct parser *parser, const struct option_entry *entry, struct place place,
+                            const char *value, const char *from)
+{
+    parser->given[place.table] |= UINT64_C(1) << place.index;
+    if (entry_is_flag(entry)) {
+        *entry->flag = true;
+        return STEP_NEXT;
+    }
+    if (value == NULL) {
+        command_complain("%s wants a value: %s %s (see baton %s --help)", from, from, entry->value,
+                         parser->usage->name);
+        return STEP_WRONG;
+    }
+    return value_set(parser->usage, entry, value, from) ? STEP_NEXT : STEP_WRONG;
+}
+
+/* "--name", "--name=value"; `next` is the argument behind it, and *used says whether it was the value. */
+static enum step take_long(struct parser *parser, const char *option, const char *next, bool *used)
+{
+    size_t len = strcspn(option + 2, "=");
+    const char *value = option[2 + len] == '=' ? option + 2 + len + 1 : NULL;
+    if (strcmp(option, "--help") == 0) {
+        return STEP_HELP;
+    }
+    struct place place;
+    const struct option_entry *entry = entry_find(parser, option + 2, len, 0, &place);
+    if (entry == NULL) {
+        complain_unknown(parser, option);
+        return STEP_WRONG;
+    }
+    if (entry_is_flag(entry) && value != NULL) {
+        command_complain("--%s takes no value (see baton %s --help)", entry->name, parser->usage->name);
+        return STEP_WRONG;
+    }
+    *used = !entry_is_flag(entry) && value == NULL;
+    char from[64];
+    (void)snprintf(from, sizeof from, "--%s", entry->name);
+    return entry_take(parser, entry, place, *used ? next : value, from);
+}
+
+/* "-v", "-vt10m", "-vt 10m". */
+static enum step take_letters(struct parser *parser, const char *option, const char *next, bool *used)
+{
+    for (const char *at = option + 1; *at != 0; at++) {
+        struct place place;
+        const struct option_entry *entry = entry_find(parser, NULL, 0, *at, &place);
+        if (entry == NULL && *at == 'h') {
+            return STEP_HELP;
+        }
+        char from[] = {'-', *at, 0};
+        if (entry == NULL) {
+            complain_unknown(parser, at == option + 1 ? option : from);
+            return STEP_WRONG;
+        }
+        bool ends = !entry_is_flag(entry);
+        *used = ends && at[1] == 0;
+        enum step step = entry_take(parser, entry, place, *used ? next : at + 1, from);
+        if (ends || step != STEP_NEXT) {
+            return step;
+        }
+    }
+    return STEP_NEXT;
+}
+
+static enum step take_argument(struct parser *parser, const char *text)
+{
+    struct arguments *arguments = parser->arguments;
+    if (arguments->count == parser->usage->most) {
+        if (parser->usage->command_follows) {
+            return STEP_REST;
+        }
+        command_complain("\"%.200s\" is one argument too many: baton %s %s (see baton %s --help)", text,
+                         parser->usage->name, parser->usage->arguments, parser->usage->name);
+        return STEP_WRONG;
+    }
+    arguments->list[arguments->count++] = text;
+    return STEP_NEXT;
+}
+
+static enum step parse_all(struct parser *parser, int argc, char **argv)
+{
+    bool options_over = false;
+    for (int i = 1; i < argc; i++) {
+        const char *text = argv[i];
+        bool used = false;
+        enum step step;
+        if (options_over || text[0] != '-' || text[1] == 0) {
+            step = take_argument(parser, text);
+        } else if (strcmp(text, "--") == 0) {
+            options_over = true;
+            step = parser->usage->command_follows ? STEP_REST : STEP_NEXT;
+            i += parser->usage->command_follows;
+        } else if (text[1] == '-') {
+            step = take_long(parser, text, argv[i + 1], &used);
+        } else {
+            step = take_letters(parser, text, argv[i + 1], &used);
+        }
+        i += used;
+        if (step == STEP_REST) {
+            parser->arguments->command = argv + i;
+            return STEP_NEXT;
+        }
+        if (step != STEP_NEXT) {
+            return step;
+        }
+    }
+    return STEP_NEXT;
+}
+
+static bool variables_take(struct parser *parser)
+{
+    for (int table = 0; table < TABLES; table++) {
+        const struct option_entry *entries = parser->tables[table];
+        for (int i = 0; entries != NULL && entries[i].name != NULL; i++) {
+            bool given = (parser->given[table] >> i & 1) != 0;
+            const char *value = given || entries[i].variable == NULL ? NULL : getenv(entries[i].variable);
+            if (value != NULL && value[0] != 0 && !value_set(parser->usage, &entries[i], value, entries[i].variable)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+int options_parse(const struct usage *usage, int argc, char **argv, struct arguments *arguments)
+{
+    struct parser parser = {.usage = usage, .tables = {usage->options}, .arguments = arguments};
+    if (usage->common != NULL) {
+        common_options(usage->common, parser.common);
+        parser.tables[1] = parser.common;
+    }
+    *arguments = (struct arguments){.command = argv + argc};
+    enum step step = parse_all(&parser, argc, argv);
+    if (step == STEP_HELP) {
+        print_help(&parser);
+        return EXIT_DONE;
+    }
+    if (step != STEP_NEXT || !variables_take(&parser) || (usage->common != NULL && !common_check(usage->common))) {
+        return EXIT_USAGE;
+    }
+    if (arguments->count < usage->least) {
+        command_complain("something is missing: baton %s %s (see baton %s --help)", usage->name, usage->arguments,
+                         usage->name);
+        return EXIT_USAGE;
+    }
+    return OPTIONS_GO_ON;
+}
+
+int options_skip_common(int argc, char **argv)
+{
+    struct common common;
+    struct parser parser = {0};
+    common_options(&common, parser.common);
+    parser.tables[1] = parser.common;
+    int i = 1;
+    while (i < argc && argv[i][0] == '-') {
+        struct place place;
+        const char *text = argv[i];
+        bool is_long = text[1] == '-';
+        const struct option_entry *entry =
+            entry_find(&parser, is_long ? text + 2 : NULL, is_long ? strcspn(text + 2, "=") : 0, text[1], &place);
+        if (entry == NULL) {
+            return i;
+        }
+        bool has_value = is_long ? strchr(text, '=') != NULL : text[2] != 0;
+        i += entry_is_flag(entry) || has_value ? 1 : 2;
+    }
+    return i < argc ? i : argc;
+}

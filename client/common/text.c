@@ -1,0 +1,124 @@
+#include "common/text.h"
+
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <wchar.h>
+
+/* The character that `at` begins with, and its length in bytes. What isn't UTF-8 (too long a form, half a surrogate, too
+ * large, cut off) is -1 and one byte long. */
+static int32_t character(const char *at, size_t *len)
+{
+    const unsigned char *byte = (const unsigned char *)at;
+    static const int32_t least[] = {0, 0x80, 0x800, 0x10000};
+    int more = byte[0] < 0x80 ? 0 : byte[0] >= 0xf0 ? 3 : byte[0] >= 0xe0 ? 2 : 1;
+    *len = 1;
+    if (more == 0) {
+        return byte[0];
+    }
+    if (byte[0] < 0xc2 || byte[0] > 0xf4) {
+        return -1;
+    }
+    int32_t value = byte[0] & (0x3f >> more);
+    for (int i = 1; i <= more; i++) {
+        if ((byte[i] & 0xc0) != 0x80) { /* the zero at the end is none, so nothing behind it is read */
+            return -1;
+        }
+        value = value << 6 | (byte[i] & 0x3f);
+    }
+    if (value < least[more] || value > 0x10ffff || (value >= 0xd800 && value <= 0xdfff)) {
+        return -1;
+    }
+    *len = (size_t)more + 1;
+    return value;
+}
+
+struct range {
+    int32_t first;
+    int32_t last;
+};
+
+/* Not seen, yet with an effect: controls, reading direction, invisible marks, tags, other line ends. */
+static const struct range unseen[] = {
+    {0, 0x1f},        {0x7f, 0x9f},     {0xad, 0xad},     {0x61c, 0x61c},   {0x180e, 0x180e},   {0x200b, 0x200f},
+    {0x2028, 0x202e}, {0x2060, 0x206f}, {0xfeff, 0xfeff}, {0xfff9, 0xfffb}, {0xe0000, 0xe0fff},
+};
+
+static bool is_shown(int32_t value)
+{
+    for (size_t i = 0; i < sizeof unseen / sizeof unseen[0]; i++) {
+        if (value >= unseen[i].first && value <= unseen[i].last) {
+            return false;
+        }
+    }
+    return value >= 0;
+}
+
+bool text_is_plain(const char *text)
+{
+    size_t len;
+    for (; *text != 0; text += len) {
+        if (!is_shown(character(text, &len))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+char *text_escape(const char *text)
+{
+    enum { LONGEST = 10 }; /* "\U000e0001", of four bytes; of one byte it is "\x1b" */
+    size_t room = strlen(text) * 4 + LONGEST + 1;
+    char *escaped = malloc(room);
+    if (escaped == NULL) {
+        abort();
+    }
+    char *to = escaped;
+    size_t len;
+    for (; *text != 0; text += len) {
+        int32_t value = character(text, &len);
+        if (is_shown(value)) {
+            memcpy(to, text, len);
+            to += len;
+            continue;
+        }
+        const char *form = value > 0xffff ? "\\U%08x" : value > 0xff ? "\\u%04x" : "\\x%02x";
+        unsigned number = value < 0 ? (unsigned char)*text : (unsigned)value;
+        to += value == '\n' ? sprintf(to, "\\n") : value == '\t' ? sprintf(to, "\\t") : sprintf(to, form, number);
+    }
+    *to = 0;
+    return escaped;
+}
+
+/* As the locale knows it; one column for what it doesn't. */
+static size_t character_width(int32_t value)
+{
+    int width = value < 0 ? 1 : wcwidth((wchar_t)value);
+    return width < 0 ? 1 : (size_t)width;
+}
+
+size_t text_width(const char *text)
+{
+    size_t width = 0;
+    size_t len;
+    for (; *text != 0; text += len) {
+        width += character_width(character(text, &len));
+    }
+    return width;
+}
+
+size_t text_fit(const char *text, size_t width, size_t *used)
+{
+    size_t at = 0;
+    size_t len;
+    *used = 0;
+    for (; text[at] != 0; at += len) {
+        size_t own = character_width(character(text + at, &len));
+        if (*used + own > width) {
+            break;
+        }
+        *used += own;
+    }
+    return at;
+}

@@ -1,0 +1,24 @@
+/* text: what others wrote, made safe to print, and how wide it is.
+ *
+ * Names, reasons and descriptions come from whoever could reach the service. On a terminal they must not move the cursor,
+ * ring, change the title, or turn the reading direction; in a pipe they must not end the line or the column. */
+#ifndef BATON_COMMON_TEXT_H
+#define BATON_COMMON_TEXT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* A copy, malloc'd, in which every control and formatting character, and every byte that isn't UTF-8, is written out:
+ * "\n", "\x1b", "\u202e". A backslash stays as it is: this is for reading, not for undoing. */
+char *text_escape(const char *text);
+
+/* Whether text_escape would change nothing. */
+bool text_is_plain(const char *text);
+
+/* Columns on a terminal. `text` is escaped already. */
+size_t text_width(const char *text);
+
+/* Bytes of the longest beginning that fits `width` columns; *used are the columns that it takes. */
+size_t text_fit(const char *text, size_t width, size_t *used);
+
+#endif
