@@ -1,7 +1,23 @@
 # `baton agent`: the jobs of a node by a timetable.
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1) # libcyaml's own parser, for the lines of a file
 
-add_library(baton_agent STATIC agent.c config.c config_job.c config_schema.c cron.c duty.c launch.c log.c loop.c outcome.c outline.c reload.c
-                               report.c tell.c timetable.c web.c zone.c)
+add_library(baton_agent STATIC
+    agent.c
+    config.c
+    config_job.c
+    config_schema.c
+    cron.c
+    firing_log.c
+    job_state.c
+    launch.c
+    log.c
+    loop.c
+    outcome.c
+    reload.c
+    report.c
+    timetable.c
+    web.c
+    yaml_positions.c
+    zone.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_agent PUBLIC baton_command PkgConfig::CYAML PkgConfig::YAML PkgConfig::MHD PkgConfig::JANSSON)

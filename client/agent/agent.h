@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "agent/config.h"
-#include "agent/duty.h"
+#include "agent/job_state.h"
 #include "agent/log.h"
 #include "agent/web.h"
 
@@ -40,7 +40,7 @@ void agent_watch_clock(struct agent *agent);
 /* Until a signal asks for the end, and then until nothing runs any more. */
 void agent_loop(struct agent *agent);
 
-/* tell.c: what is logged of a firing. `text` is a reason, or a whole sentence of the service's, or "". */
+/* firing_log.c: what is logged of a firing. `text` is a reason, or a whole sentence of the service's, or "". */
 void tell_skip(struct agent *agent, const struct duty *duty, enum outcome_skip reason, int64_t firing_s,
                const char *text);
 void tell_run(struct agent *agent, const struct duty *duty, const struct outcome *outcome);

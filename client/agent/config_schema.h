@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "agent/outline.h"
+#include "agent/yaml_positions.h"
 
 /* Also the defaults, which have the first part only. NULL: not given. `environment` is read from the outline. */
 struct config_raw_job {

@@ -1,4 +1,4 @@
-#include "agent/duty.h"
+#include "agent/job_state.h"
 
 #include <stdio.h>
 

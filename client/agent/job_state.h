@@ -1,10 +1,10 @@
-/* duty: one job of the configuration as it lives in the agent: when it is due next, and what is under way of it. Decides
+/* job_state: one job of the configuration as it lives in the agent: when it is due next, and what is under way of it. Decides
  * about starts; starts, logs and waits for nothing itself, and takes the time as it is given.
  *
  * A firing goes IDLE → WAITING → RUNNING → IDLE. It waits for its jitter, and after an attempt that found no service. At most
  * one is under way: one that comes while another waits takes its place, one that comes while another runs is skipped. */
-#ifndef BATON_AGENT_DUTY_H
-#define BATON_AGENT_DUTY_H
+#ifndef BATON_AGENT_JOB_STATE_H
+#define BATON_AGENT_JOB_STATE_H
 
 #include <stdbool.h>
 #include <stdint.h>

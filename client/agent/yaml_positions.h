@@ -1,7 +1,7 @@
-/* outline: a YAML file as nodes that know their lines, for what libcyaml can't say: where in the file something stands, and the
+/* yaml_positions: a YAML file as nodes that know their lines, for what libcyaml can't say: where in the file something stands, and the
  * entries of a mapping whose keys nobody knows beforehand. */
-#ifndef BATON_AGENT_OUTLINE_H
-#define BATON_AGENT_OUTLINE_H
+#ifndef BATON_AGENT_YAML_POSITIONS_H
+#define BATON_AGENT_YAML_POSITIONS_H
 
 #include <stdbool.h>
 #include <stddef.h>

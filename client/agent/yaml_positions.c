@@ -1,4 +1,4 @@
-#include "agent/outline.h"
+#include "agent/yaml_positions.h"
 
 #include <stdio.h>
 #include <string.h>
