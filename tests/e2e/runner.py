@@ -25,7 +25,7 @@ class Worker:
     def __init__(self, directory: pathlib.Path, batond: str, capture: bool) -> None:
         self.tests: list[Test] = []
         self.channel, theirs = connection.Pipe()
-        self.output = tempfile.TemporaryFile("a+b", buffering=0)  # noqa: SIM115
+        self.output = tempfile.TemporaryFile("a+b", buffering=0)
         program = pathlib.Path(__file__).with_name("worker.py")
         with theirs:
             self.process = subprocess.Popen(

@@ -42,7 +42,7 @@ def call(test: Test) -> tuple[Verdict, str]:
         return Verdict.SKIPPED, str(skip)
     except harness.Failure as failure:
         return Verdict.FAILED, f"{failure}\n{failure.report}"
-    except Exception:  # noqa: BLE001
+    except Exception:
         return Verdict.FAILED, f"{traceback.format_exc()}{harness.report()}"
     if openapi.MISMATCHES:
         return Verdict.FAILED, f"{openapi.MISMATCHES[0]} (and {len(openapi.MISMATCHES) - 1} more)\n{harness.report()}"
