@@ -25,7 +25,7 @@ Lines with another `op` (what the nemesis did, under `what`) are for people.
 What must hold, with clocks whose rates differ by 500 ppm at most:
 
 - A holder may count on its lock from the answer until its deadline: the start of the request and the TTL, less twice the
-  500 ppm. No two count on one schedule at the same time.
+  500 ppm. No other renewal, answered or not, takes that back. No two count on one schedule at the same time.
 - Tokens grow: whoever asks after a token was seen gets a larger one, on any schedule. A repeat gets the same grant.
 - An occurrence is granted again only when the attempt before was abandoned.
 - Each schedule is linearizable: there is an order of its requests, each at one moment between its sending and its answer, in
@@ -129,7 +129,7 @@ def after(state, op):
         if op.sent_clock >= state.late:
             return f"token {token} is renewed after the end of its time"
         early, late = ends(op)
-        return state._replace(early=early, late=late)
+        return state._replace(early=max(state.early, early), late=max(state.late, late))
     if op.kind == "release" and op.changes:
         if held == token:
             return over(state)._replace(released=state.released | {token})
@@ -282,7 +282,7 @@ def check_grants(ops):
 
 
 def check_holders(ops):
-    """No two count on one schedule at the same time. A renewal under way, or without an answer, may set an earlier deadline."""
+    """No two count on one schedule at the same time. Each response promises a deadline, and only a release gives it up."""
     of_token = collections.defaultdict(list)
     for op in ops:
         if op.token and (op.kind != "acquire" or op.changes):
@@ -290,13 +290,13 @@ def check_holders(ops):
     spans = []
     for token, own in of_token.items():
         first = min((op.sent for op in own if op.kind == "acquire"), default=0)
-        deadline = {op: (first if op.kind == "acquire" else op.sent) + op.ttl * (1 - 2 * RATE) for op in own if op.kind != "release"}
         released = min((op.sent for op in own if op.kind == "release"), default=NEVER)
         for op in own:
             if op.result in ("granted", "renewed"):
-                left = op.sent + op.line.get("remaining_ms", op.ttl) * (1 - 2 * RATE)
-                others = [deadline[other] for other in deadline if other.sent >= op.sent or not other.is_known]
-                spans.append((op.answered, min(left, released, *others) - STAMP_MS, token, op))
+                deadline = op.sent + op.line.get("remaining_ms", op.ttl) * (1 - 2 * RATE)
+                if op.kind == "acquire":  # a repeat describes the grant of the first attempt
+                    deadline = min(deadline, first + op.ttl * (1 - 2 * RATE))
+                spans.append((op.answered, min(deadline, released) - STAMP_MS, token, op))
     last = None
     for span in sorted(spans, key=lambda span: span[0]):
         if span[1] <= span[0]:

@@ -53,9 +53,12 @@ GOOD = {
     "a lost renewal may have counted, or not": [
         acquire("a", 0, 5, 1), renew(1, 500, 600, "unknown"), acquire("b", 1200, 1201, 1, "held", seen_holder="a"), acquire("c", 1510, 1511, 2),
     ],
-    "lost renewals, the first of which counts last": [
+    "many lost renewals": [
         acquire("a", 0, 5, 1, ttl_ms=5000), *(renew(1, at, at + 1, "unknown") for at in range(10, 40)), renew(1, 50, 60, ttl_ms=5000),
-        acquire("b", 1010, 1011, 2),
+        acquire("b", 5060, 5061, 2),
+    ],
+    "a short renewal leaves the deadline": [
+        *quiet(5000), acquire("a", 0, 5, 1, ttl_ms=5000), renew(1, 10, 11, ttl_ms=200, remaining_ms=4990), get(4500, 4501, 1, "a"),
     ],
     "a lost release, confirmed when another has the lock": [
         acquire("a", 0, 5, 1), release(1, 10, 20, "unknown"), acquire("b", 30, 40, 2), release(1, 50, 60), release(2, 70, 80),
@@ -72,6 +75,11 @@ GOOD = {
 BAD = {
     "tokens 1 and 2 hold the lock at the same time": [acquire("a", 0, 5, 1), acquire("b", 500, 505, 2)],
     "tokens 1 and 3 hold the lock at the same time": [acquire("a", 0, 5, 1), renew(1, 900, 905), acquire("b", 1100, 1105, 3)],
+    # A lost short renewal was applied after the long one that followed it.
+    "tokens 1 and 4 hold the lock at the same time": [
+        acquire("a", 0, 5, 1), renew(1, 10, 11, "unknown"), renew(1, 50, 60, ttl_ms=5000), acquire("b", 1100, 1101, 4),
+    ],
+    "tokens 1 and 5 hold the lock at the same time": [acquire("a", 0, 5, 1, ttl_ms=5000), renew(1, 10, 11), acquire("b", 1100, 1101, 5)],
     # The holder itself no longer counts on it: the lock is over a little early.
     "token 2 is granted while 1 holds the lock": [acquire("a", 0, 5, 1, ttl_ms=100000), acquire("b", 99900, 99920, 2)],
     "token 1 still holds the lock long after": [*quiet(4000), acquire("a", 0, 5, 1), get(3500, 3501, 1, "a")],
