@@ -9,6 +9,7 @@
  *   DISK_FAULTS_AT     the call that fails; without it none does
  *   DISK_FAULTS_ERRNO  how; 0: a log write is short; -9: the process is killed before it
  *   DISK_FAULTS_TRACE  a file that gets a line for each call, "! " before the one that failed
+ *   DISK_FAULTS_DELAY  a file with a number: each sync, and each log write by threads, takes so many milliseconds longer
  *
  * With kernel AIO the write itself takes place, and its completion says that it failed. */
 #include <ctype.h>
@@ -25,6 +26,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <time.h>
 #include <unistd.h>
 
 #define CALLS      512u
@@ -142,6 +144,20 @@ static int fail(void)
     return -1;
 }
 
+/* The file is read at each call, so that a test can change the delay of a running process. */
+static void delay(void)
+{
+    char text[16] = "";
+    const char *path = getenv("DISK_FAULTS_DELAY");
+    int fd = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return;
+    }
+    long ms = read(fd, text, sizeof text - 1) > 0 ? strtol(text, NULL, 10) : 0;
+    (void)close(fd);
+    (void)nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, NULL);
+}
+
 /* ---- what stands before libc and libaio ---- */
 
 ssize_t pwrite(int fd, const void *base, size_t len, off_t offset)
@@ -155,16 +171,19 @@ ssize_t pwritev2(int fd, const struct iovec *parts, int n, off_t offset, int fla
     if (real == NULL) {
         *(void **)&real = dlsym(RTLD_NEXT, "pwritev2");
     }
+    delay();
     return fails_fd("log", fd) ? fail() : real(fd, parts, n, offset, flags);
 }
 
 int fdatasync(int fd)
 {
+    delay();
     return fails_fd("sync", fd) ? fail() : (int)syscall(SYS_fdatasync, fd);
 }
 
 int fsync(int fd)
 {
+    delay();
     return fails_fd("sync", fd) ? fail() : (int)syscall(SYS_fsync, fd);
 }
 

@@ -50,6 +50,7 @@ struct sim_disk {
     uint64_t filled_told_ns; /* when its process last asked for free space while they were there; 0: not yet */
     unsigned slowness;       /* of its asynchronous writes, and of what the pool does */
     uint64_t write_ns;       /* 0: by chance */
+    uint64_t sync_delay_ns;  /* added to each sync and each asynchronous write */
     struct sim_disk_calls calls;
     uint64_t fail_at;
     uint64_t crash_at;
@@ -122,7 +123,7 @@ static void take_picture(struct sim_disk *disk)
 static void spend(struct sim_disk *disk, uint64_t least_us, uint64_t most_us)
 {
     unsigned slowness = disk->node->in_work ? disk->slowness : 1;
-    sim_loop_spend(disk->node, rng_between(&disk->rng, least_us, most_us) * SIM_US * slowness);
+    sim_loop_spend(disk->node, rng_between(&disk->rng, least_us, most_us) * SIM_US * slowness + disk->sync_delay_ns);
 }
 
 static enum error failed(struct sim_disk *disk, int *os_error)
@@ -413,8 +414,8 @@ static void disk_submit(void *impl, struct disk_write *write)
     }
     disk->flights = flight;
     write->file->in_flight++;
-    flight->event =
-        sim_schedule(disk->world, NULL, write_delay_ns(disk), SIM_WRITE_MEDIA, flight_reaches_media, flight);
+    flight->event = sim_schedule(disk->world, NULL, write_delay_ns(disk) + disk->sync_delay_ns, SIM_WRITE_MEDIA,
+                                 flight_reaches_media, flight);
     if (fate.crashes) {
         take_picture(disk);
     }
@@ -672,6 +673,11 @@ void sim_disk_wipe(struct sim_disk *disk)
 void sim_disk_set_write_ns(struct sim_disk *disk, uint64_t ns)
 {
     disk->write_ns = ns;
+}
+
+void sim_disk_set_sync_delay(struct sim_disk *disk, uint64_t ns)
+{
+    disk->sync_delay_ns = ns;
 }
 
 void sim_disk_set_capacity(struct sim_disk *disk, uint64_t bytes)

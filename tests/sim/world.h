@@ -200,6 +200,8 @@ void sim_disk_unmount(struct sim_disk *disk, enum sim_death death);
 void sim_disk_wipe(struct sim_disk *disk);
 /* Each asynchronous write reaches the media after so long; 0: by chance. */
 void sim_disk_set_write_ns(struct sim_disk *disk, uint64_t ns);
+/* Each sync and each asynchronous write takes so much longer. */
+void sim_disk_set_sync_delay(struct sim_disk *disk, uint64_t ns);
 /* Less than it was opened with: other tenants fill it. */
 void sim_disk_set_capacity(struct sim_disk *disk, uint64_t bytes);
 /* When its process last heard how little was left while others filled it; 0: it hasn't. Whoever acts on such an answer may
