@@ -17,7 +17,6 @@
  * none. */
 #include <errno.h>
 #include <fcntl.h>
-#include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -140,20 +139,6 @@ static void connection_end(struct connection *connection)
     socket_discard(connection->fd); /* unread bytes would make a reset of it, and the answer could be lost */
     (void)close(connection->fd);
     connection_free(connection);
-}
-
-/* For MHD it is a new connection; for us the same one may go on. MHD only keeps the address for who asks, and nobody does. */
-void connection_give(struct connection *connection)
-{
-    struct http_server *server = connection->server;
-    const struct sockaddr_in nobody = {.sin_family = AF_INET};
-    connection->hands = CONNECTION_WITH_MHD;
-    server->given = connection;
-    (void)MHD_add_connection(server->daemon, connection->fd, (const struct sockaddr *)&nobody, sizeof nobody);
-    if (server->given != NULL) { /* it didn't get as far as telling us, and has closed the socket */
-        server->given = NULL;
-        connection_free(connection);
-    }
 }
 
 /* MHD serves all that are ready in one run, however many: ten thousand who connect first and then ask at once would stand the

@@ -1,0 +1,135 @@
+/* The queues of connections, and what happens at their deadlines. See connection.h. */
+#include <stdlib.h>
+#include <sys/socket.h>
+
+#include "base/limits.h"
+#include "http/server.h"
+
+/* How many times in a request timeout a waiting connection is looked at. */
+#define LOOKS_PER_TIMEOUT   4u
+/* What costs system calls is put off for a moment, 20 ms as a rule, after which there is mostly no need any more: suspending
+ * a request that is held, and looking at a connection behind its answer. */
+#define MOMENTS_PER_TIMEOUT 500u
+/* How long MHD keeps a request whose owner expects a wait. Most are answered within that, and cost nothing more. */
+#define PATIENCE_MS         20u
+
+static void connection_leave(struct connection *connection)
+{
+    if (connection->place != CONNECTION_BUSY) {
+        TAILQ_REMOVE(&connection->server->queues[connection->place], connection, entry);
+        connection->server->n_queued[connection->place]--;
+    }
+}
+
+static uint64_t place_time_ms(const struct http_server *server, enum connection_place place)
+{
+    switch (place) {
+    case CONNECTION_WAITING:
+        return server->options.request_timeout_ms / LOOKS_PER_TIMEOUT + 1;
+    case CONNECTION_IDLE:
+        return server_idle_s(server) * 1000ull;
+    case CONNECTION_RESTING:
+    case CONNECTION_HELD:
+        return server->options.request_timeout_ms / MOMENTS_PER_TIMEOUT;
+    case CONNECTION_PATIENT:
+        return PATIENCE_MS;
+    case CONNECTION_RETURNING:
+        return 0;
+    default:
+        return server->options.request_timeout_ms;
+    }
+}
+
+static void connection_enter(struct connection *connection, enum connection_place place)
+{
+    struct http_server *server = connection->server;
+    connection->place = place;
+    if (place == CONNECTION_BUSY) {
+        return;
+    }
+    connection->deadline_ms = server_now_ms(server) + place_time_ms(server, place);
+    TAILQ_INSERT_TAIL(&server->queues[place], connection, entry);
+    server->n_queued[place]++;
+}
+
+void connection_move(struct connection *connection, enum connection_place place)
+{
+    connection_leave(connection);
+    connection_enter(connection, place);
+}
+
+/* Bytes of a next request are here, or the end of all, which the kernel counts as one. */
+static bool connection_has_begun(const struct connection *connection)
+{
+    return connection->is_uncounted || socket_received_bytes(connection->fd) > connection->taken;
+}
+
+struct connection *connection_new(struct http_server *server, int fd)
+{
+    struct connection *connection = calloc(1, sizeof *connection);
+    CHECK(connection != NULL);
+    connection->server = server;
+    connection->fd = fd;
+    connection->hands = CONNECTION_AWAY;
+    connection_enter(connection, server->certificate == NULL ? CONNECTION_READING : CONNECTION_GREETING);
+    server->n_connections++;
+    return connection;
+}
+
+void connection_free(struct connection *connection)
+{
+    struct http_server *server = connection->server;
+    connection_leave(connection);
+    free(connection);
+    server->n_connections--;
+    server_wake(server); /* there is room for one more */
+}
+
+/* Shuts down the sockets of those whose time to begin or finish a request, or to take the rest of an answer, is over; who has them
+ * sees it and closes them. */
+static void server_expire_late(struct http_server *server, enum connection_place place, uint64_t now_ms)
+{
+    struct connection *connection;
+    while ((connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
+        (void)shutdown(connection->fd, SHUT_RDWR);
+        connection_move(connection, place); /* until it is closed */
+    }
+}
+
+/* As many may leave in a turn as may come back in one. Each has two descriptors until MHD has run, and all but one take the second
+ * from the share of connections. */
+static bool server_lets_more_leave(const struct http_server *server, unsigned n_left)
+{
+    return n_left < LIMIT_HTTP_CALLS && (n_left == 0 || server->n_connections + n_left < server->options.connections);
+}
+
+static void server_look_at(struct http_server *server, enum connection_place place, uint64_t now_ms)
+{
+    unsigned n_left = 0;
+    struct connection *connection;
+    while (server_lets_more_leave(server, n_left) && (connection = TAILQ_FIRST(&server->queues[place])) != NULL &&
+           connection->deadline_ms <= now_ms) {
+        bool is_crowd = place == CONNECTION_RESTING && server->n_queued[CONNECTION_WAITING] >= LIMIT_HTTP_KEPT;
+        if (connection_has_begun(connection)) {
+            /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
+            if (socket_is_gone(connection->fd)) {
+                (void)shutdown(connection->fd, SHUT_RD);
+            }
+            connection_move(connection, CONNECTION_READING);
+        } else if (is_crowd && connection_leave_idle(connection)) {
+            n_left++;
+        } else {
+            connection_move(connection, CONNECTION_WAITING);
+        }
+    }
+}
+
+void connections_expire(struct http_server *server, uint64_t now_ms)
+{
+    server_expire_late(server, CONNECTION_GREETING, now_ms);
+    server_expire_late(server, CONNECTION_READING, now_ms);
+    server_expire_late(server, CONNECTION_ENDING, now_ms);
+    server_expire_late(server, CONNECTION_IDLE, now_ms);
+    server_look_at(server, CONNECTION_RESTING, now_ms);
+    server_look_at(server, CONNECTION_WAITING, now_ms);
+}
