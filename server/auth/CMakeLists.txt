@@ -5,4 +5,4 @@ baton_room(auth
         scoped_list.c
         tokens.c
         tokens_tls.c
-    LINK baton_config baton_api baton_core baton_base PkgConfig::GNUTLS)
+    LINK baton_api baton_core baton_base PkgConfig::GNUTLS)

@@ -6,7 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "config/cluster_spec.h"
+#include "base/limits.h"
+#include "base/names.h"
 
 static bool slice_equal_nocase(struct slice a, struct slice b)
 {

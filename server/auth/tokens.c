@@ -9,7 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "config/cluster_spec.h"
+#include "base/limits.h"
+#include "base/names.h"
 
 /* ---- one line ---- */
 

@@ -9,5 +9,6 @@ baton_room(base
         log.c
         loop.c
         min_heap.c
+        names.c
         slice.c
     LINK PkgConfig::XXHASH)

@@ -1,4 +1,5 @@
 #include "config/cluster_spec.h"
+#include "base/names.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -7,30 +8,6 @@
 #include <strings.h>
 
 /* ---- names and addresses ---- */
-
-static bool is_alphanumeric(uint8_t byte)
-{
-    return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
-}
-
-bool node_name_is_valid(struct slice name)
-{
-    if (name.len == 0 || name.len > LIMIT_NAME_BYTES || !is_alphanumeric(name.base[0])) {
-        return false;
-    }
-    for (size_t i = 0; i < name.len; i++) {
-        if (!is_alphanumeric(name.base[i]) && (name.base[i] == 0 || strchr("._:@~-", name.base[i]) == NULL)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-bool host_is_ip(const char *host)
-{
-    uint8_t address[16];
-    return inet_pton(AF_INET, host, address) == 1 || inet_pton(AF_INET6, host, address) == 1;
-}
 
 bool host_is_loopback(const char *host)
 {
@@ -60,11 +37,11 @@ bool host_is_any(const char *host)
 
 static bool host_name_is_valid(struct slice host)
 {
-    if (host.len == 0 || host.len > 253 || !is_alphanumeric(host.base[0])) {
+    if (host.len == 0 || host.len > 253 || !ascii_is_alphanumeric(host.base[0])) {
         return false;
     }
     for (size_t i = 0; i < host.len; i++) {
-        if (!is_alphanumeric(host.base[i]) && (host.base[i] == 0 || strchr(".-_", host.base[i]) == NULL)) {
+        if (!ascii_is_alphanumeric(host.base[i]) && (host.base[i] == 0 || strchr(".-_", host.base[i]) == NULL)) {
             return false;
         }
     }

@@ -1,4 +1,4 @@
-/* cluster_spec: names of nodes, addresses, and the SPEC of a cluster, read from text. Pure: no resolver, no socket.
+/* cluster_spec: addresses and the SPEC of a cluster, read from text. Pure: no resolver, no socket.
  *
  * SPEC is `NAME=HOST[:HTTP_PORT[:RAFT_PORT]],…`, an IPv6 address in brackets; HTTP_PORT defaults to 7420, RAFT_PORT to
  * HTTP_PORT + 1. */
@@ -32,9 +32,6 @@ struct spec {
     struct arena arena;
 };
 
-/* 1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, the first a letter or digit. */
-bool node_name_is_valid(struct slice name);
-
 /* HOST:PORT, [IPV6]:PORT or :PORT (all addresses). ERROR_INVALID with a sentence that names the place. */
 enum error spec_address_parse(const char *text, struct address *address, struct error_text *error) MUST_CHECK;
 void spec_address_print(const char *host, uint16_t port, struct address_text *text);
@@ -42,8 +39,6 @@ void spec_address_print(const char *host, uint16_t port, struct address_text *te
 bool host_is_loopback(const char *host);
 /* True for "", 0.0.0.0 and ::, which listen on all addresses. */
 bool host_is_any(const char *host);
-/* True for an IPv4 or IPv6 address without brackets. */
-bool host_is_ip(const char *host);
 
 /* Initialises `spec`; to be closed in any case. ERROR_INVALID with a sentence that names the place: bad names or hosts,
  * ports out of 1 … 65535, a name or an address that stands twice, more than LIMIT_MEMBERS members. */

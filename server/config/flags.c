@@ -1,5 +1,6 @@
 /* One setter a flag, and the table of them. */
 #include "config/flags.h"
+#include "base/names.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/names.h"
 #include "config/flags.h"
 
 enum { FLAGS_MAX = 40 }; /* room for the table */

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "base/names.h"
 #include "config/cluster_spec.h"
 
 static void assert_member(const struct spec *spec, size_t i, const char *expected)
