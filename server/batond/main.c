@@ -12,7 +12,7 @@
 #include "config/options.h"
 #include "core/model/feature_version.h"
 #include "storage/storage.h"
-#include "tools/common.h"
+#include "tools/tools.h"
 
 /* Until node_run has its loop going, nothing has to be put in order: nobody was answered, and what is on the disk
  * survives a kill -9. So a start that takes long needs no waiting for. */

@@ -7,4 +7,5 @@ baton_room(tools
         printer.c
         restore.c
         restore_reboots.c
+        tools.c
     LINK baton_config baton_sys baton_replica baton_storage baton_api baton_codec baton_core baton_base PkgConfig::CURL)

@@ -1,6 +1,4 @@
-/* common: what `batond` does besides running a node, with the word that stands first on its command line: restore a backup,
- * recover from the loss of a majority, inspect what is on a disk, and ask the node that runs here how it is. The others need no
- * running node, and talk to none. */
+/* common: flag parsing, error reporting, the loop and backup reading for the tools. */
 #ifndef BATON_TOOLS_COMMON_H
 #define BATON_TOOLS_COMMON_H
 
@@ -14,12 +12,6 @@
 #include "core/lock_table.h"
 #include "storage/disk_uv.h"
 #include "sys/loop_uv.h"
-
-bool tool_is_named(const char *word);
-/* `argv[1]` is the word. Returns the exit code; everything was said. */
-int tool_run(int argc, char *argv[]);
-
-/* ---- for the tools ---- */
 
 /* A flag of a tool's own. */
 struct tool_flag {
@@ -46,11 +38,6 @@ void tool_storage_failed(void *arg, const char *path, uint64_t offset, const cha
 
 /* Says what is wrong, and gives the exit code for it. */
 int tool_fail(enum error error, const char *about, const struct error_text *text);
-
-int tool_restore(int argc, char *argv[]);
-int tool_recover(int argc, char *argv[]);
-int tool_inspect(int argc, char *argv[]);
-int tool_health(int argc, char *argv[]);
 
 /* ---- a backup's file ---- */
 

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "tools/common.h"
+#include "tools/tools.h"
 
 enum { HEALTH_ANSWER_MS = 4000 };
 

@@ -12,6 +12,7 @@
 #include "replica/offline.h"
 #include "tools/common.h"
 #include "tools/printer.h"
+#include "tools/tools.h"
 
 enum { ENTRIES_SHOWN = 20, LOOKS = 10, LOOK_PAUSE_MS = 100 };
 

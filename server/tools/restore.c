@@ -6,6 +6,7 @@
 #include "replica/offline.h"
 #include "tools/new_cluster.h"
 #include "tools/printer.h"
+#include "tools/tools.h"
 
 static void reason_write(struct founding_tool *tool, const char *what, int64_t wall_ms)
 {

@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "codec/backup.h"
 #include "tools/common.h"
+#include "tools/tools.h"
 
 static void write_backup(const char *path, const struct table_image *numbers)
 {
