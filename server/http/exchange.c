@@ -450,3 +450,8 @@ bool exchange_is_gone(const struct exchange *exchange)
 {
     return exchange->connection == NULL || socket_is_gone(exchange->connection->fd);
 }
+
+uint64_t exchange_age_ms(const struct exchange *exchange)
+{
+    return exchange->connection == NULL ? UINT64_MAX : socket_idle_ms(exchange->connection->fd);
+}

@@ -86,6 +86,9 @@ struct slice exchange_body(const struct exchange *exchange);
 void exchange_client_address(const struct exchange *exchange, uint8_t address[HTTP_ADDRESS_BYTES]);
 /* True when the client has closed or reset its connection (asks the socket now). */
 bool exchange_is_gone(const struct exchange *exchange);
+/* Milliseconds since the request arrived, including its time in the kernel's buffer (asks the socket now); UINT64_MAX when
+ * the connection is closed. */
+uint64_t exchange_age_ms(const struct exchange *exchange);
 
 /* Says, inside `request`, that the answer may take long. So that thousands can wait and cost their memory only, http lets
  * libmicrohttpd forget the exchange after a moment: headers and query parameters are gone once `request` has returned, while

@@ -147,12 +147,22 @@ bool socket_is_readable(int fd)
     return poll(&poll_fd, 1, 0) == 1;
 }
 
+/* Zeros when the kernel doesn't say. */
+static struct tcp_info socket_info(int fd)
+{
+    struct tcp_info info = {0};
+    socklen_t len = sizeof info;
+    return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) == 0 ? info : (struct tcp_info){0};
+}
+
 uint64_t socket_received_bytes(int fd)
 {
-    struct tcp_info info;
-    socklen_t len = sizeof info;
-    memset(&info, 0, sizeof info);
-    return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) == 0 ? info.tcpi_bytes_received : 0;
+    return socket_info(fd).tcpi_bytes_received;
+}
+
+uint64_t socket_idle_ms(int fd)
+{
+    return socket_info(fd).tcpi_last_data_recv;
 }
 
 uint64_t socket_read_bytes(int fd)

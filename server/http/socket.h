@@ -24,6 +24,8 @@ bool socket_is_readable(int fd); /* of a listening one: somebody waits to be acc
 uint64_t socket_received_bytes(int fd);
 /* Of these, the ones that were read. A few too many when more are just coming, or the other side has closed. */
 uint64_t socket_read_bytes(int fd);
+/* Milliseconds since data last arrived, by the kernel; 0 when it is unknown. */
+uint64_t socket_idle_ms(int fd);
 /* Of a listening one: who says nothing yet is accepted only after so long (TCP_DEFER_ACCEPT). */
 void socket_defer_silent(int fd, int seconds);
 /* Small answers aren't held back until earlier ones are acknowledged (TCP_NODELAY). */

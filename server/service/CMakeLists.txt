@@ -10,6 +10,7 @@ baton_room(service
         response.c
         scrape.c
         service.c
+        stale_write.c
         static_files.c
         write.c
     LINK baton_metrics baton_events baton_auth baton_sys baton_api baton_web baton_codec baton_core baton_base)

@@ -30,6 +30,7 @@
 #include "metrics/metrics.h"
 #include "metrics/schedule_metrics.h"
 #include "service/service.h"
+#include "service/stale_write.h"
 #include "sys/proc_stats.h"
 
 enum {
@@ -103,6 +104,7 @@ struct service {
     bool leader_is_stale;
     uint64_t stall_ns; /* the last turn of the loop that was long enough for health to tell of; 0: none */
     uint64_t stall_seen_ms;
+    struct loop_pauses pauses;
     struct metrics *metrics;
     struct event_readers *readers;
     struct backup *backup; /* the one that is being read; NULL: none */

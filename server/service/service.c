@@ -243,6 +243,7 @@ void service_look_again(struct service *service)
 void service_note_turn(struct service *service, uint64_t wall_ns)
 {
     metrics_count_turn(service->metrics, wall_ns);
+    loop_pauses_note_turn(&service->pauses, loop_mono_ms(service->options.loop));
     if (wall_ns > HEALTH_STALL_MS * UINT64_C(1000000)) {
         service->stall_ns = wall_ns;
         service->stall_seen_ms = loop_mono_ms(service->options.loop);

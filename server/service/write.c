@@ -182,8 +182,39 @@ static bool request_keep_key(struct request *request)
     return true;
 }
 
+/* A late acquire undoes nothing, but would hold its lock for nobody until the TTL expires. One without a client's key is
+ * covered by orphan_release.c. */
+static bool request_is_stale(const struct request *request)
+{
+    const struct service *service = request->service;
+    const struct command *command = &request->parsed.command;
+    if (!loop_pauses_recent(&service->pauses, loop_mono_ms(service->options.loop))) {
+        return false;
+    }
+    if (stale_write_can_undo(command)) {
+        return stale_write_is_overdue(request->exchange);
+    }
+    return command->kind == COMMAND_ACQUIRE && slice_is_present(command->acquire.idempotency_key) &&
+           stale_write_is_abandoned(request->exchange);
+}
+
+static void request_refuse_stale(struct request *request)
+{
+    const struct service *service = request->service;
+    log_info(service->options.log, "stale request dropped", LOG_SLICE("method", exchange_method(request->exchange)),
+             LOG_SLICE("path", exchange_path(request->exchange)));
+    metrics_count_operation(service->metrics, &request->parsed.command, OPERATION_CANCELLED, NULL);
+    request_refuse(request, API_NOT_READY,
+                   "This node was paused or overloaded after the request arrived, so nothing was changed. Send the "
+                   "request again, and keep the connection open until the response arrives.");
+}
+
 void request_propose(struct request *request)
 {
+    if (request_is_stale(request)) {
+        request_refuse_stale(request);
+        return;
+    }
     uint64_t wait_ms = request->parsed.wait_ms;
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
         request_make_key(request);

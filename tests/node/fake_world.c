@@ -94,6 +94,11 @@ bool exchange_is_gone(const struct exchange *exchange)
     return exchange->is_gone;
 }
 
+uint64_t exchange_age_ms(const struct exchange *exchange)
+{
+    return exchange->age_ms;
+}
+
 void exchange_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                      struct slice body)
 {

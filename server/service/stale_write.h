@@ -1,0 +1,32 @@
+/* stale_write: recognizes a write that was delayed in this node and abandoned by its client.
+ *
+ * A request can wait in the socket buffer of a paused node, or in the queue of a node that has no leader, while its client
+ * retries elsewhere and goes on to later requests. Started afterwards, it would undo them: restore an old policy, lift a
+ * newer freeze, or free the slot of a later holder. Renewals, releases and revocations that name a fencing token are
+ * harmless in any order, and are never stale. */
+#ifndef BATON_SERVICE_STALE_WRITE_H
+#define BATON_SERVICE_STALE_WRITE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "core/model/command.h"
+#include "http/http.h"
+
+/* When the event loop was last absent for long enough that a request may have waited in the kernel. */
+struct loop_pauses {
+    uint64_t turn_ms;    /* end of the last iteration */
+    uint64_t suspect_ms; /* until then, requests from before a pause may still be read */
+};
+
+void loop_pauses_note_turn(struct loop_pauses *pauses, uint64_t now_ms);
+bool loop_pauses_recent(const struct loop_pauses *pauses, uint64_t now_ms);
+
+/* Whether the command would undo its successors if it were applied after them. */
+bool stale_write_can_undo(const struct command *command);
+/* Whether the request has waited here and its client has closed the connection. One or two system calls. */
+bool stale_write_is_abandoned(const struct exchange *exchange);
+/* The same, or it has waited for so long that its client must be assumed gone: a close can be lost on the way. */
+bool stale_write_is_overdue(const struct exchange *exchange);
+
+#endif
