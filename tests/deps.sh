@@ -23,12 +23,12 @@ set -- golang-go "$@"
 
 # clang and its run-time library: a second compiler, and the sanitizers it brings. clang-format, clang-tidy, cppcheck, valgrind, shellcheck and
 # codespell: tests/checks. python3 and strace: tests/e2e, the former for the rule about includes, too. python3-yaml and
-# python3-jsonschema: what openapi/baton.yaml says against the server and its answers. mount and e2fsprogs: disks that are
+# python3-jsonschema: what openapi/baton.yaml says against the server and its answers. mount, e2fsprogs, btrfs-progs and xfsprogs: disks that are
 # full, turn read-only or lose their power. prometheus: itself and its promtool, for the metrics. faketime: agents whose clocks
 # differ. git: earlier releases. openssl: certificates. Second line: tests/containers. Third: tests/web, a browser and something to write with. Fourth: what the
 # documentation shows (tests/docs), and tests/bench. Fifth: tests/packages.
 "$here/../deploy/deps.sh" \
-    clang libclang-rt-dev clang-format clang-tidy cppcheck valgrind shellcheck codespell python3 python3-yaml python3-jsonschema strace mount e2fsprogs prometheus faketime git openssl ca-certificates \
+    clang libclang-rt-dev clang-format clang-tidy cppcheck valgrind shellcheck codespell python3 python3-yaml python3-jsonschema strace mount e2fsprogs btrfs-progs xfsprogs prometheus faketime git openssl ca-certificates \
     buildah podman catatonit podman-compose runc netavark aardvark-dns iptables iproute2 mmdebstrap \
     chromium fonts-dejavu-core \
     sqlite3 systemd etcd-server etcd-client libnghttp2-dev \

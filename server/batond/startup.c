@@ -9,6 +9,7 @@
 #include "peer/network_uv.h"
 #include "replica/cluster/bootstrap.h"
 #include "storage/disk_uv.h"
+#include "storage/filesystem.h"
 
 /* Members dial each other at least every 4 s (peer_internal.h). Only who can be reached from other hosts listens so long: on
  * loopback, where one tries things out, a first start should take no time. */
@@ -61,6 +62,10 @@ static int start_storage(struct node *node)
         return start_fail_data(node, failed, &error);
     }
     node->has_disk = true;
+    const char *warning = filesystem_warning(options->data_dir);
+    if (warning != NULL) {
+        log_warning(&node->log, warning, LOG_TEXT("data_dir", options->data_dir));
+    }
     struct storage_options storage = {
         .disk = &node->disk,
         .loop = &node->loop,

@@ -3,6 +3,7 @@ baton_room(storage
         disk_uv.c
         dual_copy.c
         file.c
+        filesystem.c
         identity.c
         load.c
         publish.c

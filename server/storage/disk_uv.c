@@ -25,6 +25,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "storage/filesystem.h"
 
 #define AIO_EVENTS      8
 #define PROBE_TIMEOUT_S 10
@@ -103,6 +104,9 @@ static enum error uv_disk_open(void *impl, const char *path, enum disk_mode mode
     int fd = openat(uv->directory, path, flags, 0600);
     if (fd < 0) {
         return failed(os_error);
+    }
+    if (mode == DISK_CREATE) {
+        filesystem_disable_cow(fd);
     }
     struct disk_file *opened = malloc(sizeof *opened);
     CHECK(opened != NULL);

@@ -16,6 +16,7 @@ HOUR = 3600 * 1000
 MIB = 1 << 20
 EXT4_IOC_SHUTDOWN = 0x8004587D
 WITHOUT_LOG = 2  # what the journal hasn't written is lost, as by a power cut
+MKFS_FLAGS = {"ext4": ("-F", "-m", "0")}
 _memory = []
 _specimen = []
 
@@ -104,19 +105,25 @@ def specimen_node(*flags):
 # ---- file systems ----
 
 
-class Ext4:
+class LoopDisk:
     """A file system of its own in a file, by a loop device that the kernel frees when it is unmounted."""
 
-    def __init__(self, size, options=""):
+    def __init__(self, kind, size, options=""):
         marks.require_root()
-        self.image = os.path.join(ROOT, unique("ext4"))
+        self.image = os.path.join(ROOT, unique(kind))
         self.path = f"{self.image}.mount"
         self.options = "loop" + options
         os.makedirs(self.path)
         with open(self.image, "wb") as file:
             file.truncate(size)
-        subprocess.run(["mkfs.ext4", "-q", "-F", "-m", "0", self.image], check=True)
-        self.mount()
+        subprocess.run([f"mkfs.{kind}", "-q", *MKFS_FLAGS.get(kind, ()), self.image], check=True, stdout=subprocess.DEVNULL)
+        try:
+            self.mount()
+        except subprocess.CalledProcessError:
+            with open("/proc/filesystems", encoding="ascii") as known:  # the attempt has loaded the module, if there is one
+                if kind not in known.read().split():
+                    raise marks.Skip(f"this kernel has no {kind}") from None
+            raise
 
     def __enter__(self):
         return self
@@ -130,6 +137,13 @@ class Ext4:
         # Shared: where a namespace follows ours, as those of `ip netns exec` do, the disk is unmounted with it.
         subprocess.run(["mount", "--make-shared", "-o", self.options, self.image, self.path], check=True)
         MOUNTS.append(self.path)
+
+
+class Ext4(LoopDisk):
+    """An ext4 that can lose its power."""
+
+    def __init__(self, size, options=""):
+        super().__init__("ext4", size, options)
 
     def unmount(self):
         """Not lazily: whoever still uses it is an error of the test, and the next mount must read the disk. A mount namespace that
