@@ -28,7 +28,8 @@ info:
     **Writes** are answered with 2xx when a quorum of the cluster has them on disk. While no leader is known, a request waits
     for up to two election timeouts, then it is 503. A write that isn't decided after 5 s (`--commit-timeout`) is 504. To send
     an acquire again safely, give it an `Idempotency-Key`; a revocation, give it a `token`, for without one it would hit
-    whoever has the lock by then; every other request may be repeated as it is.
+    whoever has the lock by then; every other request may be repeated as it is. Keep the connection open until the
+    response arrives: a write that has waited in a paused or leaderless node, and whose client has hung up, may be dropped with 503.
 
     **Reads** are linearizable: they see every write that was answered before. `consistency=stale` answers at once from what
     the node has.
