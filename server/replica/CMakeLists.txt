@@ -7,7 +7,6 @@ baton_room(replica
         cluster/outbox.c
         cluster/reconfigure.c
         cluster/unknown_peers.c
-        copies.c
         libraft/deferred_free.c
         libraft/workarounds.c
         offline.c
@@ -27,6 +26,7 @@ baton_room(replica
         snapshot/snapshot.c
         startup.c
         state/cluster_time.c
+        state/command_copy.c
         state/feature_version.c
         status.c
         wait/duplicates.c

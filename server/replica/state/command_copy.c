@@ -1,4 +1,4 @@
-/* copies: commands and outcomes that must outlive what they point into. */
+/* command_copy: commands and outcomes that must outlive what they point into. */
 #include <string.h>
 
 #include "replica/inside.h"
