@@ -7,6 +7,7 @@ baton_room(replica
         cluster/outbox.c
         cluster/reconfigure.c
         cluster/unknown_peers.c
+        dispatch.c
         libraft/deferred_free.c
         libraft/workarounds.c
         offline.c
@@ -25,9 +26,12 @@ baton_room(replica
         snapshot/install.c
         snapshot/snapshot.c
         startup.c
+        state/address.c
         state/cluster_time.c
         state/command_copy.c
         state/feature_version.c
+        state/member.c
+        state/state.c
         status.c
         wait/duplicates.c
         wait/queue.c

@@ -5,7 +5,12 @@
 
 #include "codec/entry.h"
 #include "codec/snapshot.h"
-#include "replica/inside.h"
+#include "replica/cluster/bootstrap.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/snapshot/snapshot.h"
+#include "replica/startup.h"
+#include "replica/state/address.h"
+#include "replica/state/feature_version.h"
 
 /* ---- reading the state ---- */
 

@@ -4,10 +4,18 @@
  * its member, or is dropped, for libraft repeats what matters. libraft is never called back from inside one of these
  * functions: completed sends and loaded snapshots wait in `callbacks` for the next turn. The contract that each function
  * keeps is the table in LIBRAFT.md. */
+#include "replica/raft_io.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/inside.h"
+#include "codec/entry.h"
+#include "replica/cluster/failover.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/snapshot/install.h"
+#include "replica/snapshot/snapshot.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 /* libraft fills in versions from the size of what came over its own wire. */
 #define VERSION_REQUEST_VOTE          2
@@ -63,14 +71,6 @@ static bool configuration_of(struct slice bytes, struct raft_configuration *conf
     }
     struct raft_buffer buffer = {.base = (void *)bytes.base, .len = bytes.len};
     return raft_configuration_decode(&buffer, configuration) == 0;
-}
-
-struct raft_buffer snapshot_handle_new(uint64_t index, uint64_t term)
-{
-    struct snapshot_handle *handle = raft_malloc(sizeof *handle);
-    CHECK(handle != NULL);
-    *handle = (struct snapshot_handle){.index = index, .term = term};
-    return (struct raft_buffer){.base = handle, .len = sizeof *handle};
 }
 
 static struct raft_snapshot *snapshot_new(const struct storage_snapshot_info *info)
@@ -278,7 +278,7 @@ static void append_done(struct storage_append *storage, enum error error)
     }
     append_unlink(append);
     bool canceled = error != ERROR_NONE || replica->stage == STAGE_ENDING;
-    if (snapshots_hold_proposals(replica)) {
+    if (replica_holds_proposals(replica)) {
         replica_want_turn(replica);
     }
     append->done(append->request, canceled ? RAFT_CANCELED : 0);
@@ -664,7 +664,7 @@ void raft_side_init(struct replica *replica)
 
 bool raft_side_idle(const struct replica *replica)
 {
-    return replica->side.n_callbacks == 0 && replica->side.appends == NULL && replica->snapshots.put == NULL;
+    return replica->side.n_callbacks == 0 && replica->side.appends == NULL && replica->snapshots->put == NULL;
 }
 
 void raft_side_crash(struct replica *replica)

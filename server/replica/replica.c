@@ -1,83 +1,29 @@
-/* replica: the life of one member, once it is open: turns, ticks, what libraft changed, and the two ends (in order, and by
- * a crash). See inside.h for who may call libraft from where. */
-#include "replica/inside.h"
-
-#include <stdarg.h>
-#include <stdio.h>
+/* replica: the life of one member: opening, turns, ticks, what libraft changed, and the two ends (in order, and by a crash).
+ * state/state.h says who may call libraft from where. */
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- the pool ---- */
-
-void replica_work(struct replica *replica, struct work *work)
-{
-    replica->works++;
-    loop_work(replica->options.loop, work);
-}
-
-void replica_work_done(struct replica *replica)
-{
-    CHECK(replica->works > 0);
-    replica->works--;
-    replica_want_turn(replica);
-}
-
-/* ---- state ---- */
-
-void replica_fatal(struct replica *replica, enum replica_exit code, const char *format, ...)
-{
-    char sentence[512];
-    va_list arguments;
-    if (replica->dead) {
-        return;
-    }
-    va_start(arguments, format);
-    (void)vsnprintf(sentence, sizeof sentence, format, arguments);
-    va_end(arguments);
-    replica->dead = true;
-    replica->guards.dead = true;
-    log_error(replica->options.log, "replica ends", LOG_U64("exit", code), LOG_TEXT("reason", sentence));
-    replica->options.fatal(replica->options.arg, code, sentence);
-}
-
-bool replica_running(const struct replica *replica)
-{
-    return !replica->dead && replica->stage == STAGE_RUNNING;
-}
-
-bool replica_leads(const struct replica *replica)
-{
-    const struct raft *raft = &replica->raft;
-    return replica_running(replica) && raft->state == RAFT_LEADER && raft->leader_state.transferee == 0 &&
-           !replica->leaving;
-}
-
-static uint64_t leader_id(const struct replica *replica)
-{
-    const struct raft *raft = &replica->raft;
-    switch (raft->state) {
-    case RAFT_LEADER:
-        return raft->id;
-    case RAFT_FOLLOWER:
-        return raft->follower_state.current_leader.id;
-    default:
-        return 0;
-    }
-}
-
-struct member *replica_leader(struct replica *replica)
-{
-    if (!replica_running(replica) || replica->raft.state != RAFT_FOLLOWER) {
-        return NULL;
-    }
-    struct member *member = member_by_id(replica, leader_id(replica));
-    return member == NULL || member->peer == NULL ? NULL : member; /* without a stream it is as good as none */
-}
-
-struct lock_table *replica_table(struct replica *replica)
-{
-    return replica->table;
-}
+#include "replica/cluster/bootstrap.h"
+#include "replica/cluster/failover.h"
+#include "replica/cluster/members.h"
+#include "replica/cluster/reconfigure.h"
+#include "replica/cluster/unknown_peers.h"
+#include "replica/dispatch.h"
+#include "replica/libraft/deferred_free.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/raft_io.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/read_index.h"
+#include "replica/requests/wait_cancel.h"
+#include "replica/snapshot/backup_view.h"
+#include "replica/snapshot/install.h"
+#include "replica/snapshot/snapshot.h"
+#include "replica/startup.h"
+#include "replica/state/cluster_time.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 /* ---- what libraft changed ---- */
 
@@ -117,7 +63,7 @@ static bool is_ready(const struct replica *replica)
     if (raft->state == RAFT_LEADER) {
         return replica->clock.ready;
     }
-    return leader_id(replica) != 0 && replica->has_ready_index && raft->last_applied >= replica->ready_index;
+    return replica_leader_id(replica) != 0 && replica->has_ready_index && raft->last_applied >= replica->ready_index;
 }
 
 static void note_leader(struct replica *replica, uint64_t leader)
@@ -154,7 +100,7 @@ static void note_members(struct replica *replica)
 }
 
 /* After every entry into libraft, from the top of the loop. */
-void replica_after_step(struct replica *replica)
+static void after_step(struct replica *replica)
 {
     if (!replica_running(replica)) {
         return;
@@ -167,7 +113,7 @@ void replica_after_step(struct replica *replica)
     if (replica->dead) {
         return;
     }
-    uint64_t leader = leader_id(replica);
+    uint64_t leader = replica_leader_id(replica);
     note_leadership(replica);
     note_leader(replica, leader);
     bool ready = is_ready(replica);
@@ -222,6 +168,48 @@ static void note_reserve(struct replica *replica)
     }
 }
 
+/* ---- the end, at once ---- */
+
+static void replica_free(struct replica *replica, bool crash)
+{
+    const struct loop *loop = replica->options.loop;
+    loop_post_cancel(loop, &replica->turn);
+    loop_timer_close(loop, replica->tick_timer);
+    loop_timer_close(loop, replica->elections->timer);
+    raft_side_free(replica);
+    reads_free(replica);
+    operations_free(replica);
+    guards_close(&replica->guards);
+    transfer_close(replica, crash);
+    members_close(replica);
+    snapshots_free(replica, crash);
+    freeing_close(&replica->freeing);
+    if (replica->founding != NULL) {
+        founding_close(replica->founding);
+    }
+    arena_close(&replica->apply_arena);
+    arena_close(&replica->answer_arena);
+    buffer_close(&replica->spec);
+    const struct slice keys[] = {replica->options.cluster_key,
+                                 replica->options.cluster_key_also}; /* the copies in the arena */
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        if (slice_is_present(keys[i])) {
+            explicit_bzero((void *)keys[i].base, keys[i].len);
+        }
+    }
+    arena_close(&replica->arena);
+    free(replica);
+}
+
+void replica_crash(struct replica *replica)
+{
+    replica->dead = true;
+    replica->guards.dead = true;
+    replica->stage = STAGE_ENDING;
+    raft_side_crash(replica);
+    replica_free(replica, true);
+}
+
 /* ---- the end, in order ---- */
 
 static void close_hand_over(struct replica *replica)
@@ -266,7 +254,7 @@ static bool close_step(struct replica *replica)
 {
     if (replica->closing == CLOSING_HAND_OVER) {
         close_hand_over(replica);
-        replica_after_step(replica);
+        after_step(replica);
     }
     if (replica->closing == CLOSING_ANSWER) {
         close_answer(replica);
@@ -308,48 +296,6 @@ void replica_close(struct replica *replica, uint64_t within_ms, void (*closed)(v
     replica_want_turn(replica);
 }
 
-/* ---- the end, at once ---- */
-
-void replica_free(struct replica *replica, bool crash)
-{
-    const struct loop *loop = replica->options.loop;
-    loop_post_cancel(loop, &replica->turn);
-    loop_timer_close(loop, replica->tick_timer);
-    loop_timer_close(loop, replica->elections.timer);
-    raft_side_free(replica);
-    reads_free(replica);
-    operations_free(replica);
-    guards_close(&replica->guards);
-    transfer_close(replica, crash);
-    members_close(replica);
-    snapshots_free(replica, crash);
-    freeing_close(&replica->freeing);
-    if (replica->founding != NULL) {
-        founding_close(replica->founding);
-    }
-    arena_close(&replica->apply_arena);
-    arena_close(&replica->answer_arena);
-    buffer_close(&replica->spec);
-    const struct slice keys[] = {replica->options.cluster_key,
-                                 replica->options.cluster_key_also}; /* the copies in the arena */
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        if (slice_is_present(keys[i])) {
-            explicit_bzero((void *)keys[i].base, keys[i].len);
-        }
-    }
-    arena_close(&replica->arena);
-    free(replica);
-}
-
-void replica_crash(struct replica *replica)
-{
-    replica->dead = true;
-    replica->guards.dead = true;
-    replica->stage = STAGE_ENDING;
-    raft_side_crash(replica);
-    replica_free(replica, true);
-}
-
 /* ---- turns and ticks ---- */
 
 static void turn(struct post *post)
@@ -361,7 +307,7 @@ static void turn(struct post *post)
     if (replica->raft_open) {
         raft_side_run_callbacks(replica);
     }
-    replica_first_turn(replica);
+    startup_turn(replica);
     if (replica->dead) {
         return;
     }
@@ -376,17 +322,10 @@ static void turn(struct post *post)
     if (!replica->dead && replica->closing != CLOSING_NOT && close_step(replica)) {
         return;
     }
-    replica_after_step(replica);
+    after_step(replica);
 }
 
-void replica_want_turn(struct replica *replica)
-{
-    if (!replica->dead) {
-        loop_post(replica->options.loop, &replica->turn);
-    }
-}
-
-void replica_tick(void *arg)
+static void replica_tick(void *arg)
 {
     struct replica *replica = arg;
     if (replica->dead) {
@@ -396,14 +335,14 @@ void replica_tick(void *arg)
     if (replica_running(replica)) {
         snapshots_check_due(replica);
         replica->side.tick(&replica->io);
-        replica_after_step(replica);
+        after_step(replica);
         transfer_tick(replica);
         note_reserve(replica);
         lending_tick(replica);
         strangers_tick(replica);
         elections_tick(replica);
         changing_tick(replica);
-        replica_after_step(replica);
+        after_step(replica);
     }
     if (!replica->dead) {
         operations_tick(replica);
@@ -412,9 +351,138 @@ void replica_tick(void *arg)
     }
 }
 
-void replica_init_loop(struct replica *replica)
+/* ---- opening ---- */
+
+static bool is_word(const char *text)
 {
+    if (text == NULL || text[0] == 0 || strlen(text) > LIMIT_NAME_BYTES) {
+        return false;
+    }
+    for (const char *at = text; *at != 0; at++) {
+        if ((unsigned char)*at <= ' ' || *at == 0x7f) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static enum error check_options(const struct replica_options *options, struct error_text *text)
+{
+    bool self = false;
+    if (options->n_members == 0 || options->n_members > LIMIT_MEMBERS) {
+        return error_set(text, ERROR_INVALID, "a cluster has 1 to %u members", LIMIT_MEMBERS);
+    }
+    for (size_t i = 0; i < options->n_members; i++) {
+        const struct replica_member *member = &options->members[i];
+        if (!is_word(member->name) || !is_word(member->host) || member->raft_port == 0 || member->http_port == 0) {
+            return error_set(text, ERROR_INVALID, "member %zu has no usable name, host or port", i + 1);
+        }
+        if (i > 0 && strcmp(options->members[i - 1].name, member->name) >= 0) {
+            return error_set(text, ERROR_INVALID, "member %s is named twice or out of order", member->name);
+        }
+        self = self || strcmp(member->name, options->name) == 0;
+    }
+    if (!self) {
+        return error_set(text, ERROR_INVALID, "this node, %s, is not one of the members", options->name);
+    }
+    if (options->heartbeat_ms == 0 || options->heartbeat_ms >= options->election_timeout_ms) {
+        return error_set(text, ERROR_INVALID, "the heartbeat must be shorter than the election time-out");
+    }
+    return ERROR_NONE;
+}
+
+static const char *copy_text(struct replica *replica, const char *text)
+{
+    return text == NULL ? NULL : (const char *)arena_copy(&replica->arena, slice_of(text)).base;
+}
+
+static void copy_options(struct replica *replica, const struct replica_options *options)
+{
+    replica->options = *options;
+    struct replica_member *members = arena_alloc(&replica->arena, options->n_members * sizeof *members);
+    CHECK(members != NULL);
+    for (size_t i = 0; i < options->n_members; i++) {
+        members[i] = options->members[i];
+        members[i].name = copy_text(replica, options->members[i].name);
+        members[i].host = copy_text(replica, options->members[i].host);
+    }
+    replica->options.members = members;
+    replica->options.name = copy_text(replica, options->name);
+    replica->options.listen_host = copy_text(replica, options->listen_host);
+    replica->options.advertise_http = copy_text(replica, options->advertise_http);
+    replica->options.version = copy_text(replica, options->version);
+    replica->options.cluster_key = arena_copy(&replica->arena, options->cluster_key);
+    replica->options.cluster_key_also = arena_copy(&replica->arena, options->cluster_key_also);
+}
+
+static void on_member_removed(struct replica *replica, struct member *member)
+{
+    passing_stream_lost(replica, member);
+    transfer_member_removed(replica, member);
+}
+
+static void on_resigning(struct replica *replica)
+{
+    passing_refuse_foreign(replica, OPERATION_NO_LEADER);
+}
+
+/* Zeroed, and freed with the replica's arena. */
+static void *module_state_new(struct replica *replica, size_t size)
+{
+    void *state = arena_alloc(&replica->arena, size);
+    CHECK(state != NULL);
+    return memset(state, 0, size);
+}
+
+static struct replica *replica_new(const struct replica_options *options)
+{
+    static const struct replica_hooks hooks = {
+        .after_step = after_step,
+        .member_removed = on_member_removed,
+        .resigning = on_resigning,
+    };
+    struct replica *replica = calloc(1, sizeof *replica);
+    CHECK(replica != NULL);
+    arena_init(&replica->arena, 0);
+    arena_init(&replica->apply_arena, 64u * LIMIT_ENTRY_BYTES);
+    arena_init(&replica->answer_arena, 64u * LIMIT_FRAME_HANDSHAKE_BYTES);
+    replica->hooks = &hooks;
+    replica->operations = module_state_new(replica, sizeof *replica->operations);
+    replica->waiters = module_state_new(replica, sizeof *replica->waiters);
+    replica->reads = module_state_new(replica, sizeof *replica->reads);
+    replica->snapshots = module_state_new(replica, sizeof *replica->snapshots);
+    replica->lending = module_state_new(replica, sizeof *replica->lending);
+    replica->elections = module_state_new(replica, sizeof *replica->elections);
+    replica->changing = module_state_new(replica, sizeof *replica->changing);
+    copy_options(replica, options);
+    founding_render_spec(replica->options.members, replica->options.n_members, &replica->spec);
+    loop_random(options->loop, replica->run_id, sizeof replica->run_id);
+    memcpy(&replica->waiters->seed, replica->run_id, sizeof replica->waiters->seed);
+    replica->seen_reserve = true;
     replica->turn = (struct post){.run = turn, .data = replica};
-    replica->tick_timer = loop_timer_open(replica->options.loop, replica_tick, replica);
-    replica->elections.timer = loop_timer_open(replica->options.loop, elections_timer, replica);
+    replica->tick_timer = loop_timer_open(options->loop, replica_tick, replica);
+    replica->elections->timer = loop_timer_open(options->loop, elections_timer, replica);
+    return replica;
+}
+
+enum error replica_open(const struct replica_options *options, struct replica **result, struct error_text *text)
+{
+    enum error error = check_options(options, text);
+    if (error != ERROR_NONE) {
+        return error;
+    }
+    struct replica *replica = replica_new(options);
+    error = startup_settle_identity(replica, text);
+    if (error == ERROR_NONE) {
+        error = dispatch_open(replica, text);
+    }
+    if (error != ERROR_NONE) {
+        replica_free(replica, true);
+        return error;
+    }
+    startup_begin(replica);
+    loop_timer_start(options->loop, replica->tick_timer, REPLICA_TICK_MS);
+    replica_want_turn(replica);
+    *result = replica;
+    return ERROR_NONE;
 }

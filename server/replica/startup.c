@@ -1,72 +1,21 @@
 /* startup: from an open storage to a running member. Who am I, who founded the cluster, what do I hold; then libraft. */
+#include "replica/startup.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/inside.h"
-
-/* ---- options ---- */
-
-static bool is_word(const char *text)
-{
-    if (text == NULL || text[0] == 0 || strlen(text) > LIMIT_NAME_BYTES) {
-        return false;
-    }
-    for (const char *at = text; *at != 0; at++) {
-        if ((unsigned char)*at <= ' ' || *at == 0x7f) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static enum error check_options(const struct replica_options *options, struct error_text *text)
-{
-    bool self = false;
-    if (options->n_members == 0 || options->n_members > LIMIT_MEMBERS) {
-        return error_set(text, ERROR_INVALID, "a cluster has 1 to %u members", LIMIT_MEMBERS);
-    }
-    for (size_t i = 0; i < options->n_members; i++) {
-        const struct replica_member *member = &options->members[i];
-        if (!is_word(member->name) || !is_word(member->host) || member->raft_port == 0 || member->http_port == 0) {
-            return error_set(text, ERROR_INVALID, "member %zu has no usable name, host or port", i + 1);
-        }
-        if (i > 0 && strcmp(options->members[i - 1].name, member->name) >= 0) {
-            return error_set(text, ERROR_INVALID, "member %s is named twice or out of order", member->name);
-        }
-        self = self || strcmp(member->name, options->name) == 0;
-    }
-    if (!self) {
-        return error_set(text, ERROR_INVALID, "this node, %s, is not one of the members", options->name);
-    }
-    if (options->heartbeat_ms == 0 || options->heartbeat_ms >= options->election_timeout_ms) {
-        return error_set(text, ERROR_INVALID, "the heartbeat must be shorter than the election time-out");
-    }
-    return ERROR_NONE;
-}
-
-static const char *copy_text(struct replica *replica, const char *text)
-{
-    return text == NULL ? NULL : (const char *)arena_copy(&replica->arena, slice_of(text)).base;
-}
-
-static void copy_options(struct replica *replica, const struct replica_options *options)
-{
-    replica->options = *options;
-    struct replica_member *members = arena_alloc(&replica->arena, options->n_members * sizeof *members);
-    CHECK(members != NULL);
-    for (size_t i = 0; i < options->n_members; i++) {
-        members[i] = options->members[i];
-        members[i].name = copy_text(replica, options->members[i].name);
-        members[i].host = copy_text(replica, options->members[i].host);
-    }
-    replica->options.members = members;
-    replica->options.name = copy_text(replica, options->name);
-    replica->options.listen_host = copy_text(replica, options->listen_host);
-    replica->options.advertise_http = copy_text(replica, options->advertise_http);
-    replica->options.version = copy_text(replica, options->version);
-    replica->options.cluster_key = arena_copy(&replica->arena, options->cluster_key);
-    replica->options.cluster_key_also = arena_copy(&replica->arena, options->cluster_key_also);
-}
+#include "replica/cluster/bootstrap.h"
+#include "replica/cluster/failover.h"
+#include "replica/cluster/members.h"
+#include "replica/libraft/deferred_free.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/raft_io.h"
+#include "replica/requests/apply.h"
+#include "replica/snapshot/install.h"
+#include "replica/snapshot/snapshot.h"
+#include "replica/state/address.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 static const struct replica_member *own_spec(const struct replica *replica)
 {
@@ -94,7 +43,7 @@ static enum error begin_identity(struct replica *replica, const uint8_t *incarna
 }
 
 /* Stores who this node is before anybody is asked; a SPEC that was corrected before the cluster was founded counts. */
-static enum error settle_identity(struct replica *replica, struct error_text *text)
+enum error startup_settle_identity(struct replica *replica, struct error_text *text)
 {
     const struct storage_identity *identity = storage_identity(replica->options.storage);
     if (identity == NULL) {
@@ -124,6 +73,138 @@ static enum error settle_identity(struct replica *replica, struct error_text *te
     log_warning(replica->options.log, "another list of members than at the first start, ignored",
                 LOG_SLICE("first", identity->spec), LOG_SLICE("now", buffer_slice(&replica->spec)));
     return ERROR_NONE;
+}
+
+/* ---- libraft ---- */
+
+static void guards_deliver(void *arg, struct raft_message *message)
+{
+    struct replica *replica = arg;
+    if (message->type != RAFT_INSTALL_SNAPSHOT) {
+        replica->side.recv(&replica->io, message);
+        return;
+    }
+    freeing_begin(&replica->freeing); /* a log that the snapshot replaces goes at once */
+    replica->side.recv(&replica->io, message);
+    freeing_end();
+}
+
+static bool guards_transfer_recent(void *arg, raft_id id)
+{
+    struct replica *replica = arg;
+    for (size_t i = 0; i < replica->members.n; i++) {
+        struct member *member = replica->members.list[i];
+        if ((id == 0 || member->id == id) && transfer_recent(replica, member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool guards_reachable(void *arg, raft_id id)
+{
+    struct member *member = member_by_id(arg, id);
+    return member != NULL && member_reachable(member);
+}
+
+static uint64_t guards_log_bytes(void *arg)
+{
+    struct replica *replica = arg;
+    struct storage_figures figures;
+    storage_figures(replica->options.storage, &figures);
+    /* A log that has no segment to go on with, and no space for one, can't wait for followers. */
+    return figures.reserve_ok || figures.segment_ready ? figures.log_bytes_since_snapshot : UINT64_MAX;
+}
+
+static uint64_t guards_now_ms(void *arg)
+{
+    const struct replica *replica = arg;
+    return loop_mono_ms(replica->options.loop);
+}
+
+static void guards_fatal(void *arg, const char *sentence)
+{
+    replica_fatal(arg, REPLICA_EXIT_FAILURE, "%s", sentence);
+}
+
+static void configure(struct replica *replica)
+{
+    static const struct guards_world world = {
+        .deliver = guards_deliver,
+        .transfer_recent = guards_transfer_recent,
+        .reachable = guards_reachable,
+        .log_bytes = guards_log_bytes,
+        .now_ms = guards_now_ms,
+        .fatal = guards_fatal,
+    };
+    struct raft *raft = &replica->raft;
+    unsigned trailing = replica->options.snapshot_trailing;
+    trailing = trailing == 0 ? LIMIT_SNAPSHOT_TRAILING : trailing;
+    guards_init(&replica->guards, raft, &world, replica);
+    replica->guards.off = replica->options.test_guards_off;
+    replica->guards.election_timeout_ms = replica->options.election_timeout_ms;
+    replica->guards.trailing = trailing;
+    raft_set_pre_vote(raft, true);
+    elections_set_timeout(raft, replica->options.election_timeout_ms);
+    raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
+    raft_set_install_snapshot_timeout(raft, REPLICA_INSTALL_TIMEOUT_MS);
+    raft_set_snapshot_trailing(raft, trailing);
+    raft_set_snapshot_threshold(raft, REPLICA_THRESHOLD_IDLE);
+    raft_set_capacity_threshold(raft, 0);
+    raft_set_max_inflight_entries(raft, LIMIT_APPEND_ENTRIES);
+    raft_set_max_catch_up_round_duration(raft, REPLICA_CATCH_UP_ROUND_MS);
+}
+
+static void start_raft(struct replica *replica)
+{
+    const struct storage_identity *identity = storage_identity(replica->options.storage);
+    struct buffer address;
+    buffer_init(&address);
+    address_render(replica->options.name, identity->incarnation, own_spec(replica), &address);
+    replica->fsm = (struct raft_fsm){
+        .version = 1,
+        .data = replica,
+        .apply = machine_apply,
+        .snapshot = snapshots_fsm_snapshot,
+        .restore = snapshots_fsm_restore,
+    };
+    raft_side_init(replica);
+    int rv = raft_init(&replica->raft, &replica->io, &replica->fsm, identity->node_id, (const char *)address.base);
+    buffer_close(&address);
+    CHECK(rv == 0);
+    replica->raft_open = true;
+    replica->raft.tracer = NULL; /* its own one has every message formatted, and then drops it */
+    configure(replica);
+    if (!guards_layout_known(&replica->raft)) {
+        replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft 0.22.1 is required, this is another one");
+        return;
+    }
+    rv = raft_start(&replica->raft);
+    if (rv != 0 && !replica->dead) {
+        replica_fatal(replica, REPLICA_EXIT_FAILURE, "the consensus library can't start: %s", raft_strerror(rv));
+    }
+}
+
+/* The table is what the newest snapshot holds; libraft applies the log behind it. */
+static void on_loaded(struct replica *replica)
+{
+    if (replica->closing != CLOSING_NOT) {
+        replica_want_turn(replica);
+        return;
+    }
+    replica->table = replica->snapshots->loading.table;
+    replica->snapshots->loading.table = NULL;
+    machine_observe(replica);
+    start_raft(replica);
+    if (replica->dead) {
+        return;
+    }
+    replica->stage = STAGE_RUNNING;
+    log_info(replica->options.log, "replica started", LOG_TEXT("node", replica->options.name),
+             LOG_U64("term", replica->raft.current_term), LOG_U64("snapshot", replica->raft.trail.snapshot.index),
+             LOG_U64("last", raft_last_index(&replica->raft)));
+    replica_after_step(replica);
+    replica_want_turn(replica);
 }
 
 /* ---- founding ---- */
@@ -213,10 +294,10 @@ static void bootstrap(struct replica *replica)
     founding_close(replica->founding);
     replica->founding = NULL;
     replica->stage = STAGE_LOADING;
-    snapshots_load(replica);
+    snapshots_load(replica, on_loaded);
 }
 
-void replica_founding_changed(struct replica *replica, enum founding_verdict verdict)
+void startup_founding_changed(struct replica *replica, enum founding_verdict verdict)
 {
     switch (verdict) {
     case FOUNDING_WAIT:
@@ -281,187 +362,28 @@ static void meet_members(struct replica *replica)
     }
 }
 
-/* ---- libraft ---- */
-
-static void guards_deliver(void *arg, struct raft_message *message)
-{
-    struct replica *replica = arg;
-    if (message->type != RAFT_INSTALL_SNAPSHOT) {
-        replica->side.recv(&replica->io, message);
-        return;
-    }
-    freeing_begin(&replica->freeing); /* a log that the snapshot replaces goes at once */
-    replica->side.recv(&replica->io, message);
-    freeing_end();
-}
-
-static bool guards_transfer_recent(void *arg, raft_id id)
-{
-    struct replica *replica = arg;
-    for (size_t i = 0; i < replica->members.n; i++) {
-        struct member *member = replica->members.list[i];
-        if ((id == 0 || member->id == id) && transfer_recent(replica, member)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool guards_reachable(void *arg, raft_id id)
-{
-    struct member *member = member_by_id(arg, id);
-    return member != NULL && member_reachable(member);
-}
-
-static uint64_t guards_log_bytes(void *arg)
-{
-    struct replica *replica = arg;
-    struct storage_figures figures;
-    storage_figures(replica->options.storage, &figures);
-    /* A log that has no segment to go on with, and no space for one, can't wait for followers. */
-    return figures.reserve_ok || figures.segment_ready ? figures.log_bytes_since_snapshot : UINT64_MAX;
-}
-
-static uint64_t guards_now_ms(void *arg)
-{
-    const struct replica *replica = arg;
-    return loop_mono_ms(replica->options.loop);
-}
-
-static void guards_fatal(void *arg, const char *sentence)
-{
-    replica_fatal(arg, REPLICA_EXIT_FAILURE, "%s", sentence);
-}
-
-static void configure(struct replica *replica)
-{
-    static const struct guards_world world = {
-        .deliver = guards_deliver,
-        .transfer_recent = guards_transfer_recent,
-        .reachable = guards_reachable,
-        .log_bytes = guards_log_bytes,
-        .now_ms = guards_now_ms,
-        .fatal = guards_fatal,
-    };
-    struct raft *raft = &replica->raft;
-    unsigned trailing = replica->options.snapshot_trailing;
-    trailing = trailing == 0 ? LIMIT_SNAPSHOT_TRAILING : trailing;
-    guards_init(&replica->guards, raft, &world, replica);
-    replica->guards.off = replica->options.test_guards_off;
-    replica->guards.election_timeout_ms = replica->options.election_timeout_ms;
-    replica->guards.trailing = trailing;
-    raft_set_pre_vote(raft, true);
-    elections_set_timeout(raft, replica->options.election_timeout_ms);
-    raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
-    raft_set_install_snapshot_timeout(raft, REPLICA_INSTALL_TIMEOUT_MS);
-    raft_set_snapshot_trailing(raft, trailing);
-    raft_set_snapshot_threshold(raft, REPLICA_THRESHOLD_IDLE);
-    raft_set_capacity_threshold(raft, 0);
-    raft_set_max_inflight_entries(raft, LIMIT_APPEND_ENTRIES);
-    raft_set_max_catch_up_round_duration(raft, REPLICA_CATCH_UP_ROUND_MS);
-}
-
-static void start_raft(struct replica *replica)
-{
-    const struct storage_identity *identity = storage_identity(replica->options.storage);
-    struct buffer address;
-    buffer_init(&address);
-    address_render(replica->options.name, identity->incarnation, own_spec(replica), &address);
-    machine_init(replica);
-    raft_side_init(replica);
-    int rv = raft_init(&replica->raft, &replica->io, &replica->fsm, identity->node_id, (const char *)address.base);
-    buffer_close(&address);
-    CHECK(rv == 0);
-    replica->raft_open = true;
-    replica->raft.tracer = NULL; /* its own one has every message formatted, and then drops it */
-    configure(replica);
-    if (!guards_layout_known(&replica->raft)) {
-        replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft 0.22.1 is required, this is another one");
-        return;
-    }
-    rv = raft_start(&replica->raft);
-    if (rv != 0 && !replica->dead) {
-        replica_fatal(replica, REPLICA_EXIT_FAILURE, "the consensus library can't start: %s", raft_strerror(rv));
-    }
-}
-
-/* The table is what the newest snapshot holds; libraft applies the log behind it. */
-void replica_loaded(struct replica *replica)
-{
-    if (replica->closing != CLOSING_NOT) {
-        replica_want_turn(replica);
-        return;
-    }
-    replica->table = replica->snapshots.loading.table;
-    replica->snapshots.loading.table = NULL;
-    machine_observe(replica);
-    start_raft(replica);
-    if (replica->dead) {
-        return;
-    }
-    replica->stage = STAGE_RUNNING;
-    log_info(replica->options.log, "replica started", LOG_TEXT("node", replica->options.name),
-             LOG_U64("term", replica->raft.current_term), LOG_U64("snapshot", replica->raft.trail.snapshot.index),
-             LOG_U64("last", raft_last_index(&replica->raft)));
-    replica_after_step(replica);
-    replica_want_turn(replica);
-}
-
-/* ---- the door ---- */
+/* ---- entry points ---- */
 
 /* A single member founds its cluster alone, but not before replica_open has returned, and those who might have joined it
  * before its data was lost had time to reach it. */
-void replica_first_turn(struct replica *replica)
+void startup_turn(struct replica *replica)
 {
     if (replica->stage == STAGE_FOUNDING && replica->founding != NULL && replica->closing == CLOSING_NOT &&
         replica_now_ns(replica) >= replica->founding_due_ns) {
-        replica_founding_changed(replica, founding_verdict(replica->founding));
+        startup_founding_changed(replica, founding_verdict(replica->founding));
     }
 }
 
-static struct replica *replica_new(const struct replica_options *options)
+void startup_begin(struct replica *replica)
 {
-    struct replica *replica = calloc(1, sizeof *replica);
-    CHECK(replica != NULL);
-    arena_init(&replica->arena, 0);
-    arena_init(&replica->apply_arena, 64u * LIMIT_ENTRY_BYTES);
-    arena_init(&replica->answer_arena, 64u * LIMIT_FRAME_HANDSHAKE_BYTES);
-    copy_options(replica, options);
-    founding_render_spec(replica->options.members, replica->options.n_members, &replica->spec);
-    loop_random(options->loop, replica->run_id, sizeof replica->run_id);
-    memcpy(&replica->waiters.seed, replica->run_id, sizeof replica->waiters.seed);
-    replica->seen_reserve = true;
-    return replica;
-}
-
-enum error replica_open(const struct replica_options *options, struct replica **result, struct error_text *text)
-{
-    enum error error = check_options(options, text);
-    if (error != ERROR_NONE) {
-        return error;
-    }
-    struct replica *replica = replica_new(options);
-    replica_init_loop(replica);
-    error = settle_identity(replica, text);
-    if (error == ERROR_NONE) {
-        error = members_open_peers(replica, text);
-    }
-    if (error != ERROR_NONE) {
-        replica_free(replica, true);
-        return error;
-    }
-    const struct storage_identity *identity = storage_identity(options->storage);
+    const struct storage_identity *identity = storage_identity(replica->options.storage);
     if (identity->initialised) {
         peer_set_node_id(replica->peers, identity->node_id);
         peer_set_join(replica->peers, identity->cluster_id);
         meet_members(replica);
         replica->stage = STAGE_LOADING;
-        snapshots_load(replica);
+        snapshots_load(replica, on_loaded);
     } else {
         begin_founding(replica);
     }
-    loop_timer_start(options->loop, replica->tick_timer, REPLICA_TICK_MS);
-    replica_want_turn(replica);
-    *result = replica;
-    return ERROR_NONE;
 }

@@ -2,7 +2,15 @@
 #include <stdio.h>
 
 #include "core/model/feature_version.h"
-#include "replica/inside.h"
+#include "replica/cluster/bootstrap.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/wait_ops.h"
+#include "replica/snapshot/snapshot.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 const char *replica_role_name(enum replica_role role)
 {
@@ -106,7 +114,7 @@ static void fill_members(struct replica *replica, struct replica_status *status)
 
 static uint32_t snapshot_busy_ms(const struct replica *replica)
 {
-    uint64_t since_ns = replica->snapshots.busy_since_ns;
+    uint64_t since_ns = replica->snapshots->busy_since_ns;
     if (since_ns == 0) {
         return 0;
     }
@@ -128,8 +136,8 @@ static const char *waiting(struct replica *replica)
 
 static uint64_t operations_queued(const struct replica *replica)
 {
-    const uint64_t *waiting = replica->waiters.n_states;
-    return replica->operations.undecided + waiting[WAITER_QUEUED] + waiting[WAITER_NEW] + waiting[WAITER_CALLED] +
+    const uint64_t *waiting = replica->waiters->n_states;
+    return replica->operations->undecided + waiting[WAITER_QUEUED] + waiting[WAITER_NEW] + waiting[WAITER_CALLED] +
            waiting[WAITER_PROPOSED];
 }
 
@@ -153,7 +161,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
                         replica->raft.last_applied >= replica->ready_index;
     status->ready = replica->stage == STAGE_RUNNING && replica->seen_ready;
     status->waiting = waiting(replica);
-    status->snapshot_busy = replica->snapshots.busy_reported;
+    status->snapshot_busy = replica->snapshots->busy_reported;
     status->reserve_ok = figures.reserve_ok;
     status->space_low = figures.space_low;
     status->no_growth = replica->no_growth;

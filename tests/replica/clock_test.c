@@ -10,6 +10,8 @@
 #include <stdlib.h>
 
 #include "cluster.h"
+#include "replica/requests/operations.h"
+#include "replica/state/cluster_time.h"
 
 #define TTL_MS  40000u
 #define RATE_MS (TTL_MS / 2000u + 1u) /* 500 ppm, and what rounding takes */
@@ -97,7 +99,7 @@ static bool clock_is_right(void *arg)
         }
         const struct clock *clock = &replica->clock;
         if (!clock->ready) {
-            assert_true(replica->operations.in_flight <= 1); /* its own entry */
+            assert_true(replica->operations->in_flight <= 1); /* its own entry */
             continue;
         }
         if (clock->term > watch->term) {

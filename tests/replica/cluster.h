@@ -6,8 +6,8 @@
 
 #include "../sim/world.h"
 #include "base/log.h"
-#include "replica/inside.h"
 #include "replica/replica.h"
+#include "replica/state/state.h"
 #include "rules_steered.h"
 #include "storage/storage.h"
 

@@ -8,6 +8,8 @@
 #include <cmocka.h>
 
 #include "guards_watch.h"
+#include "replica/raft_io.h"
+#include "replica/requests/operations.h"
 
 static struct node *open_three(struct cluster *cluster, uint64_t seed)
 {
@@ -70,14 +72,14 @@ static void call_request_lives_until_the_step_has_returned(void **state)
     struct ask ask;
     ask_acquire(leader, &ask, "lost", "agent", 60000);
     cluster_run(&cluster, 2);
-    assert_int_equal(leader->replica->operations.in_flight, 1);
+    assert_int_equal(leader->replica->operations->in_flight, 1);
     cluster_run(&cluster, 2000); /* leadership is lost with the request in libraft's hands */
     assert_int_equal(node_status(leader).role, REPLICA_CANDIDATE);
-    assert_int_equal(leader->replica->operations.in_flight, 0);
+    assert_int_equal(leader->replica->operations->in_flight, 0);
     watch_isolate(&cluster, leader, false);
     ask_wait(&cluster, &ask);
     cluster_run(&cluster, 5000);
-    assert_null(leader->replica->operations.batches);
+    assert_null(leader->replica->operations->batches);
     close_three(&cluster);
 }
 

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "guards_watch.h"
+#include "replica/raft_io.h"
 
 static struct node *wait_leader(struct cluster *cluster)
 {

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "guards_watch.h"
+#include "replica/raft_io.h"
 
 static struct node *open_members(struct cluster *cluster, unsigned n, uint64_t seed, bool snapshots)
 {

@@ -1,4 +1,6 @@
 #include "guards_watch.h"
+#include "replica/requests/batches.h"
+#include "replica/requests/operations.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -363,11 +365,11 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void *
 {
     struct replica *replica = fsm->data;
     struct watch *watch = find(&replica->raft);
-    size_t before = count_batches(replica->operations.batches) + count_batches(replica->operations.retired);
+    size_t before = count_batches(replica->operations->batches) + count_batches(replica->operations->retired);
     watch->next_apply = raft_last_applied(&replica->raft) + 1;
     int rv = watch->fsm.apply(fsm, buf, result);
     answered(watch, "apply", rv);
-    if (count_batches(replica->operations.batches) + count_batches(replica->operations.retired) < before) {
+    if (count_batches(replica->operations->batches) + count_batches(replica->operations->retired) < before) {
         broken("apply: a request's memory is freed inside the step");
     }
     return rv;

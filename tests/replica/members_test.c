@@ -11,6 +11,8 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "replica/cluster/members.h"
+#include "replica/state/address.h"
 
 #define ROUNDS 60u
 

@@ -10,6 +10,10 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "replica/cluster/outbox.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/operations.h"
+#include "replica/state/command_copy.h"
 
 struct crowd {
     struct cluster *cluster;
@@ -23,8 +27,8 @@ static bool crowd_is_answered(void *arg)
     struct crowd *crowd = arg;
     for (unsigned i = 0; i < crowd->cluster->n; i++) {
         const struct node *node = &crowd->cluster->nodes[i];
-        if (node->up && node->replica->operations.in_flight > crowd->most_in_flight) {
-            crowd->most_in_flight = node->replica->operations.in_flight;
+        if (node->up && node->replica->operations->in_flight > crowd->most_in_flight) {
+            crowd->most_in_flight = node->replica->operations->in_flight;
         }
     }
     for (size_t i = 0; i < crowd->n; i++) {
@@ -116,14 +120,14 @@ static void follower_passes_a_turn_on_in_one_frame(void **state)
     struct cluster cluster;
     struct node *leader = begin(&cluster, 3, 103);
     struct node *follower = cluster_other(&cluster, leader);
-    uint64_t frames = follower->replica->operations.next_sequence;
+    uint64_t frames = follower->replica->operations->next_sequence;
     uint64_t applied = leader->applied;
     struct crowd crowd;
     crowd_ask(&crowd, &cluster, follower, 100);
     crowd_check(&crowd, 100);
-    assert_int_equal(follower->replica->operations.next_sequence, frames + 1);
+    assert_int_equal(follower->replica->operations->next_sequence, frames + 1);
     assert_int_equal(leader->applied, applied + 1);
-    assert_int_equal(leader->replica->operations.undecided, 0);
+    assert_int_equal(leader->replica->operations->undecided, 0);
     cluster_close(&cluster);
 }
 
@@ -163,9 +167,9 @@ static void frame_is_taken_once(void **state)
     struct cluster cluster;
     struct node *leader = begin(&cluster, 3, 104);
     struct node *follower = cluster_other(&cluster, leader);
-    struct operations *operations = &leader->replica->operations;
+    struct operations *operations = leader->replica->operations;
     struct frame_operation operation = one_operation("once");
-    uint64_t sequence = follower->replica->operations.next_sequence + 1;
+    uint64_t sequence = follower->replica->operations->next_sequence + 1;
     struct frame_operations frame = frame_from(follower, sequence, &operation);
     passing_take_operations(leader->replica, member_named(leader, follower), &frame);
     assert_int_equal(operations->undecided, 1);
@@ -194,12 +198,12 @@ static void passed_operation_is_not_passed_on_again(void **state)
         third = &cluster.nodes[i] != leader && &cluster.nodes[i] != follower ? &cluster.nodes[i] : third;
     }
     struct frame_operation operation = one_operation("twice");
-    struct frame_operations frame = frame_from(third, third->replica->operations.next_sequence + 1, &operation);
+    struct frame_operations frame = frame_from(third, third->replica->operations->next_sequence + 1, &operation);
     struct member *member = member_named(follower, third);
     passing_take_operations(follower->replica, member, &frame);
-    assert_int_equal(follower->replica->operations.undecided, 0);
-    assert_int_equal(member->outbox.n_results, 1);
-    assert_int_equal(member->outbox.results[0].status, OPERATION_NO_LEADER);
+    assert_int_equal(follower->replica->operations->undecided, 0);
+    assert_int_equal(member->outbox->n_results, 1);
+    assert_int_equal(member->outbox->results[0].status, OPERATION_NO_LEADER);
     cluster_close(&cluster);
 }
 
@@ -213,8 +217,8 @@ static void leaders_own_command_is_taken_from_nobody(void **state)
     struct frame_operations frame = frame_from(follower, 1000, &operation);
     struct member *member = member_named(leader, follower);
     passing_take_operations(leader->replica, member, &frame);
-    assert_int_equal(leader->replica->operations.undecided, 0);
-    assert_int_equal(member->outbox.results[0].status, OPERATION_NOT_READY);
+    assert_int_equal(leader->replica->operations->undecided, 0);
+    assert_int_equal(member->outbox->results[0].status, OPERATION_NOT_READY);
     cluster_close(&cluster);
 }
 
@@ -334,7 +338,7 @@ static void undecided_entry_is_unknown_when_its_time_is_over(void **state)
 static bool is_passed(void *arg)
 {
     const struct node *node = arg;
-    return node->replica->operations.passed.first != NULL;
+    return node->replica->operations->passed.first != NULL;
 }
 
 static void passed_operation_is_unknown_when_the_leader_dies(void **state)

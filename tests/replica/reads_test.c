@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "replica/requests/read_index.h"
 
 static struct node *begin(struct cluster *cluster, uint64_t seed)
 {
@@ -168,7 +169,7 @@ static void ask_at_once_again(struct replica_read *read, enum operation_status s
 
 static bool has_no_requests(void *arg)
 {
-    return ((const struct node *)arg)->replica->reads.n_requests == 0;
+    return ((const struct node *)arg)->replica->reads->n_requests == 0;
 }
 
 /* A member that asks without end. */
@@ -178,7 +179,7 @@ static void more_questions_than_the_bound_are_refused(void **state)
     struct cluster cluster;
     struct node *leader = begin(&cluster, 350);
     struct node *asking = cluster_other(&cluster, leader);
-    const struct reads *reads = &leader->replica->reads;
+    const struct reads *reads = leader->replica->reads;
     const struct members *members = &leader->replica->members;
     struct member *member = NULL;
     for (size_t i = 0; i < members->n; i++) {

@@ -10,7 +10,11 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "codec/entry.h"
 #include "core/model/feature_version.h"
+#include "replica/cluster/outbox.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/operations.h"
 
 static void open_with_rules(struct cluster *cluster, uint64_t seed, const uint32_t *newest, unsigned n)
 {
@@ -134,15 +138,15 @@ static void what_needs_newer_rules_is_refused_by_whoever_is_asked(void **state)
     struct node *leader = let_another_lead(&cluster, &cluster.nodes[2]);
     for (unsigned i = 0; i < 2; i++) {
         struct node *node = &cluster.nodes[i];
-        uint64_t sequence = node->replica->operations.next_sequence;
+        uint64_t sequence = node->replica->operations->next_sequence;
         expect_put(&cluster, node, OPERATION_NOT_READY);
-        assert_int_equal(node->replica->operations.next_sequence, sequence); /* it wasn't passed on */
+        assert_int_equal(node->replica->operations->next_sequence, sequence); /* it wasn't passed on */
         struct ask ask;
         ask_acquire(node, &ask, "job", "agent", 60000);
         ask_wait(&cluster, &ask);
         assert_int_equal(ask.status, OPERATION_APPLIED);
     }
-    assert_int_equal(leader->replica->operations.undecided, 0);
+    assert_int_equal(leader->replica->operations->undecided, 0);
     restart_with_rules(&cluster.nodes[2], 2);
     cluster_wait(&cluster, 10000, all_have_rules_2, &cluster, "rules 2");
     expect_put(&cluster, leader, OPERATION_APPLIED);
@@ -183,12 +187,12 @@ static void leader_refuses_what_is_passed_on_too_early(void **state)
     struct member *member = member_of(leader, follower);
     node_enter(leader);
     passing_take_operations(leader->replica, member, &frame);
-    assert_int_equal(leader->replica->operations.undecided, 2);
+    assert_int_equal(leader->replica->operations->undecided, 2);
     operations_turn(leader->replica); /* up to its end, when the answers leave */
-    assert_int_equal(leader->replica->operations.undecided, 1);
-    assert_int_equal(leader->replica->operations.in_flight, 1);
+    assert_int_equal(leader->replica->operations->undecided, 1);
+    assert_int_equal(leader->replica->operations->in_flight, 1);
     cluster_run(&cluster, 300);
-    assert_int_equal(leader->replica->operations.undecided, 0);
+    assert_int_equal(leader->replica->operations->undecided, 0);
     struct look look;
     look_at(leader, &look, "job");
     look_wait(&cluster, &look);
@@ -202,8 +206,8 @@ static void leader_refuses_what_is_passed_on_too_early(void **state)
     frame.n_operations = 1;
     node_enter(leader);
     passing_take_operations(leader->replica, member, &frame);
-    assert_int_equal(leader->replica->operations.undecided, 0);
-    assert_int_equal(member->outbox.results[0].status, OPERATION_NOT_READY);
+    assert_int_equal(leader->replica->operations->undecided, 0);
+    assert_int_equal(member->outbox->results[0].status, OPERATION_NOT_READY);
     cluster_close(&cluster);
 }
 

@@ -9,6 +9,8 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "replica/snapshot/install.h"
+#include "replica/snapshot/snapshot.h"
 
 static void open_with_small_snapshots(struct cluster *cluster, uint64_t seed)
 {
@@ -405,7 +407,7 @@ static void member_with_a_slow_disk_takes_snapshots_under_load(void **state)
         uneven_open(&u, seed, seed % 2 == 0);
         for (unsigned i = 0; i < 1000; i++) {
             renew(&u.cluster, u.leader, u.held.token, 1);
-            uint64_t since_ns = u.slow->replica->snapshots.busy_since_ns;
+            uint64_t since_ns = u.slow->replica->snapshots->busy_since_ns;
             assert_true(since_ns == 0 || replica_now_ns(u.slow->replica) - since_ns < SIM_MS * SLOW_WRITE_MS * 4);
         }
         assert_true(node_status(u.slow).last_snapshot_index > 800);
@@ -422,7 +424,7 @@ static void leader_whose_disk_hangs_before_a_snapshot_goes_on(void **state)
     renew(&u.cluster, u.leader, u.held.token, 1);
     u.leader->replica->options.snapshot_entry_bytes = 1;
     renew(&u.cluster, u.leader, u.held.token, 1000);
-    assert_int_not_equal(u.leader->replica->snapshots.busy_since_ns, 0);
+    assert_int_not_equal(u.leader->replica->snapshots->busy_since_ns, 0);
     node_kill(u.leader, SIM_POWER_LOSS);
     cluster_close(&u.cluster);
 }

@@ -11,6 +11,9 @@
 #include <cmocka.h>
 
 #include "asks.h"
+#include "replica/requests/read_index.h"
+#include "replica/state/cluster_time.h"
+#include "replica/state/command_copy.h"
 
 #define HOUR 3600000u
 
@@ -191,7 +194,7 @@ static void more_counts_than_one_question_holds_take_two(void **state)
     assert_non_null(counts);
     (void)take(leader, "last", "first");
     ask_queued(follower, &ask, &(struct wanted){.schedule = "last", .holder = "w", .wait_ms = HOUR}, 1);
-    uint64_t questions = follower->replica->reads.next_number;
+    uint64_t questions = follower->replica->reads->next_number;
     for (size_t i = 0; i < n; i++) {
         char schedule[32];
         (void)snprintf(schedule, sizeof schedule, "job-%zu", i);
@@ -202,7 +205,7 @@ static void more_counts_than_one_question_holds_take_two(void **state)
         assert_int_equal(counts[i].status, OPERATION_APPLIED);
         assert_int_equal(counts[i].read.waiting, i + 1 == n);
     }
-    assert_int_equal(follower->replica->reads.next_number, questions + 2);
+    assert_int_equal(follower->replica->reads->next_number, questions + 2);
     cluster_close(&cluster);
     free(counts);
 }

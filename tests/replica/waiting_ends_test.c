@@ -10,6 +10,10 @@
 #include <cmocka.h>
 
 #include "asks.h"
+#include "replica/cluster/outbox.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/wait_cancel.h"
+#include "replica/wait/queue.h"
 
 #define HOUR 3600000u
 
@@ -41,7 +45,7 @@ static struct node *third(struct cluster *cluster, const struct node *one, const
 /* Nothing is left of anybody. */
 static void expect_empty(const struct node *node)
 {
-    const struct waiters *waiters = &node->replica->waiters;
+    const struct waiters *waiters = node->replica->waiters;
     assert_int_equal(waiters_count(waiters), 0);
     assert_int_equal(waiters->n_waiting, 0);
     assert_int_equal(waiters->queues.n + waiters->fresh.n + waiters->called.n + waiters->called_first.n +
@@ -55,7 +59,7 @@ static void expect_empty(const struct node *node)
         assert_int_equal(waiters->n_states[i], 0);
     }
     assert_true(waiters->ends.capacity <= 16);
-    assert_int_equal(node->replica->operations.undecided, 0);
+    assert_int_equal(node->replica->operations->undecided, 0);
 }
 
 static void finish(struct cluster *cluster)
@@ -147,10 +151,10 @@ static void waiting_needs_rules_2(void **state)
     for (unsigned i = 0; i < 2; i++) {
         struct ask ask;
         struct wanted want = wanted("held", "w");
-        uint64_t frames = nodes[i]->replica->operations.next_sequence;
+        uint64_t frames = nodes[i]->replica->operations->next_sequence;
         ask_wanted(nodes[i], &ask, &want);
         expect_status(&cluster, &ask, OPERATION_NOT_READY);
-        assert_int_equal(nodes[i]->replica->operations.next_sequence, frames);
+        assert_int_equal(nodes[i]->replica->operations->next_sequence, frames);
         want.wait_ms = 0;
         ask_wanted(nodes[i], &ask, &want);
         expect_refused(&cluster, &ask, OUTCOME_LOCK_HELD);
@@ -207,7 +211,7 @@ static void who_goes_at_once_was_never_proposed(void **state)
 
 static bool is_proposed(void *arg)
 {
-    return ((const struct replica *)arg)->waiters.n_states[WAITER_PROPOSED] > 0;
+    return ((const struct replica *)arg)->waiters->n_states[WAITER_PROPOSED] > 0;
 }
 
 /* In an entry already: a grant is the answer, a refusal isn't waited out. */

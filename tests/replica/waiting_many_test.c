@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "asks.h"
+#include "replica/wait/queue.h"
 
 #define HOUR       3600000u
 #define MANY       10000u
@@ -41,7 +42,7 @@ struct watch {
 static bool so_many_wait(void *arg)
 {
     struct watch *watch = arg;
-    uint64_t looks = watch->leader->replica->waiters.n_looks;
+    uint64_t looks = watch->leader->replica->waiters->n_looks;
     uint64_t more = looks - watch->seen;
     watch->most = more > watch->most ? more : watch->most;
     watch->all += more;
@@ -52,7 +53,7 @@ static bool so_many_wait(void *arg)
 static struct watch watch_until(struct node *leader, const char *schedule, uint64_t n)
 {
     struct watch watch = {.leader = leader, .schedule = schedule, .n = n};
-    watch.seen = leader->replica->waiters.n_looks;
+    watch.seen = leader->replica->waiters->n_looks;
     cluster_wait(leader->cluster, 60000, so_many_wait, &watch, "so many that wait");
     assert_true(watch.most <= LIMIT_WAITER_LOOKS + TICK_LOOKS);
     return watch;
@@ -138,10 +139,10 @@ static void group_of_many_schedules_looks_at_few(void **state)
     uint64_t token = take(leader, "last", "first");
     struct ask next;
     ask_queued(leader, &next, &(struct wanted){.schedule = "next", .holder = "w", .wait_ms = HOUR}, 1);
-    uint64_t looks = leader->replica->waiters.n_looks;
+    uint64_t looks = leader->replica->waiters->n_looks;
     ask_released(leader, "last", token, RUN_SUCCEEDED);
     expect_granted(&cluster, &next);
-    assert_true(leader->replica->waiters.n_looks - looks <= 3);
+    assert_true(leader->replica->waiters->n_looks - looks <= 3);
     cluster_close(&cluster);
     free(asks);
 }
@@ -158,7 +159,7 @@ struct proposals {
 static bool proposals_are_answered(void *arg)
 {
     struct proposals *proposals = arg;
-    const uint64_t *states = proposals->leader->replica->waiters.n_states;
+    const uint64_t *states = proposals->leader->replica->waiters->n_states;
     uint64_t n = states[WAITER_CALLED] + states[WAITER_PROPOSED];
     uint64_t more = n > proposals->before ? n - proposals->before : 0;
     proposals->before = n;
@@ -196,14 +197,14 @@ static void slot_of_a_group_calls_one(void **state)
     const char *held = "held";
     for (unsigned i = 0; i < 10; i++) {
         struct proposals proposals = {.leader = leader, .asks = &asks[i], .n = 1};
-        uint64_t looks = leader->replica->waiters.n_looks;
+        uint64_t looks = leader->replica->waiters->n_looks;
         struct ask release;
         ask_release(leader, &release, held, token);
         cluster_wait(&cluster, 5000, proposals_are_answered, &proposals, "the oldest");
         assert_int_equal(asks[i].code, OUTCOME_DONE);
         cluster_run(&cluster, 100);
         assert_int_equal(proposals.most, 1);
-        assert_true(leader->replica->waiters.n_looks - looks <= 3);
+        assert_true(leader->replica->waiters->n_looks - looks <= 3);
         token = asks[i].token;
         held = asks[i].schedule;
     }
@@ -297,8 +298,8 @@ static void more_than_may_wait_are_overloaded(void **state)
     expect_status(&cluster, &asks[LIMIT_WAITERS - 1], OPERATION_CANCELLED);
     ask_wanted(follower, &theirs, &want);
     expect_granted(&cluster, &theirs);
-    assert_int_equal(waiters_count(&leader->replica->waiters), 0);
-    assert_true(leader->replica->waiters.ends.capacity <= 16);
+    assert_int_equal(waiters_count(leader->replica->waiters), 0);
+    assert_true(leader->replica->waiters->ends.capacity <= 16);
     cluster_close(&cluster);
     free(asks);
 }

@@ -10,6 +10,9 @@
 #include <cmocka.h>
 
 #include "asks.h"
+#include "replica/requests/operations.h"
+#include "replica/state/cluster_time.h"
+#include "replica/wait/queue.h"
 
 #define HOUR 3600000u
 
@@ -36,7 +39,7 @@ static void both_ways(uint64_t seed, void (*test)(struct ways *ways))
         test(&ways);
         for (unsigned j = 0; j < 3; j++) {
             const struct replica *replica = ways.cluster.nodes[j].replica;
-            assert_int_equal(replica->operations.undecided, 0);
+            assert_int_equal(replica->operations->undecided, 0);
         }
         cluster_close(&ways.cluster);
     }
@@ -86,8 +89,8 @@ static void check_places(struct ways *ways)
     ask_queued(ways->nodes[0], &asks[2], &(struct wanted){.schedule = "job", .holder = "w2", .wait_ms = HOUR}, 3);
     ask_queued(ways->nodes[1], &asks[3], &(struct wanted){.schedule = "job", .holder = "w3", .wait_ms = HOUR}, 4);
     struct waiter *oldest =
-        OWNER_OF(waiters_queue(&ways->leader->replica->waiters, slice_of("job"))->waiters.first, struct waiter, place);
-    waiter_call(&ways->leader->replica->waiters, oldest, CALL_HOPEFUL); /* though there is no room */
+        OWNER_OF(waiters_queue(ways->leader->replica->waiters, slice_of("job"))->waiters.first, struct waiter, place);
+    waiter_call(ways->leader->replica->waiters, oldest, CALL_HOPEFUL); /* though there is no room */
     replica_want_turn(ways->leader->replica);
     cluster_run(&ways->cluster, 300);
     assert_int_equal(oldest->state, WAITER_PARKED);
@@ -153,12 +156,12 @@ static void who_cannot_use_a_slot_passes_it_on(void **state)
 
 static bool one_is_in_flight(void *arg)
 {
-    return ((struct replica *)arg)->operations.in_flight == 1;
+    return ((struct replica *)arg)->operations->in_flight == 1;
 }
 
 static bool two_are_in_flight(void *arg)
 {
-    return ((struct replica *)arg)->operations.in_flight == 2;
+    return ((struct replica *)arg)->operations->in_flight == 2;
 }
 
 /* The slot comes free while the oldest is in an entry that is undecided, and which it can't use: so the next one isn't
@@ -173,10 +176,10 @@ static void check_wake_up_goes_on(struct ways *ways, bool goes)
     uint64_t other = take(ways->leader, "job", "other");
     ask_queued(ways->nodes[0], &stuck, &(struct wanted){.schedule = "job", .holder = "greedy", .wait_ms = HOUR}, 1);
     ask_queued(ways->nodes[1], &lucky, &(struct wanted){.schedule = "job", .holder = "lucky", .wait_ms = HOUR}, 2);
-    struct wait_queue *queue = waiters_queue(&replica->waiters, slice_of("job"));
+    struct wait_queue *queue = waiters_queue(replica->waiters, slice_of("job"));
     ask_release(ways->leader, &release, "job", other);
     cluster_wait(&ways->cluster, 1000, one_is_in_flight, replica, "the release to be proposed");
-    waiter_call(&replica->waiters, OWNER_OF(queue->waiters.first, struct waiter, place), CALL_HOPEFUL);
+    waiter_call(replica->waiters, OWNER_OF(queue->waiters.first, struct waiter, place), CALL_HOPEFUL);
     replica_want_turn(replica);
     cluster_wait(&ways->cluster, 1000, two_are_in_flight, replica, "the oldest to be proposed");
     if (goes) {

@@ -1,5 +1,5 @@
 /* Looks into a replica, apart from the others: its rooms have a struct member, too. */
-#include "replica/inside.h"
+#include "replica/state/state.h"
 
 uint64_t replica_stored(const struct replica *replica);
 

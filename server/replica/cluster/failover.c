@@ -8,7 +8,11 @@
  * A term and a vote take two durable writes each, one after the other, on two members: most of the time without a leader.
  * But who will win is known before, so both are written as one, and earlier: while the silent candidate waits, or before
  * leadership is handed over. */
-#include "replica/inside.h"
+#include "replica/cluster/failover.h"
+
+#include "replica/libraft/workarounds.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 #define FORCE_ATTEMPTS     20u /* while entries are on their way to the disk, one each ms */
 #define REDIAL_ATTEMPTS    3u
@@ -33,20 +37,20 @@ static bool is_voter(const struct raft *raft)
 
 static void quiet(struct replica *replica)
 {
-    replica->elections.stage = ELECTION_QUIET;
-    loop_timer_stop(replica->options.loop, replica->elections.timer);
+    replica->elections->stage = ELECTION_QUIET;
+    loop_timer_stop(replica->options.loop, replica->elections->timer);
 }
 
 static bool still_follows(const struct replica *replica)
 {
     const struct raft *raft = &replica->raft;
-    return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id == replica->elections.leader_id &&
+    return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id == replica->elections->leader_id &&
            is_voter(raft);
 }
 
 void elections_stream_ended(struct replica *replica, struct member *member)
 {
-    struct elections *elections = &replica->elections;
+    struct elections *elections = replica->elections;
     const struct raft *raft = &replica->raft;
     if (elections->stage != ELECTION_QUIET || raft->state != RAFT_FOLLOWER || member->id == 0 ||
         raft->follower_state.current_leader.id != member->id || !is_voter(raft)) {
@@ -61,7 +65,7 @@ void elections_stream_ended(struct replica *replica, struct member *member)
 
 void elections_stream_up(struct replica *replica, struct member *member)
 {
-    struct elections *elections = &replica->elections;
+    struct elections *elections = replica->elections;
     if (elections->stage != ELECTION_QUIET && elections->leader_id == member->id) {
         quiet(replica); /* it lives */
     }
@@ -75,7 +79,7 @@ static unsigned rank(const struct replica *replica, raft_id *first)
     *first = raft->id;
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         const struct raft_server *server = &raft->configuration.servers[i];
-        if (server->role == RAFT_VOTER && server->id < raft->id && server->id != replica->elections.leader_id) {
+        if (server->role == RAFT_VOTER && server->id < raft->id && server->id != replica->elections->leader_id) {
             smaller++;
             *first = server->id < *first ? server->id : *first;
         }
@@ -114,7 +118,7 @@ static void force(struct replica *replica, bool silent)
 
 static void force_silently(struct replica *replica)
 {
-    struct elections *elections = &replica->elections;
+    struct elections *elections = replica->elections;
     struct raft *raft = &replica->raft;
     if (!still_follows(replica) || elections->attempts >= FORCE_ATTEMPTS) {
         quiet(replica);
@@ -141,7 +145,7 @@ static void force_silently(struct replica *replica)
 
 void elections_dial_failed(struct replica *replica, struct member *member, bool refused)
 {
-    struct elections *elections = &replica->elections;
+    struct elections *elections = replica->elections;
     if (elections->stage != ELECTION_REDIALLING || elections->leader_id != member->id) {
         return;
     }
@@ -165,7 +169,7 @@ void elections_timer(void *arg)
     if (!replica_running(replica)) {
         return;
     }
-    switch (replica->elections.stage) {
+    switch (replica->elections->stage) {
     case ELECTION_QUIET:
         return;
     case ELECTION_REDIALLING:
@@ -207,7 +211,7 @@ static struct member *up_to_date_voter(struct replica *replica)
         const struct raft_server *server = &raft->configuration.servers[i];
         struct member *member = member_by_id(replica, server->id);
         raft_index match;
-        bool may_inherit = replica->elections.heir_id == 0 || replica->elections.heir_id == server->id;
+        bool may_inherit = replica->elections->heir_id == 0 || replica->elections->heir_id == server->id;
         if (server->role == RAFT_VOTER && server->id != raft->id && member != NULL && member_answers(replica, member) &&
             may_inherit && raft_match_index(raft, server->id, &match) == 0 && match == raft_last_index(raft)) {
             return member;
@@ -222,12 +226,12 @@ bool elections_leave(struct replica *replica)
     if (raft->state != RAFT_LEADER) {
         return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id != 0;
     }
-    struct member *member = replica->elections.transferring ? NULL : up_to_date_voter(replica);
+    struct member *member = replica->elections->transferring ? NULL : up_to_date_voter(replica);
     if (member != NULL && raft->transfer == NULL) {
-        replica->elections.transferring = true;
+        replica->elections->transferring = true;
         foresee(replica, member->id);
         log_info(replica->options.log, "handing leadership over", LOG_TEXT("peer", member->address.name));
-        int rv = raft_transfer(raft, &replica->elections.transfer, member->id, NULL);
+        int rv = raft_transfer(raft, &replica->elections->transfer, member->id, NULL);
         if (rv != 0) {
             log_warning(replica->options.log, "leadership not handed over", LOG_TEXT("reason", raft_strerror(rv)));
         }
@@ -239,7 +243,7 @@ bool elections_leave(struct replica *replica)
 
 void elections_resign(struct replica *replica, uint64_t heir_id)
 {
-    struct elections *elections = &replica->elections;
+    struct elections *elections = replica->elections;
     if (!replica_leads(replica) || replica->closing != CLOSING_NOT || !elections_can_leave(replica)) {
         return;
     }
@@ -248,13 +252,13 @@ void elections_resign(struct replica *replica, uint64_t heir_id)
     elections->heir_id = heir_id;
     replica->leaving = true;
     replica->leave_deadline_ns = replica_now_ns(replica) + replica->options.election_timeout_ms * NS_PER_MS;
-    passing_refuse_foreign(replica, OPERATION_NO_LEADER);
+    replica->hooks->resigning(replica);
     replica_want_turn(replica);
 }
 
 void elections_tick(struct replica *replica)
 {
-    struct elections *elections = &replica->elections;
+    struct elections *elections = replica->elections;
     if (!elections->resigning) {
         return;
     }

@@ -4,9 +4,10 @@
  * only: who the others are it hears from them. Its incarnation is on the disk before the cluster is asked, so that a node
  * that is stopped in between asks again as the same one; until the answer is there, a mark in the place of the founders
  * keeps it from founding a cluster of its own. */
+#include <stdio.h>
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/cluster/bootstrap.h"
 
 #define JOINING_MARK "joining"
 

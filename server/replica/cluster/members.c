@@ -1,142 +1,15 @@
-/* members: the other nodes, their streams, and where their frames go.
+/* members: keeps the list of members, and their streams, equal to the configuration.
  *
- * Before the founders are known the members are those of SPEC, with id 0; from then on they are libraft's configuration,
- * whose addresses are texts of four words, NAME INCARNATION RAFT_HOST:PORT HTTP_HOST:PORT (libraft refuses equal ones,
- * never dials them, and hands them to everyone). */
-#include <stdio.h>
+ * Before the founders are known the members are those of SPEC, with id 0; from then on they are libraft's configuration. */
+#include "replica/cluster/members.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/inside.h"
-
-/* A follower that says nothing for so many election time-outs counts as gone. A busy machine may pause for some. */
-#define SILENT_TIMEOUTS 10u
-#define ANSWER_TIMEOUTS 2u
-
-/* ---- addresses ---- */
-
-static bool take_word(const char **text, char *word, size_t size)
-{
-    size_t len = strcspn(*text, " ");
-    if (len == 0 || len >= size) {
-        return false;
-    }
-    memcpy(word, *text, len);
-    word[len] = 0;
-    *text += len;
-    if (**text == ' ') {
-        (*text)++;
-    }
-    return true;
-}
-
-static bool parse_incarnation(const char *digits, uint8_t incarnation[16])
-{
-    if (strspn(digits, "0123456789abcdef") != 32 || digits[32] != 0) {
-        return false;
-    }
-    for (size_t i = 0; i < 16; i++) {
-        char pair[3] = {digits[2 * i], digits[2 * i + 1], 0};
-        incarnation[i] = (uint8_t)strtoul(pair, NULL, 16);
-    }
-    return true;
-}
-
-static bool split_port(const char *address, char *host, size_t size, uint16_t *port)
-{
-    const char *colon = strrchr(address, ':');
-    if (colon == NULL || colon == address) {
-        return false;
-    }
-    const char *begin = address;
-    size_t len = (size_t)(colon - address);
-    if (begin[0] == '[') {
-        if (len < 3 || begin[len - 1] != ']') {
-            return false;
-        }
-        begin++;
-        len -= 2;
-    }
-    char *end;
-    unsigned long number = strtoul(colon + 1, &end, 10);
-    if (len >= size || colon[1] < '0' || colon[1] > '9' || *end != 0 || number == 0 || number > 65535) {
-        return false;
-    }
-    memcpy(host, begin, len);
-    host[len] = 0;
-    *port = (uint16_t)number;
-    return true;
-}
-
-bool address_parse(const char *text, struct address *address)
-{
-    char digits[40];
-    *address = (struct address){0};
-    return take_word(&text, address->name, sizeof address->name) && take_word(&text, digits, sizeof digits) &&
-           take_word(&text, address->raft, sizeof address->raft) &&
-           take_word(&text, address->http, sizeof address->http) && *text == 0 &&
-           parse_incarnation(digits, address->incarnation) &&
-           split_port(address->raft, address->raft_host, sizeof address->raft_host, &address->raft_port);
-}
-
-static void render_host_port(const char *host, uint16_t port, struct buffer *text)
-{
-    bool brackets = strchr(host, ':') != NULL;
-    buffer_printf(text, brackets ? "[%s]:%u" : "%s:%u", host, port);
-}
-
-void address_render(const char *name, const uint8_t incarnation[16], const struct replica_member *spec,
-                    struct buffer *text)
-{
-    buffer_printf(text, "%s ", name);
-    for (size_t i = 0; i < 16; i++) {
-        buffer_printf(text, "%02x", incarnation[i]);
-    }
-    buffer_append(text, " ", 1);
-    render_host_port(spec->host, spec->raft_port, text);
-    buffer_append(text, " ", 1);
-    render_host_port(spec->host, spec->http_port, text);
-    buffer_append(text, "", 1);
-}
-
-/* ---- the list ---- */
-
-struct member *member_by_id(struct replica *replica, uint64_t id)
-{
-    for (size_t i = 0; i < replica->members.n; i++) {
-        if (replica->members.list[i]->id == id && id != 0) {
-            return replica->members.list[i];
-        }
-    }
-    return NULL;
-}
-
-bool member_reachable(const struct member *member)
-{
-    return member->is_self || (member->peer != NULL && peer_is_up(member->peer) && peer_is_inbound_up(member->peer));
-}
-
-bool member_is_silent(const struct replica *replica, const struct member *member)
-{
-    uint64_t patience_ns = (uint64_t)SILENT_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
-    return member->peer != NULL && member->heard && replica_now_ns(replica) - member->heard_ns >= patience_ns;
-}
-
-bool member_answers(const struct replica *replica, const struct member *member)
-{
-    uint64_t patience_ns = (uint64_t)ANSWER_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
-    uint64_t since_ns = replica->leader_since_ns; /* before that nobody was asked */
-    since_ns = member->heard && member->heard_ns > since_ns ? member->heard_ns : since_ns;
-    return member->is_self || (member_reachable(member) && replica_now_ns(replica) - since_ns < patience_ns);
-}
-
-const char *member_http(struct replica *replica, const struct member *member)
-{
-    if (member->is_self && replica->options.advertise_http != NULL) {
-        return replica->options.advertise_http;
-    }
-    return member->advertised[0] != 0 ? member->advertised : member->address.http;
-}
+#include "replica/cluster/outbox.h"
+#include "replica/state/address.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 struct member *member_add(struct replica *replica, uint64_t id, const struct address *address)
 {
@@ -145,7 +18,7 @@ struct member *member_add(struct replica *replica, uint64_t id, const struct add
     CHECK(member != NULL);
     member->id = id;
     member->address = *address;
-    arena_init(&member->outbox.arena, 0);
+    member->outbox = outbox_new();
     const struct storage_identity *identity = storage_identity(replica->options.storage);
     bool same_name = strcmp(address->name, replica->options.name) == 0;
     member->is_self = same_name && (id == 0 || id == identity->node_id);
@@ -155,8 +28,7 @@ struct member *member_add(struct replica *replica, uint64_t id, const struct add
 
 static void member_part(struct replica *replica, struct member *member)
 {
-    passing_stream_lost(replica, member);
-    transfer_member_removed(replica, member);
+    replica->hooks->member_removed(replica, member);
     if (member->peer != NULL) {
         peer_remove(member->peer);
         member->peer = NULL;
@@ -168,7 +40,7 @@ static void member_free(struct replica *replica, struct member *member, bool cra
     if (!crash) {
         member_part(replica, member);
     }
-    outbox_free(&member->outbox);
+    outbox_free(member->outbox);
     free(member);
 }
 
@@ -322,245 +194,4 @@ void members_close(struct replica *replica)
         peer_set_close(replica->peers);
         replica->peers = NULL;
     }
-}
-
-/* ---- frames ---- */
-
-static void note_contact(const struct replica *replica, struct member *member)
-{
-    member->heard = true;
-    member->heard_ns = replica_now_ns(replica);
-}
-
-/* What a member asks of a leader, who knows all members: of a guest it would be a stranger's, and unchecked. */
-static bool is_for_members(const struct frame *frame)
-{
-    return frame->kind == FRAME_OPERATIONS || frame->kind == FRAME_CANCEL || frame->kind == FRAME_READ_INDEX;
-}
-
-static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
-{
-    struct replica *replica = arg;
-    struct member *member = peer_data(peer);
-    note_contact(replica, member);
-    if (replica->dead || member->id == 0 || replica->stage != STAGE_RUNNING ||
-        (member->is_guest && is_for_members(frame))) {
-        return;
-    }
-    switch (frame->kind) {
-    case FRAME_INSTALL_SNAPSHOT:
-        transfer_take_descriptor(replica, member, &frame->install_snapshot);
-        return;
-    case FRAME_SNAPSHOT_CHUNK:
-        transfer_take_chunk(replica, member, &frame->snapshot_chunk);
-        return;
-    case FRAME_SNAPSHOT_ACK:
-        transfer_take_ack(replica, member, &frame->snapshot_ack);
-        return;
-    case FRAME_OPERATIONS:
-        passing_take_operations(replica, member, &frame->operations);
-        return;
-    case FRAME_OUTCOMES:
-        passing_take_outcomes(replica, member, &frame->outcomes);
-        return;
-    case FRAME_CANCEL:
-        parting_take_cancels(replica, member, &frame->cancel);
-        return;
-    case FRAME_READ_INDEX:
-        reads_take_request(replica, member, &frame->read_index);
-        return;
-    case FRAME_READ_INDEX_RESULT:
-        reads_take_result(replica, member, &frame->read_index_result);
-        return;
-    default:
-        raft_side_receive(replica, member, frame);
-        return;
-    }
-}
-
-static void take_hello(const struct replica *replica, struct member *member, const struct frame_hello *hello)
-{
-    note_contact(replica, member);
-    member->rules_newest = hello->rules_newest;
-    if (slice_is_present(hello->version)) {
-        (void)snprintf(member->version, sizeof member->version, "%.*s", SLICE_PRINT(hello->version));
-    }
-    if (hello->http_address.len > 0 && hello->http_address.len < sizeof member->advertised) {
-        memcpy(member->advertised, hello->http_address.base, hello->http_address.len);
-        member->advertised[hello->http_address.len] = 0;
-    }
-}
-
-static void log_stream(const struct replica *replica, const struct member *member, const char *message)
-{
-    log_info(replica->options.log, message, LOG_TEXT("peer", member->address.name),
-             LOG_TEXT("address", member->address.raft));
-}
-
-static void on_inbound_up(void *arg, struct peer *peer, const struct frame_hello *hello)
-{
-    struct replica *replica = arg;
-    struct member *member = peer_data(peer);
-    if (replica->dead) {
-        return;
-    }
-    take_hello(replica, member, hello);
-    memcpy(member->run_id, hello->run_id, sizeof member->run_id);
-    parting_member_begins(replica, member);
-    log_stream(replica, member, "peer stream accepted");
-    elections_stream_up(replica, member);
-    replica_want_turn(replica);
-}
-
-static void stream_lost(struct replica *replica, struct member *member)
-{
-    if (replica->stage != STAGE_RUNNING) {
-        return;
-    }
-    passing_stream_lost(replica, member);
-    reads_stream_lost(replica, member);
-    replica_want_turn(replica);
-}
-
-static void on_inbound_down(void *arg, struct peer *peer, enum peer_end end)
-{
-    struct replica *replica = arg;
-    struct member *member = peer_data(peer);
-    if (replica->dead) {
-        return;
-    }
-    if (end != PEER_END_REPLACED) {
-        log_stream(replica, member, "peer stream ended");
-    }
-    stream_lost(replica, member);
-    transfer_stream_lost(replica, member);
-    if (replica_running(replica)) {
-        (void)guards_stream_ended(&replica->guards, member->id);
-        if (end != PEER_END_REPLACED) {
-            elections_stream_ended(replica, member);
-        }
-    }
-}
-
-static void on_outbound_up(void *arg, struct peer *peer, const struct frame_hello *hello)
-{
-    struct replica *replica = arg;
-    struct member *member = peer_data(peer);
-    if (replica->dead) {
-        return;
-    }
-    take_hello(replica, member, hello);
-    log_stream(replica, member, "peer connected");
-    transfer_stream_up(replica, member);
-    replica_want_turn(replica);
-}
-
-static void on_outbound_down(void *arg, struct peer *peer, bool refused)
-{
-    struct replica *replica = arg;
-    struct member *member = peer_data(peer);
-    if (replica->dead) {
-        return;
-    }
-    stream_lost(replica, member);
-    if (replica_running(replica)) {
-        elections_dial_failed(replica, member, refused);
-    }
-}
-
-/* ---- who founded the cluster ---- */
-
-static bool on_founding_question(void *arg, const struct frame_founding_question *question,
-                                 struct frame_founding_answer *answer)
-{
-    struct replica *replica = arg;
-    const struct storage_identity *identity = replica->dead ? NULL : storage_identity(replica->options.storage);
-    if (identity == NULL) {
-        return false;
-    }
-    const struct frame_member *founders = NULL;
-    size_t n_founders = 0;
-    arena_clear(&replica->answer_arena);
-    if (identity->initialised && identity->founders.len > 0 &&
-        founding_decode_founders(identity->founders, &replica->answer_arena, &founders, &n_founders) != ERROR_NONE) {
-        replica_fatal(replica, REPLICA_EXIT_DATA, "the founders in the identity file can't be read");
-        return false;
-    }
-    /* Without founders there is no SPEC that could differ from the asker's. */
-    struct slice spec = identity->initialised && n_founders == 0 ? question->spec : identity->spec;
-    founding_reply(spec, replica->options.name, identity->incarnation, founders, n_founders, !identity->initialised,
-                   answer);
-    return true;
-}
-
-static void on_founding_answer(void *arg, struct peer *peer, const struct frame_founding_answer *answer)
-{
-    struct replica *replica = arg;
-    if (replica->dead || replica->stage != STAGE_FOUNDING || replica->founding == NULL) {
-        return;
-    }
-    note_contact(replica, peer_data(peer));
-    replica_founding_changed(replica, founding_take(replica->founding, peer_name(peer), answer));
-}
-
-static void on_note(void *arg, struct slice about, const char *sentence)
-{
-    struct replica *replica = arg;
-    if (!replica->dead) {
-        log_warning(replica->options.log, "peer", LOG_SLICE("about", about), LOG_TEXT("note", sentence));
-    }
-}
-
-/* Where members reach this node, by its entry in SPEC. */
-static void render_own_raft_address(const struct replica *replica, struct buffer *text)
-{
-    for (size_t i = 0; i < replica->options.n_members; i++) {
-        const struct replica_member *spec = &replica->options.members[i];
-        if (strcmp(spec->name, replica->options.name) == 0) {
-            render_host_port(spec->host, spec->raft_port, text);
-        }
-    }
-    buffer_append(text, "", 1);
-}
-
-enum error members_open_peers(struct replica *replica, struct error_text *text)
-{
-    static const struct peer_handlers handlers = {
-        .frame = on_frame,
-        .inbound_up = on_inbound_up,
-        .inbound_down = on_inbound_down,
-        .outbound_up = on_outbound_up,
-        .outbound_down = on_outbound_down,
-        .founding_question = on_founding_question,
-        .founding_answer = on_founding_answer,
-        .stranger = strangers_judge,
-        .welcome = strangers_welcome,
-        .removed = strangers_tell_removed,
-        .missed = strangers_miss_us,
-        .note = on_note,
-    };
-    const struct replica_options *options = &replica->options;
-    struct buffer raft_address;
-    buffer_init(&raft_address);
-    render_own_raft_address(replica, &raft_address);
-    struct peer_set_options peer_options = {
-        .loop = options->loop,
-        .network = options->network,
-        .name = options->name,
-        .listen_host = options->listen_host,
-        .listen_port = options->listen_port,
-        .http_address = options->advertise_http,
-        .raft_address = (const char *)raft_address.base,
-        .version = options->version,
-        .cluster_key = options->cluster_key,
-        .cluster_key_also = options->cluster_key_also,
-        .stall_ms = 2ull * options->election_timeout_ms,
-        .handlers = &handlers,
-        .arg = replica,
-    };
-    memcpy(peer_options.run_id, replica->run_id, sizeof peer_options.run_id);
-    memcpy(peer_options.incarnation, storage_identity(options->storage)->incarnation, sizeof peer_options.incarnation);
-    enum error error = peer_set_open(&peer_options, &replica->peers, text);
-    buffer_close(&raft_address);
-    return error;
 }

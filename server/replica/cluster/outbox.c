@@ -1,8 +1,11 @@
 /* outbox: answers to members, on their way. Those of a turn go in one frame. */
+#include "replica/cluster/outbox.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/state/command_copy.h"
+#include "replica/state/state.h"
 
 static void outbox_clear(struct outbox *outbox)
 {
@@ -12,16 +15,24 @@ static void outbox_clear(struct outbox *outbox)
     arena_clear(&outbox->arena);
 }
 
+struct outbox *outbox_new(void)
+{
+    struct outbox *outbox = calloc(1, sizeof *outbox);
+    CHECK(outbox != NULL);
+    arena_init(&outbox->arena, 0);
+    return outbox;
+}
+
 void outbox_free(struct outbox *outbox)
 {
     free(outbox->results);
     arena_close(&outbox->arena);
-    *outbox = (struct outbox){0};
+    free(outbox);
 }
 
 static void outbox_flush(struct replica *replica, struct member *member)
 {
-    struct outbox *outbox = &member->outbox;
+    struct outbox *outbox = member->outbox;
     if (outbox->n_results == 0) {
         return;
     }
@@ -58,7 +69,7 @@ static uint32_t outbox_find_holders(const struct outbox *outbox, const struct ou
 void outbox_add(struct replica *replica, struct member *member, const uint8_t run_id[16],
                 const struct frame_operation_result *result)
 {
-    struct outbox *outbox = &member->outbox;
+    struct outbox *outbox = member->outbox;
     struct frame_operation_result item = *result;
     item.holders_of = outbox_find_holders(outbox, &result->outcome);
     size_t size = frame_operation_result_size(&item);

@@ -8,9 +8,16 @@
  * When the last step is committed, an empty entry is proposed behind it: whoever has stored that knows that the change is
  * committed. Only when this is so for every voter that can be reached is the change over, and its end proposed: until then
  * a member that is gone might still be counted by somebody. */
+#include "replica/cluster/reconfigure.h"
+
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/cluster/failover.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/state/address.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 #define CAUGHT_UP_ENTRIES 1000u /* a stand-by that lacks no more is promoted: libraft waits for the rest */
 #define VOTERS_TO_KEEP    3u    /* once there are as many */
@@ -172,7 +179,7 @@ static void step_taken(struct replica *replica, int rv)
     if (rv == 0) {
         return;
     }
-    if (raft->legacy.change == &replica->changing.request) {
+    if (raft->legacy.change == &replica->changing->request) {
         raft->legacy.change = NULL;
     }
     if (rv != RAFT_CANTCHANGE && rv != RAFT_NOTLEADER) {
@@ -194,7 +201,7 @@ static void add_spare(struct replica *replica, const struct member_change *chang
     struct address parsed;
     if (address_parse((const char *)address.base,
                       &parsed)) { /* api and codec have looked; a spare that isn't added waits */
-        int rv = raft_add(&replica->raft, &replica->changing.request, change->id, (const char *)address.base, NULL);
+        int rv = raft_add(&replica->raft, &replica->changing->request, change->id, (const char *)address.base, NULL);
         step_taken(replica, rv);
         log_step(replica, guards_server(&replica->raft, change->id), change->id, "spare");
     }
@@ -207,7 +214,7 @@ static void assign(struct replica *replica, const struct raft_server *server, in
     uint64_t id = server->id;
     log_step(replica, server, id, role == RAFT_VOTER ? "voter" : "standby");
     raft_set_heartbeat_timeout(raft, 0);
-    int rv = raft_assign(raft, &replica->changing.request, id, role, NULL);
+    int rv = raft_assign(raft, &replica->changing->request, id, role, NULL);
     raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
     step_taken(replica, rv);
 }
@@ -216,10 +223,10 @@ static void tell_too_old(struct replica *replica, const struct member *member)
 {
     uint32_t in_force = raising_in_force(replica);
     bool has_said = member != NULL && member->rules_newest != 0;
-    if (replica->changing.is_told || !has_said || member->rules_newest >= in_force) {
+    if (replica->changing->is_told || !has_said || member->rules_newest >= in_force) {
         return;
     }
-    replica->changing.is_told = true;
+    replica->changing->is_told = true;
     log_error(replica->options.log, "a node that wants to join is too old: start it with a newer batond, or remove it",
               LOG_TEXT("member", member->address.name), LOG_U64("knows_rules", member->rules_newest),
               LOG_U64("rules", in_force));
@@ -259,7 +266,7 @@ static bool remove_step(struct replica *replica, uint64_t id)
         return false;
     }
     log_step(replica, server, id, "removed");
-    step_taken(replica, raft_remove(raft, &replica->changing.request, id, NULL));
+    step_taken(replica, raft_remove(raft, &replica->changing->request, id, NULL));
     return false;
 }
 
@@ -300,7 +307,7 @@ static bool may_step(const struct replica *replica)
 
 void changing_tick(struct replica *replica)
 {
-    struct changing *changing = &replica->changing;
+    struct changing *changing = replica->changing;
     if (!may_step(replica)) {
         return;
     }
@@ -340,7 +347,7 @@ static bool all_have(struct replica *replica, raft_index mark)
 
 bool changing_due(struct replica *replica, struct command *command)
 {
-    struct changing *changing = &replica->changing;
+    struct changing *changing = replica->changing;
     if (!changing->is_made || changing->ended || changing->term != replica->raft.current_term) {
         return false;
     }
@@ -361,16 +368,16 @@ bool changing_due(struct replica *replica, struct command *command)
 void changing_noted(struct replica *replica, const struct command *command, const struct outcome *outcome)
 {
     if (command->kind == COMMAND_TRANSFER && outcome->code == OUTCOME_DONE && outcome->member.id != replica->raft.id) {
-        replica->changing.resigns = true;
-        replica->changing.heir_id = outcome->member.id;
+        replica->changing->resigns = true;
+        replica->changing->heir_id = outcome->member.id;
         replica_want_turn(replica);
     }
 }
 
 void changing_turn(struct replica *replica)
 {
-    if (replica->changing.resigns) {
-        replica->changing.resigns = false;
-        elections_resign(replica, replica->changing.heir_id);
+    if (replica->changing->resigns) {
+        replica->changing->resigns = false;
+        elections_resign(replica, replica->changing->heir_id);
     }
 }

@@ -7,10 +7,16 @@
  * from a counter in the replicated state and are never used again, so it is certain when the counter is past an id that
  * isn't in the configuration and isn't just being added: the configuration is that of the log, which is never behind the
  * state, and one that isn't committed yet proves nothing. */
+#include "replica/cluster/unknown_peers.h"
+
 #include <stdio.h>
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/cluster/members.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/state/address.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 static bool was_removed(const struct replica *replica, uint64_t id)
 {

@@ -4,9 +4,13 @@
  *
  * libraft has one allocator for the whole process. So it is replaced for the length of one call, by one that does all as
  * the usual one, but keeps what is to be freed. */
-#include "replica/inside.h"
+#include "replica/libraft/deferred_free.h"
 
+#include <raft.h>
+#include <stdint.h>
 #include <stdlib.h>
+
+#include "base/check.h"
 
 /* A block may be an entry of half a megabyte. Of many they are more, so that a node that catches up frees what it gets. */
 #define FREED_PER_TURN 16u

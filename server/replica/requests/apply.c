@@ -1,8 +1,17 @@
 /* apply: the lock table as libraft's state machine. Apply never refuses; an entry that can't be understood ends the
  * process, for a node that skipped it would not hold the same state as the others (law 9). */
+#include "replica/requests/apply.h"
+
 #include <string.h>
 
-#include "replica/inside.h"
+#include "codec/entry.h"
+#include "replica/cluster/reconfigure.h"
+#include "replica/requests/batches.h"
+#include "replica/requests/read_index.h"
+#include "replica/requests/wait_wakeup.h"
+#include "replica/state/cluster_time.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/state.h"
 
 static void note_changes(struct replica *replica, const struct entry *entry, const struct lock_table_counts *before)
 {
@@ -89,7 +98,7 @@ static void apply_commands(struct replica *replica, const struct entry *entry, r
     reads_applied(replica, index);
 }
 
-static int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
+int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
 {
     struct replica *replica = fsm->data;
     *result = NULL;
@@ -117,15 +126,4 @@ static int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, vo
         replica->options.applied(replica->options.arg, index, replica->table);
     }
     return 0;
-}
-
-void machine_init(struct replica *replica)
-{
-    replica->fsm = (struct raft_fsm){
-        .version = 1,
-        .data = replica,
-        .apply = machine_apply,
-        .snapshot = snapshots_fsm_snapshot,
-        .restore = snapshots_fsm_restore,
-    };
 }

@@ -5,11 +5,21 @@
  * committed the entry; libraft's own callbacks are not used. What was proposed when leadership ended stays undecided until
  * its entry is applied (a later leader committed it), its place in the log is taken by another entry, or its time is
  * over: in the last two cases the answer is "unknown". */
+#include "replica/requests/batches.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/model/feature_version.h"
-#include "replica/inside.h"
+#include "replica/cluster/reconfigure.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/read_index.h"
+#include "replica/requests/wait_ops.h"
+#include "replica/state/cluster_time.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 /* ---- packing ---- */
 
@@ -40,7 +50,7 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
 
 static bool pack_own(struct replica *replica, struct packing *packing)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     struct operation *operation = operations->queued.first;
     if (operation == NULL || !packing_add(replica, packing, &operation->command, &(struct item){.own = operation})) {
         return false;
@@ -67,7 +77,7 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
 /* The member's own table may have been ahead of this one, or its build may not look. */
 static bool pack_foreign(struct replica *replica, struct packing *packing)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     struct passed *passed = operations->foreign_first;
     if (passed == NULL) {
         return false;
@@ -96,7 +106,7 @@ static struct batch *batch_new(struct replica *replica)
 {
     struct batch *batch = calloc(1, sizeof *batch);
     CHECK(batch != NULL);
-    batch->number = ++replica->operations.next_batch;
+    batch->number = ++replica->operations->next_batch;
     batch->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
     return batch;
 }
@@ -163,12 +173,12 @@ static void batch_propose(struct replica *replica, struct batch *batch, const st
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "the consensus library refused an entry: %s", raft_strerror(rv));
     }
     batch->in_flight = rv == 0;
-    struct batch **link = &replica->operations.batches;
+    struct batch **link = &replica->operations->batches;
     while (*link != NULL) {
         link = &(*link)->next;
     }
     *link = batch;
-    replica->operations.in_flight++;
+    replica->operations->in_flight++;
     clock_proposed(replica, now_ms);
     storage_flush(replica->options.storage); /* the messages to the members are with their streams by now */
 }
@@ -199,7 +209,7 @@ static void propose_leader(struct replica *replica)
 static void propose_rules(struct replica *replica, uint32_t version)
 {
     struct command command = {.kind = COMMAND_RULES, .rules = {.version = version}};
-    replica->operations.rules_proposed = version;
+    replica->operations->rules_proposed = version;
     batch_propose_one(replica, batch_new(replica), &command, clock_now_ms(replica));
 }
 
@@ -208,7 +218,7 @@ static void propose_rules(struct replica *replica, uint32_t version)
 static void propose(struct replica *replica)
 {
     struct packing packing = {.batch = batch_new(replica)};
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (pack_waiter(replica, &packing, &waiters->called_first)) {
     }
     /* What didn't fit isn't encoded again beside each that does: it may be a thousand renewals. */
@@ -229,8 +239,8 @@ static void propose(struct replica *replica)
 
 static bool has_work(const struct replica *replica)
 {
-    const struct operations *operations = &replica->operations;
-    const struct waiters *waiters = &replica->waiters;
+    const struct operations *operations = replica->operations;
+    const struct waiters *waiters = replica->waiters;
     return waiters->called_first.first != NULL || waiters->called.first != NULL || operations->queued.first != NULL ||
            operations->foreign_first != NULL || reads_want_barrier(replica) || clock_tick_due(replica);
 }
@@ -245,7 +255,7 @@ static bool propose_portion(struct replica *replica)
     if (portion_ms >= now_ms) {
         return false;
     }
-    if (replica->operations.in_flight == 0) {
+    if (replica->operations->in_flight == 0) {
         const struct command noop = {.kind = COMMAND_NOOP};
         struct batch *batch = batch_new(replica);
         reads_attach(replica, batch);
@@ -256,10 +266,10 @@ static bool propose_portion(struct replica *replica)
 
 static void propose_all(struct replica *replica)
 {
-    const struct operations *operations = &replica->operations;
+    const struct operations *operations = replica->operations;
     while (replica_leads(replica) && replica->clock.ready && operations->in_flight < LIMIT_ENTRIES_IN_FLIGHT &&
-           !snapshots_hold_proposals(replica) && !propose_portion(replica)) {
-        uint32_t version = raising_due(replica);
+           !replica_holds_proposals(replica) && !propose_portion(replica)) {
+        uint32_t version = raising_due(replica, replica->operations->rules_proposed);
         struct command command;
         if (version != 0) {
             propose_rules(replica, version);
@@ -283,7 +293,7 @@ void batches_turn(struct replica *replica)
 
 void batches_free_retired(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     while (operations->retired != NULL) {
         struct batch *batch = operations->retired;
         operations->retired = batch->next;
@@ -298,7 +308,7 @@ struct batch *batches_find(struct replica *replica, const struct entry *entry)
     if (memcmp(entry->run_id, replica->run_id, sizeof entry->run_id) != 0) {
         return NULL;
     }
-    struct batch *batch = replica->operations.batches;
+    struct batch *batch = replica->operations->batches;
     while (batch != NULL && batch->number != entry->batch) {
         batch = batch->next;
     }
@@ -327,17 +337,17 @@ static void batch_retire(struct replica *replica, struct batch **link)
     *link = batch->next;
     if (batch->in_flight) {
         batch->in_flight = false;
-        replica->operations.in_flight--;
+        replica->operations->in_flight--;
     }
-    batch->next = replica->operations.retired;
-    replica->operations.retired = batch;
+    batch->next = replica->operations->retired;
+    replica->operations->retired = batch;
 }
 
 /* The entry at `index` was applied: `batch`, when it was one of ours. Whatever else of ours was to be at or below it will
  * never be committed, or is in a snapshot that doesn't tell what became of it. */
 void batches_applied(struct replica *replica, struct batch *batch, raft_index index)
 {
-    struct batch **link = &replica->operations.batches;
+    struct batch **link = &replica->operations->batches;
     while (*link != NULL) {
         struct batch *other = *link;
         if (other == batch) {
@@ -355,7 +365,7 @@ void batches_applied(struct replica *replica, struct batch *batch, raft_index in
 
 void batches_leadership_lost(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     for (struct batch *batch = operations->batches; batch != NULL; batch = batch->next) {
         batch->in_flight = false;
         reads_detach(replica, batch);
@@ -381,7 +391,7 @@ static void expire_own(struct replica *replica, struct batch *batch, uint64_t no
 
 void batches_tick(struct replica *replica, uint64_t now_ns)
 {
-    struct batch **link = &replica->operations.batches;
+    struct batch **link = &replica->operations->batches;
     while (*link != NULL) {
         struct batch *batch = *link;
         expire_own(replica, batch, now_ns);
@@ -398,7 +408,7 @@ void batches_tick(struct replica *replica, uint64_t now_ns)
 
 bool batches_pending(const struct replica *replica)
 {
-    for (const struct batch *batch = replica->operations.batches; batch != NULL; batch = batch->next) {
+    for (const struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
         for (size_t i = 0; i < batch->n_items; i++) {
             const struct item *item = &batch->items[i];
             if (item->own != NULL || item->from != NULL || item->waiter != NULL) {
@@ -411,7 +421,7 @@ bool batches_pending(const struct replica *replica)
 
 void batches_answer_all(struct replica *replica)
 {
-    for (struct batch *batch = replica->operations.batches; batch != NULL; batch = batch->next) {
+    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
         batch_answer(replica, batch, OPERATION_UNKNOWN);
     }
 }
@@ -433,7 +443,7 @@ static void free_batches(struct batch *batch)
 
 void batches_free(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     free_batches(operations->batches);
     free_batches(operations->retired);
     operations->batches = operations->retired = NULL;

@@ -7,16 +7,25 @@
  *
  * A leader that stands still ends no stream and answers nothing. So what it was asked is "unknown", too, soon after there is
  * another one: clients ask that again under their key. */
+#include "replica/requests/forward.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/cluster/outbox.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/wait_cancel.h"
+#include "replica/requests/wait_ops.h"
+#include "replica/state/command_copy.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 /* ---- the side that asks ---- */
 
 static size_t fill_frame(const struct replica *replica, struct frame_operation **filled)
 {
-    const struct operations *operations = &replica->operations;
+    const struct operations *operations = replica->operations;
     size_t capacity = 64;
     struct frame_operation *list = malloc(capacity * sizeof *list);
     CHECK(list != NULL);
@@ -44,7 +53,7 @@ static size_t fill_frame(const struct replica *replica, struct frame_operation *
 /* True when a frame went out. */
 static bool send_frame(struct replica *replica, struct member *leader)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     struct frame_operation *list;
     size_t n = fill_frame(replica, &list);
     struct frame frame = {
@@ -75,18 +84,18 @@ static bool send_frame(struct replica *replica, struct member *leader)
 void passing_send(struct replica *replica)
 {
     struct member *leader = replica_leader(replica);
-    if (leader == NULL || !member_reachable(leader) || replica_now_ns(replica) < replica->operations.hold_ns) {
+    if (leader == NULL || !member_reachable(leader) || replica_now_ns(replica) < replica->operations->hold_ns) {
         return;
     }
-    while (replica->operations.queued.first != NULL && send_frame(replica, leader)) {
+    while (replica->operations->queued.first != NULL && send_frame(replica, leader)) {
     }
 }
 
 /* Takes it off the list; NULL: its time is over, or another member was asked. Those that wait are on none. */
 static struct operation *take_passed(struct replica *replica, const struct member *member, uint64_t number)
 {
-    struct operations *operations = &replica->operations;
-    const struct waiter *waiter = waiters_find(&replica->waiters, member->id, number, true);
+    struct operations *operations = replica->operations;
+    const struct waiter *waiter = waiters_find(replica->waiters, member->id, number, true);
     if (waiter != NULL) {
         return waiter->own;
     }
@@ -104,7 +113,7 @@ static struct operation *take_passed(struct replica *replica, const struct membe
 /* The member doesn't lead and has done nothing: the next leader may be asked. */
 static bool asks_again(struct replica *replica, struct operation *operation)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     bool in_time = operation->waiter != NULL ? waiting_comes_back(replica, operation->waiter)
                                              : replica_now_ns(replica) < operation->deadline_ns;
     if (replica->closing != CLOSING_NOT || !in_time) {
@@ -149,11 +158,11 @@ void passing_take_outcomes(struct replica *replica, const struct member *member,
 /* What the member was sent, or was about to answer, is lost. */
 void passing_stream_lost(struct replica *replica, const struct member *member)
 {
-    struct operation *operation = replica->operations.passed.first;
+    struct operation *operation = replica->operations->passed.first;
     while (operation != NULL) {
         struct operation *next = operation->next;
         if (operation->to == member->id) {
-            operation_list_remove(&replica->operations.passed, operation);
+            operation_list_remove(&replica->operations->passed, operation);
             operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
         }
         operation = next;
@@ -163,7 +172,7 @@ void passing_stream_lost(struct replica *replica, const struct member *member)
 
 void passing_leave_old_leader(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     struct operation_list left = {0};
     for (struct operation *operation = operations->passed.first, *next; operation != NULL; operation = next) {
         next = operation->next;
@@ -276,7 +285,7 @@ static size_t refuse_forbidden(struct replica *replica, struct member *member, c
 
 static void take_operations(struct replica *replica, struct member *member, const struct frame_operations *frame)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     size_t n = 0;
     for (size_t i = 0; i < frame->n_operations; i++) {
         n += !waits(&frame->operations[i]);
@@ -335,8 +344,8 @@ void passing_answer(struct replica *replica, struct passed *passed, uint64_t num
                     const struct outcome *outcome)
 {
     struct member *member = member_by_id(replica, passed->member_id);
-    CHECK(replica->operations.undecided > 0);
-    replica->operations.undecided--;
+    CHECK(replica->operations->undecided > 0);
+    replica->operations->undecided--;
     if (member != NULL && member->peer != NULL) {
         struct frame_operation_result result = {.number = number, .status = status};
         if (outcome != NULL) {
@@ -349,7 +358,7 @@ void passing_answer(struct replica *replica, struct passed *passed, uint64_t num
 
 void passing_refuse_foreign(struct replica *replica, enum operation_status status)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     while (operations->foreign_first != NULL) {
         struct passed *passed = operations->foreign_first;
         operations->foreign_first = passed->next;

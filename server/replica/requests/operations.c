@@ -3,11 +3,21 @@
  *
  * What needs newer rules than those in force is refused here, on every node, before it is proposed or passed on, and once
  * more by the leader that it was passed on to. */
+#include "replica/requests/operations.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/model/feature_version.h"
-#include "replica/inside.h"
+#include "replica/cluster/outbox.h"
+#include "replica/requests/batches.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/wait_cancel.h"
+#include "replica/requests/wait_ops.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 /* ---- lists ---- */
 
@@ -45,11 +55,11 @@ void operation_answer(struct replica *replica, struct operation *operation, enum
     CHECK(operation->state != OPERATION_IDLE);
     operation->state = OPERATION_IDLE;
     if (operation->waiter != NULL) {
-        waiter_free(&replica->waiters, operation->waiter);
+        waiter_free(replica->waiters, operation->waiter);
         operation->waiter = NULL;
     } else {
-        CHECK(replica->operations.undecided > 0);
-        replica->operations.undecided--;
+        CHECK(replica->operations->undecided > 0);
+        replica->operations->undecided--;
     }
     operation->done(operation, status, outcome);
 }
@@ -58,7 +68,7 @@ void operation_refuse(struct replica *replica, struct operation *operation, enum
 {
     operation->state = OPERATION_REFUSED;
     operation->number = (uint64_t)status;
-    operation_list_append(&replica->operations.refused, operation);
+    operation_list_append(&replica->operations->refused, operation);
     replica_want_turn(replica);
 }
 
@@ -66,7 +76,7 @@ void operation_refuse(struct replica *replica, struct operation *operation, enum
 
 void replica_submit(struct replica *replica, struct operation *operation)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     if (replica->dead) {
         return;
     }
@@ -93,8 +103,8 @@ void replica_submit(struct replica *replica, struct operation *operation)
 
 static void answer_refused(struct replica *replica)
 {
-    struct operation_list refused = replica->operations.refused;
-    replica->operations.refused = (struct operation_list){0}; /* `done` may submit again */
+    struct operation_list refused = replica->operations->refused;
+    replica->operations->refused = (struct operation_list){0}; /* `done` may submit again */
     while (refused.first != NULL) {
         struct operation *operation = refused.first;
         operation_list_remove(&refused, operation);
@@ -105,7 +115,7 @@ static void answer_refused(struct replica *replica)
 /* What was made by a newer build than all members have yet. */
 static void refuse_newer(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     if (!replica_running(replica) ||
         (raising_allows_wait(replica) && raising_in_force(replica) == rules_version_newest())) {
         return; /* nobody on this node can make such */
@@ -142,7 +152,7 @@ void operations_leadership_lost(struct replica *replica)
 
 static void expire_queued(struct replica *replica, uint64_t now_ns)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     uint64_t commit_ns = replica->options.commit_timeout_ms * NS_PER_MS;
     uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
     while (operations->queued.first != NULL) {
@@ -162,7 +172,7 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
 
 void operations_tick(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     uint64_t now_ns = replica_now_ns(replica);
     struct member *leader = replica_leader(replica);
     bool served = (leader != NULL && member_reachable(leader)) || replica_leads(replica);
@@ -184,9 +194,9 @@ void operations_tick(struct replica *replica)
 
 bool operations_pending(const struct replica *replica)
 {
-    const struct operations *operations = &replica->operations;
+    const struct operations *operations = replica->operations;
     return operations->queued.first != NULL || operations->passed.first != NULL || operations->refused.first != NULL ||
-           operations->foreign_first != NULL || replica->waiters.own.n > 0 || batches_pending(replica);
+           operations->foreign_first != NULL || replica->waiters->own.n > 0 || batches_pending(replica);
 }
 
 static void answer_list(struct replica *replica, struct operation_list *list, enum operation_status status)
@@ -200,7 +210,7 @@ static void answer_list(struct replica *replica, struct operation_list *list, en
 
 void operations_answer_all(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     answer_refused(replica);
     answer_list(replica, &operations->queued, OPERATION_NO_LEADER);
     answer_list(replica, &operations->passed, OPERATION_UNKNOWN);
@@ -213,7 +223,7 @@ void operations_answer_all(struct replica *replica)
 /* Calls nobody; libraft is closed. */
 void operations_free(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     while (operations->foreign_first != NULL) {
         struct passed *passed = operations->foreign_first;
         operations->foreign_first = passed->next;

@@ -5,10 +5,16 @@
  * are any. A follower asks the leader for what was committed before such an entry, waits until it has applied that much, and
  * reads its own copy. (Not for the entry's own index: a follower hears that the entry is committed with the next heartbeat
  * only, but of what was committed before with the entry itself.) Reads change nothing: what was lost on the way is simply asked for again until the time is over. */
+#include "replica/requests/read_index.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/requests/batches.h"
+#include "replica/requests/operations.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 #define READ_ASKS 2u /* FRAME_READ_INDEX in flight; the reads that arrive meanwhile wait for the next */
 
@@ -41,8 +47,8 @@ static void list_remove(struct read_list *list, struct replica_read *read)
 
 static void answer(struct replica *replica, struct replica_read *read, enum operation_status status)
 {
-    CHECK(replica->reads.n_pending > 0);
-    replica->reads.n_pending--;
+    CHECK(replica->reads->n_pending > 0);
+    replica->reads->n_pending--;
     read->state = 0;
     read->done(read, status);
 }
@@ -52,12 +58,12 @@ void replica_read(struct replica *replica, struct replica_read *read)
     if (replica->dead) {
         return;
     }
-    replica->reads.n_pending++;
+    replica->reads->n_pending++;
     read->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
-    bool overloaded = replica->reads.n_pending > LIMIT_OPERATIONS_QUEUED;
+    bool overloaded = replica->reads->n_pending > LIMIT_OPERATIONS_QUEUED;
     read->number = replica->closing != CLOSING_NOT ? OPERATION_NO_LEADER : overloaded ? OPERATION_OVERLOADED : 0;
     read->state = READ_WAITING;
-    list_append(read->number == 0 ? &replica->reads.waiting : &replica->reads.refused, read);
+    list_append(read->number == 0 ? &replica->reads->waiting : &replica->reads->refused, read);
     replica_want_turn(replica);
 }
 
@@ -65,19 +71,19 @@ void replica_read(struct replica *replica, struct replica_read *read)
 
 bool reads_want_barrier(const struct replica *replica)
 {
-    return replica->reads.waiting.first != NULL || replica->reads.requests != NULL;
+    return replica->reads->waiting.first != NULL || replica->reads->requests != NULL;
 }
 
 void reads_attach(struct replica *replica, struct batch *batch)
 {
-    batch->reads = replica->reads.waiting.first;
+    batch->reads = replica->reads->waiting.first;
     for (struct replica_read *read = batch->reads; read != NULL; read = read->next) {
         read->state = READ_BARRIER;
     }
-    replica->reads.waiting = (struct read_list){0};
-    batch->read_requests = replica->reads.requests;
+    replica->reads->waiting = (struct read_list){0};
+    batch->read_requests = replica->reads->requests;
     batch->read_index = replica->raft.commit_index;
-    replica->reads.requests = NULL;
+    replica->reads->requests = NULL;
 }
 
 static void request_free(struct read_request *request)
@@ -116,7 +122,7 @@ static void request_answer(struct replica *replica, struct read_request *request
     if (member != NULL && member->peer != NULL && !peer_send(member->peer, &frame)) {
         log_debug(replica->options.log, "read index dropped", LOG_TEXT("peer", member->address.name));
     }
-    replica->reads.n_requests--;
+    replica->reads->n_requests--;
     request_free(request);
 }
 
@@ -136,7 +142,7 @@ void reads_detach(struct replica *replica, struct batch *batch)
         struct replica_read *read = batch->reads;
         batch->reads = read->next;
         read->state = READ_WAITING;
-        list_insert(&replica->reads.waiting, read);
+        list_insert(&replica->reads->waiting, read);
     }
     requests_answer(replica, &batch->read_requests, OPERATION_NO_LEADER, 0);
 }
@@ -156,7 +162,7 @@ void reads_barrier_applied(struct replica *replica, struct batch *batch)
 
 void reads_leadership_lost(struct replica *replica)
 {
-    requests_answer(replica, &replica->reads.requests, OPERATION_NO_LEADER, 0);
+    requests_answer(replica, &replica->reads->requests, OPERATION_NO_LEADER, 0);
 }
 
 static void copy_waiting_of(struct read_request *request, const struct frame_read_index *frame)
@@ -176,7 +182,7 @@ static void copy_waiting_of(struct read_request *request, const struct frame_rea
 
 void reads_take_request(struct replica *replica, struct member *member, const struct frame_read_index *frame)
 {
-    struct reads *reads = &replica->reads;
+    struct reads *reads = replica->reads;
     struct read_request *request = calloc(1, sizeof *request);
     CHECK(request != NULL);
     request->member_id = member->id;
@@ -203,7 +209,7 @@ static size_t fill_question(const struct replica *replica, struct frame_read_ind
 {
     bool may_ask = raising_allows_wait(replica); /* else nobody waits for anything */
     size_t n = 0;
-    for (struct replica_read *read = replica->reads.waiting.first; read != NULL; read = read->next) {
+    for (struct replica_read *read = replica->reads->waiting.first; read != NULL; read = read->next) {
         bool asks = may_ask && slice_is_present(read->waiting_of);
         if (asks && question->n_waiting_of == LIMIT_READ_COUNTS) {
             break;
@@ -220,7 +226,7 @@ static size_t fill_question(const struct replica *replica, struct frame_read_ind
 
 static void ask(struct replica *replica, struct member *leader)
 {
-    struct reads *reads = &replica->reads;
+    struct reads *reads = replica->reads;
     struct slice ids[LIMIT_READ_COUNTS];
     struct frame frame = {.kind = FRAME_READ_INDEX, .read_index = {.number = reads->next_number + 1}};
     memcpy(frame.read_index.run_id, replica->run_id, sizeof frame.read_index.run_id);
@@ -258,8 +264,8 @@ static void ask_again(struct reads *reads, uint64_t number)
 
 static void answer_refused(struct replica *replica)
 {
-    struct read_list refused = replica->reads.refused;
-    replica->reads.refused = (struct read_list){0}; /* `done` may ask again */
+    struct read_list refused = replica->reads->refused;
+    replica->reads->refused = (struct read_list){0}; /* `done` may ask again */
     while (refused.first != NULL) {
         struct replica_read *read = refused.first;
         list_remove(&refused, read);
@@ -269,7 +275,7 @@ static void answer_refused(struct replica *replica)
 
 void reads_turn(struct replica *replica)
 {
-    struct reads *reads = &replica->reads;
+    struct reads *reads = replica->reads;
     answer_refused(replica);
     struct member *leader = replica_leader(replica);
     if (leader != NULL && reads->asks > 0 && reads->asked_id != leader->id) {
@@ -277,14 +283,14 @@ void reads_turn(struct replica *replica)
         ask_again(reads, 0);
     }
     if (leader != NULL && member_reachable(leader) && reads->waiting.first != NULL && reads->asks < READ_ASKS &&
-        replica_now_ns(replica) >= replica->operations.hold_ns) {
+        replica_now_ns(replica) >= replica->operations->hold_ns) {
         ask(replica, leader);
     }
 }
 
 void reads_take_result(struct replica *replica, struct member *member, const struct frame_read_index_result *frame)
 {
-    struct reads *reads = &replica->reads;
+    struct reads *reads = replica->reads;
     if (memcmp(frame->run_id, replica->run_id, sizeof frame->run_id) != 0 || member->id != reads->asked_id ||
         reads->asks == 0) {
         return;
@@ -292,7 +298,7 @@ void reads_take_result(struct replica *replica, struct member *member, const str
     reads->asks--;
     replica_want_turn(replica);
     if (frame->status != OPERATION_APPLIED) {
-        replica->operations.hold_ns = replica_now_ns(replica) + REPLICA_TICK_MS * NS_PER_MS;
+        replica->operations->hold_ns = replica_now_ns(replica) + REPLICA_TICK_MS * NS_PER_MS;
         ask_again(reads, frame->number);
         return;
     }
@@ -314,11 +320,11 @@ void reads_take_result(struct replica *replica, struct member *member, const str
 /* The table shows everything up to `index`. Inside apply, or from the top of the loop. */
 void reads_applied(struct replica *replica, raft_index index)
 {
-    struct replica_read *read = replica->reads.indexed.first;
+    struct replica_read *read = replica->reads->indexed.first;
     while (read != NULL) {
         struct replica_read *next = read->next;
         if (read->index <= index) {
-            list_remove(&replica->reads.indexed, read);
+            list_remove(&replica->reads->indexed, read);
             answer(replica, read, OPERATION_APPLIED);
         }
         read = next;
@@ -327,9 +333,9 @@ void reads_applied(struct replica *replica, raft_index index)
 
 void reads_stream_lost(struct replica *replica, const struct member *member)
 {
-    if (replica->reads.asked_id == member->id) {
-        replica->reads.asks = 0;
-        ask_again(&replica->reads, 0);
+    if (replica->reads->asked_id == member->id) {
+        replica->reads->asks = 0;
+        ask_again(replica->reads, 0);
     }
 }
 
@@ -347,9 +353,9 @@ static void answer_until(struct replica *replica, struct read_list *list, uint64
 
 void reads_tick(struct replica *replica)
 {
-    struct reads *reads = &replica->reads;
+    struct reads *reads = replica->reads;
     uint64_t now_ns = replica_now_ns(replica);
-    uint64_t leaderless_ns = replica->operations.leaderless_ns;
+    uint64_t leaderless_ns = replica->operations->leaderless_ns;
     uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
     if (leaderless_ns != 0 && now_ns - leaderless_ns >= patience_ns) {
         /* Reads that came later wait as long from their own beginning. */
@@ -361,7 +367,7 @@ void reads_tick(struct replica *replica)
     if (reads->asked.first == NULL) {
         reads->asks = 0; /* an answer that never came must not keep later reads waiting */
     }
-    for (struct batch *batch = replica->operations.batches; batch != NULL; batch = batch->next) {
+    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
         while (batch->reads != NULL && batch->reads->deadline_ns <= now_ns) {
             struct replica_read *read = batch->reads;
             batch->reads = read->next;
@@ -372,9 +378,9 @@ void reads_tick(struct replica *replica)
 
 void reads_answer_all(struct replica *replica)
 {
-    struct reads *reads = &replica->reads;
+    struct reads *reads = replica->reads;
     reads_leadership_lost(replica);
-    for (struct batch *batch = replica->operations.batches; batch != NULL; batch = batch->next) {
+    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
         reads_detach(replica, batch);
     }
     answer_refused(replica);
@@ -385,7 +391,7 @@ void reads_answer_all(struct replica *replica)
 
 bool reads_pending(const struct replica *replica)
 {
-    return replica->reads.n_pending > 0;
+    return replica->reads->n_pending > 0;
 }
 
 static void requests_free(struct read_request *request)
@@ -399,9 +405,9 @@ static void requests_free(struct read_request *request)
 
 void reads_free(struct replica *replica)
 {
-    requests_free(replica->reads.requests);
-    replica->reads.requests = NULL;
-    for (struct batch *batch = replica->operations.batches; batch != NULL; batch = batch->next) {
+    requests_free(replica->reads->requests);
+    replica->reads->requests = NULL;
+    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
         requests_free(batch->read_requests);
         batch->read_requests = NULL;
     }

@@ -4,9 +4,16 @@
  * undecided, nobody knows yet. To another member that is told as OPERATION_CANCELLED: its client goes away with a 503 and
  * isn't put at the end of the next leader's queue. A member whose stream is lost takes the operations that it passed on for
  * lost, so here they are forgotten. */
+#include "replica/requests/wait_cancel.h"
+
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/wait_ops.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 /* ---- clients that go ---- */
 
@@ -18,7 +25,7 @@ void replica_cancel(struct replica *replica, struct operation *operation)
     }
     if (waiter == NULL) {
         if (operation->state == OPERATION_QUEUED) {
-            operation_list_remove(&replica->operations.queued, operation);
+            operation_list_remove(&replica->operations->queued, operation);
             operation_refuse(replica, operation, OPERATION_CANCELLED);
         }
         return;
@@ -26,7 +33,7 @@ void replica_cancel(struct replica *replica, struct operation *operation)
     if (operation->state == OPERATION_QUEUED || operation->state == OPERATION_WAITING) {
         waiting_refuse(replica, waiter, OPERATION_CANCELLED);
     } else if (operation->state == OPERATION_PASSED && !waiter->is_cancelled) {
-        chain_append(&replica->waiters.cancelled, &waiter->turn);
+        chain_append(&replica->waiters->cancelled, &waiter->turn);
         replica_want_turn(replica);
     }
     if (operation->state != OPERATION_REFUSED) {
@@ -52,7 +59,7 @@ static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, ui
 void parting_send_cancels(struct replica *replica)
 {
     uint64_t numbers[LIMIT_CANCELS];
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (waiters->cancelled.first != NULL) {
         struct member *member =
             member_by_id(replica, OWNER_OF(waiters->cancelled.first, struct waiter, turn)->member_id);
@@ -77,7 +84,7 @@ void parting_take_cancels(struct replica *replica, const struct member *member, 
         return;
     }
     for (size_t i = 0; i < frame->n_numbers; i++) {
-        struct waiter *waiter = waiters_find(&replica->waiters, member->id, frame->numbers[i], false);
+        struct waiter *waiter = waiters_find(replica->waiters, member->id, frame->numbers[i], false);
         if (waiter == NULL) {
             continue; /* both crossed */
         }
@@ -97,12 +104,12 @@ static void lose_leadership(struct replica *replica, struct waiter *waiter, cons
     struct operation *own = waiter->own;
     enum waiter_state was = waiter->state;
     (void)unused;
-    waiter_leave(&replica->waiters, waiter);
+    waiter_leave(replica->waiters, waiter);
     if (was == WAITER_NEW && own != NULL && !waiter->is_last) {
-        min_heap_remove(&replica->waiters.ends, &waiter->end);
+        min_heap_remove(&replica->waiters->ends, &waiter->end);
         own->state = OPERATION_QUEUED;
         own->deadline_ns = replica_now_ns(replica) + waiting_commit_ns(replica);
-        operation_list_insert(&replica->operations.queued, own);
+        operation_list_insert(&replica->operations->queued, own);
     } else if (was == WAITER_NEW || was == WAITER_PARKED || was == WAITER_CALLED) {
         waiting_give_up(replica, waiter, was == WAITER_NEW);
     }
@@ -110,8 +117,8 @@ static void lose_leadership(struct replica *replica, struct waiter *waiter, cons
 
 void parting_leadership_lost(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters.own, NULL, lose_leadership);
-    waiting_each(replica, &replica->waiters.foreign, NULL, lose_leadership);
+    waiting_each(replica, &replica->waiters->own, NULL, lose_leadership);
+    waiting_each(replica, &replica->waiters->foreign, NULL, lose_leadership);
 }
 
 static void lose_stream_own(struct replica *replica, struct waiter *waiter, const void *argument)
@@ -132,8 +139,8 @@ static void lose_stream_foreign(struct replica *replica, struct waiter *waiter, 
 
 void parting_stream_lost(struct replica *replica, const struct member *member)
 {
-    waiting_each(replica, &replica->waiters.own, member, lose_stream_own);
-    waiting_each(replica, &replica->waiters.foreign, member, lose_stream_foreign);
+    waiting_each(replica, &replica->waiters->own, member, lose_stream_own);
+    waiting_each(replica, &replica->waiters->foreign, member, lose_stream_foreign);
 }
 
 static void forget_earlier(struct replica *replica, struct waiter *waiter, const void *argument)
@@ -146,7 +153,7 @@ static void forget_earlier(struct replica *replica, struct waiter *waiter, const
 
 void parting_member_begins(struct replica *replica, const struct member *member)
 {
-    waiting_each(replica, &replica->waiters.foreign, member, forget_earlier);
+    waiting_each(replica, &replica->waiters->foreign, member, forget_earlier);
 }
 
 /* ---- who stands still ----
@@ -172,7 +179,7 @@ static void leave_silent_members(struct replica *replica)
         struct member *member = replica->members.list[i];
         bool is_silent = member_is_silent(replica, member);
         if (is_silent && !member->is_left) {
-            waiting_each(replica, &replica->waiters.foreign, member, leave_silent);
+            waiting_each(replica, &replica->waiters->foreign, member, leave_silent);
         }
         member->is_left = is_silent;
     }
@@ -203,7 +210,7 @@ void parting_tick(struct replica *replica)
     }
     if (known_ns >= replica->options.election_timeout_ms * NS_PER_MS) {
         replica->has_left_old_leader = true;
-        waiting_each(replica, &replica->waiters.own, &leader_id, leave_old_leader);
+        waiting_each(replica, &replica->waiters->own, &leader_id, leave_old_leader);
     }
 }
 
@@ -226,6 +233,6 @@ static void close_one(struct replica *replica, struct waiter *waiter, const void
 
 void parting_close(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters.own, NULL, close_one);
-    waiting_each(replica, &replica->waiters.foreign, NULL, close_one);
+    waiting_each(replica, &replica->waiters->own, NULL, close_one);
+    waiting_each(replica, &replica->waiters->foreign, NULL, close_one);
 }

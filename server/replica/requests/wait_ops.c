@@ -5,9 +5,18 @@
  * waited out parks it meanwhile. Elsewhere it is passed on like any other operation; its number is looked for in a hash, for
  * thousands may be on their way for long.
  * How it ends otherwise, because somebody goes, is in wait_cancel.c. */
+#include "replica/requests/wait_ops.h"
+
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/cluster/outbox.h"
+#include "replica/requests/operations.h"
+#include "replica/requests/wait_cancel.h"
+#include "replica/requests/wait_scheduler.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 static struct waiter *waiter_of(struct chain_link *origin)
 {
@@ -16,7 +25,7 @@ static struct waiter *waiter_of(struct chain_link *origin)
 
 bool waiting_has_room(const struct replica *replica)
 {
-    return waiters_count(&replica->waiters) < LIMIT_WAITERS;
+    return waiters_count(replica->waiters) < LIMIT_WAITERS;
 }
 
 uint64_t waiting_left_ms(const struct replica *replica, const struct waiter *waiter)
@@ -27,14 +36,14 @@ uint64_t waiting_left_ms(const struct replica *replica, const struct waiter *wai
 
 uint64_t waiting_count(struct replica *replica)
 {
-    const struct waiters *waiters = &replica->waiters;
+    const struct waiters *waiters = replica->waiters;
     bool leads = replica_running(replica) && replica->raft.state == RAFT_LEADER;
     return leads ? waiters->n_waiting : waiters->n_states[WAITER_PASSED];
 }
 
 uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
 {
-    const struct waiters *waiters = &replica->waiters;
+    const struct waiters *waiters = replica->waiters;
     if (replica_running(replica) && replica->raft.state == RAFT_LEADER) {
         const struct wait_queue *queue = waiters_queue(waiters, schedule_id);
         return queue == NULL ? 0 : queue->n_waiting;
@@ -59,7 +68,7 @@ void waiting_answer(struct replica *replica, struct waiter *waiter, enum operati
         }
         outbox_add(replica, member, waiter->run_id, &result);
     }
-    waiter_free(&replica->waiters, waiter);
+    waiter_free(replica->waiters, waiter);
     replica_want_turn(replica);
 }
 
@@ -71,10 +80,10 @@ void waiting_refuse(struct replica *replica, struct waiter *waiter, enum operati
         waiting_answer(replica, waiter, status, NULL);
         return;
     }
-    waiter_leave(&replica->waiters, waiter);
-    min_heap_remove(&replica->waiters.ends, &waiter->end);
+    waiter_leave(replica->waiters, waiter);
+    min_heap_remove(&replica->waiters->ends, &waiter->end);
     if (own->state == OPERATION_QUEUED) {
-        operation_list_remove(&replica->operations.queued, own);
+        operation_list_remove(&replica->operations->queued, own);
     }
     operation_refuse(replica, own, status);
 }
@@ -93,7 +102,7 @@ void waiting_forget(struct replica *replica, struct waiter *waiter)
     if (waiter->state == WAITER_PROPOSED) {
         waiter->is_cancelled = true;
     } else {
-        waiter_free(&replica->waiters, waiter);
+        waiter_free(replica->waiters, waiter);
     }
 }
 
@@ -101,7 +110,7 @@ void waiting_forget(struct replica *replica, struct waiter *waiter)
 
 static void arrive(struct replica *replica, struct waiter *waiter)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     waiter_arrive(waiters, waiter, replica->table);
     min_heap_put(&waiters->ends, &waiter->end, waiter->until_ns);
     if (waiter->own != NULL) {
@@ -127,21 +136,21 @@ static uint64_t until_ns(const struct replica *replica, uint64_t wait_ms)
 
 void waiting_submit(struct replica *replica, struct operation *operation)
 {
-    struct waiter *waiter = waiter_new_own(&replica->waiters, operation, &operation->command.acquire);
+    struct waiter *waiter = waiter_new_own(replica->waiters, operation, &operation->command.acquire);
     waiter->until_ns = until_ns(replica, operation->wait_ms);
     operation->waiter = waiter;
     if (!arrives(replica, waiter)) {
         operation->state = OPERATION_QUEUED;
-        operation_list_append(&replica->operations.queued, operation);
+        operation_list_append(&replica->operations->queued, operation);
     }
 }
 
 /* Those that waited for a leader, which is this node. */
 static void take_queued(struct replica *replica)
 {
-    struct operations *operations = &replica->operations;
+    struct operations *operations = replica->operations;
     struct operation *next;
-    if (replica->waiters.n_states[WAITER_QUEUED] == 0 || !replica_leads(replica) || !raising_allows_wait(replica)) {
+    if (replica->waiters->n_states[WAITER_QUEUED] == 0 || !replica_leads(replica) || !raising_allows_wait(replica)) {
         return;
     }
     for (struct operation *operation = operations->queued.first; operation != NULL; operation = next) {
@@ -167,7 +176,7 @@ static void refuse_passed(struct replica *replica, const struct member *member, 
 void waiting_take(struct replica *replica, const struct member *member, const uint8_t run_id[16],
                   const struct frame_operation *operation)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     bool known = waiters_find(waiters, member->id, operation->number, false) != NULL;
     if (known || operation->number == 0) {
         return; /* no sender of ours uses a number twice */
@@ -187,7 +196,7 @@ void waiting_take(struct replica *replica, const struct member *member, const ui
 
 void waiting_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
     uint64_t from_ns = waiter->until_ns > now_ns ? waiter->until_ns : now_ns;
     waiter->own->state = OPERATION_PASSED;
@@ -199,7 +208,7 @@ void waiting_passed(struct replica *replica, struct waiter *waiter, uint64_t mem
 
 bool waiting_comes_back(struct replica *replica, struct waiter *waiter)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
     if (waiter->is_cancelled || now_ns >= waiter->until_ns || replica->closing != CLOSING_NOT) {
         return false;
@@ -223,7 +232,7 @@ enum operation_status waiting_status(const struct replica *replica, const struct
 
 void waiting_proposed(struct replica *replica, struct waiter *waiter)
 {
-    waiter_move(&replica->waiters, waiter, WAITER_PROPOSED);
+    waiter_move(replica->waiters, waiter, WAITER_PROPOSED);
     if (waiter->own != NULL) {
         uint64_t now_ns = replica_now_ns(replica);
         uint64_t from_ns = waiter->until_ns < now_ns ? waiter->until_ns : now_ns;
@@ -235,7 +244,7 @@ void waiting_proposed(struct replica *replica, struct waiter *waiter)
 /* Inside apply. */
 void waiting_outcome(struct replica *replica, struct waiter *waiter, const struct outcome *outcome)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     waiter_settle(waiters, waiter, outcome->code == OUTCOME_DONE && !outcome->repeated);
     bool may_wait = outcome_may_be_waited_out(outcome->code);
     if (may_wait && waiter->is_cancelled) {
@@ -257,7 +266,7 @@ void waiting_outcome(struct replica *replica, struct waiter *waiter, const struc
 
 static void end_wait(struct replica *replica, struct waiter *waiter, uint64_t now_ns)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     uint64_t late_ns = waiter->until_ns + waiting_commit_ns(replica);
     if (waiter->state == WAITER_PASSED) {
         waiting_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
@@ -278,7 +287,7 @@ static void end_wait(struct replica *replica, struct waiter *waiter, uint64_t no
 
 static void end_waits(struct replica *replica)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
     struct min_heap_node *node = min_heap_first(&waiters->ends);
     for (unsigned n = 0; node != NULL && node->key <= now_ns && !replica->dead; n++) {
@@ -335,19 +344,19 @@ static void answer_last(struct replica *replica, struct waiter *waiter, const vo
 
 void waiting_answer_all(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters.own, NULL, answer_last);
-    waiting_each(replica, &replica->waiters.foreign, NULL, answer_last);
+    waiting_each(replica, &replica->waiters->own, NULL, answer_last);
+    waiting_each(replica, &replica->waiters->foreign, NULL, answer_last);
 }
 
 static void free_one(struct replica *replica, struct waiter *waiter, const void *unused)
 {
     (void)unused;
-    waiter_free(&replica->waiters, waiter);
+    waiter_free(replica->waiters, waiter);
 }
 
 void waiting_free(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters.own, NULL, free_one);
-    waiting_each(replica, &replica->waiters.foreign, NULL, free_one);
-    waiters_close(&replica->waiters);
+    waiting_each(replica, &replica->waiters->own, NULL, free_one);
+    waiting_each(replica, &replica->waiters->foreign, NULL, free_one);
+    waiters_close(replica->waiters);
 }

@@ -8,9 +8,15 @@
  *
  * One thing happens without a mark: a schedule that forgets an old occurrence raises its floor. Ticks look at a few of those
  * that have an occurrence, in turn. */
+#include "replica/requests/wait_scheduler.h"
+
 #include <string.h>
 
-#include "replica/inside.h"
+#include "replica/requests/wait_ops.h"
+#include "replica/state/cluster_time.h"
+#include "replica/state/feature_version.h"
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 #define TICK_LOOKS 16u
 
@@ -26,7 +32,7 @@ static struct probe probe(struct replica *replica, const struct waiter *waiter, 
     struct probe probe;
     CHECK(*left > 0);
     --*left;
-    replica->waiters.n_looks++;
+    replica->waiters->n_looks++;
     lock_table_probe(replica->table, &waiter->command, &probe);
     return probe;
 }
@@ -38,7 +44,7 @@ static bool call_if_decided(struct replica *replica, struct waiter *waiter, cons
     if (!probe->is_repeat && (probe->code == OUTCOME_DONE || outcome_may_be_waited_out(probe->code))) {
         return false;
     }
-    waiter_call(&replica->waiters, waiter, CALL_LAST);
+    waiter_call(replica->waiters, waiter, CALL_LAST);
     return true;
 }
 
@@ -69,7 +75,7 @@ static enum verdict call_if_room(struct replica *replica, struct waiter *waiter,
     if (free_slots <= queue->n_hopes) {
         return QUEUE_BLOCKED;
     }
-    waiter_call(&replica->waiters, waiter, CALL_HOPEFUL);
+    waiter_call(replica->waiters, waiter, CALL_HOPEFUL);
     return CALLED;
 }
 
@@ -87,7 +93,7 @@ static void look_again_at(struct replica *replica, struct wait_queue *queue, uin
 {
     uint64_t at_ns = clock_mono_ns(replica, at_ms);
     if (queue->cool.place == 0 || queue->cool.key > at_ns) {
-        min_heap_put(&replica->waiters.cools, &queue->cool, at_ns);
+        min_heap_put(&replica->waiters->cools, &queue->cool, at_ns);
     }
 }
 
@@ -149,7 +155,7 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
 /* False: its group is full. */
 static bool look_at_next(struct replica *replica, struct wait_queue *queue, struct waiter *next, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     enum verdict verdict = look_at(replica, next, left);
     if (verdict == PASSED_OVER) {
         struct chain_link *behind = next->place.next;
@@ -163,7 +169,7 @@ static bool look_at_next(struct replica *replica, struct wait_queue *queue, stru
 
 static void look_at_queues(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->ready_queues.first != NULL) {
         struct wait_queue *queue = OWNER_OF(waiters->ready_queues.first, struct wait_queue, ready);
         struct waiter *next = wait_queue_next(waiters, queue);
@@ -190,7 +196,7 @@ static struct waiter *group_next(struct waiters *waiters, struct wait_group *gro
 
 static void look_at_groups(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->ready_groups.first != NULL) {
         struct wait_group *group = OWNER_OF(waiters->ready_groups.first, struct wait_group, ready);
         struct waiter *next = group_next(waiters, group);
@@ -204,7 +210,7 @@ static void look_at_groups(struct replica *replica, unsigned *left)
 
 static void look_at_kin(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->dirty.first != NULL) {
         struct kin *kin = OWNER_OF(waiters->dirty.first, struct kin, dirty);
         struct waiter *waiter = kin->next;
@@ -225,7 +231,7 @@ static void look_at_kin(struct replica *replica, unsigned *left)
 static void end_sweep(struct replica *replica, struct wait_queue *queue)
 {
     chain_remove(&queue->swept);
-    wait_queue_mark(&replica->waiters, queue);
+    wait_queue_mark(replica->waiters, queue);
 }
 
 static void begin_sweep(struct replica *replica, struct wait_queue *queue)
@@ -235,13 +241,13 @@ static void begin_sweep(struct replica *replica, struct wait_queue *queue)
     if (queue->is_moved) {
         queue->is_moved = false;
         bool has_policy = lock_table_policy(replica->table, id, &view);
-        wait_queue_set_group(&replica->waiters, queue, has_policy ? view.policy.group : (struct slice){0});
+        wait_queue_set_group(replica->waiters, queue, has_policy ? view.policy.group : (struct slice){0});
     }
 }
 
 static void look_at_swept(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->swept.first != NULL) {
         struct wait_queue *queue = OWNER_OF(waiters->swept.first, struct wait_queue, swept);
         struct waiter *waiter = queue->sweep;
@@ -262,7 +268,7 @@ static void look_at_swept(struct replica *replica, unsigned *left)
 /* After a freeze was set: it concerns whoever it says it concerns. */
 static void look_for_frozen(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->scan != NULL) {
         struct wait_queue *queue = OWNER_OF(waiters->scan, struct wait_queue, all);
         struct slice id = {.base = (const uint8_t *)queue->id, .len = queue->id_len};
@@ -286,7 +292,7 @@ static bool others_wait(const struct wait_queue *queue)
  * waiting. */
 static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     if (!raising_allows_wait(replica)) {
         waiting_answer(replica, waiter, OPERATION_NOT_READY, NULL);
     } else if (waiter->is_last) {
@@ -303,7 +309,7 @@ static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned
 
 static void look_at_fresh(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->fresh.first != NULL) {
         look_at_new(replica, OWNER_OF(waiters->fresh.first, struct waiter, turn), left);
     }
@@ -321,7 +327,7 @@ static bool may_cool_down(struct replica *replica, const struct wait_queue *queu
 
 static void arm_queues(struct replica *replica, unsigned *left)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->armed.first != NULL) {
         struct wait_queue *queue = OWNER_OF(waiters->armed.first, struct wait_queue, armed);
         chain_remove(&queue->armed);
@@ -334,7 +340,7 @@ static void arm_queues(struct replica *replica, unsigned *left)
 
 static void wake_in_time(struct replica *replica)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
     struct min_heap_node *node;
     while ((node = min_heap_first(&waiters->cools)) != NULL && node->key <= now_ns) {
@@ -358,7 +364,7 @@ static void look(struct replica *replica, unsigned share, unsigned *left)
 /* First each kind has its share, so that none keeps the others waiting. */
 void looking_turn(struct replica *replica)
 {
-    const struct waiters *waiters = &replica->waiters;
+    const struct waiters *waiters = replica->waiters;
     unsigned left = LIMIT_WAITER_LOOKS;
     wake_in_time(replica);
     look(replica, LIMIT_WAITER_LOOKS / 8, &left);
@@ -374,7 +380,7 @@ void looking_turn(struct replica *replica)
 /* Everybody with an occurrence in turn, whatever happened. */
 void looking_tick(struct replica *replica)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     unsigned left = TICK_LOOKS;
     for (unsigned i = 0; i < TICK_LOOKS && waiters->rotating.first != NULL; i++) {
         struct chain_link *link = waiters->rotating.first;

@@ -1,6 +1,9 @@
 /* wait_wakeup: what happens in the table, for those that wait. Inside apply nothing is looked at: queues, groups and kin are
  * marked, and looked at in the next turn (wait_scheduler.c). */
-#include "replica/inside.h"
+#include "replica/requests/wait_wakeup.h"
+
+#include "replica/state/state.h"
+#include "replica/wait/queue.h"
 
 static void note_slot(struct waiters *waiters, const struct event *event, bool is_free)
 {
@@ -40,7 +43,7 @@ static void note_policy(struct waiters *waiters, struct slice schedule_id)
 
 void noting_event(struct replica *replica, const struct event *event)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     struct wait_group *group;
     if (waiters->queues.n == 0) {
         return;
@@ -78,7 +81,7 @@ void noting_event(struct replica *replica, const struct event *event)
 /* Its key has a grant now: whoever has the same key has an answer. */
 void noting_granted(struct replica *replica, const struct acquire_command *command)
 {
-    struct waiters *waiters = &replica->waiters;
+    struct waiters *waiters = replica->waiters;
     struct wait_queue *queue = waiters->queues.n == 0 ? NULL : waiters_queue(waiters, command->schedule_id);
     struct kin *kin = queue == NULL ? NULL : waiters_kin(waiters, queue, KIN_KEY, command->idempotency_key);
     if (kin != NULL) {

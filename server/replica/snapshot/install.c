@@ -7,11 +7,16 @@
  * decoded table (restore) by a handle. The last acknowledgement follows that.
  *
  * One transfer to a member at a time, and one from anybody. */
+#include "replica/snapshot/install.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "codec/snapshot.h"
-#include "replica/inside.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/snapshot/snapshot.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 #define TRANSFER_WINDOW     4u
 #define TRANSFER_REPEAT_NS  (500ull * NS_PER_MS)

@@ -4,15 +4,23 @@
  * disk one is due as soon as it gives the log a segment back: the log lives on those. The table
  * is frozen inside fsm->snapshot, encoded and written on the pool, and thawed on the loop. In libraft's hands a snapshot
  * is a handle of 16 bytes: the bytes stay in storage, the decoded table with install.c until restore swaps it in. */
+#include "replica/snapshot/snapshot.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "codec/snapshot.h"
-#include "replica/inside.h"
+#include "replica/libraft/deferred_free.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/requests/apply.h"
+#include "replica/requests/batches.h"
+#include "replica/requests/read_index.h"
+#include "replica/snapshot/backup_view.h"
+#include "replica/snapshot/install.h"
+#include "replica/state/state.h"
 
 #define SNAPSHOT_ENTRY_BYTES (16ull * 1024u * 1024u)
 #define SNAPSHOT_LOG_BYTES   (128ull * 1024u * 1024u)
-#define SNAPSHOT_BUSY_NS     (60000ull * NS_PER_MS)
 
 struct put {
     struct replica *replica;
@@ -54,7 +62,7 @@ static bool is_due(const struct replica *replica)
     uint64_t log = replica->options.snapshot_log_bytes;
     entries = entries == 0 ? SNAPSHOT_ENTRY_BYTES : entries;
     log = log == 0 ? SNAPSHOT_LOG_BYTES : log;
-    uint64_t full_ns = replica->snapshots.full_ns;
+    uint64_t full_ns = replica->snapshots->full_ns;
     if ((!figures.reserve_ok && figures.free_bytes <= newest.size) ||
         (full_ns != 0 && replica_now_ns(replica) - full_ns < SNAPSHOT_BUSY_NS)) {
         return false; /* it would take the room that the log can live on */
@@ -65,7 +73,7 @@ static bool is_due(const struct replica *replica)
 
 void snapshots_check_due(struct replica *replica)
 {
-    struct snapshots *snapshots = &replica->snapshots;
+    struct snapshots *snapshots = replica->snapshots;
     if (snapshots->put != NULL || !replica->seen_ready) {
         return; /* just started: of a long log only the beginning is known to be committed */
     }
@@ -86,26 +94,15 @@ void snapshots_check_due(struct replica *replica)
     }
 }
 
-/* As a rule that is for the rest of one write. It is bounded because a disk that hangs must not stop what the followers can commit
- * without it. */
-bool snapshots_hold_proposals(const struct replica *replica)
-{
-    if (!replica->guards.waits_for_disk || replica->raft.last_stored >= replica->raft.last_applied) {
-        return false;
-    }
-    return (replica_now_ns(replica) - replica->snapshots.disk_since_ns) % SNAPSHOT_BUSY_NS <
-           LIMIT_SNAPSHOT_HOLD_MS * NS_PER_MS;
-}
-
 static void note_refused(struct replica *replica)
 {
-    struct snapshots *snapshots = &replica->snapshots;
+    struct snapshots *snapshots = replica->snapshots;
     uint64_t now_ns = replica_now_ns(replica);
     if (snapshots->busy_since_ns == 0) {
         snapshots->busy_since_ns = now_ns;
     }
     if (!replica->guards.waits_for_disk) {
-        snapshots->disk_since_ns = now_ns;
+        replica->disk_since_ns = now_ns;
     }
     replica->guards.waits_for_disk = guards_snapshot_lacks_disk(&replica->guards) && !lending_refuses_snapshot(replica);
 }
@@ -113,17 +110,25 @@ static void note_refused(struct replica *replica)
 static void note_none_due(struct replica *replica)
 {
     raft_set_snapshot_threshold(&replica->raft, REPLICA_THRESHOLD_IDLE);
-    replica->snapshots.busy_since_ns = 0;
-    replica->snapshots.busy_reported = false;
+    replica->snapshots->busy_since_ns = 0;
+    replica->snapshots->busy_reported = false;
     replica->guards.waits_for_disk = false;
 }
 
 /* ---- taking ---- */
 
+struct raft_buffer snapshot_handle_new(uint64_t index, uint64_t term)
+{
+    struct snapshot_handle *handle = raft_malloc(sizeof *handle);
+    CHECK(handle != NULL);
+    *handle = (struct snapshot_handle){.index = index, .term = term};
+    return (struct raft_buffer){.base = handle, .len = sizeof *handle};
+}
+
 int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs)
 {
     struct replica *replica = fsm->data;
-    struct snapshots *snapshots = &replica->snapshots;
+    struct snapshots *snapshots = replica->snapshots;
     if (replica->dead || snapshots->put != NULL || guards_snapshot_busy(&replica->guards) != NULL ||
         lending_refuses_snapshot(replica)) {
         note_refused(replica);
@@ -140,7 +145,7 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
 
 static void put_free(struct put *put)
 {
-    put->replica->snapshots.put = NULL;
+    put->replica->snapshots->put = NULL;
     raft_free(put->configuration.base);
     free(put);
 }
@@ -193,7 +198,7 @@ static void put_write(struct work *work)
     }
     struct buffer chunk;
     buffer_init(&chunk);
-    put->encoder = snapshot_encoder_open(put->replica->snapshots.frozen);
+    put->encoder = snapshot_encoder_open(put->replica->snapshots->frozen);
     while (put->error == ERROR_NONE && snapshot_encoder_next(put->encoder, &chunk)) {
         put->error = storage_snapshot_write(put->writer, buffer_slice(&chunk), &put->text);
     }
@@ -214,7 +219,7 @@ static void put_give_up(struct put *put)
     bool is_closing = raft->legacy.closing;
     log_warning(replica->options.log, "a snapshot found no room on the disk, and is tried again later",
                 LOG_TEXT("reason", put->text.text));
-    replica->snapshots.full_ns = replica_now_ns(replica);
+    replica->snapshots->full_ns = replica_now_ns(replica);
     if (put->writer != NULL) {
         storage_snapshot_discard(put->writer);
     }
@@ -232,8 +237,8 @@ static void put_written(struct work *work)
     if (replica->dead) {
         return;
     }
-    lock_table_thaw(replica->table, replica->snapshots.frozen);
-    replica->snapshots.frozen = NULL;
+    lock_table_thaw(replica->table, replica->snapshots->frozen);
+    replica->snapshots->frozen = NULL;
     if (put->error == ERROR_NO_SPACE) {
         put_give_up(put);
         return;
@@ -255,10 +260,10 @@ int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot
                   const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb cb)
 {
     struct replica *replica = io->impl;
-    CHECK(replica->snapshots.put == NULL);
+    CHECK(replica->snapshots->put == NULL);
     struct put *put = calloc(1, sizeof *put);
     CHECK(put != NULL);
-    replica->snapshots.put = put;
+    replica->snapshots->put = put;
     put->replica = replica;
     put->request = req;
     put->done = cb;
@@ -305,7 +310,7 @@ enum error snapshots_check_index(const struct lock_table *table, const struct st
 static void load_run(struct work *work)
 {
     struct replica *replica = work->data;
-    struct loading *loading = &replica->snapshots.loading;
+    struct loading *loading = &replica->snapshots->loading;
     struct snapshot_decoder *decoder = snapshot_decoder_open(loading->table);
     struct buffer chunk;
     buffer_init(&chunk);
@@ -328,7 +333,7 @@ static void load_run(struct work *work)
 static void load_done(struct work *work)
 {
     struct replica *replica = work->data;
-    struct loading *loading = &replica->snapshots.loading;
+    struct loading *loading = &replica->snapshots->loading;
     replica_work_done(replica);
     if (replica->dead) {
         return;
@@ -340,7 +345,7 @@ static void load_done(struct work *work)
                       "the snapshot can't be loaded: %s", loading->text.text);
         return;
     }
-    replica_loaded(replica);
+    loading->done(replica);
 }
 
 static void load_nothing(struct work *work)
@@ -353,15 +358,15 @@ static void load_nothing_done(struct work *work)
     struct replica *replica = work->data;
     replica_work_done(replica);
     if (!replica->dead) {
-        replica_loaded(replica);
+        replica->snapshots->loading.done(replica);
     }
 }
 
-/* Ends in replica_loaded, never before this returns. */
-void snapshots_load(struct replica *replica)
+void snapshots_load(struct replica *replica, void (*done)(struct replica *replica))
 {
-    struct loading *loading = &replica->snapshots.loading;
+    struct loading *loading = &replica->snapshots->loading;
     struct error_text text = {{0}};
+    loading->done = done;
     loading->table = lock_table_open();
     loading->work = (struct work){.run = load_nothing, .done = load_nothing_done, .data = replica};
     storage_snapshot_newest(replica->options.storage, &loading->info);
@@ -396,7 +401,7 @@ static void discard_done(struct work *work)
 {
     struct discarded *discarded = work->data;
     struct replica *replica = discarded->replica;
-    struct discarded **link = &replica->snapshots.discarded;
+    struct discarded **link = &replica->snapshots->discarded;
     while (*link != discarded) {
         link = &(*link)->next;
     }
@@ -412,8 +417,8 @@ void snapshots_discard_table(struct replica *replica, struct lock_table *table)
     discarded->replica = replica;
     discarded->table = table;
     discarded->work = (struct work){.run = discard_run, .done = discard_done, .data = discarded};
-    discarded->next = replica->snapshots.discarded;
-    replica->snapshots.discarded = discarded;
+    discarded->next = replica->snapshots->discarded;
+    replica->snapshots->discarded = discarded;
     replica_work(replica, &discarded->work);
 }
 
@@ -432,7 +437,7 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
                           (unsigned long long)handle.index);
             return 0;
         }
-        if (replica->table != replica->lending.table) { /* else whoever reads it gives it back */
+        if (replica->table != replica->lending->table) { /* else whoever reads it gives it back */
             snapshots_discard_table(replica, replica->table);
         }
         replica->table = table;
@@ -455,14 +460,14 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
 /* libraft is closing: its put is cancelled, whatever the pool and the disk make of it. */
 void snapshots_crash(struct replica *replica)
 {
-    if (replica->snapshots.put != NULL) {
-        put_end(replica->snapshots.put, RAFT_CANCELED);
+    if (replica->snapshots->put != NULL) {
+        put_end(replica->snapshots->put, RAFT_CANCELED);
     }
 }
 
 void snapshots_free(struct replica *replica, bool crash)
 {
-    struct snapshots *snapshots = &replica->snapshots;
+    struct snapshots *snapshots = replica->snapshots;
     if (snapshots->frozen != NULL) {
         lock_table_thaw(replica->table, snapshots->frozen);
         snapshots->frozen = NULL;

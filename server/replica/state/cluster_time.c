@@ -4,7 +4,9 @@
  * wall clock. A new leader first commits an entry of its own term that repeats the state's time. In that entry's apply,
  * and only then, it samples the state's time and its own monotonic clock; from there its cluster clock runs on. Sampled
  * earlier, entries of the leader before could still be behind the sample; sampled again, time would jump. */
-#include "replica/inside.h"
+#include "replica/state/cluster_time.h"
+
+#include "replica/state/state.h"
 
 #define TICK_PENDING_NS                                                                                                \
     (1000ull * NS_PER_MS)                   /* while the deadline of a lock is pending, or the members are to be told */

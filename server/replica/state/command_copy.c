@@ -1,7 +1,7 @@
 /* command_copy: commands and outcomes that must outlive what they point into. */
-#include <string.h>
+#include "replica/state/command_copy.h"
 
-#include "replica/inside.h"
+#include <string.h>
 
 static bool copy_slice(struct arena *arena, struct slice from, struct slice *to)
 {

@@ -5,10 +5,13 @@
  * not apply would end its process. A member that is away keeps what its last hello to this process said; one that has
  * said nothing yet is waited for. Both only for some minutes: a member that is gone for good can't be replaced before the
  * rules are those that know how, and one that does come back with an old build is told to bring a newer one. */
+#include "replica/state/feature_version.h"
+
 #include <stdio.h>
 
 #include "core/model/feature_version.h"
-#include "replica/inside.h"
+#include "replica/state/member.h"
+#include "replica/state/state.h"
 
 #define PATIENCE_MS 600000ull
 
@@ -61,7 +64,7 @@ static bool is_given_up(const struct replica *replica, const struct member *memb
     return !member_reachable(member) && replica_now_ns(replica) - since_ns >= PATIENCE_MS * NS_PER_MS;
 }
 
-uint32_t raising_due(struct replica *replica)
+uint32_t raising_due(struct replica *replica, uint32_t proposed)
 {
     uint32_t in_force = raising_in_force(replica);
     uint32_t all = rules_version_newest();
@@ -74,7 +77,7 @@ uint32_t raising_due(struct replica *replica)
         uint32_t newest = newest_of(member);
         all = newest < all && (member == NULL || !is_given_up(replica, member)) ? newest : all;
     }
-    return all > in_force && all > replica->operations.rules_proposed ? all : 0;
+    return all > in_force && all > proposed ? all : 0;
 }
 
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)

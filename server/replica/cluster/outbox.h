@@ -1,0 +1,27 @@
+/* outbox: the answers to forwarded operations, collected into one frame per member and turn. */
+#ifndef BATON_REPLICA_CLUSTER_OUTBOX_H
+#define BATON_REPLICA_CLUSTER_OUTBOX_H
+
+#include "codec/frame.h"
+#include "replica/state/state.h"
+
+/* What waits to be sent back to a member at the end of the turn: one frame of it. Results that show the same holders, as
+ * all refusals of one full schedule do, share them; a single one isn't worth looking for. */
+#define OUTBOX_LISTS 8u
+struct outbox {
+    struct arena arena; /* copies of outcomes */
+    uint8_t run_id[16]; /* of the process that asked */
+    struct frame_operation_result *results;
+    size_t n_results, capacity;
+    uint32_t lists[OUTBOX_LISTS]; /* the newest results with several holders of their own, counted from 1, in a ring */
+    size_t n_lists;               /* ever, in this frame */
+    size_t bytes;
+};
+
+struct outbox *outbox_new(void);
+void outbox_add(struct replica *replica, struct member *member, const uint8_t run_id[16],
+                const struct frame_operation_result *result);
+void outbox_flush_all(struct replica *replica);
+void outbox_free(struct outbox *outbox);
+
+#endif

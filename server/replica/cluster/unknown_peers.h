@@ -1,0 +1,13 @@
+/* unknown_peers: connections from nodes that the local configuration does not list. */
+#ifndef BATON_REPLICA_CLUSTER_UNKNOWN_PEERS_H
+#define BATON_REPLICA_CLUSTER_UNKNOWN_PEERS_H
+
+#include "replica/state/state.h"
+
+enum peer_stranger strangers_judge(void *arg, const struct frame_hello *hello);
+struct peer *strangers_welcome(void *arg, const struct frame_hello *hello);
+void strangers_tell_removed(void *arg, struct peer *peer);
+void strangers_miss_us(void *arg, const struct frame_hello *hello);
+void strangers_tick(struct replica *replica);
+
+#endif

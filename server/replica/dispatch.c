@@ -1,0 +1,259 @@
+/* dispatch: the callbacks of the peer streams. Hands each frame and each stream event to the module that it concerns. */
+#include "replica/dispatch.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "replica/cluster/bootstrap.h"
+#include "replica/cluster/failover.h"
+#include "replica/cluster/unknown_peers.h"
+#include "replica/libraft/workarounds.h"
+#include "replica/raft_io.h"
+#include "replica/requests/forward.h"
+#include "replica/requests/read_index.h"
+#include "replica/requests/wait_cancel.h"
+#include "replica/snapshot/install.h"
+#include "replica/startup.h"
+#include "replica/state/address.h"
+#include "replica/state/state.h"
+
+/* ---- frames ---- */
+
+static void note_contact(const struct replica *replica, struct member *member)
+{
+    member->heard = true;
+    member->heard_ns = replica_now_ns(replica);
+}
+
+/* What a member asks of a leader, who knows all members: of a guest it would be a stranger's, and unchecked. */
+static bool is_for_members(const struct frame *frame)
+{
+    return frame->kind == FRAME_OPERATIONS || frame->kind == FRAME_CANCEL || frame->kind == FRAME_READ_INDEX;
+}
+
+static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
+{
+    struct replica *replica = arg;
+    struct member *member = peer_data(peer);
+    note_contact(replica, member);
+    if (replica->dead || member->id == 0 || replica->stage != STAGE_RUNNING ||
+        (member->is_guest && is_for_members(frame))) {
+        return;
+    }
+    switch (frame->kind) {
+    case FRAME_INSTALL_SNAPSHOT:
+        transfer_take_descriptor(replica, member, &frame->install_snapshot);
+        return;
+    case FRAME_SNAPSHOT_CHUNK:
+        transfer_take_chunk(replica, member, &frame->snapshot_chunk);
+        return;
+    case FRAME_SNAPSHOT_ACK:
+        transfer_take_ack(replica, member, &frame->snapshot_ack);
+        return;
+    case FRAME_OPERATIONS:
+        passing_take_operations(replica, member, &frame->operations);
+        return;
+    case FRAME_OUTCOMES:
+        passing_take_outcomes(replica, member, &frame->outcomes);
+        return;
+    case FRAME_CANCEL:
+        parting_take_cancels(replica, member, &frame->cancel);
+        return;
+    case FRAME_READ_INDEX:
+        reads_take_request(replica, member, &frame->read_index);
+        return;
+    case FRAME_READ_INDEX_RESULT:
+        reads_take_result(replica, member, &frame->read_index_result);
+        return;
+    default:
+        raft_side_receive(replica, member, frame);
+        return;
+    }
+}
+
+static void take_hello(const struct replica *replica, struct member *member, const struct frame_hello *hello)
+{
+    note_contact(replica, member);
+    member->rules_newest = hello->rules_newest;
+    if (slice_is_present(hello->version)) {
+        (void)snprintf(member->version, sizeof member->version, "%.*s", SLICE_PRINT(hello->version));
+    }
+    if (hello->http_address.len > 0 && hello->http_address.len < sizeof member->advertised) {
+        memcpy(member->advertised, hello->http_address.base, hello->http_address.len);
+        member->advertised[hello->http_address.len] = 0;
+    }
+}
+
+static void log_stream(const struct replica *replica, const struct member *member, const char *message)
+{
+    log_info(replica->options.log, message, LOG_TEXT("peer", member->address.name),
+             LOG_TEXT("address", member->address.raft));
+}
+
+static void on_inbound_up(void *arg, struct peer *peer, const struct frame_hello *hello)
+{
+    struct replica *replica = arg;
+    struct member *member = peer_data(peer);
+    if (replica->dead) {
+        return;
+    }
+    take_hello(replica, member, hello);
+    memcpy(member->run_id, hello->run_id, sizeof member->run_id);
+    parting_member_begins(replica, member);
+    log_stream(replica, member, "peer stream accepted");
+    elections_stream_up(replica, member);
+    replica_want_turn(replica);
+}
+
+static void stream_lost(struct replica *replica, struct member *member)
+{
+    if (replica->stage != STAGE_RUNNING) {
+        return;
+    }
+    passing_stream_lost(replica, member);
+    reads_stream_lost(replica, member);
+    replica_want_turn(replica);
+}
+
+static void on_inbound_down(void *arg, struct peer *peer, enum peer_end end)
+{
+    struct replica *replica = arg;
+    struct member *member = peer_data(peer);
+    if (replica->dead) {
+        return;
+    }
+    if (end != PEER_END_REPLACED) {
+        log_stream(replica, member, "peer stream ended");
+    }
+    stream_lost(replica, member);
+    transfer_stream_lost(replica, member);
+    if (replica_running(replica)) {
+        (void)guards_stream_ended(&replica->guards, member->id);
+        if (end != PEER_END_REPLACED) {
+            elections_stream_ended(replica, member);
+        }
+    }
+}
+
+static void on_outbound_up(void *arg, struct peer *peer, const struct frame_hello *hello)
+{
+    struct replica *replica = arg;
+    struct member *member = peer_data(peer);
+    if (replica->dead) {
+        return;
+    }
+    take_hello(replica, member, hello);
+    log_stream(replica, member, "peer connected");
+    transfer_stream_up(replica, member);
+    replica_want_turn(replica);
+}
+
+static void on_outbound_down(void *arg, struct peer *peer, bool refused)
+{
+    struct replica *replica = arg;
+    struct member *member = peer_data(peer);
+    if (replica->dead) {
+        return;
+    }
+    stream_lost(replica, member);
+    if (replica_running(replica)) {
+        elections_dial_failed(replica, member, refused);
+    }
+}
+
+/* ---- who founded the cluster ---- */
+
+static bool on_founding_question(void *arg, const struct frame_founding_question *question,
+                                 struct frame_founding_answer *answer)
+{
+    struct replica *replica = arg;
+    const struct storage_identity *identity = replica->dead ? NULL : storage_identity(replica->options.storage);
+    if (identity == NULL) {
+        return false;
+    }
+    const struct frame_member *founders = NULL;
+    size_t n_founders = 0;
+    arena_clear(&replica->answer_arena);
+    if (identity->initialised && identity->founders.len > 0 &&
+        founding_decode_founders(identity->founders, &replica->answer_arena, &founders, &n_founders) != ERROR_NONE) {
+        replica_fatal(replica, REPLICA_EXIT_DATA, "the founders in the identity file can't be read");
+        return false;
+    }
+    /* Without founders there is no SPEC that could differ from the asker's. */
+    struct slice spec = identity->initialised && n_founders == 0 ? question->spec : identity->spec;
+    founding_reply(spec, replica->options.name, identity->incarnation, founders, n_founders, !identity->initialised,
+                   answer);
+    return true;
+}
+
+static void on_founding_answer(void *arg, struct peer *peer, const struct frame_founding_answer *answer)
+{
+    struct replica *replica = arg;
+    if (replica->dead || replica->stage != STAGE_FOUNDING || replica->founding == NULL) {
+        return;
+    }
+    note_contact(replica, peer_data(peer));
+    startup_founding_changed(replica, founding_take(replica->founding, peer_name(peer), answer));
+}
+
+static void on_note(void *arg, struct slice about, const char *sentence)
+{
+    struct replica *replica = arg;
+    if (!replica->dead) {
+        log_warning(replica->options.log, "peer", LOG_SLICE("about", about), LOG_TEXT("note", sentence));
+    }
+}
+
+/* Where members reach this node, by its entry in SPEC. */
+static void render_own_raft_address(const struct replica *replica, struct buffer *text)
+{
+    for (size_t i = 0; i < replica->options.n_members; i++) {
+        const struct replica_member *spec = &replica->options.members[i];
+        if (strcmp(spec->name, replica->options.name) == 0) {
+            address_render_host_port(spec->host, spec->raft_port, text);
+        }
+    }
+    buffer_append(text, "", 1);
+}
+
+enum error dispatch_open(struct replica *replica, struct error_text *text)
+{
+    static const struct peer_handlers handlers = {
+        .frame = on_frame,
+        .inbound_up = on_inbound_up,
+        .inbound_down = on_inbound_down,
+        .outbound_up = on_outbound_up,
+        .outbound_down = on_outbound_down,
+        .founding_question = on_founding_question,
+        .founding_answer = on_founding_answer,
+        .stranger = strangers_judge,
+        .welcome = strangers_welcome,
+        .removed = strangers_tell_removed,
+        .missed = strangers_miss_us,
+        .note = on_note,
+    };
+    const struct replica_options *options = &replica->options;
+    struct buffer raft_address;
+    buffer_init(&raft_address);
+    render_own_raft_address(replica, &raft_address);
+    struct peer_set_options peer_options = {
+        .loop = options->loop,
+        .network = options->network,
+        .name = options->name,
+        .listen_host = options->listen_host,
+        .listen_port = options->listen_port,
+        .http_address = options->advertise_http,
+        .raft_address = (const char *)raft_address.base,
+        .version = options->version,
+        .cluster_key = options->cluster_key,
+        .cluster_key_also = options->cluster_key_also,
+        .stall_ms = 2ull * options->election_timeout_ms,
+        .handlers = &handlers,
+        .arg = replica,
+    };
+    memcpy(peer_options.run_id, replica->run_id, sizeof peer_options.run_id);
+    memcpy(peer_options.incarnation, storage_identity(options->storage)->incarnation, sizeof peer_options.incarnation);
+    enum error error = peer_set_open(&peer_options, &replica->peers, text);
+    buffer_close(&raft_address);
+    return error;
+}

@@ -1,0 +1,11 @@
+/* wait_scheduler: decides which waiters the leader proposes. */
+#ifndef BATON_REPLICA_REQUESTS_WAIT_SCHEDULER_H
+#define BATON_REPLICA_REQUESTS_WAIT_SCHEDULER_H
+
+#include "replica/state/state.h"
+
+void looking_turn(struct replica *replica); /* this node leads, and its clock is ready */
+void looking_tick(struct replica *replica);
+bool outcome_may_be_waited_out(enum outcome_code code);
+
+#endif

@@ -1,0 +1,11 @@
+/* wait_wakeup: marks the queues that an applied command may have unblocked. */
+#ifndef BATON_REPLICA_REQUESTS_WAIT_WAKEUP_H
+#define BATON_REPLICA_REQUESTS_WAIT_WAKEUP_H
+
+#include "replica/state/state.h"
+
+/* Inside apply. */
+void noting_event(struct replica *replica, const struct event *event);
+void noting_granted(struct replica *replica, const struct acquire_command *command);
+
+#endif

@@ -1,0 +1,52 @@
+/* snapshot: takes, loads and restores snapshots. */
+#ifndef BATON_REPLICA_SNAPSHOT_SNAPSHOT_H
+#define BATON_REPLICA_SNAPSHOT_SNAPSHOT_H
+
+#include "replica/state/state.h"
+
+/* libraft carries this in place of a snapshot's bytes. */
+struct snapshot_handle {
+    uint64_t index;
+    uint64_t term;
+};
+
+struct put;
+struct discarded;
+
+struct loading {
+    struct work work;
+    void (*done)(struct replica *replica);
+    struct storage_snapshot_reader *reader;
+    struct lock_table *table;
+    struct storage_snapshot_info info;
+    enum error error;
+    struct error_text text;
+};
+
+struct snapshots {
+    struct lock_table_frozen *frozen; /* from fsm->snapshot until its bytes are written */
+    struct put *put;                  /* the one that runs */
+    uint64_t busy_since_ns;           /* a snapshot is due and guards say no; 0: not */
+    bool busy_reported;
+    uint64_t full_ns; /* when the last one found no room on the disk; 0: never */
+    struct loading loading;
+    struct discarded *discarded; /* old tables, being freed on the pool */
+};
+
+/* A table of a million locks takes long to free: it is done on the pool. */
+void snapshots_discard_table(struct replica *replica, struct lock_table *table);
+/* Loads the newest snapshot into `loading` on the pool. Calls `done` unless that fails, never before this returns. */
+void snapshots_load(struct replica *replica, void (*done)(struct replica *replica));
+void snapshots_check_due(struct replica *replica);
+/* Entries that are no commands don't reach the table: its index may be smaller than the snapshot's, never larger. */
+enum error snapshots_check_index(const struct lock_table *table, const struct storage_snapshot_info *info,
+                                 struct error_text *text) MUST_CHECK;
+int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs);
+int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf);
+int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot_put *req,
+                  const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb cb);
+void snapshots_crash(struct replica *replica);
+void snapshots_free(struct replica *replica, bool crash);
+struct raft_buffer snapshot_handle_new(uint64_t index, uint64_t term);
+
+#endif

@@ -1,0 +1,44 @@
+#include "replica/state/member.h"
+
+#include "replica/state/state.h"
+
+/* A follower that says nothing for so many election time-outs counts as gone. A busy machine may pause for some. */
+#define SILENT_TIMEOUTS 10u
+#define ANSWER_TIMEOUTS 2u
+
+struct member *member_by_id(struct replica *replica, uint64_t id)
+{
+    for (size_t i = 0; i < replica->members.n; i++) {
+        if (replica->members.list[i]->id == id && id != 0) {
+            return replica->members.list[i];
+        }
+    }
+    return NULL;
+}
+
+bool member_reachable(const struct member *member)
+{
+    return member->is_self || (member->peer != NULL && peer_is_up(member->peer) && peer_is_inbound_up(member->peer));
+}
+
+bool member_is_silent(const struct replica *replica, const struct member *member)
+{
+    uint64_t patience_ns = (uint64_t)SILENT_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
+    return member->peer != NULL && member->heard && replica_now_ns(replica) - member->heard_ns >= patience_ns;
+}
+
+bool member_answers(const struct replica *replica, const struct member *member)
+{
+    uint64_t patience_ns = (uint64_t)ANSWER_TIMEOUTS * replica->options.election_timeout_ms * NS_PER_MS;
+    uint64_t since_ns = replica->leader_since_ns; /* before that nobody was asked */
+    since_ns = member->heard && member->heard_ns > since_ns ? member->heard_ns : since_ns;
+    return member->is_self || (member_reachable(member) && replica_now_ns(replica) - since_ns < patience_ns);
+}
+
+const char *member_http(struct replica *replica, const struct member *member)
+{
+    if (member->is_self && replica->options.advertise_http != NULL) {
+        return replica->options.advertise_http;
+    }
+    return member->advertised[0] != 0 ? member->advertised : member->address.http;
+}

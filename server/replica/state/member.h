@@ -1,0 +1,48 @@
+/* member: what this node knows of each member, and look-ups. cluster/members.h changes the list. */
+#ifndef BATON_REPLICA_STATE_MEMBER_H
+#define BATON_REPLICA_STATE_MEMBER_H
+
+#include <raft.h>
+
+#include "peer/peer.h"
+#include "replica/state/address.h"
+
+struct outbox;  /* cluster/outbox.h */
+struct sending; /* snapshot/install.c */
+
+struct member {
+    uint64_t id; /* 0 while the founders are not known */
+    bool is_self;
+    bool is_guest; /* the configuration here doesn't know it yet: unknown_peers.c */
+    struct address address;
+    char advertised[LIMIT_NAME_BYTES + 16]; /* HTTP address of its newest hello; empty: none yet */
+    struct peer *peer;                      /* NULL: this node, or a newer member has the name */
+    char version[32];                       /* of its build, by its newest hello; empty: none yet, or 0.1.0 */
+    uint32_t rules_newest;                  /* that its build can apply, by its newest hello; 0: none yet */
+    bool heard;                             /* a frame of it arrived … */
+    uint64_t heard_ns;                      /* … the last one then */
+    bool is_left;                           /* silent, and what it passed on waits no longer */
+    uint8_t run_id[16];                     /* of the process at the other end of the inbound stream */
+    uint8_t taken_run_id[16];               /* operations: the run that taken_sequence belongs to */
+    uint64_t taken_sequence;
+    struct outbox *outbox;
+    struct sending *sending; /* NULL: no snapshot ever went there */
+};
+
+#define MEMBERS_ROOM (2u * LIMIT_MEMBERS) /* with as many guests, this node among them */
+struct members {
+    struct member *list[MEMBERS_ROOM];
+    size_t n;
+    raft_index seen_committed, seen_uncommitted; /* of the configuration that was synchronised last */
+    unsigned seen_servers;
+};
+
+struct member *member_by_id(struct replica *replica, uint64_t id);
+bool member_reachable(const struct member *member); /* both streams are up */
+/* At the leader: its streams may be up, but no heartbeat was answered for long. */
+bool member_is_silent(const struct replica *replica, const struct member *member);
+/* At the leader: it answered a heartbeat just now, so that it can be counted on. Not for spares, which are sent none. */
+bool member_answers(const struct replica *replica, const struct member *member);
+const char *member_http(struct replica *replica, const struct member *member);
+
+#endif
