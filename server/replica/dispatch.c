@@ -42,22 +42,22 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
     }
     switch (frame->kind) {
     case FRAME_INSTALL_SNAPSHOT:
-        transfer_take_descriptor(replica, member, &frame->install_snapshot);
+        install_take_descriptor(replica, member, &frame->install_snapshot);
         return;
     case FRAME_SNAPSHOT_CHUNK:
-        transfer_take_chunk(replica, member, &frame->snapshot_chunk);
+        install_take_chunk(replica, member, &frame->snapshot_chunk);
         return;
     case FRAME_SNAPSHOT_ACK:
-        transfer_take_ack(replica, member, &frame->snapshot_ack);
+        install_take_ack(replica, member, &frame->snapshot_ack);
         return;
     case FRAME_OPERATIONS:
-        passing_take_operations(replica, member, &frame->operations);
+        forward_take_operations(replica, member, &frame->operations);
         return;
     case FRAME_OUTCOMES:
-        passing_take_outcomes(replica, member, &frame->outcomes);
+        forward_take_outcomes(replica, member, &frame->outcomes);
         return;
     case FRAME_CANCEL:
-        parting_take_cancels(replica, member, &frame->cancel);
+        wait_cancel_take(replica, member, &frame->cancel);
         return;
     case FRAME_READ_INDEX:
         reads_take_request(replica, member, &frame->read_index);
@@ -99,9 +99,9 @@ static void on_inbound_up(void *arg, struct peer *peer, const struct frame_hello
     }
     take_hello(replica, member, hello);
     memcpy(member->run_id, hello->run_id, sizeof member->run_id);
-    parting_member_begins(replica, member);
+    wait_cancel_member_begins(replica, member);
     log_stream(replica, member, "peer stream accepted");
-    elections_stream_up(replica, member);
+    failover_stream_up(replica, member);
     replica_want_turn(replica);
 }
 
@@ -110,7 +110,7 @@ static void stream_lost(struct replica *replica, struct member *member)
     if (replica->stage != STAGE_RUNNING) {
         return;
     }
-    passing_stream_lost(replica, member);
+    forward_stream_lost(replica, member);
     reads_stream_lost(replica, member);
     replica_want_turn(replica);
 }
@@ -126,11 +126,11 @@ static void on_inbound_down(void *arg, struct peer *peer, enum peer_end end)
         log_stream(replica, member, "peer stream ended");
     }
     stream_lost(replica, member);
-    transfer_stream_lost(replica, member);
+    install_stream_lost(replica, member);
     if (replica_running(replica)) {
         (void)guards_stream_ended(&replica->guards, member->id);
         if (end != PEER_END_REPLACED) {
-            elections_stream_ended(replica, member);
+            failover_stream_ended(replica, member);
         }
     }
 }
@@ -144,7 +144,7 @@ static void on_outbound_up(void *arg, struct peer *peer, const struct frame_hell
     }
     take_hello(replica, member, hello);
     log_stream(replica, member, "peer connected");
-    transfer_stream_up(replica, member);
+    install_stream_up(replica, member);
     replica_want_turn(replica);
 }
 
@@ -157,7 +157,7 @@ static void on_outbound_down(void *arg, struct peer *peer, bool refused)
     }
     stream_lost(replica, member);
     if (replica_running(replica)) {
-        elections_dial_failed(replica, member, refused);
+        failover_dial_failed(replica, member, refused);
     }
 }
 
@@ -226,10 +226,10 @@ enum error dispatch_open(struct replica *replica, struct error_text *text)
         .outbound_down = on_outbound_down,
         .founding_question = on_founding_question,
         .founding_answer = on_founding_answer,
-        .stranger = strangers_judge,
-        .welcome = strangers_welcome,
-        .removed = strangers_tell_removed,
-        .missed = strangers_miss_us,
+        .stranger = unknown_peers_judge,
+        .welcome = unknown_peers_welcome,
+        .removed = unknown_peers_tell_removed,
+        .missed = unknown_peers_miss_us,
         .note = on_note,
     };
     const struct replica_options *options = &replica->options;

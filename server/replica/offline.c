@@ -51,7 +51,7 @@ static enum error apply_entry(struct lock_table *table, struct slice bytes, uint
     if (error != ERROR_NONE) {
         return error_set(text, error, "entry %llu can't be understood: %.400s", (unsigned long long)index, why.text);
     }
-    if (!raising_fits(table, &entry)) {
+    if (!feature_version_fits(table, &entry)) {
         return error_set(text, ERROR_CORRUPT, "entry %llu needs rules that no entry before it raised",
                          (unsigned long long)index);
     }

@@ -403,7 +403,7 @@ static void send_message(struct replica *replica, struct raft_message *message)
     struct frame_log_entry entries[LIMIT_APPEND_ENTRIES];
     switch (message->type) {
     case RAFT_INSTALL_SNAPSHOT:
-        transfer_send(replica, member, &message->install_snapshot);
+        install_send(replica, member, &message->install_snapshot);
         return;
     case RAFT_APPEND_ENTRIES:
         CHECK(message->append_entries.n_entries <= LIMIT_APPEND_ENTRIES);
@@ -601,7 +601,7 @@ void raft_side_receive(struct replica *replica, struct member *member, const str
     default:
         return;
     }
-    elections_foresee(replica, &message);
+    failover_foresee(replica, &message);
     guards_receive(&replica->guards, &message);
     replica_after_step(replica);
 }

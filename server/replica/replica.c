@@ -106,7 +106,7 @@ static void after_step(struct replica *replica)
         return;
     }
     if (guards_release_held(&replica->guards)) {
-        transfer_settle(replica);
+        install_settle(replica);
     }
     const struct raft *raft = &replica->raft;
     note_members(replica);
@@ -175,15 +175,15 @@ static void replica_free(struct replica *replica, bool crash)
     const struct loop *loop = replica->options.loop;
     loop_post_cancel(loop, &replica->turn);
     loop_timer_close(loop, replica->tick_timer);
-    loop_timer_close(loop, replica->elections->timer);
+    loop_timer_close(loop, replica->failover->timer);
     raft_side_free(replica);
     reads_free(replica);
     operations_free(replica);
     guards_close(&replica->guards);
-    transfer_close(replica, crash);
+    install_close(replica, crash);
     members_close(replica);
     snapshots_free(replica, crash);
-    freeing_close(&replica->freeing);
+    deferred_free_close(&replica->deferred_free);
     if (replica->founding != NULL) {
         founding_close(replica->founding);
     }
@@ -215,7 +215,7 @@ void replica_crash(struct replica *replica)
 static void close_hand_over(struct replica *replica)
 {
     bool over = !replica_running(replica) || replica_now_ns(replica) >= replica->leave_deadline_ns;
-    if (over || !replica->leaving || elections_leave(replica)) {
+    if (over || !replica->leaving || failover_leave(replica)) {
         replica->leaving = false; /* when it failed, what is pending is decided here */
         replica->closing = CLOSING_ANSWER;
     }
@@ -264,7 +264,7 @@ static bool close_step(struct replica *replica)
     }
     bool pending =
         operations_pending(replica) || reads_pending(replica); /* submitted since: refused in the next turn */
-    if (replica->closing != CLOSING_WORKS || replica->works > 0 || pending || lending_pending(replica)) {
+    if (replica->closing != CLOSING_WORKS || replica->works > 0 || pending || backup_view_pending(replica)) {
         return false;
     }
     void (*closed)(void *arg) = replica->closed;
@@ -288,11 +288,11 @@ void replica_close(struct replica *replica, uint64_t within_ms, void (*closed)(v
     if (replica->leave_deadline_ns > replica->close_deadline_ns) {
         replica->leave_deadline_ns = replica->close_deadline_ns;
     }
-    replica->leaving = replica_running(replica) && elections_can_leave(replica);
+    replica->leaving = replica_running(replica) && failover_can_leave(replica);
     if (replica->leaving) {
-        passing_refuse_foreign(replica, OPERATION_NO_LEADER);
+        forward_refuse_foreign(replica, OPERATION_NO_LEADER);
     }
-    parting_close(replica);
+    wait_cancel_close(replica);
     replica_want_turn(replica);
 }
 
@@ -311,13 +311,13 @@ static void turn(struct post *post)
     if (replica->dead) {
         return;
     }
-    freeing_turn(&replica->freeing);
-    lending_turn(replica);
+    deferred_free_turn(&replica->deferred_free);
+    backup_view_turn(replica);
     reads_turn(replica);
     operations_turn(replica);
     if (replica_running(replica)) {
-        changing_turn(replica);
-        elections_tick(replica);
+        reconfigure_turn(replica);
+        failover_tick(replica);
     }
     if (!replica->dead && replica->closing != CLOSING_NOT && close_step(replica)) {
         return;
@@ -336,12 +336,12 @@ static void replica_tick(void *arg)
         snapshots_check_due(replica);
         replica->side.tick(&replica->io);
         after_step(replica);
-        transfer_tick(replica);
+        install_tick(replica);
         note_reserve(replica);
-        lending_tick(replica);
-        strangers_tick(replica);
-        elections_tick(replica);
-        changing_tick(replica);
+        backup_view_tick(replica);
+        unknown_peers_tick(replica);
+        failover_tick(replica);
+        reconfigure_tick(replica);
         after_step(replica);
     }
     if (!replica->dead) {
@@ -417,13 +417,13 @@ static void copy_options(struct replica *replica, const struct replica_options *
 
 static void on_member_removed(struct replica *replica, struct member *member)
 {
-    passing_stream_lost(replica, member);
-    transfer_member_removed(replica, member);
+    forward_stream_lost(replica, member);
+    install_member_removed(replica, member);
 }
 
 static void on_resigning(struct replica *replica)
 {
-    passing_refuse_foreign(replica, OPERATION_NO_LEADER);
+    forward_refuse_foreign(replica, OPERATION_NO_LEADER);
 }
 
 /* Zeroed, and freed with the replica's arena. */
@@ -451,9 +451,9 @@ static struct replica *replica_new(const struct replica_options *options)
     replica->waiters = module_state_new(replica, sizeof *replica->waiters);
     replica->reads = module_state_new(replica, sizeof *replica->reads);
     replica->snapshots = module_state_new(replica, sizeof *replica->snapshots);
-    replica->lending = module_state_new(replica, sizeof *replica->lending);
-    replica->elections = module_state_new(replica, sizeof *replica->elections);
-    replica->changing = module_state_new(replica, sizeof *replica->changing);
+    replica->backup_view = module_state_new(replica, sizeof *replica->backup_view);
+    replica->failover = module_state_new(replica, sizeof *replica->failover);
+    replica->reconfigure = module_state_new(replica, sizeof *replica->reconfigure);
     copy_options(replica, options);
     founding_render_spec(replica->options.members, replica->options.n_members, &replica->spec);
     loop_random(options->loop, replica->run_id, sizeof replica->run_id);
@@ -461,7 +461,7 @@ static struct replica *replica_new(const struct replica_options *options)
     replica->seen_reserve = true;
     replica->turn = (struct post){.run = turn, .data = replica};
     replica->tick_timer = loop_timer_open(options->loop, replica_tick, replica);
-    replica->elections->timer = loop_timer_open(options->loop, elections_timer, replica);
+    replica->failover->timer = loop_timer_open(options->loop, failover_timer, replica);
     return replica;
 }
 

@@ -84,17 +84,17 @@ static void guards_deliver(void *arg, struct raft_message *message)
         replica->side.recv(&replica->io, message);
         return;
     }
-    freeing_begin(&replica->freeing); /* a log that the snapshot replaces goes at once */
+    deferred_free_begin(&replica->deferred_free); /* a log that the snapshot replaces goes at once */
     replica->side.recv(&replica->io, message);
-    freeing_end();
+    deferred_free_end();
 }
 
-static bool guards_transfer_recent(void *arg, raft_id id)
+static bool guards_install_recent(void *arg, raft_id id)
 {
     struct replica *replica = arg;
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];
-        if ((id == 0 || member->id == id) && transfer_recent(replica, member)) {
+        if ((id == 0 || member->id == id) && install_recent(replica, member)) {
             return true;
         }
     }
@@ -131,7 +131,7 @@ static void configure(struct replica *replica)
 {
     static const struct guards_world world = {
         .deliver = guards_deliver,
-        .transfer_recent = guards_transfer_recent,
+        .install_recent = guards_install_recent,
         .reachable = guards_reachable,
         .log_bytes = guards_log_bytes,
         .now_ms = guards_now_ms,
@@ -145,7 +145,7 @@ static void configure(struct replica *replica)
     replica->guards.election_timeout_ms = replica->options.election_timeout_ms;
     replica->guards.trailing = trailing;
     raft_set_pre_vote(raft, true);
-    elections_set_timeout(raft, replica->options.election_timeout_ms);
+    failover_set_timeout(raft, replica->options.election_timeout_ms);
     raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
     raft_set_install_snapshot_timeout(raft, REPLICA_INSTALL_TIMEOUT_MS);
     raft_set_snapshot_trailing(raft, trailing);
@@ -164,7 +164,7 @@ static void start_raft(struct replica *replica)
     replica->fsm = (struct raft_fsm){
         .version = 1,
         .data = replica,
-        .apply = machine_apply,
+        .apply = apply_entry,
         .snapshot = snapshots_fsm_snapshot,
         .restore = snapshots_fsm_restore,
     };
@@ -194,7 +194,7 @@ static void on_loaded(struct replica *replica)
     }
     replica->table = replica->snapshots->loading.table;
     replica->snapshots->loading.table = NULL;
-    machine_observe(replica);
+    apply_observe_table(replica);
     start_raft(replica);
     if (replica->dead) {
         return;

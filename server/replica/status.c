@@ -169,9 +169,9 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->leader_changes = replica->leader_changes;
     status->last_snapshot_index = newest.index;
     status->operations_queued = operations_queued(replica);
-    status->waiters = waiting_count(replica);
+    status->waiters = wait_ops_count(replica);
     status->expirations = replica->expirations;
-    status->rules_version = replica->table == NULL ? 0 : raising_in_force(replica);
+    status->rules_version = replica->table == NULL ? 0 : feature_version_in_force(replica);
     status->snapshot_busy_ms = snapshot_busy_ms(replica);
     fill_members(replica, status);
 }

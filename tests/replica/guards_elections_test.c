@@ -47,7 +47,7 @@ static struct survivors survivors_of(struct cluster *cluster, const struct node 
 
 static bool is_silent(void *arg)
 {
-    return ((struct node *)arg)->replica->elections->stage == ELECTION_SILENT;
+    return ((struct node *)arg)->replica->failover->stage == ELECTION_SILENT;
 }
 
 static bool leads(void *arg)
@@ -176,7 +176,7 @@ struct redial {
 
 static bool redials(const struct node *node)
 {
-    return node->replica->elections->stage == ELECTION_REDIALLING;
+    return node->replica->failover->stage == ELECTION_REDIALLING;
 }
 
 static bool redials_or_late(void *arg)
@@ -187,7 +187,7 @@ static bool redials_or_late(void *arg)
 
 static bool is_quiet(void *arg)
 {
-    return ((struct node *)arg)->replica->elections->stage == ELECTION_QUIET;
+    return ((struct node *)arg)->replica->failover->stage == ELECTION_QUIET;
 }
 
 /* All streams break, and the line to the leader as well: nobody is there to refuse. */
@@ -222,7 +222,7 @@ static void election_force_gives_up_after_20_attempts_while_unpersisted(void **s
     struct cluster cluster;
     struct node *leader = open_three(&cluster, 342);
     struct survivors alive = survivors_of(&cluster, leader);
-    struct elections *elections = alive.first->replica->elections;
+    struct failover *elections = alive.first->replica->failover;
     struct raft *raft = &alive.first->replica->raft;
     raft->last_stored--; /* as if the newest entry were on its way to the disk */
     node_kill(leader, SIM_KILLED);

@@ -19,7 +19,7 @@ static void world_deliver(void *arg, struct raft_message *message)
     rig->recv(&rig->io, message);
 }
 
-static bool world_transfer_recent(void *arg, raft_id id)
+static bool world_install_recent(void *arg, raft_id id)
 {
     const struct rig *rig = arg;
     return rig->transfer_to != 0 && (id == 0 || id == rig->transfer_to);
@@ -336,7 +336,7 @@ static void rig_configure(struct rig *rig)
 {
     static const struct guards_world world = {
         .deliver = world_deliver,
-        .transfer_recent = world_transfer_recent,
+        .install_recent = world_install_recent,
         .reachable = world_reachable,
         .log_bytes = world_log_bytes,
         .now_ms = world_now_ms,

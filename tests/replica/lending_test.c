@@ -134,7 +134,7 @@ static void on_a_full_disk_it_is_wanted_back_at_once(void **state)
 static bool has_another_table(void *arg)
 {
     const struct node *node = arg;
-    return node->replica->table != node->replica->lending->table;
+    return node->replica->table != node->replica->backup_view->table;
 }
 
 /* A member that is cut off while it lends, and is then sent a snapshot. */

@@ -171,16 +171,16 @@ static void frame_is_taken_once(void **state)
     struct frame_operation operation = one_operation("once");
     uint64_t sequence = follower->replica->operations->next_sequence + 1;
     struct frame_operations frame = frame_from(follower, sequence, &operation);
-    passing_take_operations(leader->replica, member_named(leader, follower), &frame);
+    forward_take_operations(leader->replica, member_named(leader, follower), &frame);
     assert_int_equal(operations->undecided, 1);
-    passing_take_operations(leader->replica, member_named(leader, follower), &frame);
+    forward_take_operations(leader->replica, member_named(leader, follower), &frame);
     assert_int_equal(operations->undecided, 1); /* the same frame again */
     frame.sequence--;
-    passing_take_operations(leader->replica, member_named(leader, follower), &frame);
+    forward_take_operations(leader->replica, member_named(leader, follower), &frame);
     assert_int_equal(operations->undecided, 1); /* an older one */
     frame.sequence += 5;
     frame.run_id[0] ^= 1;
-    passing_take_operations(leader->replica, member_named(leader, follower), &frame);
+    forward_take_operations(leader->replica, member_named(leader, follower), &frame);
     assert_int_equal(operations->undecided, 1); /* of another process than the one at the other end */
     cluster_run(&cluster, 200);
     assert_int_equal(operations->undecided, 0);
@@ -200,7 +200,7 @@ static void passed_operation_is_not_passed_on_again(void **state)
     struct frame_operation operation = one_operation("twice");
     struct frame_operations frame = frame_from(third, third->replica->operations->next_sequence + 1, &operation);
     struct member *member = member_named(follower, third);
-    passing_take_operations(follower->replica, member, &frame);
+    forward_take_operations(follower->replica, member, &frame);
     assert_int_equal(follower->replica->operations->undecided, 0);
     assert_int_equal(member->outbox->n_results, 1);
     assert_int_equal(member->outbox->results[0].status, OPERATION_NO_LEADER);
@@ -216,7 +216,7 @@ static void leaders_own_command_is_taken_from_nobody(void **state)
     struct frame_operation operation = {.number = 7, .command = {.kind = COMMAND_LEADER}};
     struct frame_operations frame = frame_from(follower, 1000, &operation);
     struct member *member = member_named(leader, follower);
-    passing_take_operations(leader->replica, member, &frame);
+    forward_take_operations(leader->replica, member, &frame);
     assert_int_equal(leader->replica->operations->undecided, 0);
     assert_int_equal(member->outbox->results[0].status, OPERATION_NOT_READY);
     cluster_close(&cluster);

@@ -186,7 +186,7 @@ static void leader_refuses_what_is_passed_on_too_early(void **state)
     memcpy(frame.run_id, follower->replica->run_id, sizeof frame.run_id);
     struct member *member = member_of(leader, follower);
     node_enter(leader);
-    passing_take_operations(leader->replica, member, &frame);
+    forward_take_operations(leader->replica, member, &frame);
     assert_int_equal(leader->replica->operations->undecided, 2);
     operations_turn(leader->replica); /* up to its end, when the answers leave */
     assert_int_equal(leader->replica->operations->undecided, 1);
@@ -205,7 +205,7 @@ static void leader_refuses_what_is_passed_on_too_early(void **state)
     frame.operations = &raise;
     frame.n_operations = 1;
     node_enter(leader);
-    passing_take_operations(leader->replica, member, &frame);
+    forward_take_operations(leader->replica, member, &frame);
     assert_int_equal(leader->replica->operations->undecided, 0);
     assert_int_equal(member->outbox->results[0].status, OPERATION_NOT_READY);
     cluster_close(&cluster);

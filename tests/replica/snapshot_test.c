@@ -158,7 +158,7 @@ static void offer_another(struct node *node, const struct node *from)
         .size = 1,
         .chunks = 1,
     };
-    transfer_take_descriptor(node->replica, member_by_id(node->replica, from->replica->raft.id), &frame);
+    install_take_descriptor(node->replica, member_by_id(node->replica, from->replica->raft.id), &frame);
     raft_free(configuration.base);
 }
 
@@ -214,7 +214,7 @@ static void take_chunk(struct cluster *cluster, struct node *node, struct member
 {
     const struct frame_snapshot_chunk chunk = {
         .last_index = offer->last_index, .last_term = offer->last_term, .number = number, .bytes = buffer_slice(bytes)};
-    transfer_take_chunk(node->replica, from, &chunk);
+    install_take_chunk(node->replica, from, &chunk);
     cluster_run(cluster, 200);
 }
 
@@ -234,7 +234,7 @@ static void received_snapshot_is_verified_before_it_is_installed(void **state)
     for (int i = 0; i < 2; i++) {
         struct frame_install_snapshot offered = offer;
         offered.checksum ^= i == 0;
-        transfer_take_descriptor(node->replica, from, &offered);
+        install_take_descriptor(node->replica, from, &offered);
         cluster_run(&cluster, 200);
         take_chunk(&cluster, node, from, &offered, 0, &bytes[0]);
         take_chunk(&cluster, node, from, &offered, 1, &bytes[1]);
@@ -259,11 +259,11 @@ static void transfer_goes_on_behind_the_chunks_that_arrived(void **state)
     buffer_init(&bytes[0]);
     buffer_init(&bytes[1]);
     struct node *node = open_with_one_alone(&cluster, 91, &offer, &configuration, bytes, &from);
-    transfer_take_descriptor(node->replica, from, &offer);
+    install_take_descriptor(node->replica, from, &offer);
     cluster_run(&cluster, 200);
     take_chunk(&cluster, node, from, &offer, 0, &bytes[0]);
-    transfer_stream_lost(node->replica, from);
-    transfer_take_descriptor(node->replica, from, &offer);
+    install_stream_lost(node->replica, from);
+    install_take_descriptor(node->replica, from, &offer);
     cluster_run(&cluster, 200);
     take_chunk(&cluster, node, from, &offer, 1, &bytes[1]);
     assert_int_equal(node_status(node).last_snapshot_index, offer.last_index);
@@ -472,7 +472,7 @@ static void a_node_goes_on_when_a_snapshot_finds_no_room(void **state)
 static bool frees_what_was_logged(void *arg)
 {
     const struct node *node = arg;
-    return node->replica->freeing.len > 0;
+    return node->replica->deferred_free.len > 0;
 }
 
 static bool has_freed_all(void *arg)
@@ -533,7 +533,7 @@ static void newer_snapshot_replaces_one_that_waits(void **state)
         .checksum = info.checksum,
     };
     struct member *member = member_by_id(away->replica, leader->replica->raft.id);
-    transfer_take_descriptor(away->replica, member, &offer);
+    install_take_descriptor(away->replica, member, &offer);
     away->replica->raft.legacy.snapshot_taking = false;
     cluster_run(&cluster, 200);
     assert_string_equal(away->complaint, "");

@@ -52,7 +52,7 @@ static void expect_empty(const struct node *node)
                          waiters->cancelled.n + waiters->ready_queues.n + waiters->ready_groups.n + waiters->swept.n +
                          waiters->dirty.n + waiters->armed.n + waiters->rotating.n,
                      0);
-    assert_int_equal(waiters->by_id.n + waiters->by_name.n + waiters->by_kin.n + waiters->by_number.n +
+    assert_int_equal(waiters->by_id.n + waiters->by_name.n + waiters->by_duplicate.n + waiters->by_number.n +
                          waiters->tallies.n + waiters->ends.n + waiters->cools.n,
                      0);
     for (size_t i = 0; i <= WAITER_PARKED; i++) {
@@ -252,15 +252,15 @@ static void cancel_that_crosses_an_answer_does_no_harm(void **state)
         numbers[i] = stays.operation.number + 1 + i; /* not yet given, or over */
     }
     memcpy(frame.run_id, follower->replica->run_id, sizeof frame.run_id);
-    parting_take_cancels(leader->replica, member_of(leader, follower), &frame);
+    wait_cancel_take(leader->replica, member_of(leader, follower), &frame);
     numbers[0] = stays.operation.number;
     frame.run_id[0] ^= 1; /* of another process */
-    parting_take_cancels(leader->replica, member_of(leader, follower), &frame);
+    wait_cancel_take(leader->replica, member_of(leader, follower), &frame);
     struct ask *const others[] = {&stays};
     expect_silence(&cluster, others, 1);
     frame.run_id[0] ^= 1;
     /* The leader has it for cancelled and its own client is there: to that it is as if no leader had been. */
-    parting_take_cancels(leader->replica, member_of(leader, follower), &frame);
+    wait_cancel_take(leader->replica, member_of(leader, follower), &frame);
     outbox_flush_all(leader->replica);
     expect_status(&cluster, &stays, OPERATION_NO_LEADER);
     finish(&cluster);

@@ -21,7 +21,7 @@
 #define RANK_MS            20u
 
 /* libraft triples a time-out of 150 ms with heartbeats of 15: a leftover of somebody's tests. */
-void elections_set_timeout(struct raft *raft, unsigned timeout_ms)
+void failover_set_timeout(struct raft *raft, unsigned timeout_ms)
 {
     unsigned heartbeat_ms = raft->heartbeat_timeout;
     raft_set_heartbeat_timeout(raft, 0);
@@ -37,36 +37,36 @@ static bool is_voter(const struct raft *raft)
 
 static void quiet(struct replica *replica)
 {
-    replica->elections->stage = ELECTION_QUIET;
-    loop_timer_stop(replica->options.loop, replica->elections->timer);
+    replica->failover->stage = ELECTION_QUIET;
+    loop_timer_stop(replica->options.loop, replica->failover->timer);
 }
 
 static bool still_follows(const struct replica *replica)
 {
     const struct raft *raft = &replica->raft;
-    return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id == replica->elections->leader_id &&
+    return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id == replica->failover->leader_id &&
            is_voter(raft);
 }
 
-void elections_stream_ended(struct replica *replica, struct member *member)
+void failover_stream_ended(struct replica *replica, struct member *member)
 {
-    struct elections *elections = replica->elections;
+    struct failover *failover = replica->failover;
     const struct raft *raft = &replica->raft;
-    if (elections->stage != ELECTION_QUIET || raft->state != RAFT_FOLLOWER || member->id == 0 ||
+    if (failover->stage != ELECTION_QUIET || raft->state != RAFT_FOLLOWER || member->id == 0 ||
         raft->follower_state.current_leader.id != member->id || !is_voter(raft)) {
         return;
     }
-    elections->stage = ELECTION_REDIALLING;
-    elections->leader_id = member->id;
-    elections->attempts = 0;
-    loop_timer_start(replica->options.loop, elections->timer, REDIAL_PATIENCE_MS);
+    failover->stage = ELECTION_REDIALLING;
+    failover->leader_id = member->id;
+    failover->attempts = 0;
+    loop_timer_start(replica->options.loop, failover->timer, REDIAL_PATIENCE_MS);
     peer_redial(member->peer);
 }
 
-void elections_stream_up(struct replica *replica, struct member *member)
+void failover_stream_up(struct replica *replica, struct member *member)
 {
-    struct elections *elections = replica->elections;
-    if (elections->stage != ELECTION_QUIET && elections->leader_id == member->id) {
+    struct failover *failover = replica->failover;
+    if (failover->stage != ELECTION_QUIET && failover->leader_id == member->id) {
         quiet(replica); /* it lives */
     }
 }
@@ -79,7 +79,7 @@ static unsigned rank(const struct replica *replica, raft_id *first)
     *first = raft->id;
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         const struct raft_server *server = &raft->configuration.servers[i];
-        if (server->role == RAFT_VOTER && server->id < raft->id && server->id != replica->elections->leader_id) {
+        if (server->role == RAFT_VOTER && server->id < raft->id && server->id != replica->failover->leader_id) {
             smaller++;
             *first = server->id < *first ? server->id : *first;
         }
@@ -92,7 +92,7 @@ static void foresee(struct replica *replica, raft_id winner)
     storage_foresee_vote(replica->options.storage, replica->raft.current_term + 1, winner);
 }
 
-void elections_foresee(struct replica *replica, const struct raft_message *message)
+void failover_foresee(struct replica *replica, const struct raft_message *message)
 {
     const struct raft *raft = &replica->raft;
     bool follows = raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id != 0;
@@ -109,67 +109,67 @@ void elections_foresee(struct replica *replica, const struct raft_message *messa
 /* One tick with a time-out that is over. */
 static void force(struct replica *replica, bool silent)
 {
-    elections_set_timeout(&replica->raft, 1);
+    failover_set_timeout(&replica->raft, 1);
     replica->side.silent = silent;
     replica->side.tick(&replica->io);
     replica->side.silent = false;
-    elections_set_timeout(&replica->raft, replica->options.election_timeout_ms);
+    failover_set_timeout(&replica->raft, replica->options.election_timeout_ms);
 }
 
 static void force_silently(struct replica *replica)
 {
-    struct elections *elections = replica->elections;
+    struct failover *failover = replica->failover;
     struct raft *raft = &replica->raft;
-    if (!still_follows(replica) || elections->attempts >= FORCE_ATTEMPTS) {
+    if (!still_follows(replica) || failover->attempts >= FORCE_ATTEMPTS) {
         quiet(replica);
         return;
     }
     if (loop_mono_ms(replica->options.loop) < raft->election_timer_start + 2) {
-        loop_timer_start(replica->options.loop, elections->timer, 1);
+        loop_timer_start(replica->options.loop, failover->timer, 1);
         return;
     }
-    elections->attempts++;
+    failover->attempts++;
     force(replica, true);
     if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote) {
         raft_id first;
         unsigned before = rank(replica, &first);
-        elections->stage = ELECTION_SILENT;
-        loop_timer_start(replica->options.loop, elections->timer, SILENT_MS + before * RANK_MS);
+        failover->stage = ELECTION_SILENT;
+        loop_timer_start(replica->options.loop, failover->timer, SILENT_MS + before * RANK_MS);
         foresee(replica, first);
     } else if (raft->state == RAFT_FOLLOWER) {
-        loop_timer_start(replica->options.loop, elections->timer, 1); /* entries are not on the disk yet */
+        loop_timer_start(replica->options.loop, failover->timer, 1); /* entries are not on the disk yet */
     } else {
         quiet(replica);
     }
 }
 
-void elections_dial_failed(struct replica *replica, struct member *member, bool refused)
+void failover_dial_failed(struct replica *replica, struct member *member, bool refused)
 {
-    struct elections *elections = replica->elections;
-    if (elections->stage != ELECTION_REDIALLING || elections->leader_id != member->id) {
+    struct failover *failover = replica->failover;
+    if (failover->stage != ELECTION_REDIALLING || failover->leader_id != member->id) {
         return;
     }
     if (!refused) {
         /* The stream to it ended after the one from it did, or the dial failed otherwise. */
-        if (elections->attempts++ < REDIAL_ATTEMPTS) {
+        if (failover->attempts++ < REDIAL_ATTEMPTS) {
             peer_redial(member->peer);
         }
         return;
     }
-    elections->stage = ELECTION_FORCING;
-    elections->attempts = 0;
+    failover->stage = ELECTION_FORCING;
+    failover->attempts = 0;
     force_silently(replica);
     replica_after_step(replica);
 }
 
-void elections_timer(void *arg)
+void failover_timer(void *arg)
 {
     struct replica *replica = arg;
     const struct raft *raft = &replica->raft;
     if (!replica_running(replica)) {
         return;
     }
-    switch (replica->elections->stage) {
+    switch (replica->failover->stage) {
     case ELECTION_QUIET:
         return;
     case ELECTION_REDIALLING:
@@ -190,7 +190,7 @@ void elections_timer(void *arg)
 
 /* ---- leaving ---- */
 
-bool elections_can_leave(struct replica *replica)
+bool failover_can_leave(struct replica *replica)
 {
     const struct raft *raft = &replica->raft;
     for (unsigned i = 0; i < raft->configuration.n; i++) {
@@ -211,7 +211,7 @@ static struct member *up_to_date_voter(struct replica *replica)
         const struct raft_server *server = &raft->configuration.servers[i];
         struct member *member = member_by_id(replica, server->id);
         raft_index match;
-        bool may_inherit = replica->elections->heir_id == 0 || replica->elections->heir_id == server->id;
+        bool may_inherit = replica->failover->heir_id == 0 || replica->failover->heir_id == server->id;
         if (server->role == RAFT_VOTER && server->id != raft->id && member != NULL && member_answers(replica, member) &&
             may_inherit && raft_match_index(raft, server->id, &match) == 0 && match == raft_last_index(raft)) {
             return member;
@@ -220,18 +220,18 @@ static struct member *up_to_date_voter(struct replica *replica)
     return NULL;
 }
 
-bool elections_leave(struct replica *replica)
+bool failover_leave(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
     if (raft->state != RAFT_LEADER) {
         return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id != 0;
     }
-    struct member *member = replica->elections->transferring ? NULL : up_to_date_voter(replica);
+    struct member *member = replica->failover->transferring ? NULL : up_to_date_voter(replica);
     if (member != NULL && raft->transfer == NULL) {
-        replica->elections->transferring = true;
+        replica->failover->transferring = true;
         foresee(replica, member->id);
         log_info(replica->options.log, "handing leadership over", LOG_TEXT("peer", member->address.name));
-        int rv = raft_transfer(raft, &replica->elections->transfer, member->id, NULL);
+        int rv = raft_transfer(raft, &replica->failover->transfer, member->id, NULL);
         if (rv != 0) {
             log_warning(replica->options.log, "leadership not handed over", LOG_TEXT("reason", raft_strerror(rv)));
         }
@@ -241,35 +241,35 @@ bool elections_leave(struct replica *replica)
 
 /* ---- resigning: as leaving, but this node stays ---- */
 
-void elections_resign(struct replica *replica, uint64_t heir_id)
+void failover_resign(struct replica *replica, uint64_t heir_id)
 {
-    struct elections *elections = replica->elections;
-    if (!replica_leads(replica) || replica->closing != CLOSING_NOT || !elections_can_leave(replica)) {
+    struct failover *failover = replica->failover;
+    if (!replica_leads(replica) || replica->closing != CLOSING_NOT || !failover_can_leave(replica)) {
         return;
     }
-    elections->resigning = true;
-    elections->transferring = false;
-    elections->heir_id = heir_id;
+    failover->resigning = true;
+    failover->transferring = false;
+    failover->heir_id = heir_id;
     replica->leaving = true;
     replica->leave_deadline_ns = replica_now_ns(replica) + replica->options.election_timeout_ms * NS_PER_MS;
     replica->hooks->resigning(replica);
     replica_want_turn(replica);
 }
 
-void elections_tick(struct replica *replica)
+void failover_tick(struct replica *replica)
 {
-    struct elections *elections = replica->elections;
-    if (!elections->resigning) {
+    struct failover *failover = replica->failover;
+    if (!failover->resigning) {
         return;
     }
     bool closes = replica->closing != CLOSING_NOT; /* which has its own way, with any heir */
-    if (!closes && !elections_leave(replica) && replica_now_ns(replica) < replica->leave_deadline_ns) {
+    if (!closes && !failover_leave(replica) && replica_now_ns(replica) < replica->leave_deadline_ns) {
         return;
     }
-    elections->resigning = false;
-    elections->heir_id = 0;
+    failover->resigning = false;
+    failover->heir_id = 0;
     if (!closes) {
-        elections->transferring = false;
+        failover->transferring = false;
         replica->leaving = false;
         replica_want_turn(replica);
     }

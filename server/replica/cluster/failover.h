@@ -6,7 +6,7 @@
 
 enum election_stage { ELECTION_QUIET, ELECTION_REDIALLING, ELECTION_FORCING, ELECTION_SILENT };
 
-struct elections {
+struct failover {
     enum election_stage stage;
     uint64_t leader_id; /* the one that is gone */
     unsigned attempts;
@@ -17,17 +17,17 @@ struct elections {
     struct raft_transfer transfer;
 };
 
-void elections_stream_ended(struct replica *replica, struct member *member);
-void elections_dial_failed(struct replica *replica, struct member *member, bool refused);
-void elections_stream_up(struct replica *replica, struct member *member);
-void elections_timer(void *arg);
-void elections_set_timeout(struct raft *raft, unsigned timeout_ms);
-void elections_foresee(struct replica *replica, const struct raft_message *message); /* before libraft hears of it */
+void failover_stream_ended(struct replica *replica, struct member *member);
+void failover_dial_failed(struct replica *replica, struct member *member, bool refused);
+void failover_stream_up(struct replica *replica, struct member *member);
+void failover_timer(void *arg);
+void failover_set_timeout(struct raft *raft, unsigned timeout_ms);
+void failover_foresee(struct replica *replica, const struct raft_message *message); /* before libraft hears of it */
 /* One step of handing leadership over; true when there is nothing (more) to hand over. */
-bool elections_leave(struct replica *replica);
+bool failover_leave(struct replica *replica);
 /* Lets another voter lead, if one can within an election time-out; nothing is proposed meanwhile. */
-void elections_resign(struct replica *replica, uint64_t heir_id);
-void elections_tick(struct replica *replica);
-bool elections_can_leave(struct replica *replica); /* another voter could take over */
+void failover_resign(struct replica *replica, uint64_t heir_id);
+void failover_tick(struct replica *replica);
+bool failover_can_leave(struct replica *replica); /* another voter could take over */
 
 #endif

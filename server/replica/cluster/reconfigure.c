@@ -145,7 +145,7 @@ static void complete_transfer(struct replica *replica, struct transfer_command *
     facts->objection = is_fit ? OBJECTION_NONE : OBJECTION_QUORUM;
 }
 
-void changing_complete(struct replica *replica, struct command *command)
+void reconfigure_complete(struct replica *replica, struct command *command)
 {
     switch (command->kind) {
     case COMMAND_ADD_MEMBER:
@@ -179,7 +179,7 @@ static void step_taken(struct replica *replica, int rv)
     if (rv == 0) {
         return;
     }
-    if (raft->legacy.change == &replica->changing->request) {
+    if (raft->legacy.change == &replica->reconfigure->request) {
         raft->legacy.change = NULL;
     }
     if (rv != RAFT_CANTCHANGE && rv != RAFT_NOTLEADER) {
@@ -201,7 +201,7 @@ static void add_spare(struct replica *replica, const struct member_change *chang
     struct address parsed;
     if (address_parse((const char *)address.base,
                       &parsed)) { /* api and codec have looked; a spare that isn't added waits */
-        int rv = raft_add(&replica->raft, &replica->changing->request, change->id, (const char *)address.base, NULL);
+        int rv = raft_add(&replica->raft, &replica->reconfigure->request, change->id, (const char *)address.base, NULL);
         step_taken(replica, rv);
         log_step(replica, guards_server(&replica->raft, change->id), change->id, "spare");
     }
@@ -214,19 +214,19 @@ static void assign(struct replica *replica, const struct raft_server *server, in
     uint64_t id = server->id;
     log_step(replica, server, id, role == RAFT_VOTER ? "voter" : "standby");
     raft_set_heartbeat_timeout(raft, 0);
-    int rv = raft_assign(raft, &replica->changing->request, id, role, NULL);
+    int rv = raft_assign(raft, &replica->reconfigure->request, id, role, NULL);
     raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
     step_taken(replica, rv);
 }
 
 static void tell_too_old(struct replica *replica, const struct member *member)
 {
-    uint32_t in_force = raising_in_force(replica);
+    uint32_t in_force = feature_version_in_force(replica);
     bool has_said = member != NULL && member->rules_newest != 0;
-    if (replica->changing->is_told || !has_said || member->rules_newest >= in_force) {
+    if (replica->reconfigure->is_told || !has_said || member->rules_newest >= in_force) {
         return;
     }
-    replica->changing->is_told = true;
+    replica->reconfigure->is_told = true;
     log_error(replica->options.log, "a node that wants to join is too old: start it with a newer batond, or remove it",
               LOG_TEXT("member", member->address.name), LOG_U64("knows_rules", member->rules_newest),
               LOG_U64("rules", in_force));
@@ -235,7 +235,7 @@ static void tell_too_old(struct replica *replica, const struct member *member)
 /* A build that doesn't know the rules in force would end with the first entry that it can't apply. */
 static bool can_follow(const struct replica *replica, const struct member *member)
 {
-    return member != NULL && member_reachable(member) && member->rules_newest >= raising_in_force(replica);
+    return member != NULL && member_reachable(member) && member->rules_newest >= feature_version_in_force(replica);
 }
 
 static bool can_vote(struct replica *replica, const struct raft_server *server)
@@ -262,11 +262,11 @@ static bool remove_step(struct replica *replica, uint64_t id)
         return false; /* not now: who was there when it was wanted is away */
     }
     if (id == raft->id) {
-        elections_resign(replica, 0);
+        failover_resign(replica, 0);
         return false;
     }
     log_step(replica, server, id, "removed");
-    step_taken(replica, raft_remove(raft, &replica->changing->request, id, NULL));
+    step_taken(replica, raft_remove(raft, &replica->reconfigure->request, id, NULL));
     return false;
 }
 
@@ -305,24 +305,25 @@ static bool may_step(const struct replica *replica)
            raft->leader_state.promotee_id == 0;
 }
 
-void changing_tick(struct replica *replica)
+void reconfigure_tick(struct replica *replica)
 {
-    struct changing *changing = replica->changing;
+    struct reconfigure *reconfigure = replica->reconfigure;
     if (!may_step(replica)) {
         return;
     }
     const struct member_change *change = lock_table_member_change(replica->table);
-    if (changing->term != replica->raft.current_term || changing->kind != change->kind || changing->id != change->id) {
-        changing->term = replica->raft.current_term;
-        changing->kind = change->kind;
-        changing->id = change->id;
-        changing->is_made = false;
-        changing->mark = 0;
-        changing->ended = false;
-        changing->is_told = false;
+    if (reconfigure->term != replica->raft.current_term || reconfigure->kind != change->kind ||
+        reconfigure->id != change->id) {
+        reconfigure->term = replica->raft.current_term;
+        reconfigure->kind = change->kind;
+        reconfigure->id = change->id;
+        reconfigure->is_made = false;
+        reconfigure->mark = 0;
+        reconfigure->ended = false;
+        reconfigure->is_told = false;
     }
-    if (change->kind != MEMBER_CHANGE_NONE && !changing->is_made) {
-        changing->is_made =
+    if (change->kind != MEMBER_CHANGE_NONE && !reconfigure->is_made) {
+        reconfigure->is_made =
             change->kind == MEMBER_CHANGE_ADD ? add_step(replica, change) : remove_step(replica, change->id);
     }
 }
@@ -345,39 +346,40 @@ static bool all_have(struct replica *replica, raft_index mark)
     return raft->commit_index >= mark;
 }
 
-bool changing_due(struct replica *replica, struct command *command)
+bool reconfigure_due(struct replica *replica, struct command *command)
 {
-    struct changing *changing = replica->changing;
-    if (!changing->is_made || changing->ended || changing->term != replica->raft.current_term) {
+    struct reconfigure *reconfigure = replica->reconfigure;
+    if (!reconfigure->is_made || reconfigure->ended || reconfigure->term != replica->raft.current_term) {
         return false;
     }
-    if (changing->mark == 0) {
-        changing->mark = raft_last_index(&replica->raft) + 1;
+    if (reconfigure->mark == 0) {
+        reconfigure->mark = raft_last_index(&replica->raft) + 1;
         *command = (struct command){.kind = COMMAND_NOOP};
         return true;
     }
-    changing->ended = all_have(replica, changing->mark);
-    *command = (struct command){.kind = COMMAND_END_CHANGE,
-                                .end_change = {.id = changing->id, .removes = changing->kind == MEMBER_CHANGE_REMOVE}};
-    return changing->ended;
+    reconfigure->ended = all_have(replica, reconfigure->mark);
+    *command =
+        (struct command){.kind = COMMAND_END_CHANGE,
+                         .end_change = {.id = reconfigure->id, .removes = reconfigure->kind == MEMBER_CHANGE_REMOVE}};
+    return reconfigure->ended;
 }
 
 /* ---- another leader ---- */
 
 /* Inside apply, of an entry that this process proposed. */
-void changing_noted(struct replica *replica, const struct command *command, const struct outcome *outcome)
+void reconfigure_noted(struct replica *replica, const struct command *command, const struct outcome *outcome)
 {
     if (command->kind == COMMAND_TRANSFER && outcome->code == OUTCOME_DONE && outcome->member.id != replica->raft.id) {
-        replica->changing->resigns = true;
-        replica->changing->heir_id = outcome->member.id;
+        replica->reconfigure->resigns = true;
+        replica->reconfigure->heir_id = outcome->member.id;
         replica_want_turn(replica);
     }
 }
 
-void changing_turn(struct replica *replica)
+void reconfigure_turn(struct replica *replica)
 {
-    if (replica->changing->resigns) {
-        replica->changing->resigns = false;
-        elections_resign(replica, replica->changing->heir_id);
+    if (replica->reconfigure->resigns) {
+        replica->reconfigure->resigns = false;
+        failover_resign(replica, replica->reconfigure->heir_id);
     }
 }

@@ -4,7 +4,7 @@
 
 #include "replica/state/state.h"
 
-struct changing {
+struct reconfigure {
     uint64_t term;                /* of the leadership … */
     enum member_change_kind kind; /* … and the wanted change … */
     uint64_t id;                  /* … that the rest is about */
@@ -18,12 +18,12 @@ struct changing {
 };
 
 /* What the leader knows and the table doesn't: fills in the facts of a command about members. */
-void changing_complete(struct replica *replica, struct command *command);
+void reconfigure_complete(struct replica *replica, struct command *command);
 /* Takes the next step, if this node leads and one is due. From the top of the loop. */
-void changing_tick(struct replica *replica);
-void changing_turn(struct replica *replica);
+void reconfigure_tick(struct replica *replica);
+void reconfigure_turn(struct replica *replica);
 /* The command that the leader is to propose now, alone; false: none. */
-bool changing_due(struct replica *replica, struct command *command);
-void changing_noted(struct replica *replica, const struct command *command, const struct outcome *outcome);
+bool reconfigure_due(struct replica *replica, struct command *command);
+void reconfigure_noted(struct replica *replica, const struct command *command, const struct outcome *outcome);
 
 #endif

@@ -41,7 +41,7 @@ static bool is_outdated(const struct replica *replica, uint64_t id, struct slice
     return false;
 }
 
-enum peer_stranger strangers_judge(void *arg, const struct frame_hello *hello)
+enum peer_stranger unknown_peers_judge(void *arg, const struct frame_hello *hello)
 {
     const struct replica *replica = arg;
     if (!replica_running(replica)) {
@@ -75,11 +75,11 @@ static bool address_of_hello(const struct frame_hello *hello, struct address *ad
     return is_one;
 }
 
-struct peer *strangers_welcome(void *arg, const struct frame_hello *hello)
+struct peer *unknown_peers_welcome(void *arg, const struct frame_hello *hello)
 {
     struct replica *replica = arg;
     struct address address;
-    if (strangers_judge(replica, hello) != PEER_STRANGER_WELCOME || !address_of_hello(hello, &address)) {
+    if (unknown_peers_judge(replica, hello) != PEER_STRANGER_WELCOME || !address_of_hello(hello, &address)) {
         return NULL; /* since it said hello, things have changed */
     }
     if (replica->members.n == MEMBERS_ROOM) {
@@ -96,7 +96,7 @@ struct peer *strangers_welcome(void *arg, const struct frame_hello *hello)
     return member->peer;
 }
 
-void strangers_tell_removed(void *arg, struct peer *peer)
+void unknown_peers_tell_removed(void *arg, struct peer *peer)
 {
     struct replica *replica = arg;
     struct error_text text = {{0}};
@@ -113,7 +113,7 @@ void strangers_tell_removed(void *arg, struct peer *peer)
 
 /* Who founds its cluster alone has nobody to ask whether there is one: only those who have joined it since know. A liar can
  * no more than keep an empty node from starting. */
-void strangers_miss_us(void *arg, const struct frame_hello *hello)
+void unknown_peers_miss_us(void *arg, const struct frame_hello *hello)
 {
     struct replica *replica = arg;
     if (replica->stage == STAGE_FOUNDING && replica->options.n_members == 1) {
@@ -130,7 +130,7 @@ static bool still_counts(const struct member *member, const void *arg)
 }
 
 /* Once its stream is gone it asks again, and is told. */
-void strangers_tick(struct replica *replica)
+void unknown_peers_tick(struct replica *replica)
 {
     size_t n = replica->members.n;
     members_drop(replica, still_counts, replica);

@@ -4,10 +4,10 @@
 
 #include "replica/state/state.h"
 
-enum peer_stranger strangers_judge(void *arg, const struct frame_hello *hello);
-struct peer *strangers_welcome(void *arg, const struct frame_hello *hello);
-void strangers_tell_removed(void *arg, struct peer *peer);
-void strangers_miss_us(void *arg, const struct frame_hello *hello);
-void strangers_tick(struct replica *replica);
+enum peer_stranger unknown_peers_judge(void *arg, const struct frame_hello *hello);
+struct peer *unknown_peers_welcome(void *arg, const struct frame_hello *hello);
+void unknown_peers_tell_removed(void *arg, struct peer *peer);
+void unknown_peers_miss_us(void *arg, const struct frame_hello *hello);
+void unknown_peers_tick(struct replica *replica);
 
 #endif

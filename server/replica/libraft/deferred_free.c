@@ -17,8 +17,8 @@
 #define FREED_SHARE    512u
 #define PART_BLOCKS    100u /* a larger part would be a large request to glibc, see core/store/table.h */
 
-struct freeing_part {
-    struct freeing_part *next;
+struct deferred_free_part {
+    struct deferred_free_part *next;
     size_t len;
     void *blocks[PART_BLOCKS];
 };
@@ -80,24 +80,24 @@ static void freeing_aligned_free(void *data, size_t alignment, void *block)
 
 static void freeing_keep(void *data, void *block)
 {
-    struct freeing *freeing = data;
+    struct deferred_free *deferred_free = data;
     if (block == NULL) {
         return;
     }
-    struct freeing_part *part = freeing->parts;
+    struct deferred_free_part *part = deferred_free->parts;
     if (part == NULL || part->len == PART_BLOCKS) {
         part = malloc(sizeof *part);
         CHECK(part != NULL);
-        part->next = freeing->parts;
+        part->next = deferred_free->parts;
         part->len = 0;
-        freeing->parts = part;
+        deferred_free->parts = part;
     }
     part->blocks[part->len++] = block;
-    freeing->len++;
+    deferred_free->len++;
     poison(block);
 }
 
-void freeing_begin(struct freeing *freeing)
+void deferred_free_begin(struct deferred_free *deferred_free)
 {
     static struct raft_heap keeping = {
         .malloc = freeing_malloc,
@@ -109,23 +109,23 @@ void freeing_begin(struct freeing *freeing)
     };
     CHECK(raft_heap_get() != &keeping);
     usual = *raft_heap_get();
-    keeping.data = freeing;
+    keeping.data = deferred_free;
     raft_heap_set(&keeping);
 }
 
-void freeing_end(void)
+void deferred_free_end(void)
 {
     raft_heap_set(&usual);
 }
 
-static void free_some(struct freeing *freeing, size_t most)
+static void free_some(struct deferred_free *deferred_free, size_t most)
 {
-    for (; most > 0 && freeing->len > 0; most--) {
-        struct freeing_part *part = freeing->parts;
+    for (; most > 0 && deferred_free->len > 0; most--) {
+        struct deferred_free_part *part = deferred_free->parts;
         void *block = part->blocks[--part->len];
-        freeing->len--;
+        deferred_free->len--;
         if (part->len == 0) {
-            freeing->parts = part->next;
+            deferred_free->parts = part->next;
             free(part);
         }
         unpoison(block);
@@ -133,12 +133,12 @@ static void free_some(struct freeing *freeing, size_t most)
     }
 }
 
-void freeing_turn(struct freeing *freeing)
+void deferred_free_turn(struct deferred_free *deferred_free)
 {
-    free_some(freeing, FREED_PER_TURN + freeing->len / FREED_SHARE);
+    free_some(deferred_free, FREED_PER_TURN + deferred_free->len / FREED_SHARE);
 }
 
-void freeing_close(struct freeing *freeing)
+void deferred_free_close(struct deferred_free *deferred_free)
 {
-    free_some(freeing, SIZE_MAX);
+    free_some(deferred_free, SIZE_MAX);
 }

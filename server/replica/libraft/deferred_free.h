@@ -5,14 +5,14 @@
 #include <stddef.h>
 
 /* Blocks of libraft's that are to be freed; the last one goes first. */
-struct freeing {
-    struct freeing_part *parts; /* the newest */
-    size_t len;                 /* blocks in all */
+struct deferred_free {
+    struct deferred_free_part *parts; /* the newest */
+    size_t len;                       /* blocks in all */
 };
-/* Between these two, which no other call of them may come between, libraft frees nothing, but leaves it to `freeing`. */
-void freeing_begin(struct freeing *freeing);
-void freeing_end(void);
-void freeing_turn(struct freeing *freeing); /* frees some */
-void freeing_close(struct freeing *freeing);
+/* Between these two, which no other call of them may come between, libraft frees nothing, but leaves it to `deferred_free`. */
+void deferred_free_begin(struct deferred_free *deferred_free);
+void deferred_free_end(void);
+void deferred_free_turn(struct deferred_free *deferred_free); /* frees some */
+void deferred_free_close(struct deferred_free *deferred_free);
 
 #endif

@@ -460,7 +460,7 @@ static void guard_08_storm(const struct guards *guards, raft_id id, struct raft_
 {
     const struct raft *raft = guards->raft;
     if (guard_on(guards, 8) && raft->state == RAFT_LEADER && result->term == raft->current_term &&
-        result->rejected > 0 && guards->world->transfer_recent(guards->arg, id)) {
+        result->rejected > 0 && guards->world->install_recent(guards->arg, id)) {
         result->rejected = 0;
         result->last_log_index = 0;
     }
@@ -604,7 +604,7 @@ static const char *guard_12_snapshot_followers(const struct guards *guards)
         guards->world->log_bytes(guards->arg) > GUARD_LOG_BYTES) {
         return NULL;
     }
-    if (guards->world->transfer_recent(guards->arg, 0)) {
+    if (guards->world->install_recent(guards->arg, 0)) {
         return "a snapshot is being sent to a member";
     }
     for (unsigned i = 0; i < raft->configuration.n; i++) {

@@ -36,20 +36,20 @@ static void log_state_hash(const struct replica *replica, raft_index index)
     char hash[33];
     struct digest128 digest = lock_table_digest(replica->table);
     digest128_print(&digest, hash);
-    log_info(replica->options.log, "state hash", LOG_U64("index", index), LOG_U64("rules", raising_in_force(replica)),
-             LOG_TEXT("hash", hash));
+    log_info(replica->options.log, "state hash", LOG_U64("index", index),
+             LOG_U64("rules", feature_version_in_force(replica)), LOG_TEXT("hash", hash));
 }
 
 static void on_event(void *arg, const struct event *event)
 {
     struct replica *replica = arg;
-    noting_event(replica, event);
+    wait_wakeup_event(replica, event);
     if (replica->options.event != NULL) {
         replica->options.event(replica->options.arg, event);
     }
 }
 
-void machine_observe(struct replica *replica)
+void apply_observe_table(struct replica *replica)
 {
     lock_table_observe(replica->table, on_event, replica);
     replica->applied_ns = replica_now_ns(replica);
@@ -60,10 +60,10 @@ static void note_outcome(struct replica *replica, const struct command *command,
                          bool is_own)
 {
     if (command->kind == COMMAND_ACQUIRE && outcome->code == OUTCOME_DONE) {
-        noting_granted(replica, &command->acquire);
+        wait_wakeup_granted(replica, &command->acquire);
     }
     if (is_own) {
-        changing_noted(replica, command, outcome);
+        reconfigure_noted(replica, command, outcome);
     }
 }
 
@@ -98,7 +98,7 @@ static void apply_commands(struct replica *replica, const struct entry *entry, r
     reads_applied(replica, index);
 }
 
-int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
+int apply_entry(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
 {
     struct replica *replica = fsm->data;
     *result = NULL;
@@ -116,7 +116,7 @@ int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **re
                       "entry %llu can't be understood: %s", index, text.text);
         return 0;
     }
-    if (!raising_fits(replica->table, &entry)) {
+    if (!feature_version_fits(replica->table, &entry)) {
         replica_fatal(replica, REPLICA_EXIT_DATA, "entry %llu needs rules that no entry before it raised", index);
         return 0;
     }

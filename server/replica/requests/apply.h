@@ -4,7 +4,7 @@
 
 #include "replica/state/state.h"
 
-int machine_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result);
-void machine_observe(struct replica *replica); /* the table is another one */
+int apply_entry(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result);
+void apply_observe_table(struct replica *replica); /* the table is another one */
 
 #endif

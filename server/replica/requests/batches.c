@@ -35,7 +35,7 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
 {
     struct batch *batch = packing->batch;
     struct command command = *asked;
-    changing_complete(replica, &command);
+    reconfigure_complete(replica, &command);
     if (!entry_commands_add(&packing->commands, &command)) {
         return false;
     }
@@ -70,7 +70,7 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
     if (!packing_add(replica, packing, &command, &(struct item){.waiter = waiter})) {
         return false;
     }
-    waiting_proposed(replica, waiter);
+    wait_ops_proposed(replica, waiter);
     return true;
 }
 
@@ -84,7 +84,7 @@ static bool pack_foreign(struct replica *replica, struct packing *packing)
     }
     const struct frame_operation *operation = &passed->operations[passed->packed];
     uint64_t number = operation->number;
-    bool allowed = raising_allows(replica, &operation->command);
+    bool allowed = feature_version_allows(replica, &operation->command);
     if (allowed &&
         !packing_add(replica, packing, &operation->command, &(struct item){.from = passed, .number = number})) {
         return false;
@@ -97,7 +97,7 @@ static bool pack_foreign(struct replica *replica, struct packing *packing)
         passed->next = NULL;
     }
     if (!allowed) {
-        passing_answer(replica, passed, number, OPERATION_NOT_READY, NULL);
+        forward_answer(replica, passed, number, OPERATION_NOT_READY, NULL);
     }
     return true;
 }
@@ -126,9 +126,9 @@ static void batch_answer(struct replica *replica, struct batch *batch, enum oper
         if (item.own != NULL) {
             operation_answer(replica, item.own, status, NULL);
         } else if (item.from != NULL) {
-            passing_answer(replica, item.from, item.number, status, NULL);
+            forward_answer(replica, item.from, item.number, status, NULL);
         } else if (item.waiter != NULL) {
-            waiting_answer(replica, item.waiter, status, NULL);
+            wait_ops_answer(replica, item.waiter, status, NULL);
         }
     }
 }
@@ -269,11 +269,11 @@ static void propose_all(struct replica *replica)
     const struct operations *operations = replica->operations;
     while (replica_leads(replica) && replica->clock.ready && operations->in_flight < LIMIT_ENTRIES_IN_FLIGHT &&
            !replica_holds_proposals(replica) && !propose_portion(replica)) {
-        uint32_t version = raising_due(replica, replica->operations->rules_proposed);
+        uint32_t version = feature_version_due(replica, replica->operations->rules_proposed);
         struct command command;
         if (version != 0) {
             propose_rules(replica, version);
-        } else if (changing_due(replica, &command)) {
+        } else if (reconfigure_due(replica, &command)) {
             batch_propose_one(replica, batch_new(replica), &command, clock_now_ms(replica));
         } else if (has_work(replica)) {
             propose(replica);
@@ -325,9 +325,9 @@ void batches_outcome(struct replica *replica, struct batch *batch, size_t i, con
     if (item.own != NULL) {
         operation_answer(replica, item.own, OPERATION_APPLIED, outcome);
     } else if (item.from != NULL) {
-        passing_answer(replica, item.from, item.number, OPERATION_APPLIED, outcome);
+        forward_answer(replica, item.from, item.number, OPERATION_APPLIED, outcome);
     } else if (item.waiter != NULL) {
-        waiting_outcome(replica, item.waiter, outcome);
+        wait_ops_outcome(replica, item.waiter, outcome);
     }
 }
 
@@ -433,7 +433,7 @@ static void free_batches(struct batch *batch)
         struct batch *next = batch->next;
         for (size_t i = 0; i < batch->n_items; i++) {
             if (batch->items[i].from != NULL) {
-                passing_forget(batch->items[i].from);
+                forward_forget(batch->items[i].from);
             }
         }
         batch_free(batch);

@@ -34,7 +34,7 @@ static size_t fill_frame(const struct replica *replica, struct frame_operation *
     for (struct operation *operation = operations->queued.first; operation != NULL; operation = operation->next) {
         struct frame_operation next = {
             .number = operations->next_number + n + 1, .command = operation->command, .permit = operation->permit};
-        next.wait_ms = operation->waiter == NULL ? 0 : waiting_left_ms(replica, operation->waiter);
+        next.wait_ms = operation->waiter == NULL ? 0 : wait_ops_left_ms(replica, operation->waiter);
         bytes += frame_operation_size(&next);
         if (bytes > LIMIT_FRAME_OPERATIONS_BYTES) {
             break;
@@ -71,7 +71,7 @@ static bool send_frame(struct replica *replica, struct member *leader)
             operation->to = leader->id;
             operation->state = OPERATION_PASSED;
             if (operation->waiter != NULL) {
-                waiting_passed(replica, operation->waiter, leader->id);
+                wait_ops_passed(replica, operation->waiter, leader->id);
             } else {
                 operation_list_insert(&operations->passed, operation);
             }
@@ -81,7 +81,7 @@ static bool send_frame(struct replica *replica, struct member *leader)
     return sent;
 }
 
-void passing_send(struct replica *replica)
+void forward_send(struct replica *replica)
 {
     struct member *leader = replica_leader(replica);
     if (leader == NULL || !member_reachable(leader) || replica_now_ns(replica) < replica->operations->hold_ns) {
@@ -114,7 +114,7 @@ static struct operation *take_passed(struct replica *replica, const struct membe
 static bool asks_again(struct replica *replica, struct operation *operation)
 {
     struct operations *operations = replica->operations;
-    bool in_time = operation->waiter != NULL ? waiting_comes_back(replica, operation->waiter)
+    bool in_time = operation->waiter != NULL ? wait_ops_comes_back(replica, operation->waiter)
                                              : replica_now_ns(replica) < operation->deadline_ns;
     if (replica->closing != CLOSING_NOT || !in_time) {
         return false;
@@ -138,13 +138,13 @@ static void take_result(struct replica *replica, const struct member *member,
                     LOG_U64("operation", result->number));
         operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
     } else if (operation->waiter != NULL && !applied) {
-        operation_answer(replica, operation, waiting_status(replica, operation->waiter, result->status), NULL);
+        operation_answer(replica, operation, wait_ops_status(replica, operation->waiter, result->status), NULL);
     } else {
         operation_answer(replica, operation, result->status, applied ? &result->outcome : NULL);
     }
 }
 
-void passing_take_outcomes(struct replica *replica, const struct member *member, const struct frame_outcomes *frame)
+void forward_take_outcomes(struct replica *replica, const struct member *member, const struct frame_outcomes *frame)
 {
     if (memcmp(frame->run_id, replica->run_id, sizeof frame->run_id) != 0) {
         return; /* meant for the process before this one */
@@ -156,7 +156,7 @@ void passing_take_outcomes(struct replica *replica, const struct member *member,
 }
 
 /* What the member was sent, or was about to answer, is lost. */
-void passing_stream_lost(struct replica *replica, const struct member *member)
+void forward_stream_lost(struct replica *replica, const struct member *member)
 {
     struct operation *operation = replica->operations->passed.first;
     while (operation != NULL) {
@@ -167,10 +167,10 @@ void passing_stream_lost(struct replica *replica, const struct member *member)
         }
         operation = next;
     }
-    parting_stream_lost(replica, member);
+    wait_cancel_stream_lost(replica, member);
 }
 
-void passing_leave_old_leader(struct replica *replica)
+void forward_leave_old_leader(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     struct operation_list left = {0};
@@ -302,12 +302,12 @@ static void take_operations(struct replica *replica, struct member *member, cons
     }
     for (size_t i = 0; i < frame->n_operations; i++) {
         if (waits(&frame->operations[i])) {
-            waiting_take(replica, member, frame->run_id, &frame->operations[i]);
+            wait_ops_take(replica, member, frame->run_id, &frame->operations[i]);
         }
     }
 }
 
-void passing_take_operations(struct replica *replica, struct member *member, const struct frame_operations *frame)
+void forward_take_operations(struct replica *replica, struct member *member, const struct frame_operations *frame)
 {
     if (!takes_frame(member, frame)) {
         return;
@@ -330,7 +330,7 @@ void passing_take_operations(struct replica *replica, struct member *member, con
     replica_want_turn(replica);
 }
 
-void passing_forget(struct passed *passed)
+void forward_forget(struct passed *passed)
 {
     CHECK(passed->unanswered > 0);
     if (--passed->unanswered == 0) {
@@ -340,7 +340,7 @@ void passing_forget(struct passed *passed)
 }
 
 /* One of the passed operations is decided. */
-void passing_answer(struct replica *replica, struct passed *passed, uint64_t number, enum operation_status status,
+void forward_answer(struct replica *replica, struct passed *passed, uint64_t number, enum operation_status status,
                     const struct outcome *outcome)
 {
     struct member *member = member_by_id(replica, passed->member_id);
@@ -353,10 +353,10 @@ void passing_answer(struct replica *replica, struct passed *passed, uint64_t num
         }
         outbox_add(replica, member, passed->run_id, &result);
     }
-    passing_forget(passed);
+    forward_forget(passed);
 }
 
-void passing_refuse_foreign(struct replica *replica, enum operation_status status)
+void forward_refuse_foreign(struct replica *replica, enum operation_status status)
 {
     struct operations *operations = replica->operations;
     while (operations->foreign_first != NULL) {
@@ -364,7 +364,7 @@ void passing_refuse_foreign(struct replica *replica, enum operation_status statu
         operations->foreign_first = passed->next;
         size_t n = passed->n_operations;
         for (size_t i = passed->packed; i < n; i++) {
-            passing_answer(replica, passed, passed->operations[i].number, status, NULL);
+            forward_answer(replica, passed, passed->operations[i].number, status, NULL);
         }
     }
     operations->foreign_last = NULL;

@@ -17,14 +17,14 @@ struct passed {
     size_t unanswered; /* freed at 0 */
 };
 
-void passing_send(struct replica *replica);
-void passing_take_operations(struct replica *replica, struct member *member, const struct frame_operations *frame);
-void passing_take_outcomes(struct replica *replica, const struct member *member, const struct frame_outcomes *frame);
-void passing_stream_lost(struct replica *replica, const struct member *member);
-void passing_leave_old_leader(struct replica *replica); /* no answer of an earlier leader is expected any more */
-void passing_answer(struct replica *replica, struct passed *passed, uint64_t number, enum operation_status status,
+void forward_send(struct replica *replica);
+void forward_take_operations(struct replica *replica, struct member *member, const struct frame_operations *frame);
+void forward_take_outcomes(struct replica *replica, const struct member *member, const struct frame_outcomes *frame);
+void forward_stream_lost(struct replica *replica, const struct member *member);
+void forward_leave_old_leader(struct replica *replica); /* no answer of an earlier leader is expected any more */
+void forward_answer(struct replica *replica, struct passed *passed, uint64_t number, enum operation_status status,
                     const struct outcome *outcome);
-void passing_refuse_foreign(struct replica *replica, enum operation_status status); /* all that is not packed */
-void passing_forget(struct passed *passed);
+void forward_refuse_foreign(struct replica *replica, enum operation_status status); /* all that is not packed */
+void forward_forget(struct passed *passed);
 
 #endif

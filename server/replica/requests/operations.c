@@ -81,13 +81,13 @@ void replica_submit(struct replica *replica, struct operation *operation)
         return;
     }
     bool waits = operation->wait_ms > 0 && operation->command.kind == COMMAND_ACQUIRE;
-    bool overloaded = waits ? !waiting_has_room(replica) : operations->undecided >= LIMIT_OPERATIONS_QUEUED;
+    bool overloaded = waits ? !wait_ops_has_room(replica) : operations->undecided >= LIMIT_OPERATIONS_QUEUED;
     bool refused = overloaded || replica->closing != CLOSING_NOT;
     operation->waiter = NULL;
     operation->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
     replica_want_turn(replica);
     if (waits && !refused) {
-        waiting_submit(replica, operation);
+        wait_ops_submit(replica, operation);
         return;
     }
     operations->undecided++;
@@ -117,13 +117,14 @@ static void refuse_newer(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     if (!replica_running(replica) ||
-        (raising_allows_wait(replica) && raising_in_force(replica) == rules_version_newest())) {
+        (feature_version_allows_wait(replica) && feature_version_in_force(replica) == rules_version_newest())) {
         return; /* nobody on this node can make such */
     }
     for (struct operation *operation = operations->queued.first, *next; operation != NULL; operation = next) {
         next = operation->next;
         bool is_newer = operation->waiter != NULL || operation->permit != NULL;
-        if (!raising_allows(replica, &operation->command) || (is_newer && !raising_allows_wait(replica))) {
+        if (!feature_version_allows(replica, &operation->command) ||
+            (is_newer && !feature_version_allows_wait(replica))) {
             operation_list_remove(&operations->queued, operation);
             operation_refuse(replica, operation, OPERATION_NOT_READY);
         }
@@ -135,17 +136,17 @@ void operations_turn(struct replica *replica)
     batches_free_retired(replica);
     answer_refused(replica);
     refuse_newer(replica); /* after the last moment at which something is submitted in this turn */
-    waiting_turn(replica);
+    wait_ops_turn(replica);
     batches_turn(replica);
-    passing_send(replica);
+    forward_send(replica);
     outbox_flush_all(replica);
 }
 
 void operations_leadership_lost(struct replica *replica)
 {
     batches_leadership_lost(replica);
-    passing_refuse_foreign(replica, OPERATION_NO_LEADER);
-    parting_leadership_lost(replica);
+    forward_refuse_foreign(replica, OPERATION_NO_LEADER);
+    wait_cancel_leadership_lost(replica);
 }
 
 /* ---- time ---- */
@@ -179,9 +180,9 @@ void operations_tick(struct replica *replica)
     operations->leaderless_ns = served ? 0 : operations->leaderless_ns != 0 ? operations->leaderless_ns : now_ns;
     expire_queued(replica, now_ns);
     batches_tick(replica, now_ns);
-    waiting_tick(replica);
+    wait_ops_tick(replica);
     if (replica_running(replica)) {
-        parting_tick(replica);
+        wait_cancel_tick(replica);
     }
     while (operations->passed.first != NULL && now_ns >= operations->passed.first->deadline_ns) {
         struct operation *operation = operations->passed.first;
@@ -214,9 +215,9 @@ void operations_answer_all(struct replica *replica)
     answer_refused(replica);
     answer_list(replica, &operations->queued, OPERATION_NO_LEADER);
     answer_list(replica, &operations->passed, OPERATION_UNKNOWN);
-    waiting_answer_all(replica);
+    wait_ops_answer_all(replica);
     batches_answer_all(replica);
-    passing_refuse_foreign(replica, OPERATION_NO_LEADER);
+    forward_refuse_foreign(replica, OPERATION_NO_LEADER);
     outbox_flush_all(replica);
 }
 
@@ -228,9 +229,9 @@ void operations_free(struct replica *replica)
         struct passed *passed = operations->foreign_first;
         operations->foreign_first = passed->next;
         for (size_t unpacked = passed->n_operations - passed->packed; unpacked > 0; unpacked--) {
-            passing_forget(passed); /* the last one frees, unless batches hold the rest */
+            forward_forget(passed); /* the last one frees, unless batches hold the rest */
         }
     }
     batches_free(replica);
-    waiting_free(replica);
+    wait_ops_free(replica);
 }

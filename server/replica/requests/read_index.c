@@ -207,7 +207,7 @@ void reads_take_request(struct replica *replica, struct member *member, const st
  * that there may be. */
 static size_t fill_question(const struct replica *replica, struct frame_read_index *question, struct slice *ids)
 {
-    bool may_ask = raising_allows_wait(replica); /* else nobody waits for anything */
+    bool may_ask = feature_version_allows_wait(replica); /* else nobody waits for anything */
     size_t n = 0;
     for (struct replica_read *read = replica->reads->waiting.first; read != NULL; read = read->next) {
         bool asks = may_ask && slice_is_present(read->waiting_of);

@@ -31,7 +31,7 @@ void replica_cancel(struct replica *replica, struct operation *operation)
         return;
     }
     if (operation->state == OPERATION_QUEUED || operation->state == OPERATION_WAITING) {
-        waiting_refuse(replica, waiter, OPERATION_CANCELLED);
+        wait_ops_refuse(replica, waiter, OPERATION_CANCELLED);
     } else if (operation->state == OPERATION_PASSED && !waiter->is_cancelled) {
         chain_append(&replica->waiters->cancelled, &waiter->turn);
         replica_want_turn(replica);
@@ -56,7 +56,7 @@ static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, ui
 }
 
 /* What can't be sent now is tried again; a stream that is lost ends it. */
-void parting_send_cancels(struct replica *replica)
+void wait_cancel_send(struct replica *replica)
 {
     uint64_t numbers[LIMIT_CANCELS];
     struct waiters *waiters = replica->waiters;
@@ -78,7 +78,7 @@ void parting_send_cancels(struct replica *replica)
     }
 }
 
-void parting_take_cancels(struct replica *replica, const struct member *member, const struct frame_cancel *frame)
+void wait_cancel_take(struct replica *replica, const struct member *member, const struct frame_cancel *frame)
 {
     if (memcmp(frame->run_id, member->run_id, sizeof frame->run_id) != 0) {
         return;
@@ -91,7 +91,7 @@ void parting_take_cancels(struct replica *replica, const struct member *member, 
         if (waiter->state == WAITER_PROPOSED) {
             waiter->is_cancelled = true;
         } else {
-            waiting_answer(replica, waiter, OPERATION_CANCELLED, NULL);
+            wait_ops_answer(replica, waiter, OPERATION_CANCELLED, NULL);
         }
     }
 }
@@ -108,24 +108,24 @@ static void lose_leadership(struct replica *replica, struct waiter *waiter, cons
     if (was == WAITER_NEW && own != NULL && !waiter->is_last) {
         min_heap_remove(&replica->waiters->ends, &waiter->end);
         own->state = OPERATION_QUEUED;
-        own->deadline_ns = replica_now_ns(replica) + waiting_commit_ns(replica);
+        own->deadline_ns = replica_now_ns(replica) + replica_commit_ns(replica);
         operation_list_insert(&replica->operations->queued, own);
     } else if (was == WAITER_NEW || was == WAITER_PARKED || was == WAITER_CALLED) {
-        waiting_give_up(replica, waiter, was == WAITER_NEW);
+        wait_ops_give_up(replica, waiter, was == WAITER_NEW);
     }
 }
 
-void parting_leadership_lost(struct replica *replica)
+void wait_cancel_leadership_lost(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters->own, NULL, lose_leadership);
-    waiting_each(replica, &replica->waiters->foreign, NULL, lose_leadership);
+    wait_ops_each(replica, &replica->waiters->own, NULL, lose_leadership);
+    wait_ops_each(replica, &replica->waiters->foreign, NULL, lose_leadership);
 }
 
 static void lose_stream_own(struct replica *replica, struct waiter *waiter, const void *argument)
 {
     const struct member *member = argument;
     if (waiter->state == WAITER_PASSED && waiter->member_id == member->id) {
-        waiting_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
     }
 }
 
@@ -133,27 +133,27 @@ static void lose_stream_foreign(struct replica *replica, struct waiter *waiter, 
 {
     const struct member *member = argument;
     if (waiter->member_id == member->id) {
-        waiting_forget(replica, waiter);
+        wait_ops_forget(replica, waiter);
     }
 }
 
-void parting_stream_lost(struct replica *replica, const struct member *member)
+void wait_cancel_stream_lost(struct replica *replica, const struct member *member)
 {
-    waiting_each(replica, &replica->waiters->own, member, lose_stream_own);
-    waiting_each(replica, &replica->waiters->foreign, member, lose_stream_foreign);
+    wait_ops_each(replica, &replica->waiters->own, member, lose_stream_own);
+    wait_ops_each(replica, &replica->waiters->foreign, member, lose_stream_foreign);
 }
 
 static void forget_earlier(struct replica *replica, struct waiter *waiter, const void *argument)
 {
     const struct member *member = argument;
     if (waiter->member_id == member->id && memcmp(waiter->run_id, member->run_id, sizeof waiter->run_id) != 0) {
-        waiting_forget(replica, waiter);
+        wait_ops_forget(replica, waiter);
     }
 }
 
-void parting_member_begins(struct replica *replica, const struct member *member)
+void wait_cancel_member_begins(struct replica *replica, const struct member *member)
 {
-    waiting_each(replica, &replica->waiters->foreign, member, forget_earlier);
+    wait_ops_each(replica, &replica->waiters->foreign, member, forget_earlier);
 }
 
 /* ---- who stands still ----
@@ -168,7 +168,7 @@ static void leave_silent(struct replica *replica, struct waiter *waiter, const v
     if (waiter->state == WAITER_PROPOSED) {
         waiter->is_cancelled = true;
     } else {
-        waiting_answer(replica, waiter, OPERATION_UNKNOWN, NULL); /* as if its stream were lost */
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL); /* as if its stream were lost */
     }
 }
 
@@ -179,7 +179,7 @@ static void leave_silent_members(struct replica *replica)
         struct member *member = replica->members.list[i];
         bool is_silent = member_is_silent(replica, member);
         if (is_silent && !member->is_left) {
-            waiting_each(replica, &replica->waiters->foreign, member, leave_silent);
+            wait_ops_each(replica, &replica->waiters->foreign, member, leave_silent);
         }
         member->is_left = is_silent;
     }
@@ -189,13 +189,13 @@ static void leave_old_leader(struct replica *replica, struct waiter *waiter, con
 {
     const uint64_t *leader_id = argument;
     if (waiter->state == WAITER_PASSED && waiter->member_id != *leader_id) {
-        waiting_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
     }
 }
 
 /* Elsewhere: what was passed to a leader that is none any more waits in no queue. One that is alive says so itself, and has an
  * election time-out for that, but only a heartbeat's time for what doesn't wait. */
-void parting_tick(struct replica *replica)
+void wait_cancel_tick(struct replica *replica)
 {
     uint64_t leader_id = replica->seen_leader;
     if (replica->raft.state == RAFT_LEADER) {
@@ -206,11 +206,11 @@ void parting_tick(struct replica *replica)
     }
     uint64_t known_ns = replica_now_ns(replica) - replica->leader_since_ns;
     if (known_ns >= replica->options.heartbeat_ms * NS_PER_MS) {
-        passing_leave_old_leader(replica);
+        forward_leave_old_leader(replica);
     }
     if (known_ns >= replica->options.election_timeout_ms * NS_PER_MS) {
         replica->has_left_old_leader = true;
-        waiting_each(replica, &replica->waiters->own, &leader_id, leave_old_leader);
+        wait_ops_each(replica, &replica->waiters->own, &leader_id, leave_old_leader);
     }
 }
 
@@ -224,15 +224,15 @@ static void close_one(struct replica *replica, struct waiter *waiter, const void
         replica_cancel(replica, waiter->own);
     } else if (waiter->own == NULL) {
         if (waiter->state != WAITER_PROPOSED) {
-            waiting_give_up(replica, waiter, waiter->state == WAITER_NEW);
+            wait_ops_give_up(replica, waiter, waiter->state == WAITER_NEW);
         }
     } else if (waiter->own->state == OPERATION_QUEUED || waiter->own->state == OPERATION_WAITING) {
-        waiting_refuse(replica, waiter, OPERATION_NO_LEADER);
+        wait_ops_refuse(replica, waiter, OPERATION_NO_LEADER);
     }
 }
 
-void parting_close(struct replica *replica)
+void wait_cancel_close(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters->own, NULL, close_one);
-    waiting_each(replica, &replica->waiters->foreign, NULL, close_one);
+    wait_ops_each(replica, &replica->waiters->own, NULL, close_one);
+    wait_ops_each(replica, &replica->waiters->foreign, NULL, close_one);
 }

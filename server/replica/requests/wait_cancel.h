@@ -4,12 +4,12 @@
 
 #include "replica/state/state.h"
 
-void parting_send_cancels(struct replica *replica);
-void parting_take_cancels(struct replica *replica, const struct member *member, const struct frame_cancel *frame);
-void parting_leadership_lost(struct replica *replica);
-void parting_stream_lost(struct replica *replica, const struct member *member);
-void parting_member_begins(struct replica *replica, const struct member *member); /* maybe as another process */
-void parting_tick(struct replica *replica);                                       /* the replica runs */
-void parting_close(struct replica *replica);                                      /* the node takes nothing more */
+void wait_cancel_send(struct replica *replica);
+void wait_cancel_take(struct replica *replica, const struct member *member, const struct frame_cancel *frame);
+void wait_cancel_leadership_lost(struct replica *replica);
+void wait_cancel_stream_lost(struct replica *replica, const struct member *member);
+void wait_cancel_member_begins(struct replica *replica, const struct member *member); /* maybe as another process */
+void wait_cancel_tick(struct replica *replica);                                       /* the replica runs */
+void wait_cancel_close(struct replica *replica);                                      /* the node takes nothing more */
 
 #endif

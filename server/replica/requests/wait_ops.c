@@ -23,18 +23,18 @@ static struct waiter *waiter_of(struct chain_link *origin)
     return OWNER_OF(origin, struct waiter, origin);
 }
 
-bool waiting_has_room(const struct replica *replica)
+bool wait_ops_has_room(const struct replica *replica)
 {
     return waiters_count(replica->waiters) < LIMIT_WAITERS;
 }
 
-uint64_t waiting_left_ms(const struct replica *replica, const struct waiter *waiter)
+uint64_t wait_ops_left_ms(const struct replica *replica, const struct waiter *waiter)
 {
     uint64_t now_ns = replica_now_ns(replica);
     return waiter->until_ns > now_ns ? (waiter->until_ns - now_ns) / NS_PER_MS : 0;
 }
 
-uint64_t waiting_count(struct replica *replica)
+uint64_t wait_ops_count(struct replica *replica)
 {
     const struct waiters *waiters = replica->waiters;
     bool leads = replica_running(replica) && replica->raft.state == RAFT_LEADER;
@@ -53,8 +53,8 @@ uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
 
 /* ---- answers ---- */
 
-void waiting_answer(struct replica *replica, struct waiter *waiter, enum operation_status status,
-                    const struct outcome *outcome)
+void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operation_status status,
+                     const struct outcome *outcome)
 {
     if (waiter->own != NULL) {
         operation_answer(replica, waiter->own, status, outcome);
@@ -73,11 +73,11 @@ void waiting_answer(struct replica *replica, struct waiter *waiter, enum operati
 }
 
 /* It is in no batch; of another member's an answer waits for the end of the turn anyway. */
-void waiting_refuse(struct replica *replica, struct waiter *waiter, enum operation_status status)
+void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operation_status status)
 {
     struct operation *own = waiter->own;
     if (own == NULL) {
-        waiting_answer(replica, waiter, status, NULL);
+        wait_ops_answer(replica, waiter, status, NULL);
         return;
     }
     waiter_leave(replica->waiters, waiter);
@@ -89,15 +89,15 @@ void waiting_refuse(struct replica *replica, struct waiter *waiter, enum operati
 }
 
 /* It waits here no longer, and nothing was changed. Who was never looked at may ask the next leader. */
-void waiting_give_up(struct replica *replica, struct waiter *waiter, bool may_ask_again)
+void wait_ops_give_up(struct replica *replica, struct waiter *waiter, bool may_ask_again)
 {
     bool tell_final = waiter->own == NULL && !may_ask_again;
-    waiting_answer(replica, waiter, tell_final ? OPERATION_CANCELLED : OPERATION_NO_LEADER, NULL);
+    wait_ops_answer(replica, waiter, tell_final ? OPERATION_CANCELLED : OPERATION_NO_LEADER, NULL);
 }
 
 /* Its member has taken it for lost, or will. What is in a batch goes on until it is decided; should the member hear of it after
  * all, a refusal mustn't look like the end of the wait. */
-void waiting_forget(struct replica *replica, struct waiter *waiter)
+void wait_ops_forget(struct replica *replica, struct waiter *waiter)
 {
     if (waiter->state == WAITER_PROPOSED) {
         waiter->is_cancelled = true;
@@ -122,7 +122,7 @@ static void arrive(struct replica *replica, struct waiter *waiter)
 /* True: it waits at this leader. Else it is an operation like any other until there is one. */
 static bool arrives(struct replica *replica, struct waiter *waiter)
 {
-    if (!replica_leads(replica) || !raising_allows_wait(replica)) {
+    if (!replica_leads(replica) || !feature_version_allows_wait(replica)) {
         return false;
     }
     arrive(replica, waiter);
@@ -134,7 +134,7 @@ static uint64_t until_ns(const struct replica *replica, uint64_t wait_ms)
     return replica_now_ns(replica) + (wait_ms < LIMIT_WAIT_MS ? wait_ms : LIMIT_WAIT_MS) * NS_PER_MS;
 }
 
-void waiting_submit(struct replica *replica, struct operation *operation)
+void wait_ops_submit(struct replica *replica, struct operation *operation)
 {
     struct waiter *waiter = waiter_new_own(replica->waiters, operation, &operation->command.acquire);
     waiter->until_ns = until_ns(replica, operation->wait_ms);
@@ -150,7 +150,8 @@ static void take_queued(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     struct operation *next;
-    if (replica->waiters->n_states[WAITER_QUEUED] == 0 || !replica_leads(replica) || !raising_allows_wait(replica)) {
+    if (replica->waiters->n_states[WAITER_QUEUED] == 0 || !replica_leads(replica) ||
+        !feature_version_allows_wait(replica)) {
         return;
     }
     for (struct operation *operation = operations->queued.first; operation != NULL; operation = next) {
@@ -173,15 +174,15 @@ static void refuse_passed(struct replica *replica, const struct member *member, 
     }
 }
 
-void waiting_take(struct replica *replica, const struct member *member, const uint8_t run_id[16],
-                  const struct frame_operation *operation)
+void wait_ops_take(struct replica *replica, const struct member *member, const uint8_t run_id[16],
+                   const struct frame_operation *operation)
 {
     struct waiters *waiters = replica->waiters;
     bool known = waiters_find(waiters, member->id, operation->number, false) != NULL;
     if (known || operation->number == 0) {
         return; /* no sender of ours uses a number twice */
     }
-    if (!waiting_has_room(replica)) {
+    if (!wait_ops_has_room(replica)) {
         refuse_passed(replica, member, run_id, operation->number);
         return;
     }
@@ -194,7 +195,7 @@ void waiting_take(struct replica *replica, const struct member *member, const ui
 
 /* ---- on their way ---- */
 
-void waiting_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id)
+void wait_ops_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id)
 {
     struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
@@ -203,10 +204,10 @@ void waiting_passed(struct replica *replica, struct waiter *waiter, uint64_t mem
     waiter_move(waiters, waiter, WAITER_PASSED);
     waiter_number(waiters, waiter, member_id, waiter->own->number);
     waiter_count_passed(waiters, waiter);
-    min_heap_put(&waiters->ends, &waiter->end, from_ns + waiting_commit_ns(replica));
+    min_heap_put(&waiters->ends, &waiter->end, from_ns + replica_commit_ns(replica));
 }
 
-bool waiting_comes_back(struct replica *replica, struct waiter *waiter)
+bool wait_ops_comes_back(struct replica *replica, struct waiter *waiter)
 {
     struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
@@ -215,13 +216,13 @@ bool waiting_comes_back(struct replica *replica, struct waiter *waiter)
     }
     waiter_unpass(waiters, waiter);
     min_heap_remove(&waiters->ends, &waiter->end);
-    waiter->own->deadline_ns = now_ns + waiting_commit_ns(replica);
+    waiter->own->deadline_ns = now_ns + replica_commit_ns(replica);
     return true;
 }
 
 /* A leader that gives up those that wait says that they are cancelled, and so does one that was asked to. */
-enum operation_status waiting_status(const struct replica *replica, const struct waiter *waiter,
-                                     enum operation_status status)
+enum operation_status wait_ops_status(const struct replica *replica, const struct waiter *waiter,
+                                      enum operation_status status)
 {
     bool is_asked_for = waiter->is_cancelled && replica->closing == CLOSING_NOT;
     if (status == OPERATION_CANCELLED || status == OPERATION_NO_LEADER) {
@@ -230,29 +231,29 @@ enum operation_status waiting_status(const struct replica *replica, const struct
     return status;
 }
 
-void waiting_proposed(struct replica *replica, struct waiter *waiter)
+void wait_ops_proposed(struct replica *replica, struct waiter *waiter)
 {
     waiter_move(replica->waiters, waiter, WAITER_PROPOSED);
     if (waiter->own != NULL) {
         uint64_t now_ns = replica_now_ns(replica);
         uint64_t from_ns = waiter->until_ns < now_ns ? waiter->until_ns : now_ns;
         waiter->own->state = OPERATION_PROPOSED;
-        waiter->own->deadline_ns = from_ns + waiting_commit_ns(replica);
+        waiter->own->deadline_ns = from_ns + replica_commit_ns(replica);
     }
 }
 
 /* Inside apply. */
-void waiting_outcome(struct replica *replica, struct waiter *waiter, const struct outcome *outcome)
+void wait_ops_outcome(struct replica *replica, struct waiter *waiter, const struct outcome *outcome)
 {
     struct waiters *waiters = replica->waiters;
     waiter_settle(waiters, waiter, outcome->code == OUTCOME_DONE && !outcome->repeated);
     bool may_wait = outcome_may_be_waited_out(outcome->code);
     if (may_wait && waiter->is_cancelled) {
-        waiting_answer(replica, waiter, OPERATION_CANCELLED, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_CANCELLED, NULL);
     } else if (!may_wait || waiter->is_last || replica_now_ns(replica) >= waiter->until_ns) {
-        waiting_answer(replica, waiter, OPERATION_APPLIED, outcome);
+        wait_ops_answer(replica, waiter, OPERATION_APPLIED, outcome);
     } else if (waiter->queue == NULL || replica->raft.state != RAFT_LEADER || replica->closing != CLOSING_NOT) {
-        waiting_give_up(replica, waiter, false);
+        wait_ops_give_up(replica, waiter, false);
     } else {
         if (waiter->own != NULL) {
             waiter->own->state = OPERATION_WAITING;
@@ -267,16 +268,16 @@ void waiting_outcome(struct replica *replica, struct waiter *waiter, const struc
 static void end_wait(struct replica *replica, struct waiter *waiter, uint64_t now_ns)
 {
     struct waiters *waiters = replica->waiters;
-    uint64_t late_ns = waiter->until_ns + waiting_commit_ns(replica);
+    uint64_t late_ns = waiter->until_ns + replica_commit_ns(replica);
     if (waiter->state == WAITER_PASSED) {
-        waiting_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
         return;
     }
     waiter->is_last = true;
     if (waiter->state == WAITER_PROPOSED) {
         min_heap_remove(&waiters->ends, &waiter->end); /* its batch has its own time-out */
     } else if (now_ns >= late_ns) {
-        waiting_answer(replica, waiter, OPERATION_OVERLOADED, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_OVERLOADED, NULL);
     } else {
         min_heap_put(&waiters->ends, &waiter->end, late_ns);
         if (waiter->state == WAITER_PARKED) {
@@ -302,8 +303,8 @@ static void end_waits(struct replica *replica)
 
 /* ---- turns ---- */
 
-void waiting_each(struct replica *replica, struct chain *chain, const void *argument,
-                  void (*each)(struct replica *replica, struct waiter *waiter, const void *argument))
+void wait_ops_each(struct replica *replica, struct chain *chain, const void *argument,
+                   void (*each)(struct replica *replica, struct waiter *waiter, const void *argument))
 {
     struct chain_link *next;
     for (struct chain_link *link = chain->first; link != NULL; link = next) {
@@ -312,20 +313,20 @@ void waiting_each(struct replica *replica, struct chain *chain, const void *argu
     }
 }
 
-void waiting_turn(struct replica *replica)
+void wait_ops_turn(struct replica *replica)
 {
     take_queued(replica);
     end_waits(replica);
     if (replica_leads(replica) && replica->clock.ready) {
-        looking_turn(replica);
+        wait_scheduler_turn(replica);
     }
-    parting_send_cancels(replica);
+    wait_cancel_send(replica);
 }
 
-void waiting_tick(struct replica *replica)
+void wait_ops_tick(struct replica *replica)
 {
     if (replica_leads(replica) && replica->clock.ready) {
-        looking_tick(replica);
+        wait_scheduler_tick(replica);
     }
 }
 
@@ -336,16 +337,16 @@ static void answer_last(struct replica *replica, struct waiter *waiter, const vo
     (void)unused;
     bool unknown = waiter->state == WAITER_PASSED || waiter->state == WAITER_PROPOSED;
     if (waiter->own == NULL) {
-        waiting_forget(replica, waiter);
+        wait_ops_forget(replica, waiter);
     } else if (waiter->own->state != OPERATION_PROPOSED) { /* its batch answers */
-        waiting_answer(replica, waiter, unknown ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, NULL);
+        wait_ops_answer(replica, waiter, unknown ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, NULL);
     }
 }
 
-void waiting_answer_all(struct replica *replica)
+void wait_ops_answer_all(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters->own, NULL, answer_last);
-    waiting_each(replica, &replica->waiters->foreign, NULL, answer_last);
+    wait_ops_each(replica, &replica->waiters->own, NULL, answer_last);
+    wait_ops_each(replica, &replica->waiters->foreign, NULL, answer_last);
 }
 
 static void free_one(struct replica *replica, struct waiter *waiter, const void *unused)
@@ -354,9 +355,9 @@ static void free_one(struct replica *replica, struct waiter *waiter, const void 
     waiter_free(replica->waiters, waiter);
 }
 
-void waiting_free(struct replica *replica)
+void wait_ops_free(struct replica *replica)
 {
-    waiting_each(replica, &replica->waiters->own, NULL, free_one);
-    waiting_each(replica, &replica->waiters->foreign, NULL, free_one);
+    wait_ops_each(replica, &replica->waiters->own, NULL, free_one);
+    wait_ops_each(replica, &replica->waiters->foreign, NULL, free_one);
     waiters_close(replica->waiters);
 }

@@ -212,14 +212,14 @@ static void look_at_kin(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->dirty.first != NULL) {
-        struct kin *kin = OWNER_OF(waiters->dirty.first, struct kin, dirty);
-        struct waiter *waiter = kin->next;
+        struct duplicates *duplicates = OWNER_OF(waiters->dirty.first, struct duplicates, dirty);
+        struct waiter *waiter = duplicates->next;
         if (waiter == NULL) {
-            chain_remove(&kin->dirty);
+            chain_remove(&duplicates->dirty);
             continue;
         }
-        struct chain_link *behind = waiter->kins[kin->kinship].next;
-        kin->next = behind == NULL ? NULL : OWNER_OF(behind, struct waiter, kins[kin->kinship]);
+        struct chain_link *behind = waiter->duplicate_links[duplicates->kind].next;
+        duplicates->next = behind == NULL ? NULL : OWNER_OF(behind, struct waiter, duplicate_links[duplicates->kind]);
         if (waiter->state != WAITER_PARKED) {
             continue;
         }
@@ -293,8 +293,8 @@ static bool others_wait(const struct wait_queue *queue)
 static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    if (!raising_allows_wait(replica)) {
-        waiting_answer(replica, waiter, OPERATION_NOT_READY, NULL);
+    if (!feature_version_allows_wait(replica)) {
+        wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
     } else if (waiter->is_last) {
         waiter_call(waiters, waiter, CALL_LAST);
     } else if (!others_wait(waiter->queue)) {
@@ -362,7 +362,7 @@ static void look(struct replica *replica, unsigned share, unsigned *left)
 }
 
 /* First each kind has its share, so that none keeps the others waiting. */
-void looking_turn(struct replica *replica)
+void wait_scheduler_turn(struct replica *replica)
 {
     const struct waiters *waiters = replica->waiters;
     unsigned left = LIMIT_WAITER_LOOKS;
@@ -378,7 +378,7 @@ void looking_turn(struct replica *replica)
 }
 
 /* Everybody with an occurrence in turn, whatever happened. */
-void looking_tick(struct replica *replica)
+void wait_scheduler_tick(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
     unsigned left = TICK_LOOKS;

@@ -4,8 +4,8 @@
 
 #include "replica/state/state.h"
 
-void looking_turn(struct replica *replica); /* this node leads, and its clock is ready */
-void looking_tick(struct replica *replica);
+void wait_scheduler_turn(struct replica *replica); /* this node leads, and its clock is ready */
+void wait_scheduler_tick(struct replica *replica);
 bool outcome_may_be_waited_out(enum outcome_code code);
 
 #endif

@@ -12,9 +12,9 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
         wait_queue_mark(waiters, queue);
     }
     if (queue != NULL && slice_is_present(event->run.occurrence)) {
-        struct kin *kin = waiters_kin(waiters, queue, KIN_OCCURRENCE, event->run.occurrence);
-        if (kin != NULL) {
-            kin_mark(waiters, kin);
+        struct duplicates *duplicates = duplicates_find(waiters, queue, DUPLICATE_OCCURRENCE, event->run.occurrence);
+        if (duplicates != NULL) {
+            duplicates_mark(waiters, duplicates);
         }
     }
     struct wait_group *group = is_free && slice_is_present(event->group) ? waiters_group(waiters, event->group) : NULL;
@@ -41,7 +41,7 @@ static void note_policy(struct waiters *waiters, struct slice schedule_id)
     }
 }
 
-void noting_event(struct replica *replica, const struct event *event)
+void wait_wakeup_event(struct replica *replica, const struct event *event)
 {
     struct waiters *waiters = replica->waiters;
     struct wait_group *group;
@@ -79,12 +79,13 @@ void noting_event(struct replica *replica, const struct event *event)
 }
 
 /* Its key has a grant now: whoever has the same key has an answer. */
-void noting_granted(struct replica *replica, const struct acquire_command *command)
+void wait_wakeup_granted(struct replica *replica, const struct acquire_command *command)
 {
     struct waiters *waiters = replica->waiters;
     struct wait_queue *queue = waiters->queues.n == 0 ? NULL : waiters_queue(waiters, command->schedule_id);
-    struct kin *kin = queue == NULL ? NULL : waiters_kin(waiters, queue, KIN_KEY, command->idempotency_key);
-    if (kin != NULL) {
-        kin_mark(waiters, kin);
+    struct duplicates *duplicates =
+        queue == NULL ? NULL : duplicates_find(waiters, queue, DUPLICATE_KEY, command->idempotency_key);
+    if (duplicates != NULL) {
+        duplicates_mark(waiters, duplicates);
     }
 }

@@ -5,7 +5,7 @@
 #include "replica/state/state.h"
 
 /* Inside apply. */
-void noting_event(struct replica *replica, const struct event *event);
-void noting_granted(struct replica *replica, const struct acquire_command *command);
+void wait_wakeup_event(struct replica *replica, const struct event *event);
+void wait_wakeup_granted(struct replica *replica, const struct acquire_command *command);
 
 #endif

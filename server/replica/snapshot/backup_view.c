@@ -7,63 +7,64 @@
 
 void replica_image_take(struct replica *replica, struct replica_image *image)
 {
-    CHECK(replica->lending->image == NULL);
-    replica->lending->image = image;
+    CHECK(replica->backup_view->image == NULL);
+    replica->backup_view->image = image;
     replica_want_turn(replica);
 }
 
-void lending_turn(struct replica *replica)
+void backup_view_turn(struct replica *replica)
 {
-    struct lending *lending = replica->lending;
-    struct replica_image *image = lending->image;
-    if (image == NULL || lending->table != NULL) {
+    struct backup_view *backup_view = replica->backup_view;
+    struct replica_image *image = backup_view->image;
+    if (image == NULL || backup_view->table != NULL) {
         return;
     }
     if (!replica_running(replica) || replica->closing != CLOSING_NOT) {
-        lending->image = NULL;
+        backup_view->image = NULL;
         image->ready(image, NULL);
     } else if (replica->snapshots->frozen == NULL) {
-        lending->table = replica->table;
-        lending->frozen = lock_table_freeze(replica->table);
-        image->ready(image, lending->frozen);
+        backup_view->table = replica->table;
+        backup_view->frozen = lock_table_freeze(replica->table);
+        image->ready(image, backup_view->frozen);
     }
 }
 
 void replica_image_give_back(struct replica *replica, struct replica_image *image)
 {
-    struct lending *lending = replica->lending;
-    CHECK(lending->image == image && lending->table != NULL);
-    lock_table_thaw(lending->table, lending->frozen);
-    if (lending->table != replica->table) { /* a snapshot was installed meanwhile */
-        snapshots_discard_table(replica, lending->table);
+    struct backup_view *backup_view = replica->backup_view;
+    CHECK(backup_view->image == image && backup_view->table != NULL);
+    lock_table_thaw(backup_view->table, backup_view->frozen);
+    if (backup_view->table != replica->table) { /* a snapshot was installed meanwhile */
+        snapshots_discard_table(replica, backup_view->table);
     }
-    *lending = (struct lending){.image = NULL};
+    *backup_view = (struct backup_view){.image = NULL};
     replica_want_turn(replica);
 }
 
-bool lending_refuses_snapshot(struct replica *replica)
+bool backup_view_refuses_snapshot(struct replica *replica)
 {
-    struct lending *lending = replica->lending;
-    if (lending->table != NULL && lending->refused_ns == 0) {
-        lending->refused_ns = replica_now_ns(replica);
+    struct backup_view *backup_view = replica->backup_view;
+    if (backup_view->table != NULL && backup_view->refused_ns == 0) {
+        backup_view->refused_ns = replica_now_ns(replica);
     }
-    return lending->table != NULL;
+    return backup_view->table != NULL;
 }
 
 /* On a full disk the log stands still without the segments that a snapshot gives back, and then the process ends. */
-void lending_tick(struct replica *replica)
+void backup_view_tick(struct replica *replica)
 {
-    struct lending *lending = replica->lending;
-    if (lending->refused_ns == 0 || lending->is_recalled) {
+    struct backup_view *backup_view = replica->backup_view;
+    if (backup_view->refused_ns == 0 || backup_view->is_recalled) {
         return;
     }
-    if (!replica->seen_reserve || replica_now_ns(replica) - lending->refused_ns >= LIMIT_BACKUP_HOLD_MS * NS_PER_MS) {
-        lending->is_recalled = true;
-        lending->image->recall(lending->image);
+    if (!replica->seen_reserve ||
+        replica_now_ns(replica) - backup_view->refused_ns >= LIMIT_BACKUP_HOLD_MS * NS_PER_MS) {
+        backup_view->is_recalled = true;
+        backup_view->image->recall(backup_view->image);
     }
 }
 
-bool lending_pending(const struct replica *replica)
+bool backup_view_pending(const struct replica *replica)
 {
-    return replica->lending->image != NULL;
+    return replica->backup_view->image != NULL;
 }

@@ -5,16 +5,16 @@
 #include "replica/state/state.h"
 
 /* The table stands still for one reader at a time: a snapshot, or whoever it was lent to. */
-struct lending {
+struct backup_view {
     struct replica_image *image;      /* wants it, or has it; NULL: nobody */
     struct lock_table *table;         /* lent; the replica may have another one since. NULL: none */
     struct lock_table_frozen *frozen; /* of it */
     uint64_t refused_ns;              /* since when a snapshot has waited for its return; 0: none does */
     bool is_recalled;
 };
-void lending_turn(struct replica *replica);
-void lending_tick(struct replica *replica);
-bool lending_refuses_snapshot(struct replica *replica);
-bool lending_pending(const struct replica *replica);
+void backup_view_turn(struct replica *replica);
+void backup_view_tick(struct replica *replica);
+bool backup_view_refuses_snapshot(struct replica *replica);
+bool backup_view_pending(const struct replica *replica);
 
 #endif

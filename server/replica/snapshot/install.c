@@ -174,7 +174,7 @@ static bool sending_start(struct sending *sending)
 }
 
 /* `install` names what libraft asked for; the newest snapshot is what goes out, and it is the same or newer. */
-void transfer_send(struct replica *replica, struct member *member, const struct raft_install_snapshot *install)
+void install_send(struct replica *replica, struct member *member, const struct raft_install_snapshot *install)
 {
     (void)install;
     struct sending *sending = member->sending;
@@ -191,7 +191,7 @@ void transfer_send(struct replica *replica, struct member *member, const struct 
     sending_offer(sending);
 }
 
-void transfer_take_ack(struct replica *replica, struct member *member, const struct frame_snapshot_ack *frame)
+void install_take_ack(struct replica *replica, struct member *member, const struct frame_snapshot_ack *frame)
 {
     struct sending *sending = member->sending;
     if (sending == NULL || !sending->active || frame->last_index != sending->info.index ||
@@ -216,7 +216,7 @@ void transfer_take_ack(struct replica *replica, struct member *member, const str
     sending_pump(sending);
 }
 
-void transfer_stream_up(struct replica *replica, struct member *member)
+void install_stream_up(struct replica *replica, struct member *member)
 {
     /* Who leads no more mustn't make anybody believe so until the next tick ends the transfer. */
     if (replica_running(replica) && replica->raft.state == RAFT_LEADER && member->sending != NULL &&
@@ -245,7 +245,7 @@ static void sending_tick(struct sending *sending, uint64_t now_ns)
     }
 }
 
-bool transfer_recent(struct replica *replica, const struct member *member)
+bool install_recent(struct replica *replica, const struct member *member)
 {
     const struct sending *sending = member->sending;
     if (sending == NULL) {
@@ -255,7 +255,7 @@ bool transfer_recent(struct replica *replica, const struct member *member)
     return sending->active || (sending->ended_ns != 0 && since_ns < GUARD_AFTER_TRANSFER_MS * NS_PER_MS);
 }
 
-void transfer_member_removed(struct replica *replica, struct member *member)
+void install_member_removed(struct replica *replica, struct member *member)
 {
     struct sending *sending = member->sending;
     (void)replica;
@@ -386,10 +386,10 @@ static void deliver_install(struct replica *replica, struct member *member, uint
     };
     CHECK(raft_configuration_decode(&encoded, &message.install_snapshot.conf) == 0); /* valid since it was offered */
     guards_receive(&replica->guards, &message);
-    transfer_settle(replica);
+    install_settle(replica);
 }
 
-void transfer_settle(struct replica *replica)
+void install_settle(struct replica *replica)
 {
     struct receiving *receiving = replica->receiving;
     if (receiving != NULL && !receiving->unwanted && receiving->stage == RECEIVING_STAGED &&
@@ -597,8 +597,7 @@ static bool has_all(const struct raft *raft, const struct frame_install_snapshot
            guards_term_of(raft, frame->last_index) == frame->last_term;
 }
 
-void transfer_take_descriptor(struct replica *replica, struct member *member,
-                              const struct frame_install_snapshot *frame)
+void install_take_descriptor(struct replica *replica, struct member *member, const struct frame_install_snapshot *frame)
 {
     const struct raft *raft = &replica->raft;
     struct receiving *receiving = replica->receiving;
@@ -639,7 +638,7 @@ void transfer_take_descriptor(struct replica *replica, struct member *member,
     }
 }
 
-void transfer_take_chunk(struct replica *replica, struct member *member, const struct frame_snapshot_chunk *frame)
+void install_take_chunk(struct replica *replica, struct member *member, const struct frame_snapshot_chunk *frame)
 {
     struct receiving *receiving = replica->receiving;
     if (receiving == NULL || receiving->unwanted || receiving->from != member->id ||
@@ -655,7 +654,7 @@ void transfer_take_chunk(struct replica *replica, struct member *member, const s
     receiving_work(receiving);
 }
 
-void transfer_stream_lost(struct replica *replica, struct member *member)
+void install_stream_lost(struct replica *replica, struct member *member)
 {
     struct receiving *receiving = replica->receiving;
     if (receiving != NULL && receiving->from == member->id && receiving->stage == RECEIVING_CHUNKS) {
@@ -670,8 +669,8 @@ static bool handle_is(const struct receiving *receiving, struct snapshot_handle 
            receiving->info.index == handle.index && receiving->info.term == handle.term;
 }
 
-struct storage_snapshot_writer *transfer_take_writer(struct replica *replica, struct snapshot_handle handle,
-                                                     struct storage_snapshot_info *info)
+struct storage_snapshot_writer *install_take_writer(struct replica *replica, struct snapshot_handle handle,
+                                                    struct storage_snapshot_info *info)
 {
     struct receiving *receiving = replica->receiving;
     if (!handle_is(receiving, handle)) {
@@ -683,7 +682,7 @@ struct storage_snapshot_writer *transfer_take_writer(struct replica *replica, st
     return writer;
 }
 
-struct lock_table *transfer_take_table(struct replica *replica, struct snapshot_handle handle)
+struct lock_table *install_take_table(struct replica *replica, struct snapshot_handle handle)
 {
     struct receiving *receiving = replica->receiving;
     if (!handle_is(receiving, handle)) {
@@ -706,7 +705,7 @@ static void receiving_tick(struct replica *replica)
 
 /* ---- both ---- */
 
-void transfer_tick(struct replica *replica)
+void install_tick(struct replica *replica)
 {
     uint64_t now_ns = replica_now_ns(replica);
     receiving_tick(replica);
@@ -718,7 +717,7 @@ void transfer_tick(struct replica *replica)
 }
 
 /* No work is on the pool any more, or (crash) nobody will hear of it. */
-void transfer_close(struct replica *replica, bool crash)
+void install_close(struct replica *replica, bool crash)
 {
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];

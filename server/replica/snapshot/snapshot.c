@@ -88,9 +88,9 @@ void snapshots_check_due(struct replica *replica)
         const char *reason = guards_snapshot_busy(&replica->guards);
         snapshots->busy_reported = true;
         log_warning(replica->options.log, "snapshot due for a minute",
-                    LOG_TEXT("reason", reason != NULL             ? reason
-                                       : lending_pending(replica) ? "a backup is being read"
-                                                                  : ""));
+                    LOG_TEXT("reason", reason != NULL                 ? reason
+                                       : backup_view_pending(replica) ? "a backup is being read"
+                                                                      : ""));
     }
 }
 
@@ -104,7 +104,8 @@ static void note_refused(struct replica *replica)
     if (!replica->guards.waits_for_disk) {
         replica->disk_since_ns = now_ns;
     }
-    replica->guards.waits_for_disk = guards_snapshot_lacks_disk(&replica->guards) && !lending_refuses_snapshot(replica);
+    replica->guards.waits_for_disk =
+        guards_snapshot_lacks_disk(&replica->guards) && !backup_view_refuses_snapshot(replica);
 }
 
 static void note_none_due(struct replica *replica)
@@ -130,7 +131,7 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
     struct replica *replica = fsm->data;
     struct snapshots *snapshots = replica->snapshots;
     if (replica->dead || snapshots->put != NULL || guards_snapshot_busy(&replica->guards) != NULL ||
-        lending_refuses_snapshot(replica)) {
+        backup_view_refuses_snapshot(replica)) {
         note_refused(replica);
         return RAFT_BUSY;
     }
@@ -157,9 +158,9 @@ static void put_end(struct put *put, int status)
     raft_io_snapshot_put_cb done = put->done;
     struct replica *replica = put->replica;
     put_free(put);
-    freeing_begin(&replica->freeing); /* the log drops what is behind the snapshot */
+    deferred_free_begin(&replica->deferred_free); /* the log drops what is behind the snapshot */
     done(request, status);
-    freeing_end();
+    deferred_free_end();
 }
 
 static void put_published(struct storage_publish *publish, enum error error)
@@ -273,7 +274,7 @@ int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot
     put->work = (struct work){.run = put_write, .done = put_written, .data = put};
     if (put->install) {
         const struct snapshot_handle *handle = snapshot->bufs[0].base;
-        put->writer = transfer_take_writer(replica, *handle, &put->info);
+        put->writer = install_take_writer(replica, *handle, &put->info);
         if (put->writer == NULL || handle->index != snapshot->index || handle->term != snapshot->term) {
             replica_fatal(replica, REPLICA_EXIT_FAILURE, "snapshot %llu is to be installed and was never received",
                           snapshot->index);
@@ -431,17 +432,17 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
         return 0;
     }
     if (replica->stage != STAGE_LOADING) { /* else the table was loaded before libraft was started */
-        struct lock_table *table = transfer_take_table(replica, handle);
+        struct lock_table *table = install_take_table(replica, handle);
         if (table == NULL) {
             replica_fatal(replica, REPLICA_EXIT_FAILURE, "snapshot %llu was installed and is not there",
                           (unsigned long long)handle.index);
             return 0;
         }
-        if (replica->table != replica->lending->table) { /* else whoever reads it gives it back */
+        if (replica->table != replica->backup_view->table) { /* else whoever reads it gives it back */
             snapshots_discard_table(replica, replica->table);
         }
         replica->table = table;
-        machine_observe(replica);
+        apply_observe_table(replica);
         note_none_due(replica);
     }
     batches_applied(replica, NULL, handle.index);

@@ -15,24 +15,24 @@
 
 #define PATIENCE_MS 600000ull
 
-uint32_t raising_in_force(const struct replica *replica)
+uint32_t feature_version_in_force(const struct replica *replica)
 {
     struct lock_table_counts counts;
     lock_table_count(replica->table, &counts);
     return counts.rules_version;
 }
 
-bool raising_allows(const struct replica *replica, const struct command *command)
+bool feature_version_allows(const struct replica *replica, const struct command *command)
 {
-    return rules_version_needed(command) <= raising_in_force(replica);
+    return rules_version_needed(command) <= feature_version_in_force(replica);
 }
 
-bool raising_allows_wait(const struct replica *replica)
+bool feature_version_allows_wait(const struct replica *replica)
 {
-    return raising_in_force(replica) >= RULES_VERSION_GROUPS;
+    return feature_version_in_force(replica) >= RULES_VERSION_GROUPS;
 }
 
-bool raising_fits(const struct lock_table *table, const struct entry *entry)
+bool feature_version_fits(const struct lock_table *table, const struct entry *entry)
 {
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
@@ -64,9 +64,9 @@ static bool is_given_up(const struct replica *replica, const struct member *memb
     return !member_reachable(member) && replica_now_ns(replica) - since_ns >= PATIENCE_MS * NS_PER_MS;
 }
 
-uint32_t raising_due(struct replica *replica, uint32_t proposed)
+uint32_t feature_version_due(struct replica *replica, uint32_t proposed)
 {
-    uint32_t in_force = raising_in_force(replica);
+    uint32_t in_force = feature_version_in_force(replica);
     uint32_t all = rules_version_newest();
     if (in_force >= all) {
         return 0;
@@ -82,7 +82,7 @@ uint32_t raising_due(struct replica *replica, uint32_t proposed)
 
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
 {
-    if (!replica_running(replica) || raising_in_force(replica) >= version) {
+    if (!replica_running(replica) || feature_version_in_force(replica) >= version) {
         return NULL;
     }
     const char *silent = NULL;

@@ -5,14 +5,14 @@
 #include "codec/entry.h"
 #include "replica/state/state.h"
 
-uint32_t raising_in_force(const struct replica *replica);
+uint32_t feature_version_in_force(const struct replica *replica);
 /* May this command be applied by the rules in force? The replica has its table. */
-bool raising_allows(const struct replica *replica, const struct command *command);
-bool raising_allows_wait(const struct replica *replica); /* and permits, which came with them */
+bool feature_version_allows(const struct replica *replica, const struct command *command);
+bool feature_version_allows_wait(const struct replica *replica); /* and permits, which came with them */
 /* The version that the leader is to propose now; 0: none. `proposed`: the newest one that it has proposed. */
-uint32_t raising_due(struct replica *replica, uint32_t proposed);
+uint32_t feature_version_due(struct replica *replica, uint32_t proposed);
 /* Whether the rules that its commands need are in force when each is applied. A leader proposes nothing else; what a file holds,
  * or a member sends, may be anything. */
-bool raising_fits(const struct lock_table *table, const struct entry *entry);
+bool feature_version_fits(const struct lock_table *table, const struct entry *entry);
 
 #endif

@@ -81,17 +81,17 @@ struct replica {
 
     struct clock clock;
     uint64_t applied_ns; /* when the newest entry was applied, by the monotonic clock */
-    struct freeing freeing;
+    struct deferred_free deferred_free;
 
     /* Each is defined by the module that owns it. */
-    struct operations *operations; /* requests/operations.h */
-    struct waiters *waiters;       /* wait/queue.h */
-    struct reads *reads;           /* requests/read_index.h */
-    struct snapshots *snapshots;   /* snapshot/snapshot.h */
-    struct lending *lending;       /* snapshot/backup_view.h */
-    struct elections *elections;   /* cluster/failover.h */
-    struct changing *changing;     /* cluster/reconfigure.h */
-    struct receiving *receiving;   /* snapshot/install.c */
+    struct operations *operations;   /* requests/operations.h */
+    struct waiters *waiters;         /* wait/queue.h */
+    struct reads *reads;             /* requests/read_index.h */
+    struct snapshots *snapshots;     /* snapshot/snapshot.h */
+    struct backup_view *backup_view; /* snapshot/backup_view.h */
+    struct failover *failover;       /* cluster/failover.h */
+    struct reconfigure *reconfigure; /* cluster/reconfigure.h */
+    struct receiving *receiving;     /* snapshot/install.c */
 
     /* what replica_after_step saw last */
     unsigned short seen_state;
@@ -124,7 +124,7 @@ static inline uint64_t replica_now_ns(const struct replica *replica)
     return loop_mono_ns(replica->options.loop);
 }
 
-static inline uint64_t waiting_commit_ns(const struct replica *replica)
+static inline uint64_t replica_commit_ns(const struct replica *replica)
 {
     return replica->options.commit_timeout_ms * NS_PER_MS;
 }

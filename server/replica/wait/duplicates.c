@@ -6,16 +6,16 @@
 #include "core/model/rfc3339.h"
 #include "replica/wait/queue.h"
 
-static uint64_t kin_hash(const struct waiters *waiters, const struct wait_queue *queue, enum kinship kinship,
+static uint64_t kin_hash(const struct waiters *waiters, const struct wait_queue *queue, enum duplicate_kind kind,
                          struct slice text)
 {
     struct {
         uint64_t queue;
         uint64_t text;
-        uint64_t kinship;
-    } parts = {.queue = queue->by_id.hash, .kinship = (uint64_t)kinship};
+        uint64_t kind;
+    } parts = {.queue = queue->by_id.hash, .kind = (uint64_t)kind};
     struct instant instant;
-    if (kinship == KIN_OCCURRENCE && instant_parse(text, &instant)) { /* however it is written */
+    if (kind == DUPLICATE_OCCURRENCE && instant_parse(text, &instant)) { /* however it is written */
         int64_t numbers[2] = {instant.seconds, instant.nanoseconds};
         parts.text = checksum_64_seeded(numbers, sizeof numbers, waiters->seed);
     } else {
@@ -24,70 +24,70 @@ static uint64_t kin_hash(const struct waiters *waiters, const struct wait_queue 
     return checksum_64_seeded(&parts, sizeof parts, waiters->seed);
 }
 
-static struct slice kin_text(const struct waiter *waiter, enum kinship kinship)
+static struct slice kin_text(const struct waiter *waiter, enum duplicate_kind kind)
 {
-    return kinship == KIN_OCCURRENCE ? waiter->command.occurrence : waiter->command.idempotency_key;
+    return kind == DUPLICATE_OCCURRENCE ? waiter->command.occurrence : waiter->command.idempotency_key;
 }
 
-static bool is_kin(const struct kin *kin, struct slice text)
+static bool is_kin(const struct duplicates *duplicates, struct slice text)
 {
-    const struct waiter *any = OWNER_OF(kin->waiters.first, struct waiter, kins[kin->kinship]);
-    struct slice own = kin_text(any, kin->kinship);
-    return kin->kinship == KIN_OCCURRENCE ? occurrence_is_same(own, text) : slice_equal(own, text);
+    const struct waiter *any = OWNER_OF(duplicates->waiters.first, struct waiter, duplicate_links[duplicates->kind]);
+    struct slice own = kin_text(any, duplicates->kind);
+    return duplicates->kind == DUPLICATE_OCCURRENCE ? occurrence_is_same(own, text) : slice_equal(own, text);
 }
 
-struct kin *waiters_kin(const struct waiters *waiters, const struct wait_queue *queue, enum kinship kinship,
-                        struct slice text)
+struct duplicates *duplicates_find(const struct waiters *waiters, const struct wait_queue *queue,
+                                   enum duplicate_kind kind, struct slice text)
 {
-    struct hashed_link *link = hashed_first(&waiters->by_kin, kin_hash(waiters, queue, kinship, text));
+    struct hashed_link *link = hashed_first(&waiters->by_duplicate, kin_hash(waiters, queue, kind, text));
     for (; link != NULL; link = hashed_next(link)) {
-        struct kin *kin = OWNER_OF(link, struct kin, link);
-        if (kin->queue == queue && kin->kinship == kinship && is_kin(kin, text)) {
-            return kin;
+        struct duplicates *duplicates = OWNER_OF(link, struct duplicates, link);
+        if (duplicates->queue == queue && duplicates->kind == kind && is_kin(duplicates, text)) {
+            return duplicates;
         }
     }
     return NULL;
 }
 
-void kin_join(struct waiters *waiters, struct waiter *waiter, enum kinship kinship)
+void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind)
 {
-    struct slice text = kin_text(waiter, kinship);
+    struct slice text = kin_text(waiter, kind);
     if (!slice_is_present(text)) {
         return;
     }
-    struct kin *kin = waiters_kin(waiters, waiter->queue, kinship, text);
-    if (kin == NULL) {
-        kin = calloc(1, sizeof *kin);
-        CHECK(kin != NULL);
-        kin->queue = waiter->queue;
-        kin->kinship = kinship;
-        hashed_put(&waiters->by_kin, &kin->link, kin_hash(waiters, waiter->queue, kinship, text));
+    struct duplicates *duplicates = duplicates_find(waiters, waiter->queue, kind, text);
+    if (duplicates == NULL) {
+        duplicates = calloc(1, sizeof *duplicates);
+        CHECK(duplicates != NULL);
+        duplicates->queue = waiter->queue;
+        duplicates->kind = kind;
+        hashed_put(&waiters->by_duplicate, &duplicates->link, kin_hash(waiters, waiter->queue, kind, text));
     }
-    chain_append(&kin->waiters, &waiter->kins[kinship]);
-    waiter->kin[kinship] = kin;
+    chain_append(&duplicates->waiters, &waiter->duplicate_links[kind]);
+    waiter->duplicates[kind] = duplicates;
 }
 
 /* The one behind it in a chain through `kins`. */
-static struct waiter *kin_after(const struct waiter *waiter, enum kinship kinship)
+static struct waiter *kin_after(const struct waiter *waiter, enum duplicate_kind kind)
 {
-    struct chain_link *next = waiter->kins[kinship].next;
-    return next == NULL ? NULL : OWNER_OF(next, struct waiter, kins[kinship]);
+    struct chain_link *next = waiter->duplicate_links[kind].next;
+    return next == NULL ? NULL : OWNER_OF(next, struct waiter, duplicate_links[kind]);
 }
 
-void kin_leave(struct waiters *waiters, struct waiter *waiter, enum kinship kinship)
+void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind)
 {
-    struct kin *kin = waiter->kin[kinship];
-    if (kin == NULL) {
+    struct duplicates *duplicates = waiter->duplicates[kind];
+    if (duplicates == NULL) {
         return;
     }
-    if (kin->next == waiter) {
-        kin->next = kin_after(waiter, kinship);
+    if (duplicates->next == waiter) {
+        duplicates->next = kin_after(waiter, kind);
     }
-    waiter->kin[kinship] = NULL;
-    chain_remove(&waiter->kins[kinship]);
-    if (kin->waiters.n == 0) {
-        chain_remove(&kin->dirty);
-        hashed_remove(&waiters->by_kin, &kin->link);
-        free(kin);
+    waiter->duplicates[kind] = NULL;
+    chain_remove(&waiter->duplicate_links[kind]);
+    if (duplicates->waiters.n == 0) {
+        chain_remove(&duplicates->dirty);
+        hashed_remove(&waiters->by_duplicate, &duplicates->link);
+        free(duplicates);
     }
 }

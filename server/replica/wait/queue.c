@@ -12,7 +12,7 @@ void waiters_close(struct waiters *waiters)
     CHECK(waiters->own.n == 0 && waiters->foreign.n == 0 && waiters->queues.n == 0);
     hashed_close(&waiters->by_id);
     hashed_close(&waiters->by_name);
-    hashed_close(&waiters->by_kin);
+    hashed_close(&waiters->by_duplicate);
     hashed_close(&waiters->by_number);
     hashed_close(&waiters->tallies);
     min_heap_close(&waiters->ends);
@@ -208,8 +208,8 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
     waiter->queue = queue == NULL ? wait_queue_new(waiters, id, table) : queue;
     waiter->arrival = ++waiters->next_arrival;
     chain_append(&waiter->queue->waiters, &waiter->place);
-    for (enum kinship kinship = 0; kinship < KINSHIPS; kinship++) {
-        kin_join(waiters, waiter, kinship);
+    for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
+        duplicates_join(waiters, waiter, kind);
     }
     if (slice_is_present(waiter->command.occurrence)) {
         chain_append(&waiters->rotating, &waiter->rotation);
@@ -237,8 +237,8 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     waiter->queue = NULL;
     chain_remove(&waiter->place);
     chain_remove(&waiter->rotation);
-    for (enum kinship kinship = 0; kinship < KINSHIPS; kinship++) {
-        kin_leave(waiters, waiter, kinship);
+    for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
+        duplicates_leave(waiters, waiter, kind);
     }
     if (queue->waiters.n == 0) {
         wait_queue_free(waiters, queue);

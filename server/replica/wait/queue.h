@@ -14,7 +14,7 @@
  *
  * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their schedule in the order of arrival, and stay in their
  * places whatever happens to them there; when leadership ends, all leave. Queues whose policies name a group hang
- * together, and so do the waiters of a queue with the same occurrence, or the same key: kin. */
+ * together, and so do the waiters of a queue with the same occurrence, or the same key: duplicates. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
 
@@ -38,7 +38,7 @@ enum waiter_state {
     WAITER_PARKED,   /* waits */
 };
 
-enum kinship { KIN_OCCURRENCE, KIN_KEY, KINSHIPS };
+enum duplicate_kind { DUPLICATE_OCCURRENCE, DUPLICATE_KEY, DUPLICATE_KINDS };
 
 struct wait_group { /* queues whose schedules' policies name it; lives as long as there are any, or hopes */
     struct hashed_link by_name;
@@ -73,10 +73,10 @@ struct wait_queue { /* of one schedule; lives as long as anybody is in it */
     char id[];
 };
 
-struct kin { /* waiters of a queue that one outcome may concern all */
+struct duplicates { /* waiters of a queue that one outcome may concern all */
     struct hashed_link link;
     const struct wait_queue *queue;
-    enum kinship kinship;
+    enum duplicate_kind kind;
     struct chain waiters;
     struct chain_link dirty; /* everybody is to be looked at … */
     struct waiter *next;     /* … from here on */
@@ -102,8 +102,8 @@ struct waiter {
     struct chain_link place;  /* in it */
     uint64_t arrival;
     struct wait_group *hope_of;
-    struct kin *kin[KINSHIPS];
-    struct chain_link kins[KINSHIPS];
+    struct duplicates *duplicates[DUPLICATE_KINDS];
+    struct chain_link duplicate_links[DUPLICATE_KINDS];
     struct wait_tally *tally; /* PASSED */
     struct acquire_command command;
     char bytes[]; /* another member's: what the command points to */
@@ -127,7 +127,7 @@ struct waiters {
     struct chain queues;
     struct chain ready_queues, ready_groups, armed, swept, dirty;
     struct chain_link *scan; /* the next queue to be asked whether it is frozen; NULL: none */
-    struct hashed by_id, by_name, by_kin, by_number, tallies;
+    struct hashed by_id, by_name, by_duplicate, by_number, tallies;
     struct min_heap ends, cools;
     uint64_t next_arrival;
     uint64_t n_states[WAITER_PARKED + 1];
@@ -162,10 +162,10 @@ struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice sch
 struct wait_group *waiters_group(const struct waiters *waiters, struct slice name);
 uint64_t waiters_hash(const struct waiters *waiters, struct slice text);
 /* When it comes to, and leaves, its queue. */
-void kin_join(struct waiters *waiters, struct waiter *waiter, enum kinship kinship);
-void kin_leave(struct waiters *waiters, struct waiter *waiter, enum kinship kinship);
-struct kin *waiters_kin(const struct waiters *waiters, const struct wait_queue *queue, enum kinship kinship,
-                        struct slice text);
+void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
+void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
+struct duplicates *duplicates_find(const struct waiters *waiters, const struct wait_queue *queue,
+                                   enum duplicate_kind kind, struct slice text);
 void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* if nothing keeps it */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name); /* absent: none */
 
@@ -176,7 +176,7 @@ void wait_queue_mark(struct waiters *waiters, struct wait_queue *queue);
 void wait_group_mark(struct waiters *waiters, struct wait_group *group);
 /* Everybody in it may have an answer now, or need it. */
 void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue);
-void kin_mark(struct waiters *waiters, struct kin *kin);
+void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates);
 /* The next one that is parked, from queue->next on; then the queue stands where it belongs among those that want a look.
  * NULL: there is none, and it wants none. */
 struct waiter *wait_queue_next(struct waiters *waiters, struct wait_queue *queue);

@@ -79,11 +79,11 @@ void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue)
     }
 }
 
-void kin_mark(struct waiters *waiters, struct kin *kin)
+void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates)
 {
-    kin->next = OWNER_OF(kin->waiters.first, struct waiter, kins[kin->kinship]);
-    if (kin->dirty.chain == NULL) {
-        chain_append(&waiters->dirty, &kin->dirty);
+    duplicates->next = OWNER_OF(duplicates->waiters.first, struct waiter, duplicate_links[duplicates->kind]);
+    if (duplicates->dirty.chain == NULL) {
+        chain_append(&waiters->dirty, &duplicates->dirty);
     }
 }
 
