@@ -20,4 +20,4 @@ add_library(baton_agent STATIC
     yaml_positions.c
     zone.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent PUBLIC baton_command PkgConfig::CYAML PkgConfig::YAML PkgConfig::MHD PkgConfig::JANSSON)
+target_link_libraries(baton_agent PUBLIC baton_common baton_job PkgConfig::CYAML PkgConfig::YAML PkgConfig::MHD PkgConfig::JANSSON)

@@ -14,8 +14,9 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "agent/command.h"
 #include "baton.h"
-#include "command/cmd/command.h"
+#include "common/errors.h"
 #include "common/options.h"
 
 enum { EXIT_CONFIG = 78 }; /* as in sysexits.h; a service manager needn't try again */

@@ -7,8 +7,9 @@
 
 #include "agent/config_reader.h"
 #include "baton.h"
-#include "command/cmd/run.h"
 #include "common/duration.h"
+#include "common/run_defaults.h"
+#include "job/job.h"
 
 enum { HOUR_MS = 3600000, WEEK_MS = 7 * 24 * HOUR_MS, RETRY_MAX = 100 };
 

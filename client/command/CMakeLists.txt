@@ -27,7 +27,3 @@ add_library(baton_command STATIC
     format/show.c
     format/table.c)
 target_link_libraries(baton_command PUBLIC baton_common baton_job baton_lib PkgConfig::JANSSON PkgConfig::GNUTLS)
-
-add_executable(baton main.c)
-target_link_libraries(baton PRIVATE baton_command baton_agent)
-install(TARGETS baton RUNTIME DESTINATION bin COMPONENT baton)

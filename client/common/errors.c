@@ -1,8 +1,9 @@
+#include "common/errors.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "command/cmd/command.h"
 #include "common/text.h"
 
 void command_complain(const char *format, ...)

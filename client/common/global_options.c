@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "command/cmd/command.h"
+#include "common/errors.h"
 
 void common_options(struct common *common, struct option_entry table[COMMON_OPTIONS])
 {

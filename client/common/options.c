@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/cmd/command.h"
 #include "common/duration.h"
+#include "common/errors.h"
 #include "common/global_options.h"
 
 enum { TABLES = 2, GIVEN_MAX = 64 };

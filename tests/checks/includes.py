@@ -28,9 +28,10 @@ ROOMS.update(dict.fromkeys(UPPER, UPPER | set(ROOMS)))
 CLIENT_ROOMS = {
     "lib": set(),
     "job": set(),
-    "common": {"command"},
+    "common": set(),
     "command": {"lib", "job", "common"},
-    "agent": {"command", "common"},
+    "agent": {"common", "job"},
+    "baton": {"command", "agent"},
 }
 
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
@@ -191,7 +192,6 @@ def self_test():
         ("client/command/a.c", '"', "agent/agent.h"),
         ("client/command/a.c", "<", "curl/curl.h"),
         ("client/agent/a.c", '"', "lib/call.h"),
-        ("client/agent/a.c", '"', "job/job.h"),
         ("client/baton.h", '"', "lib/call.h"),
         ("client/baton.hpp", "<", "curl/curl.h"),
         ("server/batond/a.c", '"', "lib/call.h"),

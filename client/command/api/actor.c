@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "command/cmd/command.h"
+#include "common/errors.h"
 
 void actor_default(char actor[ACTOR_BYTES])
 {

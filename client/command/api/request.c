@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/cmd/command.h"
 #include "command/format/explain.h"
+#include "common/errors.h"
 
 int ask_parse(struct ask *ask, const struct usage *usage, int argc, char **argv, struct arguments *arguments)
 {

@@ -47,13 +47,13 @@
 #include <stdint.h>
 
 #include "baton.h"
+#include "common/run_defaults.h"
 #include "job/job.h"
 
 enum {
     RUN_KILL_AFTER_MS = 10000,
-    RUN_REAP_MS = 5000,    /* or an eighth of the TTL, or what --kill-after leaves; never below JOB_REAP_MS */
-    RUN_MARGIN_MS = 30000, /* the contract's, for schedules without a policy */
-    RUN_TIME_BYTES = 32,   /* "2026-01-02T03:04:05.678Z" */
+    RUN_REAP_MS = 5000,  /* or an eighth of the TTL, or what --kill-after leaves; never below JOB_REAP_MS */
+    RUN_TIME_BYTES = 32, /* "2026-01-02T03:04:05.678Z" */
     RUN_TEXT_BYTES = 1024,
 };
 

@@ -8,7 +8,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "command/cmd/command.h"
+#include "common/errors.h"
 #include "common/text.h"
 
 enum { WIDTH_DEFAULT = 80, WIDTH_LEAST = 20 };

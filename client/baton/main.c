@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/command.h"
 #include "command/cmd/command.h"
 
 /* In the order of --help. */

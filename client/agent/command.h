@@ -1,0 +1,8 @@
+/* command: the entry point of `baton agent`, and all that other modules use of this one. */
+#ifndef BATON_AGENT_COMMAND_H
+#define BATON_AGENT_COMMAND_H
+
+/* argv[0] is the subcommand's name. Returns the exit code. */
+int command_agent(int argc, char **argv);
+
+#endif
