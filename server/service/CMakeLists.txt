@@ -7,6 +7,7 @@ baton_room(service
         health_routes.c
         orphan_release.c
         read.c
+        request.c
         response.c
         scrape.c
         service.c

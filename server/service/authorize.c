@@ -5,7 +5,9 @@
 #include <strings.h>
 
 #include "base/check.h"
-#include "service/request.h"
+#include "service/authorize.h"
+#include "service/response.h"
+#include "service/service_private.h"
 
 static const char scheme[] = "Bearer ";
 
@@ -203,25 +205,4 @@ void request_render_outcome(struct request *request, const struct outcome *outco
     }
     api_render_outcome(&request->parsed, &shown, answer);
     free(widened);
-}
-
-/* ---- what admins do ---- */
-
-void request_note_admin(const struct request *request, unsigned status)
-{
-    const struct service *service = request->service;
-    const struct token *token = request->token;
-    if (token == NULL || token->permit.role != PERMIT_ADMIN ||
-        api_route_access(request->parsed.route) != API_ACCESS_ADMIN) {
-        return;
-    }
-    struct api_admin_call call = {
-        .token_name = token->permit.name,
-        .method = exchange_method(request->exchange),
-        .path = exchange_path(request->exchange),
-        .status = status,
-    };
-    log_info(service->options.log, "admin call", LOG_SLICE("token_name", call.token_name),
-             LOG_SLICE("method", call.method), LOG_SLICE("path", call.path), LOG_U64("status", status));
-    event_readers_admin(service->readers, &request->parsed, &call);
 }

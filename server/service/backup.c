@@ -12,7 +12,9 @@
 
 #include "base/check.h"
 #include "codec/backup.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 enum { BACKUP_STATUS = 200 };
 

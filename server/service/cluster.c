@@ -2,7 +2,9 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 /* What an answer is made of; it points into the replica, and into itself. */
 struct cluster_facts {

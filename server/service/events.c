@@ -3,7 +3,9 @@
  * A reader may come with the id of an event that isn't applied here yet: another node told of it. Behind a barrier
  * everything that was ever told is applied here, so that an id which is still to come then was never given. */
 #include "base/check.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 enum { STREAM_STATUS = 200 };
 

@@ -1,7 +1,9 @@
 /* What this node answers by itself, also while it starts or stops: how it is. */
 #include "base/check.h"
 #include "metrics/health.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 static void show_health(struct request *request, struct api_answer *answer)
 {

@@ -5,7 +5,9 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
-#include "service/request.h"
+#include "service/orphan_release.h"
+#include "service/response.h"
+#include "service/service_private.h"
 
 enum {
     GIVE_BACK_PAUSE_MS = 500,

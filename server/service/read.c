@@ -4,7 +4,9 @@
 
 #include "auth/scoped_list.h"
 #include "base/check.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 /* The table's time stands still between entries, up to a second on a quiet cluster; what remains doesn't. */
 static uint64_t time_since_entry_ms(const struct request *request, const struct lock_table *table)

@@ -4,7 +4,8 @@
 
 #include "base/check.h"
 #include "core/model/feature_version.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/service_private.h"
 
 enum {
     LEADER_KEEP_MS = 1000,    /* how long the cached address of the leader counts, at most */
@@ -85,6 +86,25 @@ void request_count_answer(const struct request *request, unsigned status)
         .took_ns = loop_mono_ns(service->options.loop) - request->began_ns,
     };
     metrics_count_answer(service->metrics, &counted);
+}
+
+void request_note_admin(const struct request *request, unsigned status)
+{
+    const struct service *service = request->service;
+    const struct token *token = request->token;
+    if (token == NULL || token->permit.role != PERMIT_ADMIN ||
+        api_route_access(request->parsed.route) != API_ACCESS_ADMIN) {
+        return;
+    }
+    struct api_admin_call call = {
+        .token_name = token->permit.name,
+        .method = exchange_method(request->exchange),
+        .path = exchange_path(request->exchange),
+        .status = status,
+    };
+    log_info(service->options.log, "admin call", LOG_SLICE("token_name", call.token_name),
+             LOG_SLICE("method", call.method), LOG_SLICE("path", call.path), LOG_U64("status", status));
+    event_readers_admin(service->readers, &request->parsed, &call);
 }
 
 static void request_send(struct request *request, const struct api_answer *answer)

@@ -3,9 +3,30 @@
  *
  * What the replicated state says is the same on every node, so only the leader tells it: sums over all nodes are right, there is
  * each series once, and a node that is cut off raises no alarm about what it hasn't heard of. */
+#include <stdlib.h>
+
 #include "auth/scoped_list.h"
 #include "base/check.h"
-#include "service/request.h"
+#include "metrics/schedule_metrics.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
+
+/* Requests in the order in which they came. */
+struct request_queue {
+    struct request *first;
+    struct request *last;
+};
+
+/* What is said of each schedule is gathered in portions, once for all who ask meanwhile; then they are answered, one in a
+ * turn. Who comes then waits for the next gathering. */
+struct scrapes {
+    struct schedule_metrics schedules;
+    bool is_gathered;
+    struct request_queue now;  /* served by what is being gathered, or was; empty: nothing is under way */
+    struct request_queue next; /* by the next one */
+    struct post turn;
+};
 
 /* ---- a queue ---- */
 
@@ -96,8 +117,8 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
 static bool scrape_gather(struct service *service)
 {
     struct lock_table *table = table_to_tell(service);
-    const struct permit *permit = token_permit(service->scrapes.now.first->token);
-    return table != NULL && schedule_metrics_gather(&service->scrapes.schedules, table, permit,
+    const struct permit *permit = token_permit(service->scrapes->now.first->token);
+    return table != NULL && schedule_metrics_gather(&service->scrapes->schedules, table, permit,
                                                     replica_now_estimate_ms(service->replica), service->page.policies);
 }
 
@@ -110,7 +131,7 @@ static bool requests_see_the_same(const struct request *a, const struct request 
 
 static void scrapes_begin_next(struct service *service)
 {
-    struct scrapes *scrapes = &service->scrapes;
+    struct scrapes *scrapes = service->scrapes;
     schedule_metrics_close(&scrapes->schedules);
     scrapes->is_gathered = false;
     struct request_queue waiting = scrapes->next;
@@ -125,7 +146,7 @@ static void scrapes_begin_next(struct service *service)
 static void scrapes_turn(struct post *post)
 {
     struct service *service = post->data;
-    struct scrapes *scrapes = &service->scrapes;
+    struct scrapes *scrapes = service->scrapes;
     if (!scrapes->is_gathered) {
         scrapes->is_gathered = !scrape_gather(service);
     } else {
@@ -142,7 +163,7 @@ static void scrapes_turn(struct post *post)
 void request_scrape(struct request *request)
 {
     struct service *service = request->service;
-    struct scrapes *scrapes = &service->scrapes;
+    struct scrapes *scrapes = service->scrapes;
     struct lock_table *table = table_to_tell(service);
     struct lock_table_counts counts = {.policies = 0};
     if (table != NULL) {
@@ -163,13 +184,15 @@ void request_scrape(struct request *request)
 
 void scrapes_open(struct service *service)
 {
-    service->scrapes.turn = (struct post){.run = scrapes_turn, .data = service};
-    schedule_metrics_init(&service->scrapes.schedules);
+    service->scrapes = calloc(1, sizeof *service->scrapes);
+    CHECK(service->scrapes != NULL);
+    service->scrapes->turn = (struct post){.run = scrapes_turn, .data = service};
+    schedule_metrics_init(&service->scrapes->schedules);
 }
 
 void scrapes_end(struct service *service)
 {
-    struct scrapes *scrapes = &service->scrapes;
+    struct scrapes *scrapes = service->scrapes;
     while (scrapes->now.first != NULL) {
         scrape_answer(queue_take(&scrapes->now), &scrapes->schedules);
         if (scrapes->now.first == NULL) {
@@ -182,6 +205,7 @@ void scrapes_end(struct service *service)
 
 void scrapes_close(struct service *service)
 {
-    CHECK(service->scrapes.now.first == NULL);
+    CHECK(service->scrapes->now.first == NULL);
     scrapes_end(service);
+    free(service->scrapes);
 }

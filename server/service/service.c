@@ -11,46 +11,11 @@
 #include "auth/csrf.h"
 #include "base/check.h"
 #include "metrics/health.h"
-#include "service/request.h"
-
-/* ---- the pool ---- */
-
-static struct request *request_take(struct service *service)
-{
-    struct request *request = service->free;
-    if (service->in_use == service->options.requests) {
-        return NULL;
-    }
-    if (request == NULL) {
-        request = calloc(1, sizeof *request);
-        CHECK(request != NULL);
-        request->service = service;
-        arena_init(&request->arena, LIMIT_REQUEST_BYTES);
-    } else {
-        service->free = request->next;
-    }
-    service->in_use++;
-    request->next = NULL;
-    request->key_is_made = false;
-    request->gives_back = false;
-    request->token = NULL;
-    request->asked_renewals = (struct renew_batch_command){0};
-    request->began_ns = loop_mono_ns(service->options.loop);
-    return request;
-}
-
-void request_release(struct request *request)
-{
-    struct service *service = request->service;
-    arena_clear(&request->arena);
-    token_let_go(request->token);
-    request->token = NULL;
-    request->exchange = NULL;
-    request->next = service->free;
-    service->free = request;
-    service->in_use--;
-    service->n_give_backs -= request->gives_back;
-}
+#include "service/authorize.h"
+#include "service/orphan_release.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 /* ---- one exchange ---- */
 
@@ -275,12 +240,7 @@ void service_close(struct service *service)
 {
     CHECK(service->in_use == 0);
     loop_timer_close(service->options.loop, service->give_back_timer);
-    while (service->free != NULL) {
-        struct request *request = service->free;
-        service->free = request->next;
-        arena_close(&request->arena);
-        free(request);
-    }
+    request_pool_close(service);
     event_readers_close(service->readers);
     scrapes_close(service);
     metrics_close(service->metrics);

@@ -2,7 +2,9 @@
  * nothing but this node, and stands in no frame of somebody else. It is asked for again each time, so that no page meets
  * the files of another version. */
 #include "base/check.h"
-#include "service/request.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 #include "web/web.h"
 
 #define PAGE_POLICY                                                                                                    \

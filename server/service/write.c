@@ -2,7 +2,11 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "service/request.h"
+#include "service/authorize.h"
+#include "service/orphan_release.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
 
 /* ---- the log ---- */
 

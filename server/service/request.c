@@ -1,0 +1,53 @@
+#include "service/request.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "service/service_private.h"
+
+struct request *request_take(struct service *service)
+{
+    struct request *request = service->free;
+    if (service->in_use == service->options.requests) {
+        return NULL;
+    }
+    if (request == NULL) {
+        request = calloc(1, sizeof *request);
+        CHECK(request != NULL);
+        request->service = service;
+        arena_init(&request->arena, LIMIT_REQUEST_BYTES);
+    } else {
+        service->free = request->next;
+    }
+    service->in_use++;
+    request->next = NULL;
+    request->key_is_made = false;
+    request->gives_back = false;
+    request->token = NULL;
+    request->asked_renewals = (struct renew_batch_command){0};
+    request->began_ns = loop_mono_ns(service->options.loop);
+    return request;
+}
+
+void request_release(struct request *request)
+{
+    struct service *service = request->service;
+    arena_clear(&request->arena);
+    token_let_go(request->token);
+    request->token = NULL;
+    request->exchange = NULL;
+    request->next = service->free;
+    service->free = request;
+    service->in_use--;
+    service->n_give_backs -= request->gives_back;
+}
+
+void request_pool_close(struct service *service)
+{
+    while (service->free != NULL) {
+        struct request *request = service->free;
+        service->free = request->next;
+        arena_close(&request->arena);
+        free(request);
+    }
+}

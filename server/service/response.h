@@ -1,0 +1,32 @@
+/* response: sends and counts every response. */
+#ifndef BATON_SERVICE_RESPONSE_H
+#define BATON_SERVICE_RESPONSE_H
+
+#include "service/request.h"
+
+#define ANSWER_HEADERS 8u
+struct answer_headers {
+    struct http_header list[ANSWER_HEADERS];
+    size_t n;
+    char key[LIMIT_OCCURRENCE_BYTES + 1];
+    char retry_after[16];
+};
+/* What every answer carries, and what this one says; they point into `answer`, the service, and `headers` itself. */
+void answer_headers_fill(struct answer_headers *headers, struct service *service, const struct api_answer *answer);
+void answer_headers_add(struct answer_headers *headers, const char *name, const char *value);
+void request_count_answer(const struct request *request, unsigned status);
+
+/* Each of these answers the exchange, and frees the request. */
+void request_answer(struct request *request, struct api_answer *answer); /* closes `answer` */
+void request_refuse(struct request *request, enum api_code code, const char *detail);
+void request_refuse_status(struct request *request, enum operation_status status); /* but for OPERATION_APPLIED */
+
+/* These answer, and leave the request alone. */
+void request_send_unknown(struct request *request, struct slice idempotency_key);
+/* Answers an exchange that never got a request. */
+void service_refuse(struct service *service, struct exchange *exchange, enum api_code code, const char *detail);
+
+/* Logs a call of an admin route with an admin token, and publishes it as an event. */
+void request_note_admin(const struct request *request, unsigned status);
+
+#endif

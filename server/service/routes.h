@@ -1,0 +1,36 @@
+/* routes: the request handlers, and the lifecycle calls of those that keep state. */
+#ifndef BATON_SERVICE_ROUTES_H
+#define BATON_SERVICE_ROUTES_H
+
+#include "service/request.h"
+
+void request_answer_locally(struct request *request); /* health_routes.c */
+void request_hand_out(struct request *request);       /* static_files.c */
+void request_scrape(struct request *request);         /* scrape.c */
+void request_read(struct request *request);           /* read.c */
+void request_propose(struct request *request);        /* write.c */
+void request_listen(struct request *request);         /* events.c */
+void request_back_up(struct request *request);        /* backup.c */
+
+/* ---- cluster.c ---- */
+
+void request_show_cluster(struct request *request);
+/* A new member is wanted: answers when this node knows all that were there before. */
+void request_welcome(struct request *request, const struct outcome *outcome);
+
+/* ---- scrape.c ---- */
+
+void scrapes_open(struct service *service);
+void scrapes_end(struct service *service); /* answers all that are under way, with what is gathered */
+void scrapes_close(struct service *service);
+
+/* ---- events.c ---- */
+
+uint64_t service_applied_index(void *service);
+void service_look_who_leads(struct service *service);
+
+/* ---- backup.c ---- */
+
+void backup_stop(struct service *service); /* cuts it */
+
+#endif

@@ -1,0 +1,59 @@
+/* service_private: the state that the files of this module share. */
+#ifndef BATON_SERVICE_SERVICE_PRIVATE_H
+#define BATON_SERVICE_SERVICE_PRIVATE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "auth/rate_limit.h"
+#include "base/limits.h"
+#include "events/subscribers.h"
+#include "metrics/metrics.h"
+#include "service/request.h"
+#include "service/service.h"
+#include "service/stale_write.h"
+#include "sys/proc_stats.h"
+
+enum { LEADER_TEXT_BYTES = LIMIT_NAME_BYTES + 16 };
+
+/* Views of one answer. It is filled and rendered in one go, so one is enough for all requests. */
+union page {
+    struct grant_view locks[LIMIT_LIST];
+    struct policy_view policies[LIMIT_LIST];
+    struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS];
+    struct group_view groups[LIMIT_LIST];
+    struct freeze_view freezes[LIMIT_LIST];
+};
+
+struct backup;  /* backup.c */
+struct scrapes; /* scrape.c */
+
+struct service {
+    struct service_options options;
+    struct replica *replica;
+    struct http_server *http;
+    const struct tokens *tokens; /* NULL: they are off */
+    struct failures failures;
+    bool stopping;
+    uint64_t opened_ms;
+    struct request *free;
+    struct request *give_backs; /* waiting for their next attempt */
+    struct timer *give_back_timer;
+    size_t n_give_backs; /* those under way, too */
+    size_t in_use;
+    char leader_http[LEADER_TEXT_BYTES]; /* "" when it isn't known */
+    uint64_t leader_seen_ms;
+    bool leader_is_stale;
+    uint64_t stall_ns; /* the last turn of the loop that was long enough for health to tell of; 0: none */
+    uint64_t stall_seen_ms;
+    struct loop_pauses pauses;
+    struct metrics *metrics;
+    struct event_readers *readers;
+    struct backup *backup; /* the one that is being read; NULL: none */
+    struct scrapes *scrapes;
+    struct process process;
+    union page page;
+};
+
+#endif
