@@ -202,7 +202,7 @@ static int dial_look_up(struct connection *connection, const char *host)
 struct connection *network_uv_dial(void *impl, const char *host, uint16_t port,
                                    const struct connection_handlers *handlers, void *arg)
 {
-    struct connection *connection = connection_new(impl);
+    struct connection *connection = network_connection_new(impl);
     connection->handlers = handlers;
     connection->arg = arg;
     connection->port = port;

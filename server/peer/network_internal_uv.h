@@ -61,7 +61,7 @@ struct connection {
     uint16_t port;
 };
 
-struct connection *connection_new(struct network_uv *network);
+struct connection *network_connection_new(struct network_uv *network);
 void connection_tcp_opened(struct connection *connection); /* the handle was initialised: it is held */
 void connection_configure(int fd);
 /* Starts to read. Returns 0 or libuv's error. */

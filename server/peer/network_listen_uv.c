@@ -47,7 +47,7 @@ static void listener_hand_over(struct listener *listener, int fd, const struct s
     char remote[NI_MAXHOST + NI_MAXSERV + 4];
     remote_render(address, len, remote, sizeof remote);
     connection_configure(fd);
-    struct connection *connection = connection_new(listener->network);
+    struct connection *connection = network_connection_new(listener->network);
     CHECK(uv_tcp_init(listener->network->loop, &connection->tcp) == 0);
     connection_tcp_opened(connection);
     if (uv_tcp_open(&connection->tcp, fd) != 0) {

@@ -48,7 +48,7 @@ void connection_release(struct connection *connection)
     }
 }
 
-struct connection *connection_new(struct network_uv *network)
+struct connection *network_connection_new(struct network_uv *network)
 {
     struct connection *connection = calloc(1, sizeof *connection);
     CHECK(connection != NULL);
