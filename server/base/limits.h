@@ -38,12 +38,18 @@
 /* Bytes of an answer's status line and headers, for which there must be room in the same memory. Past it: a request that
  * leaves less is 431 before anything is done for it, and the connection closes. */
 #define LIMIT_HTTP_ANSWER_BYTES  2048u
-/* Connections of clients; fewer when the process may open fewer files. Past it: they wait in the kernel's queue, and are
- * accepted when others close. */
+/* Connections of clients; fewer when the process may open fewer files. Past it: new ones wait in the kernel's queue until
+ * another one closes, or stalls and is evicted. */
 #define LIMIT_CONNECTIONS        11000u
+/* Connections, of those, that waiting requests, event streams and backups can't take; at most a quarter of all. Past it: these
+ * get 503 `overloaded`, and from half of the reserve on each response closes its connection. */
+#define LIMIT_HTTP_RESERVE       500u
+/* Milliseconds that a connection may be idle, or take to send a request or read a response, while all connections are in use and
+ * another client waits. Past it: it may be closed to make room. */
+#define LIMIT_HTTP_STALL_MS      250u
 /* Seconds in which no byte moves on a connection that isn't waiting for its answer. Past it: the connection is closed. */
 #define LIMIT_HTTP_IDLE_S        120u
-/* Refused uploads that are read out at once. Past it: their connections are cut at once. */
+/* Refused uploads that are read out at once; at most one for every eight connections. Past it: their connections are cut at once. */
 #define LIMIT_HTTP_DRAINS        64u
 /* Connections accepted in one turn of the loop. Past it: the rest is accepted in the next turn. */
 #define LIMIT_HTTP_ACCEPTS       64u

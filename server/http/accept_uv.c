@@ -8,12 +8,12 @@
 #include "http/server.h"
 
 /* Out of descriptors: how long until accepting is tried again, and until the log is told again. */
-#define ACCEPT_PAUSE_MS  100u
-#define ACCEPT_SAY_MS    1000u
-/* How long clients of HTTPS may take until their first request when others wait to be accepted, and how often it is looked
- * whether there is room for these. */
-#define GREETING_MS      1000u
-#define GREETING_LOOK_MS 5u
+#define ACCEPT_PAUSE_MS 100u
+#define ACCEPT_SAY_MS   1000u
+/* How long clients of HTTPS may take until their first request when others wait to be accepted. */
+#define GREETING_MS     1000u
+/* How often a server without room looks for a connection to evict. */
+#define EVICT_LOOK_MS   5u
 
 static void listening_ready(uv_poll_t *poll, int status, int events)
 {
@@ -24,13 +24,18 @@ static void listening_ready(uv_poll_t *poll, int status, int events)
     server_wake(server);
 }
 
-/* Watches the listening socket exactly while a connection could be taken. */
+static bool server_is_full(const struct http_server *server)
+{
+    return server->n_connections >= server->options.connections;
+}
+
+/* Watches the listening socket exactly while a connection could be accepted, or room be made for it. */
 void server_watch_listening(struct http_server *server)
 {
     if (server->listen_fd < 0) {
         return;
     }
-    if (server->accept_paused || server->n_connections >= server->options.connections) {
+    if (server->accept_paused || (server_is_full(server) && server->options.reserve == 0)) {
         CHECK(uv_poll_stop(&server->listening) == 0);
     } else if (!uv_is_active((uv_handle_t *)&server->listening)) {
         CHECK(uv_poll_start(&server->listening, UV_READABLE, listening_ready) == 0);
@@ -47,6 +52,16 @@ static void server_pause_accepting(struct http_server *server, int failure)
         log_warning(server->options.log, "connections are not accepted", LOG_TEXT("reason", strerror(failure)),
                     LOG_U64("connections", server->n_connections));
     }
+}
+
+/* Evicts for up to `most` of the clients in the accept queue. False: no connection has stalled for long enough. */
+static bool server_make_room(struct http_server *server, size_t most)
+{
+    size_t queued = socket_accept_queue_length(server->listen_fd);
+    size_t wanted = queued < most ? queued : most;
+    size_t coming = server->n_queued[CONNECTION_EVICTED];
+    server->acceptable = queued > 0;
+    return queued == 0 || (wanted > coming && reserve_evict(server, wanted - coming) > 0);
 }
 
 /* False when accepting has to stop for now; `acceptable` says whether there may be more. */
@@ -67,28 +82,26 @@ static bool server_accept_one(struct http_server *server)
     case ENOBUFS:
     case ENOMEM:
         server_pause_accepting(server, errno);
+        if (server->options.reserve > 0) {
+            (void)server_make_room(server, LIMIT_HTTP_ACCEPTS);
+        }
         return false;
     default:
         return true; /* what happened to one connection before it was taken; it is gone */
     }
 }
 
-/* For one more handshake. Clients that are slow, or mean to be, must not keep the others out for long, nor be able to let
- * thousands of handshakes end in one turn. */
-static void server_make_room(struct http_server *server)
+/* Slow clients must not keep the others out for long, nor be able to let thousands of handshakes end in one turn. */
+static bool server_make_room_for_handshake(struct http_server *server)
 {
-    uint64_t now_ms = server_now_ms(server);
-    struct connection *oldest = TAILQ_FIRST(&server->queues[CONNECTION_GREETING]);
-    if (server->n_queued[CONNECTION_GREETING] < LIMIT_HTTP_SILENT || !socket_is_readable(server->listen_fd)) {
-        return;
-    }
-    if (now_ms + server->options.request_timeout_ms >= oldest->deadline_ms + GREETING_MS) {
-        (void)shutdown(oldest->fd, SHUT_RDWR);
-        connection_move(oldest, CONNECTION_READING); /* until it is closed */
-    } else {
-        server->accept_paused = true;
-        server->accept_resume_ms = now_ms + GREETING_LOOK_MS;
-    }
+    return server->n_queued[CONNECTION_GREETING] < LIMIT_HTTP_SILENT || !socket_is_readable(server->listen_fd) ||
+           reserve_evict_from(server, CONNECTION_GREETING, GREETING_MS, 1) > 0;
+}
+
+static void server_look_again_soon(struct http_server *server)
+{
+    server->accept_paused = true;
+    server->accept_resume_ms = server_now_ms(server) + EVICT_LOOK_MS;
 }
 
 void server_accept(struct http_server *server)
@@ -98,12 +111,16 @@ void server_accept(struct http_server *server)
         server->acceptable = true;
     }
     const unsigned most = server->certificate == NULL ? LIMIT_HTTP_ACCEPTS : LIMIT_HTTP_GREETINGS;
-    for (unsigned i = 0; server->acceptable && i < most; i++) {
-        if (server->n_connections >= server->options.connections) {
+    for (unsigned i = 0; server->acceptable && !server->accept_paused && i < most; i++) {
+        if (server_is_full(server)) {
+            if (server->options.reserve > 0 && !server_make_room(server, most)) {
+                server_look_again_soon(server);
+            }
             break;
         }
-        server_make_room(server);
-        if (server->accept_paused || !server_accept_one(server)) {
+        if (!server_make_room_for_handshake(server)) {
+            server_look_again_soon(server);
+        } else if (!server_accept_one(server)) {
             break;
         }
     }
@@ -116,7 +133,7 @@ void server_stop_listening(struct http_server *server)
     /* Those who were connected by the kernel already are taken: closing the socket would reset them. */
     server->acceptable = true;
     server->accept_paused = false;
-    while (server->acceptable && !server->accept_paused && server->n_connections < server->options.connections) {
+    while (server->acceptable && !server->accept_paused && !server_is_full(server)) {
         (void)server_accept_one(server);
     }
     (void)close(server->listen_fd);

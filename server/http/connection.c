@@ -58,6 +58,12 @@ void connection_move(struct connection *connection, enum connection_place place)
     connection_enter(connection, place);
 }
 
+uint64_t connection_time_in_place_ms(const struct connection *connection)
+{
+    const struct http_server *server = connection->server;
+    return server_now_ms(server) + place_time_ms(server, connection->place) - connection->deadline_ms;
+}
+
 /* Bytes of a next request are here, or the end of all, which the kernel counts as one. */
 static bool connection_has_begun(const struct connection *connection)
 {

@@ -17,7 +17,7 @@
  * When many are `waiting` already it is `idle` in place of that, away from MHD, until its first bytes.
  *
  * With TLS there is `greeting` in front of `reading`, until the first request line: a handshake costs more than most requests,
- * and all of a turn's are computed in it, so that few are begun in one, and few are under way (server_make_room).
+ * and all of a turn's are computed in it, so that few are begun in one, and few are under way (accept_uv.c).
  *
  * All but `busy` are queues in the order of their deadlines, since every connection that enters one gets the same time
  * from now on. Who is late in `reading` with its request, or in `ending` with taking the rest of a stream, the next bytes
@@ -49,9 +49,12 @@ enum connection_place {
     CONNECTION_HELD,
     CONNECTION_PATIENT,
     CONNECTION_RETURNING,
+    CONNECTION_SENDING, /* MHD writes a response, under its own time-out */
+    CONNECTION_EVICTED, /* shut down to make room (reserve.c), and about to be closed */
     CONNECTION_BUSY,
 };
-#define CONNECTION_QUEUES CONNECTION_BUSY /* all but that */
+#define CONNECTION_DEADLINES CONNECTION_SENDING /* the places before it have deadlines */
+#define CONNECTION_QUEUES    CONNECTION_BUSY    /* all but that */
 
 enum connection_hands {
     CONNECTION_WITH_MHD,
@@ -77,6 +80,7 @@ TAILQ_HEAD(connection_queue, connection);
 
 struct connection *connection_new(struct http_server *server, int fd); /* not given to MHD yet */
 void connection_move(struct connection *connection, enum connection_place place);
+uint64_t connection_time_in_place_ms(const struct connection *connection);
 void connection_free(struct connection *connection); /* its socket is closed, or about to be */
 /* Acts on every deadline that has passed. MHD must run next. */
 void connections_expire(struct http_server *server, uint64_t now_ms);

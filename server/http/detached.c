@@ -121,7 +121,7 @@ void away_answer(struct exchange *exchange, unsigned status, const struct http_h
 {
     struct buffer bytes;
     buffer_init(&bytes);
-    if (exchange->server->quiesced) {
+    if (exchange->server->quiesced || !reserve_allows_keep_alive(exchange->server)) {
         exchange->answer_end = ANSWER_CLOSES;
     }
     answer_render(exchange, status, exchange->answer_end, headers, n_headers, body, &bytes);
@@ -206,11 +206,11 @@ void away_close(struct http_server *server)
         watch_end(connection->exchange);
         away_finish(connection->exchange, false);
     }
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_READING])) != NULL) { /* have never spoken */
-        connection_end(connection);
-    }
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_IDLE])) != NULL) {
-        connection_end(connection);
+    static const enum connection_place silent[] = {CONNECTION_READING, CONNECTION_IDLE, CONNECTION_EVICTED};
+    for (size_t i = 0; i < sizeof silent / sizeof silent[0]; i++) {
+        while ((connection = TAILQ_FIRST(&server->queues[silent[i]])) != NULL) {
+            connection_end(connection);
+        }
     }
     (void)close(server->ended_fd);
 }

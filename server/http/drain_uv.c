@@ -22,7 +22,8 @@ struct drain {
 
 struct drain *drain_open(struct http_server *server, int fd, size_t budget)
 {
-    if (server->n_drains >= LIMIT_HTTP_DRAINS) {
+    /* Each takes a descriptor beyond those of the connections, of which a low limit leaves few. */
+    if (server->n_drains >= LIMIT_HTTP_DRAINS || server->n_drains > server->options.connections / 8) {
         return NULL;
     }
     int doubled = fcntl(fd, F_DUPFD_CLOEXEC, 0);

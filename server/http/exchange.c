@@ -115,6 +115,7 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
 void exchange_free(struct exchange *exchange)
 {
     CHECK(!exchange->is_watched && exchange->call == EXCHANGE_CALL_NONE);
+    exchange->server->n_long -= exchange->is_long;
     buffer_close(&exchange->body);
     exchange_stream_free(exchange->stream);
     free(exchange->query);
@@ -178,13 +179,14 @@ void exchange_completed(void *cls, struct MHD_Connection *mhd, void **context, e
 
 static enum MHD_Result exchange_queue(struct exchange *exchange)
 {
-    if (exchange->server->quiesced) {
+    if (exchange->server->quiesced || !reserve_allows_keep_alive(exchange->server)) {
         CHECK(MHD_add_response_header(exchange->response, MHD_HTTP_HEADER_CONNECTION, "close") == MHD_YES);
     }
     if (exchange->stream != NULL) {
         stream_queued(exchange);
     } else {
         exchange_move(exchange, EXCHANGE_SENDING);
+        connection_move(exchange->connection, CONNECTION_SENDING);
     }
     return MHD_queue_response(exchange->mhd, exchange->status, exchange->response);
 }
@@ -233,8 +235,8 @@ static enum MHD_Result exchange_ask(struct exchange *exchange)
     if (!exchange_leaves_room(exchange)) { /* now that its trailers are here, too */
         return exchange_refuse_headers(exchange);
     }
-    if (server->closed != NULL) {
-        return MHD_NO; /* nobody would answer it any more */
+    if (server->closed != NULL || exchange->connection->place == CONNECTION_EVICTED) {
+        return MHD_NO; /* it couldn't be answered, so it isn't carried out */
     }
     exchange_count(exchange);
     exchange_move(exchange, EXCHANGE_ASKED);

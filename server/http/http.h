@@ -43,8 +43,9 @@ struct http_options {
     const struct log *log;
     const char *listen_host; /* an address or a name; "" or "0.0.0.0" or "::" mean what they say */
     uint16_t listen_port;
-    unsigned request_timeout_ms;      /* a request unfinished after this is closed without an answer */
-    size_t connections;               /* LIMIT_CONNECTIONS */
+    unsigned request_timeout_ms; /* a request unfinished after this is closed without an answer */
+    size_t connections;          /* LIMIT_CONNECTIONS */
+    size_t reserve; /* of these, kept for short requests (reserve.c); 0: none, and a full server evicts nobody */
     const struct http_tls_files *tls; /* HTTPS only, TLS 1.2 at least; NULL: plain HTTP only */
     /* How long a body may be for this method and path (LIMIT_BODY_BYTES when NULL). */
     size_t (*body_limit)(void *arg, struct slice method, struct slice path);
@@ -69,6 +70,12 @@ void http_quiesce(struct http_server *server);
 bool http_is_busy(const struct http_server *server);
 size_t http_pending(const struct http_server *server);     /* exchanges unanswered or being sent */
 size_t http_connections(const struct http_server *server); /* one whose client has gone counts until it is answered */
+struct http_load {
+    size_t long_requests; /* admitted by exchange_admit_long */
+    size_t long_requests_limit;
+    uint64_t evictions; /* connections closed to make room for new ones, since the start */
+};
+struct http_load http_load(const struct http_server *server);
 /* Not from inside `request`. Every exchange must have been answered before, and every stream ended. What clients
  * don't take at once is lost. Frees, then calls `closed` on the loop, the last streams' `closed` before it. */
 void http_close(struct http_server *server, void (*closed)(void *arg), void *arg);
@@ -89,6 +96,10 @@ bool exchange_is_gone(const struct exchange *exchange);
 /* Milliseconds since the request arrived, including its time in the kernel's buffer (asks the socket now); UINT64_MAX when
  * the connection is closed. */
 uint64_t exchange_age_ms(const struct exchange *exchange);
+
+/* To be called once before an exchange waits or streams; it then counts against the connections outside the reserve until it ends.
+ * False: these are all in use, and the exchange must be answered soon. */
+bool exchange_admit_long(struct exchange *exchange) MUST_CHECK;
 
 /* Says, inside `request`, that the answer may take long. So that thousands can wait and cost their memory only, http lets
  * libmicrohttpd forget the exchange after a moment: headers and query parameters are gone once `request` has returned, while

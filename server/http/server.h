@@ -42,6 +42,8 @@ struct http_server {
     size_t n_unanswered;                /* of these, the ones without an answer */
     size_t n_open;                      /* of these, streams that may be written to */
     size_t n_quiet;                     /* of these, the ones with nothing to send */
+    size_t n_long;                      /* exchanges admitted to wait or stream */
+    uint64_t n_evictions;
     TAILQ_HEAD(, exchange) calls;
     struct connection_queue queues[CONNECTION_QUEUES];
     TAILQ_HEAD(, drain) drains; /* that read, in the order of their deadlines */
@@ -63,6 +65,13 @@ void server_release_handle(
 
 struct MHD_Daemon *library_start(struct http_server *server); /* NULL and errno when that fails */
 void connection_give(struct connection *connection);          /* to MHD; freed when that fails */
+
+/* ---- reserve.c ---- */
+
+bool reserve_allows_keep_alive(const struct http_server *server);
+/* Shut down up to `most` stalled connections and return how many; their descriptors are free once MHD has run. */
+size_t reserve_evict(struct http_server *server, size_t most);
+size_t reserve_evict_from(struct http_server *server, enum connection_place place, uint64_t grace_ms, size_t most);
 
 /* ---- accept_uv.c ---- */
 

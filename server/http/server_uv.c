@@ -34,7 +34,7 @@ void server_wake(struct http_server *server)
 static uint64_t server_time_left_ms(const struct http_server *server)
 {
     uint64_t earliest = drain_next_deadline(server);
-    for (size_t i = 0; i < CONNECTION_QUEUES; i++) {
+    for (size_t i = 0; i < CONNECTION_DEADLINES; i++) {
         const struct connection *first = TAILQ_FIRST(&server->queues[i]);
         if (first != NULL && first->deadline_ms < earliest) {
             earliest = first->deadline_ms;
@@ -153,7 +153,7 @@ static void server_open_handles(struct http_server *server, int epoll_fd)
 
 enum error http_open(const struct http_options *options, struct http_server **server, struct error_text *text)
 {
-    CHECK(options->request_timeout_ms > 0 && options->connections > 0);
+    CHECK(options->request_timeout_ms > 0 && options->connections > options->reserve);
     struct http_server *opened = calloc(1, sizeof *opened);
     CHECK(opened != NULL);
     opened->options = *options;

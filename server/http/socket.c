@@ -165,6 +165,17 @@ uint64_t socket_idle_ms(int fd)
     return socket_info(fd).tcpi_last_data_recv;
 }
 
+uint64_t socket_ms_since_send(int fd)
+{
+    return socket_info(fd).tcpi_last_data_sent;
+}
+
+size_t socket_accept_queue_length(int fd)
+{
+    size_t length = socket_info(fd).tcpi_unacked; /* its meaning on a listening socket */
+    return length > 0 ? length : socket_is_readable(fd);
+}
+
 uint64_t socket_read_bytes(int fd)
 {
     int unread = 0;

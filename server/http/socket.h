@@ -26,6 +26,9 @@ uint64_t socket_received_bytes(int fd);
 uint64_t socket_read_bytes(int fd);
 /* Milliseconds since data last arrived, by the kernel; 0 when it is unknown. */
 uint64_t socket_idle_ms(int fd);
+/* Since it last sent data, or since it was established, which is before it was accepted. */
+uint64_t socket_ms_since_send(int fd);
+size_t socket_accept_queue_length(int fd); /* of a listening one */
 /* Of a listening one: who says nothing yet is accepted only after so long (TCP_DEFER_ACCEPT). */
 void socket_defer_silent(int fd, int seconds);
 /* Small answers aren't held back until earlier ones are acknowledged (TCP_NODELAY). */

@@ -1,5 +1,5 @@
 add_library(test_http_harness STATIC harness.c)
 target_link_libraries(test_http_harness PUBLIC baton_http PkgConfig::CMOCKA)
-foreach(concern away body exchange garbage headers held idle server stream timeout watch)
+foreach(concern away body exchange garbage headers held idle reserve server stream timeout watch)
     baton_test(test_http_${concern} SOURCES test_${concern}.c LINK test_http_harness LABELS http)
 endforeach()
