@@ -7,7 +7,10 @@
  * An ordinary snapshot keeps the chain: the log then begins with the first record of the oldest segment that still holds
  * one of the entries to keep. An install begins a new chain in the segment after the current one, which is in place before
  * the rename: so after a crash there is either the old log with the old snapshot, or the new snapshot with an empty log.
- * It starts when all appends before it are acknowledged; appends after it wait. */
+ * It starts when all appends before it are acknowledged; appends after it wait.
+ *
+ * When the disk has no room for that segment, the install keeps the chain too. The old log then stays on disk, but it ends
+ * before the snapshot or has another term at its index, so a start drops it (replay.c), and the next record voids it. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,9 +75,9 @@ static void publish_take(struct storage *storage)
     if (publishing->install) {
         storage_log_install(storage, &publishing->begin);
     } else {
-        storage_spans_drop(&storage->spans, writer->info.index);
-        publish_drop(storage, &publishing->begin);
+        storage_spans_drop(&storage->spans, writer->info.index, publishing->trailing);
     }
+    publish_drop(storage, &publishing->begin);
     storage->disk->close(writer->file);
     storage_snapshot_writer_free(writer);
 }
@@ -131,6 +134,16 @@ static struct storage_begin publish_begin(const struct storage *storage, uint64_
         .segment = segments[i].number, .sequence = segments[i].first_sequence, .chain = segments[i].first_chain};
 }
 
+/* The log that stays must include the snapshot's index if it reaches that far: only the term there shows that it is stale.
+ * Of a log that is void already, the segments no longer tell which indexes they hold. */
+static void install_in_place(struct storage *storage)
+{
+    struct storage_publishing *publishing = &storage->publishing;
+    publishing->in_place = true;
+    publishing->begin = storage->restart ? storage->begin : publish_begin(storage, publishing->writer->info.index - 1);
+    publish_start(storage);
+}
+
 void storage_publish_install_try(struct storage *storage)
 {
     struct storage_publishing *publishing = &storage->publishing;
@@ -138,8 +151,11 @@ void storage_publish_install_try(struct storage *storage)
         return;
     }
     if (storage->current + 1 == storage->n_segments) {
-        storage->blocked = true;
-        storage_segment_prepare(storage);
+        if (!storage->prepare.running && storage->prepare.no_space) {
+            install_in_place(storage);
+        } else {
+            storage_segment_prepare(storage);
+        }
         return;
     }
     uint64_t segment = storage->segments[storage->current + 1].number;
@@ -164,7 +180,8 @@ void storage_snapshot_publish(struct storage *storage, struct storage_publish *p
         return;
     }
     publish->impl = storage;
-    *publishing = (struct storage_publishing){.request = publish, .writer = writer, .install = trailing == 0};
+    *publishing = (struct storage_publishing){
+        .request = publish, .writer = writer, .install = trailing == 0, .trailing = trailing};
     if (publishing->install) {
         storage->next_index = info->index + 1;
         storage_log_pump(storage);

@@ -267,10 +267,7 @@ static void log_forget(struct storage *storage, const char *why)
     storage_note(storage, "the log %s the snapshot of %" PRIu64 ": the log is dropped, the snapshot covers it", why,
                  index);
     storage->n_loaded = 0;
-    storage->restart = true;
-    for (size_t i = 0; i < storage->n_segments; i++) {
-        storage->segments[i].last_index = 0;
-    }
+    storage_log_void(storage);
 }
 
 static enum error replay_fit(struct replay *r)
@@ -293,9 +290,9 @@ static enum error replay_fit(struct replay *r)
     if (storage->n_loaded == 0) {
         storage->loaded_first = snapshot->index + 1;
         next = snapshot->index + 1;
-        storage_spans_drop(&storage->spans, UINT64_MAX);
+        storage_spans_drop(&storage->spans, UINT64_MAX, 0);
     }
-    storage_spans_drop(&storage->spans, snapshot->index);
+    storage_spans_drop(&storage->spans, snapshot->index, UINT64_MAX);
     storage->written_index = next;
     storage->next_index = next;
     return ERROR_NONE;

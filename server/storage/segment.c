@@ -191,8 +191,8 @@ static void prepare_run(struct work *work)
     CHECK(error == prepare->failure.error); /* prepare_done goes by the latter */
 }
 
-/* The log stands still, and a snapshot may free a segment for it. (What an install frees, it frees at its end, and it
- * needs a segment first.) */
+/* The log stands still, and a snapshot may free a segment for it. (An install waits for the appends before it, so it
+ * frees nothing for them.) */
 static bool recycling_may_come(const struct storage *storage)
 {
     const struct storage_publishing *publishing = &storage->publishing;
@@ -225,6 +225,7 @@ static void prepare_no_space(struct storage *storage)
         storage->starved_ns = loop_mono_ns(storage->loop);
     }
     loop_timer_start(storage->loop, storage->space, SPACE_RETRY_MS);
+    storage_publish_install_try(storage);
 }
 
 static void prepare_done(struct work *work)
@@ -278,15 +279,28 @@ void storage_segment_prepare(struct storage *storage)
 
 /* ---- dropping ---- */
 
+static void segment_sweep(struct storage *storage, uint64_t number)
+{
+    char path[STORAGE_PATH_BYTES];
+    storage_path_segment(path, number);
+    storage_sweep_add(storage, path);
+}
+
 static void spare_add(struct storage *storage, uint64_t number)
 {
     if (storage->n_spares < LIMIT_SPARE_SEGMENTS) {
         storage->spares[storage->n_spares++] = number;
-        return;
+    } else {
+        segment_sweep(storage, number);
     }
-    char path[STORAGE_PATH_BYTES];
-    storage_path_segment(path, number);
-    storage_sweep_add(storage, path);
+}
+
+void storage_release_spares(struct storage *storage)
+{
+    while (storage->n_spares > 0) {
+        segment_sweep(storage, storage->spares[--storage->n_spares]);
+    }
+    storage_sweep_start(storage);
 }
 
 void storage_segment_drop(struct storage *storage, size_t n)

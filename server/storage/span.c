@@ -1,5 +1,5 @@
 /* How much log lies behind the newest snapshot, in bytes of segments and of entries: what decides when the next one is
- * due. One span for each record, popped at either end. */
+ * due, and how much of the log it keeps. One span for each record, popped at either end. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,21 +10,22 @@ static void spans_reserve(struct storage_spans *spans)
     if (spans->end < spans->capacity) {
         return;
     }
-    size_t n = spans->end - spans->begin;
+    size_t n = spans->end - spans->oldest;
     if (n <= spans->capacity / 2 && spans->capacity > 0) {
-        memmove(spans->spans, spans->spans + spans->begin, n * sizeof *spans->spans);
+        memmove(spans->spans, spans->spans + spans->oldest, n * sizeof *spans->spans);
     } else {
         size_t capacity = spans->capacity == 0 ? 64 : spans->capacity * 2;
         struct storage_span *grown = malloc(capacity * sizeof *grown);
         CHECK(grown != NULL);
         if (n > 0) {
-            memcpy(grown, spans->spans + spans->begin, n * sizeof *grown);
+            memcpy(grown, spans->spans + spans->oldest, n * sizeof *grown);
         }
         free(spans->spans);
         spans->spans = grown;
         spans->capacity = capacity;
     }
-    spans->begin = 0;
+    spans->begin -= spans->oldest;
+    spans->oldest = 0;
     spans->end = n;
 }
 
@@ -52,13 +53,35 @@ void storage_spans_truncate(struct storage_spans *spans, uint64_t first_index)
     }
 }
 
-void storage_spans_drop(struct storage_spans *spans, uint64_t last_index)
+void storage_spans_drop(struct storage_spans *spans, uint64_t last_index, uint64_t trailing)
 {
     while (spans->begin < spans->end && spans->spans[spans->begin].last_index <= last_index) {
         const struct storage_span *span = &spans->spans[spans->begin++];
         spans->record_bytes -= span->record_bytes;
         spans->entry_bytes -= span->entry_bytes;
     }
+    while (spans->oldest < spans->begin && last_index - spans->spans[spans->oldest].last_index >= trailing) {
+        spans->oldest++;
+    }
+}
+
+unsigned storage_snapshot_trailing(const struct storage *storage, uint64_t index, struct storage_trailing most)
+{
+    const struct storage_spans *spans = &storage->spans;
+    uint64_t bytes = 0;
+    uint64_t entries = 0;
+    for (size_t i = spans->end; i > spans->oldest && entries < most.entries; i--) {
+        const struct storage_span *span = &spans->spans[i - 1];
+        if (span->first_index > index) {
+            continue;
+        }
+        bytes += span->record_bytes;
+        if (bytes > most.bytes) {
+            return entries == 0 ? 1 : (unsigned)entries;
+        }
+        entries = index - span->first_index + 1;
+    }
+    return most.entries;
 }
 
 void storage_spans_close(struct storage_spans *spans)

@@ -184,7 +184,8 @@ void storage_snapshot_discard(struct storage_snapshot_writer *writer); /* closes
 
 /* Renames, syncs the directory, raises the slot, drops segments and the older snapshot. Takes the writer (finished). With
  * `trailing` > 0 the log keeps at least that many entries behind info->index; with 0 this is an install: the log is empty
- * afterwards, and its next index is info->index + 1 at once (appends may follow before `done`). Failures are `fatal`. */
+ * afterwards, and its next index is info->index + 1 at once (appends may follow before `done`). An install needs no free
+ * space; the log must not hold the snapshot's last entry (index and term). Failures are `fatal`. */
 struct storage_publish {
     void (*done)(struct storage_publish *publish, enum error error); /* NONE or CANCELED */
     void *data;
@@ -195,6 +196,18 @@ struct storage_publish {
 void storage_snapshot_publish(struct storage *storage, struct storage_publish *publish,
                               struct storage_snapshot_writer *writer, const struct storage_snapshot_info *info,
                               unsigned trailing);
+
+struct storage_trailing {
+    unsigned entries;
+    uint64_t bytes; /* of their records in the log, which is more than they take in memory */
+};
+/* The `trailing` for a snapshot at `index` that stays within both bounds; at least 1. */
+unsigned storage_snapshot_trailing(const struct storage *storage, uint64_t index, struct storage_trailing most);
+
+/* Whether a snapshot with this size and number of chunks fits on the disk, as of the last look. */
+bool storage_snapshot_fits(const struct storage *storage, const struct storage_snapshot_info *info);
+/* Deletes the segment files that are kept for recycling, in the background. */
+void storage_release_spares(struct storage *storage);
 
 /* The newest published snapshot; index 0 when there is none. */
 void storage_snapshot_newest(const struct storage *storage, struct storage_snapshot_info *info);

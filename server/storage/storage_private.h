@@ -258,9 +258,9 @@ struct storage_span {
 
 struct storage_spans {
     struct storage_span *spans;
-    size_t begin, end, capacity;
-    uint64_t record_bytes, entry_bytes; /* sums */
-    uint64_t carried;                   /* record bytes of what was truncated; they count with the next span */
+    size_t oldest, begin, end, capacity; /* oldest to begin: the trailing log, which the newest snapshot covers */
+    uint64_t record_bytes, entry_bytes;  /* sums from begin to end */
+    uint64_t carried;                    /* record bytes of what was truncated; they count with the next span */
 };
 
 struct storage_snapshot_writer {
@@ -299,7 +299,8 @@ struct storage_publishing {
     struct storage_publish *request; /* NULL: none */
     struct storage_snapshot_writer *writer;
     bool install;
-    bool running; /* on the pool */
+    bool in_place; /* an install that continues in the current segment */
+    bool running;  /* on the pool */
     unsigned trailing;
     struct storage_begin begin;
     struct storage_failure failure;
@@ -421,14 +422,17 @@ void storage_log_pump(struct storage *storage);
 void storage_log_cancel(struct storage *storage); /* everything queued */
 bool storage_log_in_flight(const struct storage *storage);
 void storage_log_write_closed(struct storage *storage);
-/* The log is empty and begins anew at `begin`; what was held goes on. */
+/* The log is empty, and its files begin at `begin`; what was held goes on. */
 void storage_log_install(struct storage *storage, const struct storage_begin *begin);
+/* A snapshot covers whatever the segments hold: the next record with entries says so. */
+void storage_log_void(struct storage *storage);
 void storage_log_quiet(struct storage *storage); /* starts the marker's timer when there is something to witness */
 
 /* ---- figures ---- span.c */
 void storage_spans_add(struct storage_spans *spans, const struct storage_span *span);
 void storage_spans_truncate(struct storage_spans *spans, uint64_t first_index); /* from there on */
-void storage_spans_drop(struct storage_spans *spans, uint64_t last_index);      /* up to there */
+/* A snapshot covers the log up to `last_index`, and `trailing` entries of that stay. */
+void storage_spans_drop(struct storage_spans *spans, uint64_t last_index, uint64_t trailing);
 void storage_spans_close(struct storage_spans *spans);
 
 /* ---- start ---- replay.c, load.c */

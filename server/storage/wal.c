@@ -415,22 +415,38 @@ void storage_log_write_closed(struct storage *storage)
     }
 }
 
-void storage_log_install(struct storage *storage, const struct storage_begin *begin)
+void storage_log_void(struct storage *storage)
 {
-    CHECK(!storage_log_in_flight(storage) && !entries_queued(storage));
+    storage->restart = true;
+    for (size_t i = 0; i < storage->n_segments; i++) {
+        storage->segments[i].last_index = 0;
+    }
+}
+
+static void log_begin_chain(struct storage *storage, const struct storage_begin *begin)
+{
     segment_rest(storage, &storage->segments[storage->current]);
     storage->current++;
     CHECK(storage->segments[storage->current].number == begin->segment && storage->sequence == begin->sequence);
     struct storage_segment *segment = &storage->segments[storage->current];
     segment->first_sequence = begin->sequence;
     segment->first_chain = begin->chain;
-    storage_segment_drop(storage, storage->current);
     storage->offset = LIMIT_BLOCK_BYTES;
     storage->chain = begin->chain;
-    storage->written_index = storage->publishing.writer->info.index + 1;
     storage->last_kind = STORAGE_RECORD_CLOSED; /* nothing to witness yet */
     storage->restart = false;
-    storage_spans_drop(&storage->spans, UINT64_MAX);
+}
+
+void storage_log_install(struct storage *storage, const struct storage_begin *begin)
+{
+    CHECK(!storage_log_in_flight(storage) && !entries_queued(storage));
+    if (storage->publishing.in_place) {
+        storage_log_void(storage);
+    } else {
+        log_begin_chain(storage, begin);
+    }
+    storage->written_index = storage->publishing.writer->info.index + 1;
+    storage_spans_drop(&storage->spans, UINT64_MAX, 0);
     storage->spans.carried = 0;
     storage->queue = storage->held;
     storage->held = (struct storage_queue){0};

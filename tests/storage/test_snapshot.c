@@ -578,6 +578,93 @@ static void the_log_waits_for_a_snapshot_before_it_takes_its_reserve(void **stat
     reopen(member, true);
 }
 
+static unsigned trailing_within(struct member *member, uint64_t index, unsigned entries, unsigned blocks)
+{
+    const struct storage_trailing most = {.entries = entries, .bytes = (uint64_t)blocks * LIMIT_BLOCK_BYTES};
+    return storage_snapshot_trailing(member->storage, index, most);
+}
+
+static void the_trailing_log_is_bounded_in_entries_and_bytes(void **state)
+{
+    struct member *member = *state;
+    for (unsigned i = 0; i < 40; i++) {
+        fill(member, 1, 9000); /* a record of three blocks */
+    }
+    uint64_t last = member_next(member) - 1;
+    assert_int_equal(trailing_within(member, last, 100, 30), 10);
+    assert_int_equal(trailing_within(member, last, 100, 29), 9);
+    assert_int_equal(trailing_within(member, last - 5, 100, 30), 10);
+    assert_int_equal(trailing_within(member, last, 7, 30), 7);
+    assert_int_equal(trailing_within(member, last, 100, 0), 1);
+    assert_true(member_snapshot(member, last - 2, 20));
+    world_run(member->world);
+    assert_int_equal(trailing_within(member, last, 100, 30), 10); /* what the snapshot before kept counts */
+    reopen(member, false);
+    assert_int_equal(trailing_within(member, last, 100, 30), 10);
+}
+
+/* Leaves the log in a segment that has room for more, without a next one and without space for one. */
+static void use_up_the_segments(struct member *member)
+{
+    fill(member, 30, 9000);
+    member->world->free_bytes = 0;
+    while (member->storage->current + 1 < member->storage->n_segments) {
+        fill(member, 1, 9000);
+    }
+}
+
+static void an_install_on_a_full_disk_needs_no_segment(void **state)
+{
+    struct member *member = *state;
+    use_up_the_segments(member);
+    assert_true(member_snapshot(member, 200, 0));
+    member_append(member, 201, 2, 100);
+    world_run(member->world);
+    assert_int_equal(member->fatals, 0);
+    assert_int_equal(member->n_acked, member->n_requests);
+    assert_int_equal(member->storage->current, 0);
+    fill(member, 20, 9000); /* in the segments that it freed */
+    assert_int_equal(member->n_acked, member->n_requests);
+    reopen(member, false);
+}
+
+/* The old log goes on beyond the snapshots' indexes, with entries that were never committed. */
+static void a_stale_log_never_returns_after_an_install_on_a_full_disk(void **state)
+{
+    struct member *member = *state;
+    use_up_the_segments(member);
+    uint64_t end = member_next(member) - 1;
+    for (uint64_t index = member->storage->segments[0].last_index; index <= end + 1; index++) {
+        member->next_content += 1000; /* another term */
+        assert_true(member_snapshot(member, index, 0));
+        world_run(member->world);
+        assert_int_equal(member->fatals, 0);
+        assert_false(member->publishing);
+        if (index % 2 == 0) {
+            member_crash(member, WORLD_LOSE);
+            member_start(member);
+            assert_int_equal(storage_next_index(member->storage), index + 1);
+            member_check(member);
+        }
+    }
+    fill(member, 2, 100);
+    reopen(member, false);
+}
+
+static void spares_are_released_on_request(void **state)
+{
+    struct member *member = *state;
+    fill(member, 30, 9000);
+    assert_true(member_snapshot(member, member_next(member) - 1, 1));
+    world_run(member->world);
+    assert_true(member->storage->n_spares > 0);
+    storage_release_spares(member->storage);
+    world_run(member->world);
+    assert_int_equal(files_in(member, "log/", ".segment"), member->storage->n_segments);
+    fill(member, 30, 9000);
+    reopen(member, false);
+}
+
 static void the_figures_tell_what_a_snapshot_would_free(void **state)
 {
     struct member *member = *state;
@@ -676,6 +763,10 @@ int main(void)
         TEST(the_checksum_is_that_of_the_chunks_checksums),
         TEST(segments_below_are_dropped_and_recycled_oldest_first),
         TEST(at_least_the_trailing_entries_stay),
+        TEST(the_trailing_log_is_bounded_in_entries_and_bytes),
+        TEST(an_install_on_a_full_disk_needs_no_segment),
+        TEST(a_stale_log_never_returns_after_an_install_on_a_full_disk),
+        TEST(spares_are_released_on_request),
         TEST(spares_are_bounded),
         TEST(a_reader_keeps_its_file_when_a_newer_one_is_published),
         TEST(an_older_snapshot_that_cannot_be_removed_is_fatal),
