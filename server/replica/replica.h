@@ -119,6 +119,8 @@ struct operation {
     const struct permit *permit;
     /* Called once, never from inside replica_submit. `outcome` (OPERATION_APPLIED only) is valid until it returns. */
     void (*done)(struct operation *operation, enum operation_status status, const struct outcome *outcome);
+    /* Optional. Polled while the operation is queued for lack of a leader; true ends it with OPERATION_CANCELLED. */
+    bool (*is_abandoned)(const struct operation *operation);
     void *data;
     /* private */
     struct operation *next, *previous;

@@ -213,6 +213,12 @@ static void request_refuse_stale(struct request *request)
                    "request again, and keep the connection open until the response arrives.");
 }
 
+static bool operation_is_abandoned(const struct operation *operation)
+{
+    const struct request *request = operation->data;
+    return stale_write_is_abandoned(request->exchange);
+}
+
 void request_propose(struct request *request)
 {
     if (request_is_stale(request)) {
@@ -234,6 +240,9 @@ void request_propose(struct request *request)
                                             .permit = request_permit(request),
                                             .done = operation_done,
                                             .data = request};
+    if (stale_write_can_undo(&request->parsed.command)) {
+        request->operation.is_abandoned = operation_is_abandoned;
+    }
     replica_submit(request->service->replica, &request->operation);
     if (wait_ms > 0) {
         exchange_watch(request->exchange, waiting_client_gone, request);

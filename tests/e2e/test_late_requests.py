@@ -6,7 +6,7 @@ import signal
 import socket
 import time
 
-from harness import Answer, Cluster, check, equal, wait_for
+from harness import Answer, Cluster, check, equal, wait_for, wait_proposed
 from test_fleetlock import HEADER, LOCK, UNLOCK, ask
 
 HOUR_MS = 3600000
@@ -109,3 +109,19 @@ def test_abandoned_writes_do_not_undo_their_successors():
         held = [lock["schedule_id"] for lock in done(leader, "GET", "/locks")["locks"]]
         equal(held, ["held", "patient", "reboot.rebooting"], "locks")
         wait_for(lambda: follower.log.count(DROPPED) == len(late), "each is logged")
+
+
+def test_a_node_without_a_leader_drops_an_abandoned_write():
+    with Cluster() as cluster:
+        cluster.start().stop()
+        alone = cluster.nodes[0].start(["--election-timeout", "30000", "--commit-timeout", "60000"])
+        wait_for(alone.health, "the node responds", nodes=[alone])
+        wait_for(lambda: alone.health()["role"] == "follower", "the node has loaded its log", nodes=[alone])
+        connection = send(alone, "PUT", "/schedules/policy", {"slots": 5})
+        wait_proposed(alone)
+        connection.shutdown(socket.SHUT_WR)
+        equal(response(connection).code, "not_ready", "it is dropped long before it would time out")
+        for node in cluster.nodes[1:]:
+            node.start()
+        cluster.wait_ready()
+        equal(alone.request("GET", "/schedules/policy").code, "not_found", "it never reached the leader")

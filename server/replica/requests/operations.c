@@ -171,6 +171,19 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
     }
 }
 
+/* The client may have retried at another node and moved on: the next leader must not get the old copy. */
+static void cancel_abandoned(struct replica *replica)
+{
+    struct operations *operations = replica->operations;
+    for (struct operation *operation = operations->queued.first, *next; operation != NULL; operation = next) {
+        next = operation->next;
+        if (operation->is_abandoned != NULL && operation->is_abandoned(operation)) {
+            operation_list_remove(&operations->queued, operation);
+            operation_refuse(replica, operation, OPERATION_CANCELLED);
+        }
+    }
+}
+
 void operations_tick(struct replica *replica)
 {
     struct operations *operations = replica->operations;
@@ -178,6 +191,9 @@ void operations_tick(struct replica *replica)
     struct member *leader = replica_leader(replica);
     bool served = (leader != NULL && member_reachable(leader)) || replica_leads(replica);
     operations->leaderless_ns = served ? 0 : operations->leaderless_ns != 0 ? operations->leaderless_ns : now_ns;
+    if (!served) {
+        cancel_abandoned(replica);
+    }
     expire_queued(replica, now_ns);
     batches_tick(replica, now_ns);
     wait_ops_tick(replica);
