@@ -1,13 +1,15 @@
 cmake_minimum_required(VERSION 3.25)
-project(baton VERSION 0.3.0 LANGUAGES C CXX)
+project(baton VERSION 0.3.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_EXTENSIONS ON) # POSIX and GNU calls of glibc
 set(CMAKE_C_STANDARD_REQUIRED ON)
-set(CMAKE_CXX_STANDARD 17) # client/baton.hpp
-set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+
+if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
+    set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)
+endif()
 
 # One build is installed below /usr by packages and below /usr/local by hand, and on Debian this folder is known in both.
 if(EXISTS /etc/debian_version AND CMAKE_LIBRARY_ARCHITECTURE)
@@ -15,21 +17,34 @@ if(EXISTS /etc/debian_version AND CMAKE_LIBRARY_ARCHITECTURE)
 endif()
 include(GNUInstallDirs)
 
-option(BATON_TESTS "Build the tests" ON)
+# The presets turn both on.
+option(BATON_TESTS "Build the tests, which need cmocka and a C++ compiler" OFF)
+option(BATON_WERROR "Treat compiler warnings as errors" ON)
 set(BATON_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them (address,undefined or thread; with fuzzer-no-link for tests/fuzz)")
 
+if(BATON_TESTS)
+    enable_language(CXX) # client/baton.hpp
+    set(CMAKE_CXX_STANDARD 17)
+    set(CMAKE_CXX_STANDARD_REQUIRED ON)
+endif()
+
+# The minimums are the release series of Debian 12, the oldest that the tests run against, unless a comment names another reason.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft)
-pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
-pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd)
-pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
-pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c)
-pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
-pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
-pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
-pkg_check_modules(CYAML REQUIRED IMPORTED_TARGET libcyaml)
+pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv>=1.44)
+pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75)
+pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
+pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c>=1.4)
+pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash>=0.8) # XXH3's output is stable from 0.8.0 on
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls>=3.7)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.87) # CURLOPT_QUICK_EXIT
+pkg_check_modules(CYAML REQUIRED IMPORTED_TARGET libcyaml>=1.3)
 find_library(AIO_LIBRARY aio REQUIRED)
 find_program(PROTOC_C protoc-c REQUIRED)
+execute_process(COMMAND /usr/bin/python3 -B -c "import yaml" RESULT_VARIABLE PYTHON_FAILED OUTPUT_QUIET ERROR_QUIET)
+if(PYTHON_FAILED)
+    message(FATAL_ERROR "/usr/bin/python3 with PyYAML is required to generate the page at /docs: run deploy/deps.sh")
+endif()
 
 # The guards in server/replica read public fields of struct raft, and work around defects of exactly this version.
 file(STRINGS "${RAFT_INCLUDEDIR}/raft.h" RAFT_VERSION_LINES REGEX "#define RAFT_VERSION_(MAJOR|MINOR|RELEASE) ")
@@ -38,14 +53,28 @@ if(NOT RAFT_HEADER_VERSION STREQUAL "0.22.1")
     message(FATAL_ERROR "libraft 0.22.1 is required, found ${RAFT_HEADER_VERSION}: run deploy/deps.sh")
 endif()
 
-add_compile_options(-Wall -Wextra -Werror -Wshadow -Wpointer-arith -Wwrite-strings -Wvla -fno-common -fstack-protector-strong
-                    $<$<COMPILE_LANGUAGE:C>:-Wstrict-prototypes$<SEMICOLON>-Wmissing-prototypes>)
+add_compile_options(-Wall -Wextra $<$<BOOL:${BATON_WERROR}>:-Werror> -Wshadow -Wpointer-arith -Wwrite-strings -Wvla -fno-common
+                    -fstack-protector-strong $<$<COMPILE_LANGUAGE:C>:-Wstrict-prototypes$<SEMICOLON>-Wmissing-prototypes>)
 add_compile_definitions(_GNU_SOURCE BATON_VERSION="${PROJECT_VERSION}")
-if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+if(CMAKE_BUILD_TYPE MATCHES "Rel")
+    if(NOT "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES "_FORTIFY_SOURCE") # the builder's choice wins
+        add_compile_options(-D_FORTIFY_SOURCE=2)
+    endif()
     # Position-independent code may else not inline a function that others can call; and all symbols are bound at the start anyway.
-    add_compile_options(-D_FORTIFY_SOURCE=2 -fno-semantic-interposition -fno-plt)
+    add_compile_options(-fno-semantic-interposition -fno-plt)
     add_link_options(-Wl,-z,relro,-z,now)
 endif()
+
+# On 32-bit targets off_t has 64 bits, and so has time_t, except in the files that baton_room() picks out.
+if(CMAKE_SIZEOF_VOID_P EQUAL 4)
+    add_compile_definitions(_FILE_OFFSET_BITS=64)
+    include(CheckTypeSize)
+    check_type_size(time_t SYSTEM_TIME_T_BYTES)
+    if(SYSTEM_TIME_T_BYTES EQUAL 4)
+        add_compile_definitions(_TIME_BITS=64)
+    endif()
+endif()
+
 if(BATON_SANITIZE)
     add_compile_options(-fsanitize=${BATON_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
     add_link_options(-fsanitize=${BATON_SANITIZE})
@@ -66,6 +95,18 @@ if(BATON_PLANT)
                     COMMAND_ERROR_IS_FATAL ANY)
 endif()
 
+# GnuTLS and libaio are built with the system's time_t, so a file that exchanges one with them must use that too.
+function(keep_system_time_t)
+    foreach(source IN LISTS ARGN)
+        if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${source})
+            file(STRINGS ${source} calls REGEX "(gnutls_[a-z0-9_]*_time|io_p?getevents)\\(")
+            if(calls)
+                set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS -U_TIME_BITS)
+            endif()
+        endif()
+    endforeach()
+endfunction()
+
 # baton_room(NAME SOURCES … LINK …): one room of the server as a static library.
 function(baton_room name)
     cmake_parse_arguments(ROOM "" "" "SOURCES;LINK" ${ARGN})
@@ -77,21 +118,13 @@ function(baton_room name)
     add_library(baton_${name} STATIC ${ROOM_SOURCES})
     target_include_directories(baton_${name} PUBLIC ${PROJECT_SOURCE_DIR}/server)
     target_link_libraries(baton_${name} PUBLIC ${ROOM_LINK})
-endfunction()
-
-# baton_test(NAME SOURCES … LINK … [LABELS …]): one test program, run by ctest.
-function(baton_test name)
-    cmake_parse_arguments(TEST "" "" "SOURCES;LINK;LABELS" ${ARGN})
-    add_executable(${name} ${TEST_SOURCES})
-    target_link_libraries(${name} PRIVATE ${TEST_LINK})
-    add_test(NAME ${name} COMMAND ${name})
-    set_tests_properties(${name} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT 600)
+    if(SYSTEM_TIME_T_BYTES EQUAL 4)
+        keep_system_time_t(${ROOM_SOURCES})
+    endif()
 endfunction()
 
 foreach(room base core codec storage peer replica http api web sys auth config events metrics service tools batond)
-    if(EXISTS ${PROJECT_SOURCE_DIR}/server/${room}/CMakeLists.txt)
-        add_subdirectory(server/${room})
-    endif()
+    add_subdirectory(server/${room})
 endforeach()
 
 add_subdirectory(client)
@@ -101,15 +134,5 @@ endif()
 
 if(BATON_TESTS)
     enable_testing()
-    pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
-    foreach(part base core codec storage peer replica http api web node)
-        if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${part}/CMakeLists.txt)
-            add_subdirectory(tests/${part})
-        endif()
-    endforeach()
-    foreach(part contract sim planted rules faults openapi client fuzz bench)
-        if(EXISTS ${PROJECT_SOURCE_DIR}/tests/${part}/CMakeLists.txt)
-            add_subdirectory(tests/${part})
-        endif()
-    endforeach()
+    add_subdirectory(tests)
 endif()

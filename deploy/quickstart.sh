@@ -108,7 +108,8 @@ say "1. Packages (deploy/deps.sh)"
 "$root/deploy/deps.sh"
 say "2. Build (build/release)"
 mkdir -p "$root/build"
-(cd "$root" && cmake --preset release && cmake --build --preset release --target batond baton) \
+# The target has all that `cmake --install` installs, and no tests.
+(cd "$root" && cmake --preset release && cmake --build --preset release --target packages) \
     >"$root/build/quickstart-build.log" 2>&1 || {
     tail -n 30 "$root/build/quickstart-build.log" >&2
     fail "the build failed: build/quickstart-build.log"

@@ -60,7 +60,7 @@ function(manual name section component)
 endfunction()
 
 find_program(SCDOC scdoc)
-if(SCDOC AND CMAKE_BUILD_TYPE MATCHES "^Rel")
+if(SCDOC AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CMAKE_CROSSCOMPILING) # the programs must run here
     manual(batond 8 batond batond)
     manual(baton 1 baton baton)
     manual(libbaton 3 libbaton)

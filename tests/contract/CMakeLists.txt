@@ -10,17 +10,11 @@ target_link_libraries(contract_driver PUBLIC contract_model baton_core)
 add_executable(contract main.c)
 target_link_libraries(contract PRIVATE contract_driver)
 
-# A million steps in all; a build that watches every access takes four times as long for each.
-if(BATON_SANITIZE)
-    set(fixed_seeds 8)
-    set(fresh_seeds 2)
-else()
-    set(fixed_seeds 40)
-    set(fresh_seeds 10)
+# A million steps in all, or a fifth of that with sanitizers. tests/full.sh runs fresh seeds.
+baton_add_test(contract_short COMMAND contract --seed 1 --seeds 10 --steps 20000)
+if(NOT BATON_SANITIZE)
+    baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 40 --steps 20000)
 endif()
-add_test(NAME contract_fixed COMMAND contract --seed 1 --seeds ${fixed_seeds} --steps 20000)
-add_test(NAME contract_fresh COMMAND contract --fresh --seeds ${fresh_seeds} --steps 20000)
-set_tests_properties(contract_fixed contract_fresh PROPERTIES LABELS contract TIMEOUT 600)
 
 baton_test(test_contract_shrink SOURCES test_contract_shrink.c LINK contract_driver PkgConfig::CMOCKA LABELS contract)
 target_link_options(test_contract_shrink PRIVATE -Wl,--wrap=lock_table_apply)

@@ -346,5 +346,8 @@ int main(void)
         cmocka_unit_test(the_last_token_is_granted_and_none_after_it),
         cmocka_unit_test(a_million_schedules_are_remembered_and_some_more_with_a_policy),
     };
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+    cmocka_set_skip_filter("a_million_*"); /* minutes with a sanitizer, for code that other tests run too */
+#endif
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

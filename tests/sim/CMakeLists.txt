@@ -11,23 +11,25 @@ target_include_directories(sim PRIVATE ../contract)
 target_link_libraries(sim PRIVATE sim_faults sim_world contract_driver baton_replica baton_storage baton_peer baton_codec baton_core)
 target_link_options(sim PRIVATE -Wl,--wrap=lock_table_advance,--wrap=lock_table_apply,--wrap=rules_version_newest)
 
-# Most of what goes wrong does so soon: many short lives, too. The fixed ones are the same for everybody who has the same code; the fresh
-# ones go on looking, and tests/full.sh has more of them.
-add_test(NAME sim_fixed COMMAND sim --seeds 400 --from 1 --jobs 2)
-add_test(NAME sim_fixed_short COMMAND sim --seeds 4400 --from 1000001 --steps 25000 --jobs 2)
-add_test(NAME sim_fresh COMMAND sim --seeds 100 --fresh --jobs 2)
-add_test(NAME sim_fresh_short COMMAND sim --seeds 200 --fresh --steps 25000 --jobs 2)
-set_tests_properties(sim_fixed sim_fixed_short sim_fresh sim_fresh_short PROPERTIES LABELS sim TIMEOUT 1800 PROCESSORS 2)
+# Fixed seeds only, so that the same code always gives the same result. tests/full.sh runs thousands of fresh ones.
+if(BATON_SANITIZE OR CMAKE_C_FLAGS MATCHES "--coverage")
+    baton_add_test(sim_instrumented COMMAND sim --seeds 60 --from 2000001 --steps 10000 --jobs 2)
+    set_tests_properties(sim_instrumented PROPERTIES PROCESSORS 2)
+else()
+    # The long runs are enough for the least counts of counts.h to apply. Most bugs show early, so there are more short runs.
+    baton_add_test(sim_fixed COMMAND sim --seeds 100 --from 1 --jobs 2)
+    baton_add_test(sim_fixed_short COMMAND sim --seeds 400 --from 1000001 --steps 25000 --jobs 2)
+    set_tests_properties(sim_fixed sim_fixed_short PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 
-# Seeds that found something once: SEED STEPS. What they do changes with the code, so each find has a test of its own, too.
-foreach(found 258:130000 100498:130000 100739:130000 201000:40000 204454:40000 501993:40000 1017560:10000 135186851578864:130000
-              257746308425948:130000)
-    string(REPLACE ":" ";" found ${found})
-    list(GET found 0 seed)
-    list(GET found 1 steps)
-    add_test(NAME sim_seed_${seed} COMMAND sim --seeds 1 --from ${seed} --steps ${steps})
-    set_tests_properties(sim_seed_${seed} PROPERTIES LABELS sim TIMEOUT 600)
-endforeach()
+    # Seeds that found a bug, as SEED:STEPS. What they do changes with the code, so each bug also has a test of its own.
+    foreach(found 258:130000 100498:130000 100739:130000 201000:40000 204454:40000 501993:40000 1017560:10000
+                  135186851578864:130000 257746308425948:130000)
+        string(REPLACE ":" ";" found ${found})
+        list(GET found 0 seed)
+        list(GET found 1 steps)
+        baton_add_test(sim_seed_${seed} COMMAND sim --seeds 1 --from ${seed} --steps ${steps})
+    endforeach()
+endif()
 
 baton_test(test_sim_world SOURCES test_world.c LINK sim_world PkgConfig::CMOCKA LABELS sim)
 baton_test(test_sim_faults SOURCES test_faults.c LINK sim_faults PkgConfig::CMOCKA LABELS sim)

@@ -1,0 +1,45 @@
+pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1)
+
+# Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and are left out of `tests/run.sh quick`.
+set(SLOW_TESTS contract_fixed replica_snapshot sim_fixed sim_fixed_short test_codec_frame test_core_capacity test_storage_crash
+               test_storage_damage)
+
+# baton_add_test(NAME COMMAND … [LABELS …]): one ctest test.
+function(baton_add_test name)
+    cmake_parse_arguments(TEST "" "" "COMMAND;LABELS" ${ARGN})
+    add_test(NAME ${name} COMMAND ${TEST_COMMAND})
+    if(name IN_LIST SLOW_TESTS)
+        list(APPEND TEST_LABELS slow)
+        set_tests_properties(${name} PROPERTIES COST 100)
+    endif()
+    set_tests_properties(${name} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT 600)
+endfunction()
+
+# baton_test(NAME SOURCES … LINK … [LABELS …]): a test program. If the first library is baton_MODULE, MODULE is one of its labels.
+function(baton_test name)
+    cmake_parse_arguments(TEST "" "" "SOURCES;LINK;LABELS" ${ARGN})
+    add_executable(${name} ${TEST_SOURCES})
+    target_link_libraries(${name} PRIVATE ${TEST_LINK})
+    # Test cases take far longer to optimise than to run. Code that runs often belongs in a library.
+    target_compile_options(${name} PRIVATE -O0 -U_FORTIFY_SOURCE)
+    if(TEST_LINK MATCHES "^baton_([a-z_]+)")
+        list(APPEND TEST_LABELS ${CMAKE_MATCH_1})
+    endif()
+    baton_add_test(${name} COMMAND ${name} LABELS ${TEST_LABELS})
+endfunction()
+
+function(label_tests_below folder label)
+    set_property(DIRECTORY ${folder} APPEND PROPERTY LABELS ${label})
+    get_property(subfolders DIRECTORY ${folder} PROPERTY SUBDIRECTORIES)
+    foreach(subfolder IN LISTS subfolders)
+        label_tests_below(${subfolder} ${label})
+    endforeach()
+endfunction()
+
+# Every test below tests/MODULE has the label MODULE, however it was added: `ctest -L '^storage$'`.
+file(GLOB lists RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS */CMakeLists.txt)
+foreach(list IN LISTS lists)
+    cmake_path(GET list PARENT_PATH module)
+    add_subdirectory(${module})
+    label_tests_below(${module} ${module})
+endforeach()
