@@ -12,7 +12,7 @@ raft_version=0.22.1
 sources=/etc/apt/sources.list.d/baton-bookworm-backports.sources
 
 # To build (python3 makes the page at /docs), and curl for the quickstart and the tests.
-packages="gcc g++ libc6-dev cmake ninja-build pkg-config
+packages="gcc g++ libc6-dev cmake make ninja-build pkg-config
     libuv1-dev libmicrohttpd-dev libjansson-dev libprotobuf-c-dev protobuf-c-compiler libxxhash-dev libaio-dev libgnutls28-dev
     libcurl4-gnutls-dev libcyaml-dev libyaml-dev libcmocka-dev curl python3 python3-yaml"
 
@@ -83,7 +83,9 @@ case $release in
 "debian bookworm" | "debian trixie") ;;
 *) fail "this is '$release', and only Debian 12 (bookworm) and 13 (trixie) are supported; missing here: $wanted" ;;
 esac
-[ "$(id -u)" -eq 0 ] || command -v sudo >/dev/null || fail "run it as root, or install sudo; missing: $wanted"
+[ "$(id -u)" -eq 0 ] || { command -v sudo >/dev/null && sudo true; } ||
+    fail "these packages are missing, and installing them needs root:$(printf '\n  %s\nAs root, run:\n  %s' "$wanted" \
+        "$(cd "$(dirname "$0")" && pwd)/deps.sh $wanted" | sed '$s/ libraft-dev$//')"
 
 printf 'deps.sh: installing %s\n' "$wanted"
 apt_get update

@@ -1,47 +1,76 @@
 #!/bin/sh
-# Installs what only the tests need, and before it what the build needs. As root, or with sudo; see deploy/deps.sh.
+# Installs what the tests need, and what the build needs. As root or with sudo, unless nothing is missing; see deploy/deps.sh.
+#
+#   tests/deps.sh [GROUP...]    all groups unless given; tests/run.sh and tests/full.sh name the groups of their steps
+#
+# Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
-
 here=$(cd "$(dirname "$0")" && pwd)
+ALL='unit e2e web node analysis lint fuzz install bench monitoring packages containers docs'
 
-# Debian's packages of Prometheus and etcd start a service as soon as they are installed. The tests run their own, and leave none behind;
-# who had one before keeps it.
-unwanted=
-for service in prometheus etcd; do
-    command -v "$service" >/dev/null || unwanted="$unwanted $service.service"
+for_root() {
+    [ "$(id -u)" -ne 0 ] || echo "$@"
+}
+
+# Prints the Debian packages of a group.
+packages() {
+    case $1 in
+    unit) echo openssl ;;
+    # A Node.js of another origin comes with npm, and Debian's npm cannot be installed beside it.
+    node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
+    harness) echo python3-jsonschema openssl ca-certificates ;;
+    e2e) # prometheus: promtool. git: earlier releases. Go, Java and Node.js: openapi/examples.
+        echo strace faketime git prometheus golang-go "$(packages harness)" "$(packages node)"
+        command -v javac >/dev/null || echo default-jdk-headless
+        for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables
+        ;;
+    web) echo chromium fonts-dejavu-core "$(packages harness)" "$(packages node)" ;;
+    analysis) echo clang-format clang-tidy cppcheck shellcheck codespell ;;
+    lint) echo mypy golang-go "$(packages node)" ;;
+    fuzz) echo clang libclang-rt-dev ;;
+    install)
+        echo dpkg-dev
+        [ "$(uname -m)" != x86_64 ] || echo libc6-dev-i386
+        ;;
+    bench) echo valgrind libnghttp2-dev "$(packages harness)" ;;
+    monitoring) echo prometheus "$(packages harness)" "$(packages node)" ;;
+    packages)
+        for_root scdoc mandoc lintian dpkg-dev file rpm systemd systemd-container bash-completion procps mmdebstrap iproute2 \
+            "$(packages harness)"
+        ;;
+    containers)
+        for_root buildah podman catatonit podman-compose runc netavark aardvark-dns iptables iproute2 mmdebstrap prometheus \
+            ca-certificates
+        ;;
+    docs) for_root sqlite3 systemd etcd-server etcd-client procps "$(packages e2e)" ;;
+    *)
+        echo "deps.sh: unknown group '$1'; the groups are: $ALL" >&2
+        exit 64
+        ;;
+    esac
+}
+
+# shellcheck disable=SC2086 # a list of words
+[ $# -gt 0 ] || set -- $ALL
+wanted=
+for group in "$@"; do
+    wanted="$wanted $(packages "$group")"
 done
 
-# The linter of openapi/baton.yaml and the check of the chart run in node. Where node isn't Debian's (NodeSource), npm comes with it, and Debian's
-# package of that name can't be installed beside it.
-if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
-    set -- nodejs npm
-fi
+# Debian's packages of Prometheus and etcd start a service when they are installed. The tests run their own, so a service that
+# this script brought is disabled.
+absent=
+for service in prometheus etcd; do
+    command -v "$service" >/dev/null || absent="$absent $service"
+done
 
-# What the programs of openapi/examples are written in, beside sh and Python. A Java of another origin will do.
-command -v javac >/dev/null || set -- default-jdk-headless "$@"
-set -- golang-go "$@"
+# shellcheck disable=SC2046,SC2086 # a list of words
+"$here/../deploy/deps.sh" $(printf '%s\n' $wanted | sort -u)
 
-# clang and its run-time library: a second compiler, and the sanitizers it brings. clang-format, clang-tidy, cppcheck, valgrind, shellcheck and
-# codespell: tests/checks. python3 and strace: tests/e2e, the former for the rule about includes, too. python3-yaml and
-# python3-jsonschema: what openapi/baton.yaml says against the server and its answers. mount, e2fsprogs, btrfs-progs and xfsprogs: disks that are
-# full, turn read-only or lose their power. prometheus: itself and its promtool, for the metrics. faketime: agents whose clocks
-# differ. git: earlier releases. openssl: certificates. Second line: tests/containers. Third: tests/web, a browser and something to write with. Fourth: what the
-# documentation shows (tests/docs), and tests/bench. Fifth: tests/packages.
-"$here/../deploy/deps.sh" \
-    clang libclang-rt-dev clang-format clang-tidy cppcheck valgrind shellcheck codespell python3 python3-yaml python3-jsonschema strace mount e2fsprogs btrfs-progs xfsprogs prometheus faketime git openssl ca-certificates \
-    buildah podman catatonit podman-compose runc netavark aardvark-dns iptables iproute2 mmdebstrap \
-    chromium fonts-dejavu-core \
-    sqlite3 systemd etcd-server etcd-client libnghttp2-dev \
-    scdoc mandoc lintian dpkg-dev file rpm systemd-container bash-completion procps "$@"
-
-if [ -n "$unwanted" ] && [ -d /run/systemd/system ]; then
-    sudo=
-    [ "$(id -u)" -eq 0 ] || sudo=sudo
-    # shellcheck disable=SC2086 # a list of words
-    $sudo systemctl disable --now $unwanted
-fi
-
-"$here/openapi/lint.sh" --install
-"$here/web/run.sh" --install
-"$here/monitoring/run.sh" --install
-"$here/kubernetes/run.sh" --install
+sudo=
+[ "$(id -u)" -eq 0 ] || sudo=sudo
+for service in $absent; do
+    if command -v "$service" >/dev/null && [ -d /run/systemd/system ]; then
+        $sudo systemctl disable --now "$service.service"
+    fi
+done

@@ -1,102 +1,103 @@
 #!/bin/sh
-# What takes too long for tests/run.sh, after the same build: thousands of fresh seeds of the simulator, the state filled to its
-# last byte on three nodes (about 10 GiB of memory), every call to the disk that can fail, 50 power cuts, 200 flipped bits, a
-# million held locks, 500 leaders that die, 500 jobs whose `baton run` is frozen beyond the end of its lock, 100,000 requests by chance, each
-# planted mistake found 20 times, which lines and branches tests reach, races of threads, fuzzing, and the benchmark.
+# Runs the long and the randomly seeded tests. They take hours, and need root and about 10 GiB of memory.
 #
-#   tests/full.sh [MINUTES [STEP…]]    of simulation, and of fuzzing for each target; 60 unless given. Only steps whose names contain
-#                                      one of STEP, if there are any
+#   tests/full.sh [--restart] [MINUTES] [STEP...]
+#   tests/full.sh --list
 #
-# Ends with a line `N passed, N failed`, and with 0 when none failed. Writes build/tests/full.txt: which commit was tested, on
-# what, for how long, which seeds, and what each step said. Reports worth keeping are copied to tests/reports.
+# MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. A run can be resumed: it skips
+# the steps that have passed with the same sources and MINUTES, unless --restart is given.
+# The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed. Logs: build/tests/STEP.log.
 set -u
 cd "$(dirname "$0")/.." || exit 1
-minutes=${1:-60}
-[ $# -eq 0 ] || shift
-wanted=$*
-logs=$PWD/build/tests
-report=$logs/full.txt
-mkdir -p "$logs" || exit 1
-passed=0
-failed=0
+script=$PWD/tests/full.sh
+. tests/steps.sh
 
-say() {
-    printf '%s\n' "$*" | tee -a "$report"
+steps() {
+    #    name packages after description command
+    step build unit - 'the release preset' build release
+    step benchmark bench build 'throughput and latency beside other systems' tests/bench/run.sh
+    step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
+    step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
+    step tsan-unit unit tsan-build 'unit, model and simulator tests with ThreadSanitizer' with_tsan run_ctest tsan
+    step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
+        with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized
+    step e2e-long e2e build 'the end-to-end tests that are marked long' \
+        tests/e2e/run.sh build/release/server/node/batond --long -test_capacity -test_million -test_monitoring
+    step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
+    step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh build/release/server/node/batond test_capacity
+    step million e2e build 'a million held locks' tests/e2e/run.sh build/release/server/node/batond test_million
+    step disk-faults e2e build 'each call to the disk fails once' \
+        env BATON_FAULTS=all tests/e2e/run.sh build/release/server/node/batond test_faults
+    step bit-flips e2e build '200 flipped bits' env BATON_FLIPS=200 tests/e2e/run.sh build/release/server/node/batond test_flips
+    step power-loss e2e build '50 power cuts' env BATON_POWER_ROUNDS=50 tests/e2e/run.sh build/release/server/node/batond test_power
+    step failover e2e build '500 killed leaders' \
+        env BATON_FAILOVER_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond test_failover
+    step random-requests e2e build '100,000 generated requests' \
+        env BATON_SEED=fresh BATON_ROUNDS=1000 tests/e2e/run.sh build/release/server/node/batond requests_made_by_chance
+    step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
+        env BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond frozen_processes
+    step planted unit - 'each planted bug is found 20 times' env BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
+    step model-fresh unit build 'the reference model, from fresh seeds' \
+        build/release/tests/contract/contract --fresh --seeds 500 --steps 20000
+    step sim-fresh unit build 'the simulator, from fresh seeds' fresh_simulation
+    step asan-build unit - 'the asan preset' build asan
+    step asan-sim-fresh unit asan-build 'the simulator, sanitized, from fresh seeds' \
+        build/asan/tests/sim/sim --seeds 500 --fresh --steps 25000 --jobs "$jobs"
+    step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh 1000
+    step coverage e2e - 'line and branch coverage' tests/coverage.sh
+    step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
+    step fuzz-fresh fuzz - 'each fuzz target, from a fresh seed' fresh_fuzzing
 }
 
-is_wanted() {
-    for part in $wanted; do
-        case $1 in *"$part"*) return 0 ;; esac
+# By default ThreadSanitizer keeps a process for a second after its end, which tests of restarts would notice.
+with_tsan() {
+    export TSAN_OPTIONS="suppressions=$PWD/tests/checks/tsan.txt atexit_sleep_ms=0"
+    "$@"
+}
+
+# Long runs reach rare states; short ones try more starts. Each round prints its seeds.
+fresh_simulation() {
+    deadline=$(($(date +%s) + minutes * 60))
+    while :; do
+        build/release/tests/sim/sim --seeds 500 --fresh --jobs "$jobs" || return
+        build/release/tests/sim/sim --seeds 4000 --fresh --steps 25000 --jobs "$jobs" || return
+        [ "$(date +%s)" -lt "$deadline" ] || return 0
     done
-    [ -z "$wanted" ]
 }
 
-# step NAME COMMAND…: runs it; the lines that count go into the report.
-step() {
-    name=$1
-    shift
-    is_wanted "$name" || return 0
-    log=$logs/full-$(printf '%s' "$name" | tr -c 'a-z0-9\n' '-').log
-    began=$(date +%s)
-    if "$@" >"$log" 2>&1 </dev/null; then
-        passed=$((passed + 1))
-        verdict='ok     '
-    else
-        failed=$((failed + 1))
-        verdict='FAILED '
-    fi
-    say "$verdict $name ($(($(date +%s) - began)) s): $*"
-    grep -E '^(ok|FAILED) |seeds?|passed, ' "$log" | tail -n 40 | sed 's/^/    /' | tee -a "$report"
+fresh_fuzzing() {
+    targets=$(grep -c '^fuzz_target(' tests/fuzz/CMakeLists.txt)
+    tests/fuzz/run.sh "$((minutes * 60 * jobs / targets + 1))"
 }
 
-build() {
-    cmake --preset release && cmake --build --preset release -j "$(nproc)"
+# Names the sources: the commit, and a checksum of what is not committed.
+sources() {
+    commit=$(git rev-parse --short=12 HEAD 2>/dev/null) || commit=unknown-$$
+    changes=$({ git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r cksum; } 2>/dev/null | cksum)
+    echo "$commit-${changes%% *}"
 }
 
-# The whole suite under ThreadSanitizer, but for what measures, and for what looks at each call, of which the sanitizer makes
-# some of its own. A process that has ended shall be gone: as a rule it sleeps for a second first.
-threads() {
-    TSAN_OPTIONS="suppressions=$PWD/tests/checks/tsan.txt atexit_sleep_ms=0"
-    export TSAN_OPTIONS
-    cmake --preset tsan && cmake --build --preset tsan -j "$(nproc)" &&
-        ctest --test-dir build/tsan --no-tests=error --output-on-failure -j "$(nproc)" -LE sim &&
-        build/tsan/tests/sim/sim --seeds 20 --fresh --steps 10000 --jobs "$(nproc)" &&
-        tests/e2e/run.sh build/tsan/server/node/batond -test_bounds -loop_does_not_stall -cost_no_cpu -cost_nothing -without_troubles \
-            -test_rolling -test_each_call_of -reaches_the_disk
-}
+restarts=false
+minutes=60
+case ${1:-} in
+--list) with_step '' print_description; exit ;;
+-h | --help) usage; exit ;;
+--restart) restarts=true && shift ;;
+esac
+case ${1:-x} in
+*[!0-9]*) ;;
+*) minutes=$1 && shift ;;
+esac
+require_steps "$@"
+# shellcheck disable=SC2046 # a list of words
+[ $# -gt 0 ] || set -- $(with_step '' print_name)
 
-# Rounds of fresh seeds until the time is over; each says which.
-simulation() {
-    until=$(($(date +%s) + minutes * 60))
-    rounds=0
-    while [ "$rounds" -eq 0 ] || [ "$(date +%s)" -lt "$until" ]; do
-        build/release/tests/sim/sim --seeds 500 --fresh --jobs "$(nproc)" || return 1
-        rounds=$((rounds + 1))
-    done
-    echo "$((rounds * 500)) seeds in $rounds rounds"
-}
-
-: >"$report"
-say "commit  $(git rev-parse HEAD)$(git diff --quiet HEAD -- || echo ', with changes that are not committed')"
-say "on      $(date -u +%Y-%m-%dT%H:%M:%SZ), $(uname -srm), $(nproc) processors"
-step 'release build' build
-step 'benchmark' tests/bench/run.sh
-step 'valgrind' tests/checks/valgrind.sh
-step 'threads' threads
-step 'a full state' tests/e2e/run.sh build/release/server/node/batond test_capacity
-step 'failing disks' env BATON_FAULTS=all tests/e2e/run.sh build/release/server/node/batond test_faults
-step 'flipped bits' env BATON_FLIPS=200 tests/e2e/run.sh build/release/server/node/batond test_flips
-step 'failing power' env BATON_POWER_ROUNDS=50 tests/e2e/run.sh build/release/server/node/batond test_power
-step 'a million locks' tests/e2e/run.sh build/release/server/node/batond test_million
-step 'dead leaders' env BATON_FAILOVER_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond test_failover
-step 'requests by chance' env BATON_SEED=fresh BATON_ROUNDS=1000 tests/e2e/run.sh build/release/server/node/batond requests_made_by_chance
-step 'frozen jobs' env BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond frozen_processes
-step 'planted mistakes' env BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
-step 'simulation' simulation
-step 'reached branches' tests/sim/coverage.sh 1000
-step 'coverage' tests/coverage.sh
-step 'fuzzing' tests/fuzz/run.sh "$((minutes * 60))"
-
-say ''
-say "$passed passed, $failed failed"
-[ "$failed" -eq 0 ]
+results=$logs/full/$(sources)-$minutes
+! "$restarts" || rm -rf "$results"
+mkdir -p "$results" || exit 1
+echo "$(git log -1 --format=%h 2>/dev/null) on $(uname -srm) with $jobs CPUs, $(date -u +%Y-%m-%dT%H:%M:%SZ)"
+rm -f "$results"/*build # the build trees may have changed since
+resume "$@"
+install_packages "$@"
+run "$@"
+summary dependencies "$@"

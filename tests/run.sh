@@ -1,165 +1,112 @@
 #!/bin/sh
-# Everything that can be checked, from dependencies to end-to-end tests, with one line for each step:
+# Runs the tests. CONTRIBUTING.md describes the tiers.
 #
-#   tests/run.sh
+#   tests/run.sh          install packages, build, and test every behaviour of server and clients
+#   tests/run.sh quick    the fast tests only: needs no root, and installs nothing
+#   tests/run.sh extra    what .ci/run adds: sanitizers, analysis, fuzzing, packages, containers, Kubernetes, docs
+#   tests/run.sh STEP...  only these steps, after installing and building what they need
+#   tests/run.sh --list   list the steps
 #
-# Ends with a line `N passed, N failed`, and with 0 when none failed. A step counts for one; a program that ends with such
-# a line itself, and ctest, count for each of their tests. A step that can't be checked here (another release's formatter)
-# says why, and counts for neither. Needs no network once tests/deps.sh has nothing to do and tests/containers has made its
-# images' layers. Everything that is written is below build/; the log of each step is build/tests/STEP.log.
+# With --no-install as the first argument, it does not call tests/deps.sh. Tests that need root are skipped without it.
+# The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed. Logs: build/tests/STEP.log.
 set -u
 cd "$(dirname "$0")/.." || exit 1
-logs=$PWD/build/tests
-mkdir -p "$logs" || exit 1
+script=$PWD/tests/run.sh
+. tests/steps.sh
 
-tally=${2:-$logs/tally.$$} # a line for each step of this run: how many have passed, and how many have failed
-jobs=$(nproc)
+# Fixed seeds, so that no run fails by chance. tests/full.sh uses fresh ones.
+export BATON_CLUSTER_SEED="${BATON_CLUSTER_SEED:-1}" BATON_FLIPS_SEED="${BATON_FLIPS_SEED:-1}"
 
-# count LOG STATUS: adds what a step's output and exit status say.
-count() {
-    own=$(tail -n 1 "$1" | sed -n 's/^\([0-9][0-9]*\) passed, \([0-9][0-9]*\) failed$/\1 \2/p')
-    if [ -z "$own" ]; then # "97% tests passed, 1 tests failed out of 30"
-        own=$(sed -n 's/^[0-9]*% tests passed, \([0-9]*\) tests failed out of \([0-9]*\)$/\2 \1/p' "$1" | tail -n 1 |
-            awk 'NF { print $1 - $2, $2 }')
-    fi
-    ok=${own% *}
-    bad=${own#* }
-    if [ -z "$own" ]; then
-        ok=$(($2 == 0))
-        bad=$(($2 != 0))
-    elif [ "$2" -ne 0 ] && [ "$bad" -eq 0 ]; then
-        bad=1 # it failed outside its tests
-    fi
-    echo "$ok $bad" >>"$tally"
-}
-
-verdict() {
-    awk '{ ok += $1; bad += $2 } END { printf "\n%d passed, %d failed\n", ok, bad; exit bad > 0 }' "$tally"
-}
-
-# step NAME COMMAND…: runs it, and shows its log when it fails. 1 when it failed.
-step() {
-    name=$1
-    shift
-    log=$logs/$(printf '%s' "$name" | tr -c 'a-z0-9\n' '-').log
-    began=$(date +%s)
-    "$@" >"$log" 2>&1 </dev/null
-    status=$?
-    took=$(($(date +%s) - began))
-    if [ "$status" -eq 77 ]; then
-        printf -- '-       %s: %s\n' "$name" "$(tail -n 1 "$log")"
-        return 0
-    fi
-    count "$log" "$status"
-    if [ "$status" -eq 0 ]; then
-        printf 'ok      %s (%d s)\n' "$name" "$took"
-        return 0
-    fi
-    printf 'FAILED  %s (%d s), %s:\n' "$name" "$took" "$log"
-    # Without the lines of a build, or a test, that went well.
-    grep -vE '^\[[0-9]+/[0-9]+\] |^ok  |[0-9]+ Test +#.* Passed |^ +Start +[0-9]+: ' "$log" | tail -n 200 |
-        sed 's/^/        | /'
-    return 1
-}
-
-# skip NAME WHY: a step whose ground is missing has failed, too.
-skip() {
-    echo 0 1 >>"$tally"
-    printf 'FAILED  %s: %s\n' "$1" "$2"
-}
-
-build() {
-    cmake --preset "$1" && cmake --build --preset "$1" -j "$jobs" -- -k 0
-}
-
-# Programs of the unit tests: all that isn't a simulation.
-unit_tests() {
-    ctest --test-dir "build/$1" --no-tests=error --output-on-failure -j "$jobs" -LE sim
-}
-
-simulation() {
-    ctest --test-dir build/release --no-tests=error --output-on-failure -L sim
-}
-
-# Some fresh seeds, in the build that watches every access.
-sanitized_simulation() {
-    build/asan/tests/sim/sim --seeds 60 --fresh --steps 10000 --jobs "$jobs"
-}
-
-# beside NAME COMMAND…: begins it; `finish NAME` waits for it, as a step. Some tests wait more than they compute.
-beside() {
-    out=$logs/$1.out
-    shift
-    "$@" >"$out" 2>&1 </dev/null &
-    beside=$!
-}
-
-finish() {
-    wait "$beside"
-    status=$?
-    beside=
-    cat "$logs/$1.out"
-    return "$status"
-}
-
-# Left out of the sanitized end-to-end tests is what measures memory or the loop's pace, what mostly runs another version or programs
-# of other languages, and what ends processes at failed calls one by one.
-sanitized_end_to_end() {
-    exec tests/e2e/run.sh build/asan/server/node/batond -test_bounds -loop_does_not_stall -cost_no_cpu -test_rolling -test_each_call_of -test_examples -planted_differences
-}
-
-# What only computes, and has no clock to keep up with, takes the time in which the other steps wait. It is a session of its own
-# because Linux shares the processors out among sessions first.
-if [ "${1:-}" = --meanwhile ]; then
-    echo 19 2>/dev/null >/proc/self/autogroup
-    if step 'clang: build' build clang; then
-        step 'tidy' tests/checks/tidy.sh build/clang
-    else
-        skip 'tidy' "clang didn't build it"
-    fi
-    step 'simulation' simulation
-    step 'asan: simulation' sanitized_simulation
-    exit 0
-fi
-
-beside=
-meanwhile=
-trap 'kill -s TERM -- $beside ${meanwhile:+"-$meanwhile"} 2>/dev/null; rm -f "$tally"' EXIT
-trap 'exit 1' HUP INT TERM
-: >"$tally"
-step 'dependencies' tests/deps.sh || verdict || exit
-step 'format' tests/checks/format.sh
-step 'includes' tests/checks/includes.py
-step 'shell scripts' tests/checks/shell.sh
-step 'spelling' tests/checks/spelling.sh
-step 'limits' tests/checks/limits.py
-step 'cppcheck' tests/checks/cppcheck.sh
-step 'openapi: lint' tests/openapi/lint.sh
-step 'monitoring: files' tests/monitoring/run.sh
-for preset in release asan; do
-    step "$preset: build" build "$preset" || verdict || exit
-    step "$preset: unit tests" unit_tests "$preset"
-done
 batond=build/release/server/node/batond
-step 'licences' tests/checks/licenses.sh "$batond" build/release/client/command/baton
-step 'cost of a request' tests/bench/run.sh --quick
+baton=build/release/client/command/baton
 
-setsid chrt --idle 0 tests/run.sh --meanwhile "$tally" &
-meanwhile=$!
-step 'kubernetes: chart' tests/kubernetes/run.sh
-step 'packages' tests/packages/run.sh
-beside documentation tests/docs/run.sh
-step 'containers' tests/containers/run.sh
-step 'kubernetes: pods' tests/containers/run.sh tests/kubernetes/pods.sh
-step 'documentation' finish documentation
-beside cluster tests/cluster/run.sh "$batond"
-step 'fuzzing' tests/fuzz/run.sh 20
-step 'monitoring' tests/monitoring/run.sh "$batond"
-step 'cluster' finish cluster
-beside asan-e2e sanitized_end_to_end
-step 'end to end' tests/e2e/run.sh "$batond"
-step 'dashboard' tests/web/run.sh "$batond"
-step 'asan: end to end' finish asan-e2e
-wait "$meanwhile" || skip 'tidy and simulation' 'they were cut short'
+steps() {
+    #    name packages after description command
+    step build unit - 'the release preset: programs and tests' build release
+    step includes - - 'includes go in one direction' tests/checks/includes.py
+    step limits - - 'each limit is documented and tested' tests/checks/limits.py
+    step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE slow
+    step e2e-quick e2e build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
+
+    step unit unit build 'unit tests' run_ctest release -LE '^(contract|sim)$'
+    step model unit build 'the lock table against a reference model' run_ctest release -L '^contract$'
+    step sim unit build 'simulated clusters under faults, from fixed seeds' run_ctest release -L '^sim$'
+    step e2e e2e build 'end-to-end tests of real processes' tests/e2e/run.sh "$batond"
+    step cluster e2e build 'real clusters under faults, with checked histories (root)' tests/cluster/run.sh "$batond"
+    step web web build 'the dashboard in Chromium' tests/web/run.sh "$batond"
+
+    step format analysis - 'clang-format' tests/checks/format.sh
+    step shell analysis - 'shellcheck' tests/checks/shell.sh
+    step spelling analysis - 'codespell' tests/checks/spelling.sh
+    step lint lint - 'linters for new Python, JavaScript and Go' tests/lint/run.sh
+    step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
+    step runner - - 'the step runner of this script' tests/checks/runner.sh
+    step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh
+    step licenses unit build 'docs/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
+    step cppcheck analysis - 'cppcheck' tests/checks/cppcheck.sh
+    step tidy analysis build "clang-tidy, and clang's warnings" tests/checks/tidy.sh
+    step install install - "builds and installs without presets, with a packager's flags" tests/checks/install.sh
+    step 32-bit install build 'the programs compile for a 32-bit target' tests/checks/32-bit.py
+    step asan-build unit - 'the asan preset: AddressSanitizer and UBSan' build asan
+    step asan-unit unit asan-build 'unit and model tests, sanitized' run_ctest asan -LE '^sim$'
+    step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
+    step asan-e2e e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
+    step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 8
+    step cost bench build 'instructions and system calls per request' tests/bench/run.sh --quick
+    step alerts monitoring - 'alert rules and the Grafana dashboard' tests/monitoring/run.sh
+    step monitoring monitoring build 'a real Prometheus watches a real cluster' tests/monitoring/run.sh "$batond"
+    step packages packages build 'Debian packages under real systemds (root)' tests/packages/run.sh
+    step containers containers - 'the image and compose.yaml (root)' tests/containers/run.sh
+    step chart node - 'the Helm chart and the manifests' tests/kubernetes/run.sh
+    step pods containers chart "the chart's pods in real containers (root)" tests/containers/run.sh tests/kubernetes/pods.sh
+    step docs docs build 'the commands in the documentation (root)' tests/docs/run.sh
+}
+
+# In a tier, the steps that only compute run at a lower priority beside those that mostly wait. The README's tier keeps the
+# priority near normal, so that it also finishes on a busy machine.
+QUICK='build includes limits unit-quick e2e-quick'
+DEFAULT='build unit e2e cluster web'
+DEFAULT_BACKGROUND='model sim'
+EXTRA='format shell spelling includes limits runner lint lint-self-test openapi licenses alerts chart cost monitoring packages
+    containers pods docs asan-unit asan-e2e'
+EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install 32-bit'
+
+# shellcheck disable=SC2086 # lists of words
+list() {
+    echo 'tests/run.sh quick' && list_steps $QUICK
+    echo 'tests/run.sh' && list_steps $DEFAULT $DEFAULT_BACKGROUND
+    echo 'tests/run.sh extra' && list_steps $EXTRA $EXTRA_BACKGROUND
+}
+
+installs=true
+[ "${1:-}" != --no-install ] || { installs=false && shift; }
 meanwhile=
-verdict
+case $* in
+--list) list; exit ;;
+-h | --help) usage; exit ;;
+--background*) results=$BATON_TEST_RESULTS; shift; run_background "$@"; exit ;;
+quick) chosen=$QUICK installs=false ;;
+'') chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND niceness=5 ;;
+extra) chosen=$EXTRA meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
+*) require_steps "$@" && chosen=$* ;;
+esac
+
+# .ci/run sets BATON_TEST_RESULTS, so that its two calls build once and end with one total.
+results=${BATON_TEST_RESULTS:-$(mktemp -d "$logs/results.XXXXXX")} || exit 1
+own_results=$results
+[ -z "${BATON_TEST_RESULTS:-}" ] || own_results=
+unset BATON_TEST_RESULTS
+trap 'stop_background; [ -z "$own_results" ] || rm -rf "$own_results"' EXIT
+trap 'exit 1' HUP INT TERM
+
+# shellcheck disable=SC2086 # lists of words
+{
+    ! "$installs" || install_packages $chosen $meanwhile
+    if [ -n "$meanwhile" ]; then
+        run build
+        start_background "$niceness" $meanwhile
+    fi
+    run $chosen
+    [ -z "$meanwhile" ] || finish_background
+}
+summary

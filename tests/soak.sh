@@ -6,7 +6,6 @@
 #
 # Wants a release build, and root. Ends with a line `N passed, N failed`, and with 0 when none failed. Writes
 # build/tests/soak.txt: which commit was tested, on what, the seed of each round, its answers, and what a node needed after it.
-# tests/reports keeps the newest.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 report=build/tests/soak.txt

@@ -1,13 +1,22 @@
 #!/bin/sh
-# clang-tidy over every C file of the compile database, with the checks of .clang-tidy.
+# clang-tidy over every C file of a build, with the checks of .clang-tidy. Under the presets' -Werror it reports clang's warnings too.
 #
-#   tests/checks/tidy.sh [BUILD_DIRECTORY]    default: build/clang; built, since codec's headers are generated
+#   tests/checks/tidy.sh [--all] [BUILD_DIRECTORY]    default: build/release; built, since codec's headers are generated
+#
+# The static analyzer takes nearly all of the time. Without --all it has a smaller budget per function, and skips the tests.
 #
 # The list of checks has patterns, so another release of clang-tidy checks something else. It is written for 14, Debian
 # 12's; where there is no 14 (Debian 13 has 19) this says so and ends with 77: not checked.
 set -eu
 cd "$(dirname "$0")/../.."
-build=${1:-build/clang}
+nodes=30000
+test_checks='-clang-analyzer-*'
+if [ "${1:-}" = --all ]; then
+    shift
+    nodes=225000 # the analyzer's default
+    test_checks=
+fi
+build=${1:-build/release}
 
 version=$(clang-tidy --version 2>&1 | grep version || :)
 case $version in
@@ -18,14 +27,22 @@ case $version in
     ;;
 esac
 [ -f "$build/compile_commands.json" ] || {
-    echo "tidy.sh: $build isn't configured: cmake --preset clang && cmake --build --preset clang" >&2
+    echo "tidy.sh: $build isn't built: tests/run.sh build" >&2
     exit 1
 }
 output=$(mktemp)
 trap 'rm -f "$output"' EXIT
 status=0
-# Paths below the repository, but not the generated sources below build/.
-run-clang-tidy -quiet -j 2 -p "$build" "^$PWD/(server|client|tests)/.*\\.c\$" >"$output" 2>&1 || status=1
+
+# tidy FOLDERS CHECKS: without _FORTIFY_SOURCE, whose macros hide the C library's functions from the checks.
+tidy() {
+    run-clang-tidy -quiet -j "$(nproc)" -p "$build" -checks="$2" -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 \
+        -extra-arg=-Xclang -extra-arg=-analyzer-config -extra-arg=-Xclang -extra-arg="max-nodes=$nodes" \
+        "^$PWD/($1)/.*\\.c\$" >>"$output" 2>&1 || status=1
+}
+
+tidy 'server|client' ''
+tidy tests "$test_checks"
 # Without colours, which it can't be talked out of, and without its remarks about itself.
 sed 's/\x1b\[[0-9;]*m//g' "$output" |
     grep -vE '^clang-tidy(-14)? |^[0-9]+ warnings? (generated|treated)|^Suppressed |^Use -header|^$' || :

@@ -1,7 +1,9 @@
 #!/bin/sh
 # Fuzzes each target for some time, as many side by side as there are processors:
 #
-#   tests/fuzz/run.sh SECONDS [TARGET…]    all of them unless named: tests/fuzz/TARGET.c
+#   tests/fuzz/run.sh [--fixed] SECONDS [TARGET…]    all of them unless named: tests/fuzz/TARGET.c
+#
+# --fixed starts from seed 1 and the repository's inputs alone, so that CI tries the same mutations in every run.
 #
 # Ends with a line `N passed, N failed`, and with 0 when none failed. Builds the preset fuzz first (clang and its libFuzzer).
 #
@@ -14,6 +16,14 @@
 # runs in every build; `-minimize_crash=1 -runs=100000 INPUT` makes it smaller before.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
+corpus=build/fuzz/corpus
+seed=0 # libFuzzer chooses one
+if [ "${1:-}" = --fixed ]; then
+    shift
+    corpus=build/fuzz/fixed-corpus
+    seed=1
+    rm -rf "$corpus"
+fi
 seconds=${1:?how many seconds for each target?}
 shift
 targets=${*:-$(sed -n 's/^fuzz_target(\([a-z0-9_]*\) .*/\1/p' tests/fuzz/CMakeLists.txt)}
@@ -27,12 +37,12 @@ cmake --preset fuzz && nice cmake --build --preset fuzz -j "$jobs" || exit 1
 # begin TARGET: the folder that libFuzzer writes to comes first. The last one has the samples of the tests of config.
 begin() {
     target=$1
-    mkdir -p "build/fuzz/corpus/$target" "build/fuzz/found/$target" || exit 1
-    set -- "build/fuzz/corpus/$target"
+    mkdir -p "$corpus/$target" "build/fuzz/found/$target" || exit 1
+    set -- "$corpus/$target"
     for folder in "tests/fuzz/corpus/$target" "tests/fuzz/found/$target" "tests/client/agent/$target"; do
         [ ! -d "$folder" ] || set -- "$@" "$folder"
     done
-    nice "build/fuzz/tests/fuzz/fuzz_$target" -max_total_time="$seconds" -timeout=10 -print_final_stats=1 \
+    nice "build/fuzz/tests/fuzz/fuzz_$target" -max_total_time="$seconds" -seed="$seed" -reload=0 -timeout=60 -print_final_stats=1 \
         -artifact_prefix="build/fuzz/found/$target/" "$@" >"build/fuzz/$target.log" 2>&1 </dev/null &
     running="$running $target:$!"
 }
