@@ -14,9 +14,9 @@ WORKDIR /src
 COPY deploy/deps.sh deploy/deps.sh
 RUN deploy/deps.sh
 COPY . .
-RUN cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release \
-    && cmake --build build \
-    && cmake --install build --strip --prefix /usr/local
+RUN cmake -B build/plain -DCMAKE_BUILD_TYPE=Release \
+    && cmake --build build/plain -j "$(nproc)" \
+    && cmake --install build/plain --strip
 
 FROM debian:trixie-slim
 # The libraries that both programs are linked to, by their names in Debian 13; and the user, by number for whoever must prove that it
