@@ -58,10 +58,11 @@ static void server_pause_accepting(struct http_server *server, int failure)
 static bool server_make_room(struct http_server *server, size_t most)
 {
     size_t queued = socket_accept_queue_length(server->listen_fd);
-    size_t wanted = queued < most ? queued : most;
-    size_t coming = server->n_queued[CONNECTION_EVICTED];
     server->acceptable = queued > 0;
-    return queued == 0 || (wanted > coming && reserve_evict(server, wanted - coming) > 0);
+    if (queued == 0 || server->n_queued[CONNECTION_EVICTED] > 0) { /* these close within a turn or two */
+        return true;
+    }
+    return reserve_evict(server, queued < most ? queued : most) > 0;
 }
 
 /* False when accepting has to stop for now; `acceptable` says whether there may be more. */

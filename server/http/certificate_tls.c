@@ -1,4 +1,4 @@
-/* HTTPS: the certificate that libmicrohttpd shows, and what isn't written through it.
+/* HTTPS: the certificate that libmicrohttpd shows.
  *
  * libmicrohttpd asks for the certificate at each handshake. It gets copies, which GnuTLS frees when it is done with them, so
  * that another certificate may take the place of this one at any time. */
@@ -125,16 +125,22 @@ static int copies_make(const struct certificate *certificate, gnutls_pcert_st *c
     return error < 0 ? error : gnutls_privkey_import_x509(*key, certificate->key, GNUTLS_PRIVKEY_IMPORT_COPY);
 }
 
-/* libmicrohttpd makes its connection the session's pointer, and the connection knows us. */
+/* The callback below gets no argument of ours, and the session's user pointer belongs to libmicrohttpd. */
+static _Thread_local const struct certificate *selected;
+
+void certificate_select(const struct certificate *certificate)
+{
+    selected = certificate;
+}
+
 static int certificate_show(gnutls_session_t session, const struct gnutls_cert_retr_st *info, gnutls_pcert_st **chain,
                             unsigned *n_chain, gnutls_ocsp_data_st **ocsp, unsigned *n_ocsp, gnutls_privkey_t *key,
                             unsigned *flags)
 {
     (void)info;
-    struct MHD_Connection *mhd = gnutls_session_get_ptr(session);
-    const struct connection *connection =
-        MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
-    const struct certificate *certificate = connection->server->certificate;
+    (void)session;
+    const struct certificate *certificate = selected;
+    CHECK(certificate != NULL);
     *chain = gnutls_calloc(certificate->n_chain, sizeof **chain);
     CHECK(*chain != NULL);
     *n_chain = certificate->n_chain;
@@ -149,17 +155,4 @@ void certificate_fill_options(struct MHD_OptionItem options[CERTIFICATE_OPTIONS]
     options[0] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_CERT_CALLBACK2, 0, (void *)certificate_show};
     options[1] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)PRIORITIES};
     options[2] = (struct MHD_OptionItem){MHD_OPTION_END, 0, NULL};
-}
-
-void certificate_write_once(struct MHD_Connection *mhd, struct slice bytes)
-{
-    gnutls_session_t session = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
-    while (bytes.len > 0) {
-        ssize_t taken = gnutls_record_send(session, bytes.base, bytes.len);
-        if (taken <= 0) {
-            return;
-        }
-        bytes.base += taken;
-        bytes.len -= (size_t)taken;
-    }
 }

@@ -57,6 +57,7 @@ enum connection_place {
 #define CONNECTION_QUEUES    CONNECTION_BUSY    /* all but that */
 
 enum connection_hands {
+    CONNECTION_GIVEN, /* MHD owns the socket, and hasn't announced the connection yet */
     CONNECTION_WITH_MHD,
     CONNECTION_PARTING, /* the socket is ours, and MHD hasn't noticed yet; it does in its next run */
     CONNECTION_AWAY,    /* MHD knows nothing of it */
@@ -64,6 +65,7 @@ enum connection_hands {
 
 struct connection {
     TAILQ_ENTRY(connection) entry; /* in the queue of its place; unused when busy */
+    TAILQ_ENTRY(connection) given_entry;
     enum connection_place place;
     enum connection_hands hands;
     uint64_t deadline_ms; /* of its place, in the loop's time */

@@ -39,8 +39,9 @@ enum error away_open(struct http_server *server, struct error_text *text)
 
 static bool connection_may_leave(const struct connection *connection)
 {
-    return connection->server->certificate == NULL && !connection->is_uncounted &&
-           socket_read_bytes(connection->fd) == connection->taken;
+    const struct http_server *server = connection->server;
+    return !server->is_compat && server->certificate == NULL && connection->hands == CONNECTION_WITH_MHD &&
+           !connection->is_uncounted && socket_read_bytes(connection->fd) == connection->taken;
 }
 
 /* Moves the socket to a number of ours; false when there is none. It must be suspended and not watched, so that no epoll set has
@@ -79,10 +80,10 @@ static void exchange_leave(struct exchange *exchange)
 }
 
 /* MHD's manual allows suspending from its callbacks only, where no other thread has the connection. Here there is no other thread,
- * and MHD isn't running; 0.9.75 and 1.0.1 do no more than move it between lists. */
+ * and MHD isn't running; the tested versions do no more than move it between lists. */
 bool connection_leave_idle(struct connection *connection)
 {
-    CHECK(connection->hands == CONNECTION_WITH_MHD && connection->exchange == NULL && !connection->server->running);
+    CHECK(connection->exchange == NULL && !connection->server->running);
     if (connection->may_be_shut || !connection_may_leave(connection)) {
         return false;
     }

@@ -11,9 +11,9 @@
  * one whose answer comes soon isn't parked at all (inline_wait.c).
  *
  * A body over its bound is answered at the first call when Content-Length says so. Else it is thrown away until it ends,
- * and answered then; if it goes on for too long, the exchange is cut: MHD queues no answer in the middle of a body, so
- * the answer is written to the socket directly, and the connection is closed. After either the socket is read out for a
- * while (drain). A request whose length can be read in two ways is closed without an answer; one whose headers leave too
+ * and answered then; MHD queues no response in the middle of a body, so one that exceeds LIMIT_BODY_DISCARD_BYTES is
+ * closed without. After a refusal the socket is read out for a while (drain).
+ * A request whose length can be read in two ways is closed without an answer; one whose headers leave too
  * little memory for those of an answer is refused. */
 #include <stdlib.h>
 #include <string.h>
@@ -21,9 +21,6 @@
 
 #include "base/limits.h"
 #include "http/server.h"
-
-/* How much of an endless body MHD may read; the rest of LIMIT_BODY_DISCARD_BYTES is for the drain. */
-#define DISCARD_BYTES ((size_t)LIMIT_BODY_DISCARD_BYTES / 2)
 
 static bool exchange_move_is_legal(enum exchange_state from, enum exchange_state to)
 {
@@ -36,8 +33,6 @@ static bool exchange_move_is_legal(enum exchange_state from, enum exchange_state
         return from == EXCHANGE_BODY;
     case EXCHANGE_ASKED:
         return from == EXCHANGE_HEAD || from == EXCHANGE_BODY || from == EXCHANGE_DISCARDING;
-    case EXCHANGE_CUT:
-        return from == EXCHANGE_DISCARDING;
     case EXCHANGE_HELD:
         return from == EXCHANGE_ASKED;
     case EXCHANGE_ORPHANED:
@@ -53,7 +48,7 @@ static bool exchange_move_is_legal(enum exchange_state from, enum exchange_state
     case EXCHANGE_QUIET:
         return from == EXCHANGE_STREAMING;
     case EXCHANGE_SENDING:
-        return from == EXCHANGE_ANSWERED || from == EXCHANGE_AWAY || from == EXCHANGE_CUT || from == EXCHANGE_STREAMING;
+        return from == EXCHANGE_ANSWERED || from == EXCHANGE_AWAY || from == EXCHANGE_STREAMING;
     case EXCHANGE_OVER:
         return from == EXCHANGE_ANSWERED || from == EXCHANGE_STREAMING || from == EXCHANGE_SENDING;
     }
@@ -64,12 +59,11 @@ void exchange_move(struct exchange *exchange, enum exchange_state to)
 {
     CHECK(exchange_move_is_legal(exchange->state, to));
     struct http_server *server = exchange->server;
-    if (to == EXCHANGE_ASKED || to == EXCHANGE_CUT) {
+    if (to == EXCHANGE_ASKED) {
         server->n_pending++;
         server->n_unanswered++;
     }
-    if (to == EXCHANGE_ANSWERED ||
-        (to == EXCHANGE_SENDING && (exchange->state == EXCHANGE_CUT || exchange->state == EXCHANGE_AWAY))) {
+    if (to == EXCHANGE_ANSWERED || (to == EXCHANGE_SENDING && exchange->state == EXCHANGE_AWAY)) {
         server->n_unanswered--;
     }
     server->n_quiet += to == EXCHANGE_QUIET;
@@ -260,34 +254,6 @@ static enum MHD_Result exchange_refuse(struct exchange *exchange)
     return exchange_queue_last(exchange);
 }
 
-/* The body is over its bound and doesn't end. */
-static enum MHD_Result exchange_cut(struct exchange *exchange)
-{
-    struct http_server *server = exchange->server;
-    exchange_move(exchange, EXCHANGE_CUT);
-    connection_move(exchange->connection, CONNECTION_BUSY);
-    server->options.body_too_large(server->options.arg, exchange);
-    CHECK(exchange->state == EXCHANGE_SENDING);
-    exchange->connection->drain =
-        drain_open(server, exchange->connection->fd, (size_t)LIMIT_BODY_DISCARD_BYTES - exchange->discarded);
-    return MHD_NO; /* MHD closes the connection */
-}
-
-static void exchange_write_directly(struct exchange *exchange, unsigned status, const struct http_header *headers,
-                                    size_t n_headers, struct slice body)
-{
-    struct buffer bytes;
-    buffer_init(&bytes);
-    answer_render(exchange, status, ANSWER_CLOSES, headers, n_headers, body, &bytes);
-    if (exchange->server->certificate != NULL) {
-        certificate_write_once(exchange->mhd, buffer_slice(&bytes));
-    } else {
-        (void)!socket_send(exchange->connection->fd, buffer_slice(&bytes)); /* it closes now, whatever was taken */
-    }
-    buffer_close(&bytes);
-    exchange_move(exchange, EXCHANGE_SENDING);
-}
-
 /* There is an answer: nobody is to be told any more that the client has gone. */
 static void exchange_forget_client(struct exchange *exchange)
 {
@@ -322,10 +288,6 @@ void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_R
 void exchange_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                      struct slice body)
 {
-    if (exchange->state == EXCHANGE_CUT) {
-        exchange_write_directly(exchange, status, headers, n_headers, body);
-        return;
-    }
     if (exchange->state == EXCHANGE_ORPHANED) {
         orphan_answer(exchange);
         return;
@@ -381,7 +343,7 @@ static enum MHD_Result exchange_collect(struct exchange *exchange, const char *u
         buffer_close(&exchange->body);
     }
     exchange->discarded += len;
-    return exchange->discarded > DISCARD_BYTES ? exchange_cut(exchange) : MHD_YES;
+    return exchange->discarded <= (size_t)LIMIT_BODY_DISCARD_BYTES ? MHD_YES : MHD_NO;
 }
 
 enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const char *url, const char *method,
@@ -406,7 +368,6 @@ enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const cha
     case EXCHANGE_ANSWERED: /* held until now, or resumed */
         return exchange_queue(exchange);
     case EXCHANGE_ASKED:
-    case EXCHANGE_CUT:
     case EXCHANGE_ORPHANED:
     case EXCHANGE_PARKED:
     case EXCHANGE_AWAY:

@@ -20,16 +20,15 @@ enum exchange_state {
     EXCHANGE_BODY,       /* the body is being collected */
     EXCHANGE_DISCARDING, /* the body is over its bound, what comes is thrown away */
     EXCHANGE_ASKED,      /* the owner's callback is running, under MHD's handler */
-    EXCHANGE_CUT,  /* the same, in the middle of a body that MHD lets nobody answer: the answer is written directly */
-    EXCHANGE_HELD, /* MHD asks for the answer in each run */
-    EXCHANGE_ORPHANED,  /* it was held, and its connection is gone */
-    EXCHANGE_PARKED,    /* suspended until the answer comes */
-    EXCHANGE_AWAY,      /* the same, but MHD has forgotten it */
-    EXCHANGE_ANSWERED,  /* there is an answer, or a stream; MHD's handler is to queue it */
-    EXCHANGE_STREAMING, /* MHD has a stream, and asks for its bytes */
-    EXCHANGE_QUIET,     /* a stream that has nothing to send: suspended until it has */
-    EXCHANGE_SENDING,   /* MHD has the answer, or all of a stream; what follows is its end */
-    EXCHANGE_OVER,      /* MHD is done with a stream, and its connection isn't ours any more; its owner is to be told */
+    EXCHANGE_HELD,       /* MHD asks for the answer in each run */
+    EXCHANGE_ORPHANED,   /* it was held, and its connection is gone */
+    EXCHANGE_PARKED,     /* suspended until the answer comes */
+    EXCHANGE_AWAY,       /* the same, but MHD has forgotten it */
+    EXCHANGE_ANSWERED,   /* there is an answer, or a stream; MHD's handler is to queue it */
+    EXCHANGE_STREAMING,  /* MHD has a stream, and asks for its bytes */
+    EXCHANGE_QUIET,      /* a stream that has nothing to send: suspended until it has */
+    EXCHANGE_SENDING,    /* MHD has the answer, or all of a stream; what follows is its end */
+    EXCHANGE_OVER, /* MHD is done with a stream, and its connection isn't ours any more; its owner is to be told */
 };
 
 /* What an owner is to be told; at most one thing at a time, since a stream that is over has no room. */

@@ -181,13 +181,13 @@ void exchange_read_query(struct exchange *exchange)
     }
 }
 
-/* MHD takes a zero byte for the end of the target; the target and the version stand in one piece of memory, one byte
+/* MHD before 1.0 takes a zero byte for the end of the target; there the target and the version stand in one piece of memory, one byte
  * apart, so a longer distance shows it. */
 bool exchange_line_is_whole(const struct exchange *exchange, const char *url, const char *version)
 {
     uintptr_t from = (uintptr_t)url;
     uintptr_t to = (uintptr_t)version;
-    return to <= from || to - from == strlen(exchange->target) + 1;
+    return !exchange->server->cuts_target_at_zero || to <= from || to - from == strlen(exchange->target) + 1;
 }
 
 bool exchange_read_length(const struct exchange *exchange, uint64_t *length)

@@ -47,6 +47,7 @@ struct http_options {
     size_t connections;          /* LIMIT_CONNECTIONS */
     size_t reserve; /* of these, kept for short requests (reserve.c); 0: none, and a full server evicts nobody */
     const struct http_tls_files *tls; /* HTTPS only, TLS 1.2 at least; NULL: plain HTTP only */
+    bool compat; /* rely only on libmicrohttpd's documented behaviour, as with a version that is untested */
     /* How long a body may be for this method and path (LIMIT_BODY_BYTES when NULL). */
     size_t (*body_limit)(void *arg, struct slice method, struct slice path);
     /* A whole request. Everything of `exchange` is valid until it is answered. */

@@ -17,9 +17,11 @@
 
 void exchange_expect_soon(struct exchange *exchange)
 {
+    const struct http_server *server = exchange->server;
     CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == NULL);
     /* MHD 0.9.75 asks again only whom it has just read from, and may come to the end of chunks later than that. */
-    if (exchange->server->n_queued[CONNECTION_HELD] < LIMIT_HTTP_HELD && !exchange->connection->is_uncounted) {
+    if (!server->is_compat && server->n_queued[CONNECTION_HELD] < LIMIT_HTTP_HELD &&
+        !exchange->connection->is_uncounted) {
         connection_move(exchange->connection, CONNECTION_HELD);
     }
 }

@@ -1,4 +1,7 @@
-/* library: starts libmicrohttpd and hands connections to it. */
+/* library: starts libmicrohttpd, decides how far it is trusted, and hands connections to it.
+ *
+ * Some optimizations rely on behaviour that its manual doesn't promise (docs/internals/libmicrohttpd.md). They are on only for the
+ * versions that tests/http has passed with. */
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
@@ -6,8 +9,38 @@
 #include "base/limits.h"
 #include "http/server.h"
 
+#define OLDEST_TESTED        "0.9.75"
+#define NEWEST_TESTED        "1.0.10"
 /* MHD_USE_NO_THREAD_SAFETY, which the header of 0.9.75 lacks. */
 #define USE_NO_THREAD_SAFETY (1u << 19)
+
+/* ---- connections ---- */
+
+static struct connection *server_take_given(struct http_server *server, int fd)
+{
+    struct connection *connection;
+    TAILQ_FOREACH(connection, &server->given, given_entry)
+    {
+        if (connection->fd == fd) {
+            TAILQ_REMOVE(&server->given, connection, given_entry);
+            break;
+        }
+    }
+    return connection;
+}
+
+/* MHD may announce a connection inside MHD_add_connection or at any later time, so it is recognized by its descriptor. */
+static struct connection *connection_start(struct http_server *server, struct MHD_Connection *mhd)
+{
+    int fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+    struct connection *connection = server_take_given(server, fd);
+    if (connection == NULL) { /* library_run took it for dropped */
+        connection = connection_new(server, fd);
+    }
+    connection->hands = CONNECTION_WITH_MHD;
+    connection->mhd = mhd;
+    return connection;
+}
 
 static void connection_close(void **context)
 {
@@ -32,13 +65,61 @@ static void server_notify_connection(void *cls, struct MHD_Connection *mhd, void
 {
     struct http_server *server = cls;
     if (code == MHD_CONNECTION_NOTIFY_STARTED) {
-        CHECK(server->given != NULL);
-        server->given->mhd = mhd;
-        *context = server->given;
-        server->given = NULL;
+        *context = connection_start(server, mhd);
     } else {
         connection_close(context);
     }
+}
+
+/* For MHD it is a new connection; for us the same one may go on. MHD only keeps the address for who asks, and nobody does. */
+void connection_give(struct connection *connection)
+{
+    struct http_server *server = connection->server;
+    const struct sockaddr_in nobody = {.sin_family = AF_INET};
+    const int fd = connection->fd;
+    connection->hands = CONNECTION_GIVEN;
+    TAILQ_INSERT_TAIL(&server->given, connection, given_entry);
+    if (MHD_add_connection(server->daemon, fd, (const struct sockaddr *)&nobody, sizeof nobody) != MHD_YES) {
+        connection = server_take_given(server, fd); /* NULL: it was announced, and freed when it closed */
+        if (connection != NULL) {
+            connection_free(connection);
+        }
+    }
+    if (!TAILQ_EMPTY(&server->given)) {
+        server_wake(server);
+    }
+}
+
+void library_run(struct http_server *server)
+{
+    certificate_select(server->certificate);
+    CHECK(MHD_run(server->daemon) == MHD_YES);
+    certificate_select(NULL);
+    /* A connection that MHD can't set up is closed without notice, and its descriptor must not be touched again. */
+    while (!TAILQ_EMPTY(&server->given)) {
+        connection_free(server_take_given(server, TAILQ_FIRST(&server->given)->fd));
+    }
+}
+
+/* ---- start ---- */
+
+/* Of the library that is loaded, which may differ from the header that this was built with. */
+static int version_compare(const char *version)
+{
+    return strverscmp(MHD_get_version(), version);
+}
+
+static bool library_needs_compat(const struct http_server *server)
+{
+    bool is_tested = version_compare(OLDEST_TESTED) >= 0 && version_compare(NEWEST_TESTED) <= 0;
+    if (!is_tested) {
+        log_warning(server->options.log, "untested libmicrohttpd version: using documented calls only",
+                    LOG_TEXT("version", MHD_get_version()), LOG_TEXT("tested", OLDEST_TESTED " to " NEWEST_TESTED));
+    } else if (server->options.compat) {
+        log_info(server->options.log, "libmicrohttpd compatibility mode: using documented calls only",
+                 LOG_TEXT("version", MHD_get_version()));
+    }
+    return !is_tested || server->options.compat;
 }
 
 static void server_log_mhd(void *cls, const char *format, va_list arguments)
@@ -56,9 +137,11 @@ struct MHD_Daemon *library_start(struct http_server *server)
 {
     struct MHD_OptionItem tls[CERTIFICATE_OPTIONS] = {{.option = MHD_OPTION_END}};
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET | MHD_USE_ERROR_LOG;
-    /* From 1.0 on it puts a connection that it is given aside for its next run, unless it knows that there is one thread only.
-     * Asked of the library, which may be newer than the header that this was built with. */
-    if (strverscmp(MHD_get_version(), "1.0.0") >= 0) {
+    server->is_compat = library_needs_compat(server);
+    server->cuts_target_at_zero = version_compare("1.0.0") < 0;
+    /* With a spare quarter, responses fit even if the pool is laid out otherwise than exchange_leaves_room assumes. */
+    size_t pool_bytes = LIMIT_HTTP_HEADER_BYTES + (server->is_compat ? LIMIT_HTTP_HEADER_BYTES / 4 : 0);
+    if (!server->is_compat && version_compare("1.0.0") >= 0) { /* saves its mutexes, and a wake-up per connection */
         flags |= USE_NO_THREAD_SAFETY;
     }
     if (server->certificate != NULL) {
@@ -69,21 +152,7 @@ struct MHD_Daemon *library_start(struct http_server *server)
                             server, MHD_OPTION_URI_LOG_CALLBACK, exchange_open, server, MHD_OPTION_NOTIFY_COMPLETED,
                             exchange_completed, server, MHD_OPTION_NOTIFY_CONNECTION, server_notify_connection, server,
                             MHD_OPTION_CONNECTION_LIMIT, (unsigned)server->options.connections,
-                            MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)LIMIT_HTTP_HEADER_BYTES,
-                            MHD_OPTION_CONNECTION_TIMEOUT, server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1,
-                            MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
-}
-
-/* For MHD it is a new connection; for us the same one may go on. MHD only keeps the address for who asks, and nobody does. */
-void connection_give(struct connection *connection)
-{
-    struct http_server *server = connection->server;
-    const struct sockaddr_in nobody = {.sin_family = AF_INET};
-    connection->hands = CONNECTION_WITH_MHD;
-    server->given = connection;
-    (void)MHD_add_connection(server->daemon, connection->fd, (const struct sockaddr *)&nobody, sizeof nobody);
-    if (server->given != NULL) { /* it didn't get as far as telling us, and has closed the socket */
-        server->given = NULL;
-        connection_free(connection);
-    }
+                            MHD_OPTION_CONNECTION_MEMORY_LIMIT, pool_bytes, MHD_OPTION_CONNECTION_TIMEOUT,
+                            server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_ARRAY, tls,
+                            MHD_OPTION_END);
 }

@@ -1,5 +1,4 @@
-/* raw_response: the bytes of an answer that MHD doesn't write, because it lets nobody answer in the middle of a body, or has
- * forgotten the request. They are those that it would write. */
+/* raw_response: the bytes of an answer that MHD doesn't write, because it has forgotten the request. They are those that it would write. */
 #include <time.h>
 
 #include "http/server.h"

@@ -24,8 +24,10 @@ struct http_server {
     uv_idle_t idle; /* runs while the loop must not sleep */
     int listen_fd;  /* -1 after http_quiesce */
     int watch_fd;
-    int ended_fd;             /* a socket whose other side has closed: what MHD is left with */
-    struct connection *given; /* while MHD is given it */
+    int ended_fd;                  /* a socket whose other side has closed: what MHD is left with */
+    struct connection_queue given; /* to MHD, which hasn't announced them yet */
+    bool is_compat;                /* documented behaviour of MHD only */
+    bool cuts_target_at_zero;      /* a defect of MHD before 1.0 */
     uint16_t port;
     bool wanted;        /* something happened since the last run of MHD */
     bool running;       /* inside that run */
@@ -64,7 +66,8 @@ void server_release_handle(
 /* ---- library.c ---- */
 
 struct MHD_Daemon *library_start(struct http_server *server); /* NULL and errno when that fails */
-void connection_give(struct connection *connection);          /* to MHD; freed when that fails */
+void library_run(struct http_server *server);
+void connection_give(struct connection *connection); /* to MHD; freed when that fails */
 
 /* ---- reserve.c ---- */
 
@@ -121,8 +124,8 @@ int64_t certificate_expiry_s(const struct certificate *certificate);
 /* What makes a daemon ask for the certificate of its server. */
 #define CERTIFICATE_OPTIONS 3u
 void certificate_fill_options(struct MHD_OptionItem options[CERTIFICATE_OPTIONS]);
-/* Sends, through TLS, what fits without waiting, and forgets the rest. */
-void certificate_write_once(struct MHD_Connection *mhd, struct slice bytes);
+/* The certificate that this thread's handshakes show; set around each run of MHD. */
+void certificate_select(const struct certificate *certificate);
 
 /* ---- drain_uv.c: reading out what a refused upload still sends ----
  * A socket that is closed with unread bytes resets its connection, and the client may lose the answer that told it why.

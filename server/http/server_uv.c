@@ -85,7 +85,7 @@ static void server_run(struct http_server *server)
     do {
         server->wanted = false;
         server->has_completed = false;
-        CHECK(MHD_run(server->daemon) == MHD_YES);
+        library_run(server);
         rounds++;
     } while (rounds < LIMIT_HTTP_ROUNDS &&
              (server->wanted ||
@@ -160,6 +160,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
     for (size_t i = 0; i < CONNECTION_QUEUES; i++) {
         TAILQ_INIT(&opened->queues[i]);
     }
+    TAILQ_INIT(&opened->given);
     TAILQ_INIT(&opened->drains);
     TAILQ_INIT(&opened->calls);
     enum error error = options->tls == NULL ? ERROR_NONE : certificate_read(options->tls, &opened->certificate, text);
@@ -226,7 +227,7 @@ uint16_t http_port(const struct http_server *server)
 
 bool http_is_busy(const struct http_server *server)
 {
-    return server->n_pending > 0 || socket_is_readable(server->watch_fd) ||
+    return server->n_pending > 0 || !TAILQ_EMPTY(&server->given) || socket_is_readable(server->watch_fd) ||
            socket_is_readable(MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
 }
 

@@ -2,7 +2,6 @@
 #include "harness.h"
 
 #include <errno.h>
-#include <microhttpd.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,8 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include "http/server.h"
 
 #define TICK_MS 2
 
@@ -107,6 +108,11 @@ bool harness_library_is_old(void)
     return MHD_get_version()[0] == '0';
 }
 
+bool harness_is_compat(const struct harness *harness)
+{
+    return harness->server->is_compat;
+}
+
 void harness_open(struct harness *harness, const struct http_options *changes)
 {
     *harness = (struct harness){0};
@@ -122,6 +128,7 @@ void harness_open(struct harness *harness, const struct http_options *changes)
     harness->options = (struct http_options){.listen_host = "127.0.0.1",
                                              .request_timeout_ms = 20000,
                                              .connections = 1000,
+                                             .compat = getenv("HTTP_TEST_COMPAT") != NULL,
                                              .request = on_request,
                                              .body_too_large = on_body_too_large,
                                              .arg = harness};

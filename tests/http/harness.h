@@ -37,6 +37,8 @@ struct harness {
 };
 
 bool harness_library_is_old(void); /* libmicrohttpd before 1.0, which reads requests less exactly */
+/* The server uses documented calls only: HTTP_TEST_COMPAT is set, or the library's version is untested. */
+bool harness_is_compat(const struct harness *harness);
 void harness_open(struct harness *harness, const struct http_options *changes);
 void harness_begin_close(struct harness *harness); /* the server; at any time, also when a stream is over */
 void harness_close(struct harness *harness);       /* what is left */

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "harness.h"
+#include "http/server.h"
 
 #define GET  "GET / HTTP/1.1\r\nHost: h\r\n\r\n"
 #define WAIT "POST /wait HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nbody"
@@ -62,12 +63,22 @@ static bool is_away(const struct exchange *exchange)
     return !slice_is_present(exchange_header(exchange, "Host", NULL));
 }
 
+/* It has left the library; in compatibility mode it has stayed when it was its turn to leave. */
+static bool has_settled(const struct exchange *exchange)
+{
+    if (harness_is_compat(&harness)) {
+        assert_false(is_away(exchange));
+        return exchange->connection->place == CONNECTION_BUSY;
+    }
+    return is_away(exchange);
+}
+
 static void open_waiting(struct client *client, const char *request)
 {
     size_t i = harness.n_parked;
     client_open(client, &harness);
     client_send(client, request);
-    WAIT_FOR(&harness, harness.n_parked == i + 1 && is_away(harness.parked[i]));
+    WAIT_FOR(&harness, harness.n_parked == i + 1 && has_settled(harness.parked[i]));
 }
 
 /* ---- the same answers ---- */
@@ -97,7 +108,8 @@ static void compare(const char *format, bool goes_on)
         size_t at = harness.n_parked;
         client_open(&clients[i], &harness);
         client_send(&clients[i], request);
-        WAIT_FOR(&harness, harness.n_parked == at + 1 && is_away(harness.parked[at]) == (i == 1));
+        WAIT_FOR(&harness, harness.n_parked == at + 1 && (i == 0 || has_settled(harness.parked[at])));
+        assert_false(i == 0 && is_away(harness.parked[at]));
         exchange_answer(harness.parked[at], 409, headers, 2, slice_of("not yet"));
         WAIT_FOR(&harness, http_pending(harness.server) == 0);
         if (!goes_on) {
@@ -149,7 +161,7 @@ static void what_the_owner_may_ask_stays(void **state)
     assert_true(slice_equal(exchange_body(exchange), slice_of("body")));
     size_t n;
     (void)exchange_query(exchange, &n);
-    assert_int_equal(n, 0);
+    assert_int_equal(n, harness_is_compat(&harness));
     assert_false(exchange_is_gone(exchange));
     harness_answer_parked(&harness, 0, "ok");
     WAIT_FOR(&harness, client_answers(&clients[0]) == 1);
@@ -162,7 +174,7 @@ static void a_connection_waits_again_and_again(void **state)
     client_open(&clients[0], &harness);
     for (size_t i = 0; i < 20; i++) {
         client_send(&clients[0], i % 3 == 2 ? GET WAIT : WAIT);
-        WAIT_FOR(&harness, harness.n_parked == i + 1 && is_away(harness.parked[i]));
+        WAIT_FOR(&harness, harness.n_parked == i + 1 && has_settled(harness.parked[i]));
         harness_settle(&harness); /* it costs nothing while nothing happens */
         assert_int_equal(http_connections(harness.server), 1);
         harness_answer_parked(&harness, i, "ok");
@@ -262,7 +274,13 @@ static void who_does_not_take_its_answer_is_cut(void **state)
     (void)state;
     restart(&(struct http_options){.request_timeout_ms = 200});
     open_waiting(&clients[0], WAIT);
+    const struct connection *connection = harness.parked[0]->connection;
     answer_largely(0);
+    if (harness_is_compat(&harness)) { /* the library sends it, and its time-out is too long for a test */
+        WAIT_FOR(&harness, connection->place == CONNECTION_SENDING);
+        assert_int_equal(MHD_set_connection_option(connection->mhd, MHD_CONNECTION_OPTION_TIMEOUT, 1u), MHD_YES);
+        server_wake(harness.server);
+    }
     WAIT_FOR(&harness, http_connections(harness.server) == 0);
     assert_int_equal(http_pending(harness.server), 0);
     client_close(&clients[0]);
@@ -367,7 +385,7 @@ static void without_descriptors_it_stays(void **state)
     assert_false(is_away(harness.parked[0]));
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
     client_send(&clients[1], WAIT);
-    WAIT_FOR(&harness, harness.n_parked == 2 && is_away(harness.parked[1]));
+    WAIT_FOR(&harness, harness.n_parked == 2 && has_settled(harness.parked[1]));
     for (size_t i = 0; i < 2; i++) {
         harness_answer_parked(&harness, i, "ok");
         WAIT_FOR(&harness, client_answers(&clients[i]) == 1);
@@ -379,7 +397,7 @@ static size_t count_away(void)
 {
     size_t n = 0;
     for (size_t i = 0; i < harness.n_parked; i++) {
-        n += is_away(harness.parked[i]);
+        n += has_settled(harness.parked[i]);
     }
     return n;
 }
@@ -410,7 +428,7 @@ static void crowds_leave_and_come_back_in_portions(void **state)
     }
     for (size_t before = 0; before < CROWD; before = count_answered()) {
         harness_turn(&harness);
-        assert_in_range(count_answered(), before, before + LIMIT_HTTP_MOVES);
+        assert_in_range(count_answered(), before, harness_is_compat(&harness) ? CROWD : before + LIMIT_HTTP_MOVES);
     }
     for (size_t i = 0; i < CROWD; i++) {
         client_close(&clients[i]);
@@ -432,7 +450,7 @@ static void a_server_that_quiesces_ends_the_connection_behind_the_answer(void **
     for (size_t i = 0; i < 2; i++) {
         WAIT_FOR(&harness, client_ended(&clients[i]));
         assert_int_equal(client_answers(&clients[i]), 1);
-        assert_int_equal(client_has_header(&clients[i], 0, "Connection: close"), i == 1);
+        assert_int_equal(client_has_header(&clients[i], 0, "Connection: close"), i == 1 || harness_is_compat(&harness));
         client_close(&clients[i]);
     }
     assert_int_equal(http_connections(harness.server), 0);

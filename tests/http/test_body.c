@@ -142,33 +142,24 @@ static void a_chunked_body_past_the_bound_is_refused_at_its_end(void **state)
     assert_too_large();
 }
 
-static void an_endless_body_is_cut_with_an_answer(void **state)
+static void the_longest_chunked_body_that_is_discarded_gets_its_answer(void **state)
 {
     (void)state;
     client_send(&client, "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n");
-    size_t sent = 0;
-    while (client_answers(&client) == 0 && sent < 8 * DISCARD_BYTES) {
-        assert_true(send_chunk(1024));
-        sent += 1024;
-    }
-    assert_int_equal(client_answers(&client), 1);
+    assert_true(send_chunk(DISCARD_BYTES));
+    client_send(&client, "0\r\n\r\n");
     assert_too_large();
-    while (send_chunk(1024)) { /* and what it sends on isn't taken for ever */
-        sent += 1024;
-        assert_true(sent < 16 * DISCARD_BYTES);
-    }
 }
 
-static void what_cuts_an_endless_head_has_no_body(void **state)
+static void an_endless_body_is_cut(void **state)
 {
     (void)state;
-    client_send(&client, "HEAD / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n");
-    for (size_t sent = 0; sent < 8 * DISCARD_BYTES && send_chunk(1024);) {
-        sent += 1024;
+    client_send(&client, "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n");
+    for (size_t sent = 0; send_chunk(1024); sent += 1024) {
+        assert_true(sent < 16 * DISCARD_BYTES);
     }
-    WAIT_FOR(&harness, client_ended(&client));
-    assert_memory_equal(client.received.base, "HTTP/1.1 413", 12);
-    assert_memory_equal(client.received.base + client.received.len - 4, "\r\n\r\n", 4);
+    WAIT_FOR(&harness, http_connections(harness.server) == 0);
+    assert_int_equal(harness.requests, 0);
 }
 
 /* More than the places for reading out: the answers arrive all the same, or at least nothing breaks. */
@@ -198,8 +189,9 @@ static void assert_refused(const char *head)
     client_send(&one, head);
     WAIT_FOR(&harness, client_ended(&one));
     if (one.received.len > 0) {
-        assert_memory_equal(one.received.base, "HTTP/1.1 4", 10);
         assert_int_equal(client_answers(&one), 1);
+        unsigned status = client_status(&one, 0);
+        assert_true(status / 100 == 4 || (status == 501 && strstr(head, "Transfer-Encoding") != NULL));
     }
     client_close(&one);
     assert_int_equal(harness.requests, 0);
@@ -244,8 +236,8 @@ int main(void)
         TEST(who_waits_for_100_continue_is_told_413),
         TEST(a_client_that_sends_on_reads_its_answer),
         TEST(a_chunked_body_past_the_bound_is_refused_at_its_end),
-        TEST(an_endless_body_is_cut_with_an_answer),
-        TEST(what_cuts_an_endless_head_has_no_body),
+        TEST(the_longest_chunked_body_that_is_discarded_gets_its_answer),
+        TEST(an_endless_body_is_cut),
         TEST(many_refused_uploads_at_once),
         TEST(lengths_that_are_wrong_or_say_two_things_are_refused),
     };

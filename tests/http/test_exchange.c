@@ -29,7 +29,31 @@ static void assert_exchange(const char *request, const char *text)
 static void the_path_stays_as_it_was_sent(void **state)
 {
     (void)state;
-    assert_exchange("GET /locks/a%2Fb%00%zz?x=1 HTTP/1.1\r\nHost: h\r\n\r\n", "GET /locks/a%2Fb%00%zz\n[1:x]=[1:1]");
+    assert_exchange("GET /locks/a%2Fb%41?x=1 HTTP/1.1\r\nHost: h\r\n\r\n", "GET /locks/a%2Fb%41\n[1:x]=[1:1]");
+}
+
+/* Newer libraries reject these themselves; the path must never arrive cut short or altered. */
+static void a_bad_escape_stays_as_it_was_sent_or_is_rejected(void **state)
+{
+    (void)state;
+    static const char *const lines[] = {"GET /locks/a%00b", "GET /locks/a%zz"};
+    struct harness harness;
+    harness_open(&harness, NULL);
+    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+        struct client client;
+        size_t before = harness.requests;
+        client_open(&client, &harness);
+        client_send(&client, lines[i]);
+        client_send(&client, " HTTP/1.1\r\nHost: h\r\n\r\n");
+        WAIT_FOR(&harness, client_answers(&client) == 1);
+        if (harness.requests > before) {
+            assert_body(&client, 0, lines[i]);
+        } else {
+            assert_int_equal(client_status(&client, 0), 400);
+        }
+        client_close(&client);
+    }
+    harness_close(&harness);
 }
 
 static void an_absolute_target_is_its_path(void **state)
@@ -270,6 +294,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_path_stays_as_it_was_sent),
+        cmocka_unit_test(a_bad_escape_stays_as_it_was_sent_or_is_rejected),
         cmocka_unit_test(an_absolute_target_is_its_path),
         cmocka_unit_test(query_parameters_are_decoded_and_keep_order_and_duplicates),
         cmocka_unit_test(a_zero_byte_in_a_query_value_is_part_of_it),

@@ -81,7 +81,7 @@ static void a_zero_byte_in_the_request_line_is_refused(void **state)
 static void assert_too_long(const char *start, const char *start_of_answer)
 {
     struct client client;
-    static char bytes[LIMIT_HTTP_HEADER_BYTES + 1024];
+    static char bytes[2 * LIMIT_HTTP_HEADER_BYTES];
     memset(bytes, 'a', sizeof bytes);
     client_open(&client, &harness);
     client_send(&client, start);

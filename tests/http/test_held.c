@@ -59,13 +59,18 @@ static void answer(struct exchange *exchange, struct client *client, size_t n_an
     assert_int_equal(client_status(client, 0), 201);
 }
 
+static enum exchange_state held_state(void)
+{
+    return harness_is_compat(&harness) ? EXCHANGE_PARKED : EXCHANGE_HELD;
+}
+
 static void the_loop_sleeps_while_a_request_is_held(void **state)
 {
     (void)state;
     start(ENDLESS_MS);
     struct exchange *exchange = ask(&clients[0], SOON);
     harness_settle(&harness);
-    assert_int_equal(exchange->state, EXCHANGE_HELD);
+    assert_int_equal(exchange->state, held_state());
     answer(exchange, &clients[0], 1);
     harness_settle(&harness);
     assert_int_equal(http_pending(harness.server), 0);
@@ -112,19 +117,19 @@ static void an_exchange_outlives_a_connection_that_is_reset(void **state)
     start(ENDLESS_MS);
     struct exchange *exchange = ask(&clients[0], SOON);
     client_reset(&clients[0]);
-    WAIT_FOR(&harness, exchange->state == EXCHANGE_ORPHANED);
+    const bool is_compat = harness_is_compat(&harness); /* then it is suspended, and keeps its connection */
+    WAIT_FOR(&harness, is_compat ? exchange_is_gone(exchange) : exchange->state == EXCHANGE_ORPHANED);
     harness_settle(&harness);
     assert_true(exchange_is_gone(exchange));
     assert_true(slice_equal(exchange_method(exchange), slice_of("POST")));
     assert_true(slice_equal(exchange_path(exchange), slice_of("/soon")));
     assert_true(slice_equal(exchange_body(exchange), slice_of("body")));
-    assert_false(slice_is_present(exchange_header(exchange, "Host", NULL)));
-    assert_null(exchange_query(exchange, &n_query));
+    assert_int_equal(slice_is_present(exchange_header(exchange, "Host", NULL)), is_compat);
+    assert_int_equal(exchange_query(exchange, &n_query) != NULL, is_compat);
     assert_int_equal(http_pending(harness.server), 1);
     assert_int_equal(http_connections(harness.server), 1); /* or requests could pile up without a bound */
     exchange_answer(exchange, 201, NULL, 0, slice_of("to nobody"));
-    assert_int_equal(http_pending(harness.server), 0);
-    assert_int_equal(http_connections(harness.server), 0);
+    WAIT_FOR(&harness, http_pending(harness.server) == 0 && http_connections(harness.server) == 0);
     stop(0);
 }
 
@@ -146,7 +151,7 @@ static void who_is_one_too_many_is_suspended(void **state)
     harness_allow_descriptors(3 * LIMIT_HTTP_HELD);
     start(ENDLESS_MS);
     for (size_t i = 0; i <= LIMIT_HTTP_HELD; i++) {
-        assert_int_equal(ask(&clients[i], SOON)->state, i < LIMIT_HTTP_HELD ? EXCHANGE_HELD : EXCHANGE_PARKED);
+        assert_int_equal(ask(&clients[i], SOON)->state, i < LIMIT_HTTP_HELD ? held_state() : EXCHANGE_PARKED);
     }
     for (size_t i = LIMIT_HTTP_HELD + 1; i-- > 0;) {
         answer(harness.parked[i], &clients[i], 1);

@@ -19,6 +19,12 @@ static size_t count_with_library(void)
     return MHD_get_daemon_info(harness.server->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections;
 }
 
+/* In compatibility mode no connection leaves the library. */
+static size_t kept(size_t n)
+{
+    return harness_is_compat(&harness) ? CROWD + 1 : n;
+}
+
 static void wait_until_rested(void)
 {
     WAIT_FOR(&harness, http_pending(harness.server) == 0 && TAILQ_EMPTY(&harness.server->queues[CONNECTION_RESTING]));
@@ -78,13 +84,13 @@ static void a_crowd_that_asks_again_is_served_in_portions(void **state)
         ask_all_at_once();
         for (size_t before = harness.requests; before < all; before = harness.requests) {
             WAIT_FOR(&harness, harness.requests > before);
-            assert_in_range(harness.requests - before, 0, LIMIT_HTTP_KEPT + LIMIT_HTTP_CALLS);
+            assert_in_range(harness.requests - before, 0, kept(LIMIT_HTTP_KEPT + LIMIT_HTTP_CALLS));
         }
         for (size_t i = 0; i < CROWD; i++) {
             WAIT_FOR(&harness, client_answers(&clients[i]) == round);
         }
         wait_until_rested();
-        assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT);
+        assert_int_equal(count_with_library(), kept(LIMIT_HTTP_KEPT));
         assert_int_equal(http_connections(harness.server), CROWD + 1);
     }
 }
@@ -94,10 +100,10 @@ static void what_came_behind_a_request_is_not_lost(void **state)
     (void)state;
     ask(&last, GET "GE");
     wait_until_rested();
-    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT + 1);
+    assert_int_equal(count_with_library(), kept(LIMIT_HTTP_KEPT + 1));
     ask(&last, "T / HTTP/1.1\r\nHost: h\r\n\r\n");
     wait_until_rested();
-    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT);
+    assert_int_equal(count_with_library(), kept(LIMIT_HTTP_KEPT));
 }
 
 static void who_begins_a_request_has_to_finish_it(void **state)
@@ -122,6 +128,13 @@ static void who_hangs_up_is_forgotten(void **state)
 static void who_stays_idle_is_closed(void **state)
 {
     (void)state;
+    if (harness_is_compat(&harness)) { /* the library's own time-out closes them */
+        const struct connection *first = TAILQ_FIRST(&harness.server->queues[CONNECTION_WAITING]);
+        assert_int_equal(
+            MHD_get_connection_info(first->mhd, MHD_CONNECTION_INFO_CONNECTION_TIMEOUT)->connection_timeout,
+            LIMIT_HTTP_IDLE_S);
+        return;
+    }
     struct connection *connection;
     TAILQ_FOREACH(connection, &harness.server->queues[CONNECTION_IDLE], entry)
     {
@@ -142,7 +155,7 @@ static void without_descriptors_it_stays(void **state)
     ask(&last, GET);
     wait_until_rested();
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
-    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT + 1);
+    assert_int_equal(count_with_library(), kept(LIMIT_HTTP_KEPT + 1));
     ask(&last, GET);
 }
 
@@ -158,11 +171,11 @@ static void who_has_waited_leaves_again(void **state)
     (void)state;
     harness.take = take_waiting;
     client_send(&last, GET);
-    WAIT_FOR(&harness, harness.n_parked == 1 && count_with_library() == LIMIT_HTTP_KEPT);
+    WAIT_FOR(&harness, harness.n_parked == 1 && count_with_library() == kept(LIMIT_HTTP_KEPT));
     harness_answer_parked(&harness, 0, "at last");
     WAIT_FOR(&harness, client_answers(&last) == 2);
     wait_until_rested();
-    assert_int_equal(count_with_library(), LIMIT_HTTP_KEPT);
+    assert_int_equal(count_with_library(), kept(LIMIT_HTTP_KEPT));
     ask(&last, GET);
 }
 
