@@ -4,4 +4,4 @@ baton_room(sys
         loop_uv.c
         proc_stats.c
         sd_notify.c
-    LINK baton_base PkgConfig::UV)
+    LINK baton_api baton_base PkgConfig::UV)
