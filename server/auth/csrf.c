@@ -88,7 +88,7 @@ static bool host_is_known(struct slice host, const struct slice *hosts, size_t n
     return false;
 }
 
-const char *browser_refuse(const struct browser_headers *headers, const struct slice *hosts, size_t n_hosts)
+const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *hosts, size_t n_hosts)
 {
     bool has_origin = slice_is_present(headers->origin);
     struct slice host = slice_is_present(headers->host) ? headers->host : slice_of("");

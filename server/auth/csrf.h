@@ -9,7 +9,7 @@
 #include "base/slice.h"
 
 /* The headers of one request; absent when it had none. */
-struct browser_headers {
+struct csrf_headers {
     struct slice host;
     struct slice origin;
     struct slice sec_fetch_site;
@@ -23,6 +23,6 @@ struct browser_headers {
 
 /* NULL when the request may pass, else a sentence that says what to do. `hosts` are the names, besides IP addresses and
  * localhost, by which browsers may reach this node (NULL: by any, for tokens are on). Its port doesn't count. */
-const char *browser_refuse(const struct browser_headers *headers, const struct slice *hosts, size_t n_hosts);
+const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *hosts, size_t n_hosts);
 
 #endif

@@ -4,20 +4,21 @@
 
 #define NETWORK_BYTES 8u
 
-static void address_widen(uint8_t address[FAILURES_ADDRESS_BYTES])
+static void address_widen(uint8_t address[RATE_LIMIT_ADDRESS_BYTES])
 {
     static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff}; /* in front of an IPv4 address */
     if (memcmp(address, mapped, sizeof mapped) != 0) {
-        memset(address + NETWORK_BYTES, 0, FAILURES_ADDRESS_BYTES - NETWORK_BYTES);
+        memset(address + NETWORK_BYTES, 0, RATE_LIMIT_ADDRESS_BYTES - NETWORK_BYTES);
     }
 }
 
 /* Its place, or the one that it gets: an empty one, or that of the window that ends first. */
-static struct failing_address *failures_find(struct failures *failures, const uint8_t address[FAILURES_ADDRESS_BYTES])
+static struct failing_address *rate_limit_find(struct rate_limit *rate_limit,
+                                               const uint8_t address[RATE_LIMIT_ADDRESS_BYTES])
 {
-    struct failing_address *first = &failures->list[0];
+    struct failing_address *first = &rate_limit->list[0];
     for (size_t i = 0; i < LIMIT_TOKEN_ADDRESSES; i++) {
-        struct failing_address *here = &failures->list[i];
+        struct failing_address *here = &rate_limit->list[i];
         if (here->until_ms != 0 && memcmp(here->address, address, sizeof here->address) == 0) {
             return here;
         }
@@ -27,16 +28,17 @@ static struct failing_address *failures_find(struct failures *failures, const ui
     return first;
 }
 
-uint64_t failures_count(struct failures *failures, const uint8_t address[FAILURES_ADDRESS_BYTES], uint64_t now_ms)
+uint64_t rate_limit_count_failure(struct rate_limit *rate_limit, const uint8_t address[RATE_LIMIT_ADDRESS_BYTES],
+                                  uint64_t now_ms)
 {
-    uint8_t network[FAILURES_ADDRESS_BYTES];
+    uint8_t network[RATE_LIMIT_ADDRESS_BYTES];
     memcpy(network, address, sizeof network);
     address_widen(network);
-    struct failing_address *here = failures_find(failures, network);
+    struct failing_address *here = rate_limit_find(rate_limit, network);
     if (here->until_ms <= now_ms) {
         memcpy(here->address, network, sizeof here->address);
         here->count = 0;
-        here->until_ms = now_ms + FAILURES_WINDOW_MS;
+        here->until_ms = now_ms + RATE_LIMIT_WINDOW_MS;
     }
     here->count += here->count <= LIMIT_TOKEN_FAILURES;
     return here->count <= LIMIT_TOKEN_FAILURES ? 0 : here->until_ms - now_ms;

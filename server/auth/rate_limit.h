@@ -11,12 +11,12 @@
 
 #include "base/limits.h"
 
-#define FAILURES_WINDOW_MS     60000u
-#define FAILURES_ADDRESS_BYTES 16u
+#define RATE_LIMIT_WINDOW_MS     60000u
+#define RATE_LIMIT_ADDRESS_BYTES 16u
 
-struct failures {
+struct rate_limit {
     struct failing_address {
-        uint8_t address[FAILURES_ADDRESS_BYTES];
+        uint8_t address[RATE_LIMIT_ADDRESS_BYTES];
         uint32_t count;
         uint64_t until_ms; /* the end of its window; 0: nothing is here */
     } list[LIMIT_TOKEN_ADDRESSES];
@@ -24,6 +24,7 @@ struct failures {
 
 /* One more from there. Returns 0, or, when these are too many, the milliseconds until more are listened to. Hosts of one
  * IPv6 network (64 bits) count as one. */
-uint64_t failures_count(struct failures *failures, const uint8_t address[FAILURES_ADDRESS_BYTES], uint64_t now_ms);
+uint64_t rate_limit_count_failure(struct rate_limit *rate_limit, const uint8_t address[RATE_LIMIT_ADDRESS_BYTES],
+                                  uint64_t now_ms);
 
 #endif

@@ -77,16 +77,16 @@ static size_t page_of_groups(struct lock_table *table, const struct list_query *
     return n;
 }
 
-size_t covered_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                     struct grant_view *views, enum list_rest *rest)
+size_t scoped_list_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                         struct grant_view *views, enum list_rest *rest)
 {
     static const struct list_kind kind = {sizeof(struct grant_view), page_of_locks};
     return permit == NULL ? lock_table_list_locks(table, query, views, rest)
                           : page_of(&kind, table, permit, query, views, rest);
 }
 
-size_t covered_policies(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                        struct policy_view *views, bool *more)
+size_t scoped_list_policies(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                            struct policy_view *views, bool *more)
 {
     static const struct list_kind kind = {sizeof(struct policy_view), page_of_policies};
     if (permit == NULL) {
@@ -98,8 +98,8 @@ size_t covered_policies(struct lock_table *table, const struct permit *permit, c
     return n;
 }
 
-size_t covered_groups(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                      struct group_view *views, bool *more)
+size_t scoped_list_groups(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                          struct group_view *views, bool *more)
 {
     static const struct list_kind kind = {sizeof(struct group_view), page_of_groups};
     if (permit == NULL) {
@@ -112,8 +112,8 @@ size_t covered_groups(struct lock_table *table, const struct permit *permit, con
 }
 
 /* They are few, and a scope that meets a prefix may stand before it: all are looked at. */
-size_t covered_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                       struct freeze_view *views, bool *more)
+size_t scoped_list_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                           struct freeze_view *views, bool *more)
 {
     _Static_assert(LIMIT_FREEZES <= LIMIT_LIST, "all of them are one page");
     if (permit == NULL) {

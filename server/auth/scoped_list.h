@@ -7,14 +7,14 @@
 #include "core/model/permit.h"
 
 /* As the functions of lock_table, and with `permit` NULL the same. */
-size_t covered_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                     struct grant_view *views, enum list_rest *rest);
-size_t covered_policies(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                        struct policy_view *views, bool *more);
-size_t covered_groups(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                      struct group_view *views, bool *more);
+size_t scoped_list_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                         struct grant_view *views, enum list_rest *rest);
+size_t scoped_list_policies(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                            struct policy_view *views, bool *more);
+size_t scoped_list_groups(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                          struct group_view *views, bool *more);
 /* Of freezes, those that may keep a covered schedule from being locked. `views` has room for LIMIT_FREEZES. */
-size_t covered_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
-                       struct freeze_view *views, bool *more);
+size_t scoped_list_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
+                           struct freeze_view *views, bool *more);
 
 #endif

@@ -28,12 +28,12 @@ enum {
     STOP_REPLICA_MS = 2500, /* what of it operations in flight may take */
     STOP_ANSWERS_MS = 1000, /* and then their answers, on their way to slow clients */
     STOP_POLL_MS = 5,
-    JOURNAL_PAUSE_MS = 100, /* until lines that wait are tried again */
-    JOURNAL_LEAVE_MS = 250, /* what they get at the end */
-    SLOW_TURN_MS = 5,       /* a turn of the loop that took as long is worth a line at debug, … */
-    STALL_MS = 250,         /* … and this long a warning: elections are near */
-    STALL_PAUSE_MS = 1000,  /* at most one in this time */
-    OTHER_FILES = 256,      /* what the log, snapshots and the streams of the members may need at once */
+    LOG_WRITER_PAUSE_MS = 100, /* until lines that wait are tried again */
+    LOG_WRITER_LEAVE_MS = 250, /* what they get at the end */
+    SLOW_TURN_MS = 5,          /* a turn of the loop that took as long is worth a line at debug, … */
+    STALL_MS = 250,            /* … and this long a warning: elections are near */
+    STALL_PAUSE_MS = 1000,     /* at most one in this time */
+    OTHER_FILES = 256,         /* what the log, snapshots and the streams of the members may need at once */
     OPEN_FILES = LIMIT_CONNECTIONS + OTHER_FILES,
 };
 
@@ -41,7 +41,7 @@ enum {
 
 static _Noreturn void node_leave(struct node *node, int exit_code)
 {
-    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    log_writer_close(&node->log_writer, LOG_WRITER_LEAVE_MS);
     _exit(exit_code);
 }
 
@@ -70,7 +70,7 @@ static void node_rejoin(struct node *node)
         return;
     }
     log_info(&node->log, "starting again, to join", LOG_TEXT("node", self->name));
-    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    log_writer_close(&node->log_writer, LOG_WRITER_LEAVE_MS);
     (void)execv("/proc/self/exe", node->options->arguments);
     _exit(EXIT_RUNTIME); /* whoever starts it again does the same */
 }
@@ -90,17 +90,17 @@ void node_replica_failed(void *arg, enum replica_exit code, const char *sentence
 
 /* ---- the log, when who reads it is slow ---- */
 
-static void journal_waits(void *arg)
+static void log_writer_waits(void *arg)
 {
     const struct node *node = arg;
-    loop_timer_start(&node->loop, node->journal_timer, JOURNAL_PAUSE_MS);
+    loop_timer_start(&node->loop, node->log_writer_timer, LOG_WRITER_PAUSE_MS);
 }
 
-static void journal_timer_fired(void *arg)
+static void log_writer_timer_fired(void *arg)
 {
     struct node *node = arg;
-    if (!journal_flush(&node->journal)) {
-        journal_waits(node);
+    if (!log_writer_flush(&node->log_writer)) {
+        log_writer_waits(node);
     }
 }
 
@@ -403,15 +403,15 @@ int node_run(struct options *options)
     node->options = options;
     node->tokens = options->tokens;
     options->tokens = NULL;
-    journal_open(&node->journal, STDERR_FILENO, options->log_format, options->log_level, &node->log);
+    log_writer_open(&node->log_writer, STDERR_FILENO, options->log_format, options->log_level, &node->log);
     node->connections = raise_open_files(&node->log);
     reserve_open_files(node->connections);
     node->uv = loop_uv_open(&node->loop);
     node->look = (struct post){.run = node_look, .data = node};
     node->stop_timer = loop_timer_open(&node->loop, stop_took_too_long, node);
     node->poll_timer = loop_timer_open(&node->loop, node_close_next, node);
-    node->journal_timer = loop_timer_open(&node->loop, journal_timer_fired, node);
-    journal_watch(&node->journal, journal_waits, node);
+    node->log_writer_timer = loop_timer_open(&node->loop, log_writer_timer_fired, node);
+    log_writer_watch(&node->log_writer, log_writer_waits, node);
     loop_uv_watch_turns(node->uv, turn_ended, node);
     node->exit_code = node_start(node);
     if (node->exit_code != EXIT_ASKED) {
@@ -426,7 +426,7 @@ int node_run(struct options *options)
     signal_unblock_reload();
     loop_uv_run(node->uv);
     signals_block(); /* closing the loop gives them back their way of ending a process */
-    journal_watch(&node->journal, NULL, NULL);
+    log_writer_watch(&node->log_writer, NULL, NULL);
     if (node->exit_code == EXIT_ASKED) {
         log_info(&node->log, "stopped", LOG_TEXT("node", options->node));
     }
@@ -437,9 +437,9 @@ int node_run(struct options *options)
     }
     loop_timer_close(&node->loop, node->stop_timer);
     loop_timer_close(&node->loop, node->poll_timer);
-    loop_timer_close(&node->loop, node->journal_timer);
+    loop_timer_close(&node->loop, node->log_writer_timer);
     loop_uv_close(node->uv);
-    journal_close(&node->journal, JOURNAL_LEAVE_MS);
+    log_writer_close(&node->log_writer, LOG_WRITER_LEAVE_MS);
     int exit_code = node->exit_code;
     spec_close(&node->spec);
     network_tls_close(node->network_tls);

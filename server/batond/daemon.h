@@ -29,7 +29,7 @@ struct node {
     struct tokens *tokens; /* NULL: they are off */
     struct slice hosts[ALLOWED_HOSTS];
     size_t n_hosts;
-    struct journal journal;
+    struct log_writer log_writer;
     struct log log;
     struct loop loop;
     struct loop_uv *uv;
@@ -46,7 +46,7 @@ struct node {
     struct post look;         /* something about the replica may have changed */
     struct timer *stop_timer; /* the bound on stopping */
     struct timer *poll_timer; /* looks whether all answers have left */
-    struct timer *journal_timer;
+    struct timer *log_writer_timer;
     uint64_t answers_until_ms;
     uint64_t stall_said_ms;
     size_t connections; /* of clients, at once */

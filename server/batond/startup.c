@@ -211,7 +211,7 @@ static int start_http(struct node *node)
         .has_fleetlock = node->options->fleetlock,
         .requests = LIMIT_REQUESTS,
         .storage = node->storage,
-        .journal = &node->journal,
+        .log_writer = &node->log_writer,
     };
     node->service = service_open(&service);
     if (node->tokens != NULL) {

@@ -298,9 +298,9 @@ static enum error set_log_level(struct options *options, const char *value, cons
 static enum error set_log_format(struct options *options, const char *value, const char *from, struct error_text *error)
 {
     if (strcmp(value, "text") == 0) {
-        options->log_format = JOURNAL_TEXT;
+        options->log_format = LOG_WRITER_TEXT;
     } else if (strcmp(value, "json") == 0) {
-        options->log_format = JOURNAL_JSON;
+        options->log_format = LOG_WRITER_JSON;
     } else {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is neither text nor json", from, value);
     }

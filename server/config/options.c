@@ -196,7 +196,7 @@ enum options_verdict options_parse(struct options *options, int argc, char *cons
         .request_timeout_ms = 10000,
         .disk_io = DISK_UV_AUTO,
         .log_level = LOG_LEVEL_INFO,
-        .log_format = JOURNAL_TEXT,
+        .log_format = LOG_WRITER_TEXT,
     };
     bool given[FLAGS_MAX] = {false};
     CHECK(flag_count <= FLAGS_MAX);

@@ -56,7 +56,7 @@ struct options {
     enum disk_uv_io disk_io;
     uint64_t state_hash_every; /* 0: never */
     enum log_level log_level;
-    enum journal_format log_format;
+    enum log_writer_format log_format;
 };
 
 enum options_verdict {

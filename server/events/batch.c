@@ -71,87 +71,87 @@ bool event_filter_wants(const struct event_filter *filter, const struct event_to
 
 /* ---- portions ---- */
 
-void event_portion_close(struct event_portion *portion)
+void event_batch_close(struct event_batch *batch)
 {
-    buffer_close(&portion->text);
-    buffer_close(&portion->names);
-    portion->n = 0;
+    buffer_close(&batch->text);
+    buffer_close(&batch->names);
+    batch->n = 0;
 }
 
-void event_portion_clear(struct event_portion *portion)
+void event_batch_clear(struct event_batch *batch)
 {
-    buffer_clear(&portion->text);
-    buffer_clear(&portion->names);
-    portion->n = 0;
+    buffer_clear(&batch->text);
+    buffer_clear(&batch->names);
+    batch->n = 0;
 }
 
-void event_portion_add(struct event_portion *portion, const struct event_topic *topic, uint64_t place)
+void event_batch_add(struct event_batch *batch, const struct event_topic *topic, uint64_t place)
 {
-    CHECK(portion->n < EVENT_PORTION_PIECES && topic->name.len <= LIMIT_NAME_BYTES);
-    portion->pieces[portion->n] = (struct event_piece){
+    CHECK(batch->n < EVENT_BATCH_PIECES && topic->name.len <= LIMIT_NAME_BYTES);
+    batch->pieces[batch->n] = (struct event_piece){
         .place = place,
-        .begin = portion->n == 0 ? 0 : portion->pieces[portion->n - 1].end,
-        .end = portion->text.len,
-        .name = portion->names.len,
+        .begin = batch->n == 0 ? 0 : batch->pieces[batch->n - 1].end,
+        .end = batch->text.len,
+        .name = batch->names.len,
         .name_len = (uint16_t)topic->name.len,
         .has_name = slice_is_present(topic->name),
         .is_of_schedule = topic->is_of_schedule,
         .is_renewal = topic->is_renewal,
         .is_of_cluster = topic->is_of_cluster,
     };
-    portion->n++;
-    buffer_append_slice(&portion->names, topic->name);
+    batch->n++;
+    buffer_append_slice(&batch->names, topic->name);
 }
 
-void event_portion_append(struct event_portion *portion, const struct event_portion *other)
+void event_batch_append(struct event_batch *batch, const struct event_batch *other)
 {
-    CHECK(portion->n + other->n <= EVENT_PORTION_PIECES);
+    CHECK(batch->n + other->n <= EVENT_BATCH_PIECES);
     for (size_t i = 0; i < other->n; i++) {
-        struct event_piece *piece = &portion->pieces[portion->n++];
+        struct event_piece *piece = &batch->pieces[batch->n++];
         *piece = other->pieces[i];
-        piece->begin += portion->text.len;
-        piece->end += portion->text.len;
-        piece->name += portion->names.len;
+        piece->begin += batch->text.len;
+        piece->end += batch->text.len;
+        piece->name += batch->names.len;
     }
-    buffer_append_slice(&portion->text, buffer_slice(&other->text));
-    buffer_append_slice(&portion->names, buffer_slice(&other->names));
+    buffer_append_slice(&batch->text, buffer_slice(&other->text));
+    buffer_append_slice(&batch->names, buffer_slice(&other->names));
 }
 
-static bool piece_is_wanted(const struct event_portion *portion, const struct event_piece *piece,
+static bool piece_is_wanted(const struct event_batch *batch, const struct event_piece *piece,
                             const struct event_filter *filter)
 {
     struct event_topic topic = {.is_of_schedule = piece->is_of_schedule,
                                 .is_renewal = piece->is_renewal,
                                 .is_of_cluster = piece->is_of_cluster};
     if (piece->has_name) {
-        topic.name = (struct slice){.base = portion->names.base + piece->name, .len = piece->name_len};
+        topic.name = (struct slice){.base = batch->names.base + piece->name, .len = piece->name_len};
     }
     return event_filter_wants(filter, &topic);
 }
 
-static bool write_some(const struct event_portion *portion, size_t begin, size_t end, struct exchange *exchange)
+static bool write_some(const struct event_batch *batch, size_t begin, size_t end, struct exchange *exchange)
 {
     return end == begin ||
-           exchange_write(exchange, (struct slice){.base = portion->text.base + begin, .len = end - begin});
+           exchange_write(exchange, (struct slice){.base = batch->text.base + begin, .len = end - begin});
 }
 
-bool event_portion_write(const struct event_portion *portion, const struct event_filter *filter, uint64_t place,
-                         struct exchange *exchange)
+bool event_batch_write(const struct event_batch *batch, const struct event_filter *filter, uint64_t place,
+                       struct exchange *exchange)
 {
     size_t begin = 0;
     size_t end = 0;
-    for (size_t i = 0; i < portion->n; i++) {
-        const struct event_piece *piece = &portion->pieces[i];
-        if (piece->place < place || !piece_is_wanted(portion, piece, filter)) {
+    for (size_t i = 0; i < batch->n; i++) {
+        const struct event_piece *piece = &batch->pieces[i];
+        if (piece->place < place || !piece_is_wanted(batch, piece, filter)) {
             continue;
         }
         if (piece->begin != end) {
-            if (!write_some(portion, begin, end, exchange)) {
+            if (!write_some(batch, begin, end, exchange)) {
                 return false;
             }
             begin = piece->begin;
         }
         end = piece->end;
     }
-    return write_some(portion, begin, end, exchange);
+    return write_some(batch, begin, end, exchange);
 }

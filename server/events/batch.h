@@ -36,8 +36,8 @@ struct event_filter {
 void event_filter_set(struct event_filter *filter, const struct api_events *wanted, const struct permit *permit);
 bool event_filter_wants(const struct event_filter *filter, const struct event_topic *topic);
 
-#define EVENT_PORTION_PIECES 1024u
-#define EVENT_PLACE_NONE     UINT64_MAX /* of what isn't in the log */
+#define EVENT_BATCH_PIECES 1024u
+#define EVENT_PLACE_NONE   UINT64_MAX /* of what isn't in the log */
 
 /* Zero-initialised it is empty. It keeps nothing of the ring's, so that it may be told over several turns. */
 struct event_piece {
@@ -51,20 +51,20 @@ struct event_piece {
     bool is_renewal;
     bool is_of_cluster;
 };
-struct event_portion {
+struct event_batch {
     struct buffer text;
     struct buffer names;
-    struct event_piece pieces[EVENT_PORTION_PIECES];
+    struct event_piece pieces[EVENT_BATCH_PIECES];
     size_t n;
 };
-void event_portion_close(struct event_portion *portion);
-void event_portion_clear(struct event_portion *portion); /* keeps the memory */
+void event_batch_close(struct event_batch *batch);
+void event_batch_clear(struct event_batch *batch); /* keeps the memory */
 /* What was appended to the text since the piece before is one; there must be room for it. */
-void event_portion_add(struct event_portion *portion, const struct event_topic *topic, uint64_t place);
+void event_batch_add(struct event_batch *batch, const struct event_topic *topic, uint64_t place);
 /* All of `other` follows; there must be room for it. */
-void event_portion_append(struct event_portion *portion, const struct event_portion *other);
+void event_batch_append(struct event_batch *batch, const struct event_batch *other);
 /* Writes what the filter wants from `place` on, neighbours at once. False: the exchange is cut or closed. */
-bool event_portion_write(const struct event_portion *portion, const struct event_filter *filter, uint64_t place,
-                         struct exchange *exchange) MUST_CHECK;
+bool event_batch_write(const struct event_batch *batch, const struct event_filter *filter, uint64_t place,
+                       struct exchange *exchange) MUST_CHECK;
 
 #endif

@@ -13,155 +13,157 @@ enum {
 _Static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
                "one that has room for a portion isn't cut by it");
 
-static bool reader_has_room(const struct event_reader *reader)
+static bool subscriber_has_room(const struct subscriber *subscriber)
 {
-    return exchange_unsent(reader->exchange) <= LIMIT_STREAM_BYTES / 2;
+    return exchange_unsent(subscriber->exchange) <= LIMIT_STREAM_BYTES / 2;
 }
 
 /* ---- a round ---- */
 
 /* Renewals are most of what happens, and few ask for them. */
-static bool somebody_wants_renewals(const struct event_readers *readers)
+static bool somebody_wants_renewals(const struct subscribers *subscribers)
 {
-    const struct event_reader *reader = TAILQ_FIRST(&readers->live);
-    while (reader != NULL && !reader->filter.renewals) {
-        reader = TAILQ_NEXT(reader, entry);
+    const struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live);
+    while (subscriber != NULL && !subscriber->filter.renewals) {
+        subscriber = TAILQ_NEXT(subscriber, entry);
     }
-    return reader != NULL;
+    return subscriber != NULL;
 }
 
-static void render_news(struct event_readers *readers)
+static void render_news(struct subscribers *subscribers)
 {
-    struct event_portion *portion = &readers->portion;
+    struct event_batch *batch = &subscribers->batch;
     size_t bytes = LIMIT_EVENT_PORTION_BYTES - ASIDE_BYTES;
-    size_t pieces = EVENT_PORTION_PIECES - ASIDE_PIECES;
-    bool renewals = somebody_wants_renewals(readers);
-    uint64_t end = event_ring_next(readers->ring);
-    end = end - readers->told > TURN_LOOKS ? readers->told + TURN_LOOKS : end;
-    while (readers->told < end && portion->text.len < bytes && portion->n < pieces) {
+    size_t pieces = EVENT_BATCH_PIECES - ASIDE_PIECES;
+    bool renewals = somebody_wants_renewals(subscribers);
+    uint64_t end = event_ring_next(subscribers->ring);
+    end = end - subscribers->told > TURN_LOOKS ? subscribers->told + TURN_LOOKS : end;
+    while (subscribers->told < end && batch->text.len < bytes && batch->n < pieces) {
         struct event event;
-        uint64_t place = readers->told++;
-        event_ring_get(readers->ring, place, &event);
+        uint64_t place = subscribers->told++;
+        event_ring_get(subscribers->ring, place, &event);
         struct event_topic topic = event_topic(&event);
         if (renewals || !topic.is_renewal) {
-            api_render_event(readers->generation, &event, &portion->text);
-            event_portion_add(portion, &topic, place);
+            api_render_event(subscribers->generation, &event, &batch->text);
+            event_batch_add(batch, &topic, place);
         }
     }
 }
 
 /* What they should get next was dropped from the ring. */
-static void end_overtaken(struct event_readers *readers)
+static void end_overtaken(struct subscribers *subscribers)
 {
-    uint64_t first = event_ring_first(readers->ring);
-    if (readers->told < first) {
-        readers->told = first;
+    uint64_t first = event_ring_first(subscribers->ring);
+    if (subscribers->told < first) {
+        subscribers->told = first;
     }
-    for (struct event_reader *reader = TAILQ_FIRST(&readers->live); reader != NULL;
-         reader = TAILQ_NEXT(reader, entry)) {
-        if (reader->place < first) {
-            reader_end(reader);
+    for (struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live); subscriber != NULL;
+         subscriber = TAILQ_NEXT(subscriber, entry)) {
+        if (subscriber->place < first) {
+            subscriber_end(subscriber);
         }
     }
-    for (struct event_reader *reader = TAILQ_FIRST(&readers->behind); reader != NULL;
-         reader = TAILQ_NEXT(reader, entry)) {
-        if (reader->place < first) {
-            reader_end(reader);
+    for (struct subscriber *subscriber = TAILQ_FIRST(&subscribers->behind); subscriber != NULL;
+         subscriber = TAILQ_NEXT(subscriber, entry)) {
+        if (subscriber->place < first) {
+            subscriber_end(subscriber);
         }
     }
 }
 
 /* Then all are live, and at the first that is known of the new table. */
-static void tell_reset(struct event_readers *readers)
+static void tell_reset(struct subscribers *subscribers)
 {
-    struct event_reader *reader;
-    readers->is_skipped = false;
-    readers->told = event_ring_first(readers->ring);
-    while ((reader = TAILQ_FIRST(&readers->behind)) != NULL) {
-        reader_remove(reader);
-        reader_insert(reader, true);
+    struct subscriber *subscriber;
+    subscribers->is_skipped = false;
+    subscribers->told = event_ring_first(subscribers->ring);
+    while ((subscriber = TAILQ_FIRST(&subscribers->behind)) != NULL) {
+        subscriber_remove(subscriber);
+        subscriber_insert(subscriber, true);
     }
-    for (reader = TAILQ_FIRST(&readers->live); reader != NULL; reader = TAILQ_NEXT(reader, entry)) {
-        reader->place = readers->told;
-        reader_write_reset(reader);
+    for (subscriber = TAILQ_FIRST(&subscribers->live); subscriber != NULL; subscriber = TAILQ_NEXT(subscriber, entry)) {
+        subscriber->place = subscribers->told;
+        subscriber_write_reset(subscriber);
     }
 }
 
-static bool round_is_due(const struct event_readers *readers)
+static bool round_is_due(const struct subscribers *subscribers)
 {
-    return readers->is_skipped || readers->aside.n > 0 || readers->told < event_ring_next(readers->ring);
+    return subscribers->is_skipped || subscribers->aside.n > 0 ||
+           subscribers->told < event_ring_next(subscribers->ring);
 }
 
-static void round_begin(struct event_readers *readers)
+static void round_begin(struct subscribers *subscribers)
 {
-    if (readers->is_skipped) {
-        tell_reset(readers);
+    if (subscribers->is_skipped) {
+        tell_reset(subscribers);
     }
-    end_overtaken(readers);
-    if (TAILQ_EMPTY(&readers->live)) {
-        readers->told = event_ring_next(readers->ring);
-        event_portion_clear(&readers->aside);
+    end_overtaken(subscribers);
+    if (TAILQ_EMPTY(&subscribers->live)) {
+        subscribers->told = event_ring_next(subscribers->ring);
+        event_batch_clear(&subscribers->aside);
         return;
     }
-    event_portion_clear(&readers->portion);
-    readers->was_burst = readers->is_burst;
-    render_news(readers);
-    event_portion_append(&readers->portion, &readers->aside);
-    event_portion_clear(&readers->aside);
-    readers->is_burst = readers->told < event_ring_next(readers->ring);
-    readers->round++;
-    readers->round_began_ms = loop_mono_ms(readers->options.loop);
-    readers->is_round = true;
+    event_batch_clear(&subscribers->batch);
+    subscribers->was_burst = subscribers->is_burst;
+    render_news(subscribers);
+    event_batch_append(&subscribers->batch, &subscribers->aside);
+    event_batch_clear(&subscribers->aside);
+    subscribers->is_burst = subscribers->told < event_ring_next(subscribers->ring);
+    subscribers->round++;
+    subscribers->round_began_ms = loop_mono_ms(subscribers->options.loop);
+    subscribers->is_round = true;
 }
 
-static void round_end(struct event_readers *readers)
+static void round_end(struct subscribers *subscribers)
 {
-    uint64_t took_ms = loop_mono_ms(readers->options.loop) - readers->round_began_ms;
-    readers->is_round = false;
-    if (took_ms > 0 && readers->n > LIMIT_EVENT_TURN_READERS) {
-        readers->is_paused = true;
-        loop_timer_start(readers->options.loop, readers->pause_timer, took_ms < PAUSE_MAX_MS ? took_ms : PAUSE_MAX_MS);
+    uint64_t took_ms = loop_mono_ms(subscribers->options.loop) - subscribers->round_began_ms;
+    subscribers->is_round = false;
+    if (took_ms > 0 && subscribers->n > LIMIT_EVENT_TURN_READERS) {
+        subscribers->is_paused = true;
+        loop_timer_start(subscribers->options.loop, subscribers->pause_timer,
+                         took_ms < PAUSE_MAX_MS ? took_ms : PAUSE_MAX_MS);
     }
 }
 
-void telling_pause_over(void *arg)
+void fanout_pause_over(void *arg)
 {
-    struct event_readers *readers = arg;
-    readers->is_paused = false;
-    readers_wake(readers);
+    struct subscribers *subscribers = arg;
+    subscribers->is_paused = false;
+    subscribers_wake(subscribers);
 }
 
 /* Its part of the round; nothing, if it must catch up first. */
-static void reader_tell(struct event_reader *reader)
+static void subscriber_tell(struct subscriber *subscriber)
 {
-    struct event_readers *readers = reader->readers;
-    bool is_burst = readers->is_burst || readers->was_burst;
-    bool is_new = reader->place < readers->told;
-    if (is_new && is_burst && !reader_has_room(reader)) {
-        reader_remove(reader);
-        reader_insert(reader, false);
-        reader->is_full = true;
+    struct subscribers *subscribers = subscriber->subscribers;
+    bool is_burst = subscribers->is_burst || subscribers->was_burst;
+    bool is_new = subscriber->place < subscribers->told;
+    if (is_new && is_burst && !subscriber_has_room(subscriber)) {
+        subscriber_remove(subscriber);
+        subscriber_insert(subscriber, false);
+        subscriber->is_full = true;
         return;
     }
-    if (!event_portion_write(&readers->portion, &reader->filter, reader->place, reader->exchange)) {
-        reader->is_over = true;
+    if (!event_batch_write(&subscribers->batch, &subscriber->filter, subscriber->place, subscriber->exchange)) {
+        subscriber->is_over = true;
     }
-    reader->place = is_new ? readers->told : reader->place;
+    subscriber->place = is_new ? subscribers->told : subscriber->place;
 }
 
-static void round_go_on(struct event_readers *readers)
+static void round_go_on(struct subscribers *subscribers)
 {
     for (size_t i = 0; i < LIMIT_EVENT_TURN_READERS; i++) {
-        struct event_reader *reader = TAILQ_FIRST(&readers->live);
-        if (reader == NULL || reader->round == readers->round) {
-            round_end(readers);
+        struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live);
+        if (subscriber == NULL || subscriber->round == subscribers->round) {
+            round_end(subscribers);
             return;
         }
-        reader->round = readers->round;
-        TAILQ_REMOVE(&readers->live, reader, entry);
-        TAILQ_INSERT_TAIL(&readers->live, reader, entry);
-        if (!reader->is_over) {
-            reader_tell(reader);
+        subscriber->round = subscribers->round;
+        TAILQ_REMOVE(&subscribers->live, subscriber, entry);
+        TAILQ_INSERT_TAIL(&subscribers->live, subscriber, entry);
+        if (!subscriber->is_over) {
+            subscriber_tell(subscriber);
         }
     }
 }
@@ -173,61 +175,61 @@ struct catch_up_budget {
     size_t looks;
 };
 
-static bool reader_can_catch_up(const struct event_reader *reader)
+static bool subscriber_can_catch_up(const struct subscriber *subscriber)
 {
-    return !reader->is_live && !reader->is_full && !reader->is_over;
+    return !subscriber->is_live && !subscriber->is_full && !subscriber->is_over;
 }
 
-static void render_missed(struct event_reader *reader, struct catch_up_budget *budget, struct buffer *text)
+static void render_missed(struct subscriber *subscriber, struct catch_up_budget *budget, struct buffer *text)
 {
-    const struct event_readers *readers = reader->readers;
-    while (reader->place < event_ring_next(readers->ring) && text->len < LIMIT_EVENT_PORTION_BYTES &&
+    const struct subscribers *subscribers = subscriber->subscribers;
+    while (subscriber->place < event_ring_next(subscribers->ring) && text->len < LIMIT_EVENT_PORTION_BYTES &&
            budget->looks > 0) {
         struct event event;
-        event_ring_get(readers->ring, reader->place++, &event);
+        event_ring_get(subscribers->ring, subscriber->place++, &event);
         struct event_topic topic = event_topic(&event);
-        if (event_filter_wants(&reader->filter, &topic)) {
-            api_render_event(readers->generation, &event, text);
+        if (event_filter_wants(&subscriber->filter, &topic)) {
+            api_render_event(subscribers->generation, &event, text);
         }
         budget->looks--;
     }
     budget->bytes -= budget->bytes < text->len ? budget->bytes : text->len;
 }
 
-static void reader_catch_up(struct event_reader *reader, struct catch_up_budget *budget)
+static void subscriber_catch_up(struct subscriber *subscriber, struct catch_up_budget *budget)
 {
-    struct event_readers *readers = reader->readers;
-    if (reader->place < event_ring_first(readers->ring)) {
-        reader_end(reader);
+    struct subscribers *subscribers = subscriber->subscribers;
+    if (subscriber->place < event_ring_first(subscribers->ring)) {
+        subscriber_end(subscriber);
         return;
     }
-    buffer_clear(&readers->text);
-    render_missed(reader, budget, &readers->text);
-    reader_write(reader, buffer_slice(&readers->text));
-    if (reader->place >= readers->told) {
-        reader_remove(reader);
-        reader_insert(reader, true);
+    buffer_clear(&subscribers->text);
+    render_missed(subscriber, budget, &subscribers->text);
+    subscriber_write(subscriber, buffer_slice(&subscribers->text));
+    if (subscriber->place >= subscribers->told) {
+        subscriber_remove(subscriber);
+        subscriber_insert(subscriber, true);
     } else {
-        reader->is_full = !reader_has_room(reader);
+        subscriber->is_full = !subscriber_has_room(subscriber);
     }
 }
 
 /* Each in its turn: who was served goes to the end of the list. True: somebody has more to get, and room for it. */
-static bool catch_up(struct event_readers *readers)
+static bool catch_up(struct subscribers *subscribers)
 {
     struct catch_up_budget budget = {.bytes = CATCH_UP_BYTES, .looks = TURN_LOOKS};
     bool more = false;
-    for (size_t left = readers->n_behind; left > 0; left--) {
-        struct event_reader *reader = TAILQ_FIRST(&readers->behind);
-        bool is_served = reader_can_catch_up(reader);
+    for (size_t left = subscribers->n_behind; left > 0; left--) {
+        struct subscriber *subscriber = TAILQ_FIRST(&subscribers->behind);
+        bool is_served = subscriber_can_catch_up(subscriber);
         if (is_served && (budget.bytes == 0 || budget.looks == 0)) {
             return true;
         }
-        reader_remove(reader);
-        reader_insert(reader, false);
+        subscriber_remove(subscriber);
+        subscriber_insert(subscriber, false);
         if (is_served) {
-            reader_catch_up(reader, &budget);
-            more = more || reader_can_catch_up(reader);
+            subscriber_catch_up(subscriber, &budget);
+            more = more || subscriber_can_catch_up(subscriber);
         }
     }
     return more;
@@ -235,20 +237,20 @@ static bool catch_up(struct event_readers *readers)
 
 /* ---- a turn ---- */
 
-void telling_turn(struct post *post)
+void fanout_turn(struct post *post)
 {
-    struct event_readers *readers = post->data;
-    if (readers->n == 0) {
+    struct subscribers *subscribers = post->data;
+    if (subscribers->n == 0) {
         return;
     }
-    if (!readers->is_round && !readers->is_paused && round_is_due(readers)) {
-        round_begin(readers);
+    if (!subscribers->is_round && !subscribers->is_paused && round_is_due(subscribers)) {
+        round_begin(subscribers);
     }
-    if (readers->is_round) {
-        round_go_on(readers);
+    if (subscribers->is_round) {
+        round_go_on(subscribers);
     }
-    bool more = !readers->is_skipped && catch_up(readers);
-    if (more || readers->is_round || (round_is_due(readers) && !readers->is_paused)) {
-        loop_post(readers->options.loop, &readers->turn);
+    bool more = !subscribers->is_skipped && catch_up(subscribers);
+    if (more || subscribers->is_round || (round_is_due(subscribers) && !subscribers->is_paused)) {
+        loop_post(subscribers->options.loop, &subscribers->turn);
     }
 }

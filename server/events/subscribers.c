@@ -1,4 +1,4 @@
-/* The happy path: event_readers_record puts the event into the ring and posts; at the end of the turn fanout.c renders
+/* The happy path: subscribers_record puts the event into the ring and posts; at the end of the turn fanout.c renders
  * what is new, once, and every live reader gets of that what it wants. */
 #include "events/subscribers.h"
 
@@ -12,129 +12,129 @@ static const char comment[] = ":\n\n";
 
 static void comment_timer_fired(void *arg);
 
-struct event_readers *event_readers_open(const struct event_readers_options *options)
+struct subscribers *subscribers_open(const struct subscribers_options *options)
 {
-    struct event_readers *readers = calloc(1, sizeof *readers);
-    CHECK(readers != NULL);
-    readers->options = *options;
-    readers->ring = event_ring_open();
-    readers->turn = (struct post){.run = telling_turn, .data = readers};
-    readers->pause_timer = loop_timer_open(options->loop, telling_pause_over, readers);
-    readers->comment_timer = loop_timer_open(options->loop, comment_timer_fired, readers);
-    TAILQ_INIT(&readers->live);
-    TAILQ_INIT(&readers->behind);
-    return readers;
+    struct subscribers *subscribers = calloc(1, sizeof *subscribers);
+    CHECK(subscribers != NULL);
+    subscribers->options = *options;
+    subscribers->ring = event_ring_open();
+    subscribers->turn = (struct post){.run = fanout_turn, .data = subscribers};
+    subscribers->pause_timer = loop_timer_open(options->loop, fanout_pause_over, subscribers);
+    subscribers->comment_timer = loop_timer_open(options->loop, comment_timer_fired, subscribers);
+    TAILQ_INIT(&subscribers->live);
+    TAILQ_INIT(&subscribers->behind);
+    return subscribers;
 }
 
-void event_readers_close(struct event_readers *readers)
+void subscribers_close(struct subscribers *subscribers)
 {
-    CHECK(readers->n == 0);
-    loop_post_cancel(readers->options.loop, &readers->turn);
-    loop_timer_close(readers->options.loop, readers->pause_timer);
-    loop_timer_close(readers->options.loop, readers->comment_timer);
-    event_ring_close(readers->ring);
-    event_portion_close(&readers->portion);
-    event_portion_close(&readers->aside);
-    buffer_close(&readers->text);
-    free(readers);
+    CHECK(subscribers->n == 0);
+    loop_post_cancel(subscribers->options.loop, &subscribers->turn);
+    loop_timer_close(subscribers->options.loop, subscribers->pause_timer);
+    loop_timer_close(subscribers->options.loop, subscribers->comment_timer);
+    event_ring_close(subscribers->ring);
+    event_batch_close(&subscribers->batch);
+    event_batch_close(&subscribers->aside);
+    buffer_close(&subscribers->text);
+    free(subscribers);
 }
 
 /* ---- one reader ---- */
 
-void reader_write(struct event_reader *reader, struct slice text)
+void subscriber_write(struct subscriber *subscriber, struct slice text)
 {
-    if (!reader->is_over && text.len > 0 && !exchange_write(reader->exchange, text)) {
-        reader->is_over = true;
+    if (!subscriber->is_over && text.len > 0 && !exchange_write(subscriber->exchange, text)) {
+        subscriber->is_over = true;
     }
 }
 
-void reader_end(struct event_reader *reader)
+void subscriber_end(struct subscriber *subscriber)
 {
-    if (!reader->is_over) {
-        reader->is_over = true;
-        exchange_end(reader->exchange);
+    if (!subscriber->is_over) {
+        subscriber->is_over = true;
+        exchange_end(subscriber->exchange);
     }
 }
 
 /* It is told of everything that is behind this index. */
-static uint64_t reader_index(const struct event_reader *reader)
+static uint64_t subscriber_index(const struct subscriber *subscriber)
 {
-    const struct event_readers *readers = reader->readers;
+    const struct subscribers *subscribers = subscriber->subscribers;
     struct event event;
-    if (reader->place == event_ring_next(readers->ring)) {
-        return readers->options.applied_index(readers->options.arg);
+    if (subscriber->place == event_ring_next(subscribers->ring)) {
+        return subscribers->options.applied_index(subscribers->options.arg);
     }
-    event_ring_get(readers->ring, reader->place, &event);
+    event_ring_get(subscribers->ring, subscriber->place, &event);
     return event.index - 1;
 }
 
-void reader_write_reset(struct event_reader *reader)
+void subscriber_write_reset(struct subscriber *subscriber)
 {
-    struct event_readers *readers = reader->readers;
-    buffer_clear(&readers->text);
-    api_render_event_reset(readers->generation, reader_index(reader), &readers->text);
-    reader_write(reader, buffer_slice(&readers->text));
+    struct subscribers *subscribers = subscriber->subscribers;
+    buffer_clear(&subscribers->text);
+    api_render_event_reset(subscribers->generation, subscriber_index(subscriber), &subscribers->text);
+    subscriber_write(subscriber, buffer_slice(&subscribers->text));
 }
 
-void reader_insert(struct event_reader *reader, bool is_live)
+void subscriber_insert(struct subscriber *subscriber, bool is_live)
 {
-    struct event_readers *readers = reader->readers;
-    reader->is_live = is_live;
-    reader->is_full = reader->is_full && !is_live;
-    reader->round = readers->round;
+    struct subscribers *subscribers = subscriber->subscribers;
+    subscriber->is_live = is_live;
+    subscriber->is_full = subscriber->is_full && !is_live;
+    subscriber->round = subscribers->round;
     if (is_live) {
-        TAILQ_INSERT_TAIL(&readers->live, reader, entry);
+        TAILQ_INSERT_TAIL(&subscribers->live, subscriber, entry);
     } else {
-        TAILQ_INSERT_TAIL(&readers->behind, reader, entry);
-        readers->n_behind++;
+        TAILQ_INSERT_TAIL(&subscribers->behind, subscriber, entry);
+        subscribers->n_behind++;
     }
 }
 
-void reader_remove(struct event_reader *reader)
+void subscriber_remove(struct subscriber *subscriber)
 {
-    struct event_readers *readers = reader->readers;
-    if (reader->is_live) {
-        TAILQ_REMOVE(&readers->live, reader, entry);
+    struct subscribers *subscribers = subscriber->subscribers;
+    if (subscriber->is_live) {
+        TAILQ_REMOVE(&subscribers->live, subscriber, entry);
     } else {
-        TAILQ_REMOVE(&readers->behind, reader, entry);
-        readers->n_behind--;
+        TAILQ_REMOVE(&subscribers->behind, subscriber, entry);
+        subscribers->n_behind--;
     }
 }
 
 /* ---- what happened ---- */
 
-void readers_wake(struct event_readers *readers)
+void subscribers_wake(struct subscribers *subscribers)
 {
-    if (readers->n > 0) {
-        loop_post(readers->options.loop, &readers->turn);
+    if (subscribers->n > 0) {
+        loop_post(subscribers->options.loop, &subscribers->turn);
     }
 }
 
-void event_readers_record(struct event_readers *readers, const struct event *event)
+void subscribers_record(struct subscribers *subscribers, const struct event *event)
 {
-    readers->counts[event->kind]++;
-    event_ring_record(readers->ring, event);
-    readers_wake(readers);
+    subscribers->counts[event->kind]++;
+    event_ring_record(subscribers->ring, event);
+    subscribers_wake(subscribers);
 }
 
-void event_readers_skip(struct event_readers *readers)
+void subscribers_skip(struct subscribers *subscribers)
 {
-    event_ring_clear(readers->ring);
-    readers->is_skipped = readers->n > 0;
-    readers_wake(readers);
+    event_ring_clear(subscribers->ring);
+    subscribers->is_skipped = subscribers->n > 0;
+    subscribers_wake(subscribers);
 }
 
-void event_readers_refused(struct event_readers *readers, const struct api_request *request,
-                           const struct outcome *outcome)
+void subscribers_refused(struct subscribers *subscribers, const struct api_request *request,
+                         const struct outcome *outcome)
 {
-    struct event_portion *aside = &readers->aside;
+    struct event_batch *aside = &subscribers->aside;
     struct event_topic topic = {.name = request->schedule_id, .is_of_schedule = true};
-    if (readers->n == 0 || aside->text.len >= ASIDE_BYTES || aside->n >= ASIDE_REFUSALS) {
+    if (subscribers->n == 0 || aside->text.len >= ASIDE_BYTES || aside->n >= ASIDE_REFUSALS) {
         return;
     }
-    api_render_event_refused(request, outcome, loop_wall_ms(readers->options.loop), &aside->text);
-    event_portion_add(aside, &topic, EVENT_PLACE_NONE);
-    readers_wake(readers);
+    api_render_event_refused(request, outcome, loop_wall_ms(subscribers->options.loop), &aside->text);
+    event_batch_add(aside, &topic, EVENT_PLACE_NONE);
+    subscribers_wake(subscribers);
 }
 
 static struct event_topic topic_of_call(const struct api_request *request)
@@ -156,164 +156,165 @@ static struct event_topic topic_of_call(const struct api_request *request)
     }
 }
 
-void event_readers_admin(struct event_readers *readers, const struct api_request *request,
-                         const struct api_admin_call *call)
+void subscribers_admin(struct subscribers *subscribers, const struct api_request *request,
+                       const struct api_admin_call *call)
 {
-    struct event_portion *aside = &readers->aside;
+    struct event_batch *aside = &subscribers->aside;
     struct event_topic topic = topic_of_call(request);
-    if (readers->n == 0 || aside->text.len >= ASIDE_BYTES || aside->n >= ASIDE_REFUSALS) {
+    if (subscribers->n == 0 || aside->text.len >= ASIDE_BYTES || aside->n >= ASIDE_REFUSALS) {
         return;
     }
-    api_render_event_admin(call, loop_wall_ms(readers->options.loop), &aside->text);
-    event_portion_add(aside, &topic, EVENT_PLACE_NONE);
-    readers_wake(readers);
+    api_render_event_admin(call, loop_wall_ms(subscribers->options.loop), &aside->text);
+    event_batch_add(aside, &topic, EVENT_PLACE_NONE);
+    subscribers_wake(subscribers);
 }
 
 /* For everybody who is live: the text of `aside` that isn't a piece yet. */
-static void readers_tell_all(struct event_readers *readers)
+static void subscribers_tell_all(struct subscribers *subscribers)
 {
     struct event_topic everybody = {.is_renewal = false};
-    event_portion_add(&readers->aside, &everybody, EVENT_PLACE_NONE);
-    readers_wake(readers);
+    event_batch_add(&subscribers->aside, &everybody, EVENT_PLACE_NONE);
+    subscribers_wake(subscribers);
 }
 
-static bool readers_can_tell_all(const struct event_readers *readers)
+static bool subscribers_can_tell_all(const struct subscribers *subscribers)
 {
-    return readers->n > 0 && readers->aside.n < ASIDE_PIECES;
+    return subscribers->n > 0 && subscribers->aside.n < ASIDE_PIECES;
 }
 
-void event_readers_leader(struct event_readers *readers, const char *leader, uint64_t term)
+void subscribers_leader(struct subscribers *subscribers, const char *leader, uint64_t term)
 {
     const char *name = leader == NULL ? "" : leader;
-    bool is_same = strcmp(name, readers->leader) == 0 && (name[0] == 0 || term == readers->leader_term);
+    bool is_same = strcmp(name, subscribers->leader) == 0 && (name[0] == 0 || term == subscribers->leader_term);
     if (is_same) {
         return;
     }
-    CHECK(strlen(name) < sizeof readers->leader);
-    (void)stpcpy(readers->leader, name);
-    readers->leader_term = term;
-    if (readers_can_tell_all(readers)) {
-        api_render_event_leader(leader, term, loop_wall_ms(readers->options.loop), &readers->aside.text);
-        readers_tell_all(readers);
+    CHECK(strlen(name) < sizeof subscribers->leader);
+    (void)stpcpy(subscribers->leader, name);
+    subscribers->leader_term = term;
+    if (subscribers_can_tell_all(subscribers)) {
+        api_render_event_leader(leader, term, loop_wall_ms(subscribers->options.loop), &subscribers->aside.text);
+        subscribers_tell_all(subscribers);
     }
 }
 
 /* Who catches up needs none: it gets, or has got, more than it has taken. */
 static void comment_timer_fired(void *arg)
 {
-    struct event_readers *readers = arg;
-    if (readers_can_tell_all(readers)) {
-        buffer_append_slice(&readers->aside.text, slice_of(comment));
-        readers_tell_all(readers);
+    struct subscribers *subscribers = arg;
+    if (subscribers_can_tell_all(subscribers)) {
+        buffer_append_slice(&subscribers->aside.text, slice_of(comment));
+        subscribers_tell_all(subscribers);
     }
-    loop_timer_start(readers->options.loop, readers->comment_timer, EVENT_COMMENT_MS);
+    loop_timer_start(subscribers->options.loop, subscribers->comment_timer, EVENT_COMMENT_MS);
 }
 
 /* ---- who listens ---- */
 
-static void reader_room(void *arg)
+static void subscriber_room(void *arg)
 {
-    struct event_reader *reader = arg;
-    reader->is_full = false;
-    readers_wake(reader->readers);
+    struct subscriber *subscriber = arg;
+    subscriber->is_full = false;
+    subscribers_wake(subscriber->subscribers);
 }
 
-static void reader_closed(void *arg)
+static void subscriber_closed(void *arg)
 {
-    struct event_reader *reader = arg;
-    struct event_readers *readers = reader->readers;
-    reader_remove(reader);
-    readers->n--;
-    token_let_go(reader->token);
-    free(reader);
-    if (readers->n == 0) {
-        loop_timer_stop(readers->options.loop, readers->comment_timer);
-        loop_timer_stop(readers->options.loop, readers->pause_timer);
-        readers->is_paused = false;
-        readers->is_round = false;
+    struct subscriber *subscriber = arg;
+    struct subscribers *subscribers = subscriber->subscribers;
+    subscriber_remove(subscriber);
+    subscribers->n--;
+    token_let_go(subscriber->token);
+    free(subscriber);
+    if (subscribers->n == 0) {
+        loop_timer_stop(subscribers->options.loop, subscribers->comment_timer);
+        loop_timer_stop(subscribers->options.loop, subscribers->pause_timer);
+        subscribers->is_paused = false;
+        subscribers->is_round = false;
     }
 }
 
 /* Where it goes on. False: what it asks for is gone. */
-static bool reader_find_place(struct event_reader *reader, const struct api_events *wanted)
+static bool subscriber_find_place(struct subscriber *subscriber, const struct api_events *wanted)
 {
-    const struct event_readers *readers = reader->readers;
+    const struct subscribers *subscribers = subscriber->subscribers;
     struct event_ring_id id = {.index = wanted->last_id.index, .number = wanted->last_id.number};
-    reader->place = event_ring_next(readers->ring);
+    subscriber->place = event_ring_next(subscribers->ring);
     if (!wanted->has_last_id) {
-        uint64_t kept = reader->place - event_ring_first(readers->ring);
-        reader->place -= wanted->recent < kept ? wanted->recent : kept;
+        uint64_t kept = subscriber->place - event_ring_first(subscribers->ring);
+        subscriber->place -= wanted->recent < kept ? wanted->recent : kept;
         return true;
     }
-    return wanted->last_id_is_readable && wanted->last_id.generation == readers->generation &&
-           id.index <= readers->options.applied_index(readers->options.arg) &&
-           event_ring_find(readers->ring, id, &reader->place);
+    return wanted->last_id_is_readable && wanted->last_id.generation == subscribers->generation &&
+           id.index <= subscribers->options.applied_index(subscribers->options.arg) &&
+           event_ring_find(subscribers->ring, id, &subscriber->place);
 }
 
 /* Nobody listened: of what came meanwhile nobody is to be told. */
-static void readers_begin(struct event_readers *readers)
+static void subscribers_begin(struct subscribers *subscribers)
 {
-    readers->told = event_ring_next(readers->ring);
-    readers->is_skipped = false;
-    readers->is_burst = false;
-    event_portion_clear(&readers->aside);
-    loop_timer_start(readers->options.loop, readers->comment_timer, EVENT_COMMENT_MS);
+    subscribers->told = event_ring_next(subscribers->ring);
+    subscribers->is_skipped = false;
+    subscribers->is_burst = false;
+    event_batch_clear(&subscribers->aside);
+    loop_timer_start(subscribers->options.loop, subscribers->comment_timer, EVENT_COMMENT_MS);
 }
 
-void event_readers_add(struct event_readers *readers, const struct event_reader_begin *begin)
+void subscribers_add(struct subscribers *subscribers, const struct subscriber_begin *begin)
 {
-    CHECK(readers->n < LIMIT_EVENT_READERS);
-    struct event_reader *reader = calloc(1, sizeof *reader);
-    CHECK(reader != NULL);
-    readers->generation = begin->generation;
-    reader->readers = readers;
-    reader->exchange = begin->exchange;
-    reader->token = token_use(begin->token);
-    event_filter_set(&reader->filter, begin->wanted, token_permit(begin->token));
-    bool is_known = reader_find_place(reader, begin->wanted);
-    if (readers->n == 0) {
-        readers_begin(readers);
+    CHECK(subscribers->n < LIMIT_EVENT_READERS);
+    struct subscriber *subscriber = calloc(1, sizeof *subscriber);
+    CHECK(subscriber != NULL);
+    subscribers->generation = begin->generation;
+    subscriber->subscribers = subscribers;
+    subscriber->exchange = begin->exchange;
+    subscriber->token = token_use(begin->token);
+    event_filter_set(&subscriber->filter, begin->wanted, token_permit(begin->token));
+    bool is_known = subscriber_find_place(subscriber, begin->wanted);
+    if (subscribers->n == 0) {
+        subscribers_begin(subscribers);
     }
-    readers->n++;
-    reader_insert(reader, reader->place >= readers->told);
-    struct exchange_stream stream = {.room = reader_room, .closed = reader_closed, .arg = reader};
-    exchange_stream_begin(reader->exchange, begin->status, begin->headers, begin->n_headers, &stream);
-    reader_write(reader, slice_of(comment));
+    subscribers->n++;
+    subscriber_insert(subscriber, subscriber->place >= subscribers->told);
+    struct exchange_stream stream = {.room = subscriber_room, .closed = subscriber_closed, .arg = subscriber};
+    exchange_stream_begin(subscriber->exchange, begin->status, begin->headers, begin->n_headers, &stream);
+    subscriber_write(subscriber, slice_of(comment));
     if (!is_known) {
-        reader_write_reset(reader);
+        subscriber_write_reset(subscriber);
     }
-    readers_wake(readers);
+    subscribers_wake(subscribers);
 }
 
-static void list_end(struct event_reader_list *list, bool strangers_only)
+static void list_end(struct subscriber_list *list, bool strangers_only)
 {
-    for (struct event_reader *reader = TAILQ_FIRST(list); reader != NULL; reader = TAILQ_NEXT(reader, entry)) {
-        if (!strangers_only || reader->token == NULL || !reader->token->is_current) {
-            reader_end(reader);
+    for (struct subscriber *subscriber = TAILQ_FIRST(list); subscriber != NULL;
+         subscriber = TAILQ_NEXT(subscriber, entry)) {
+        if (!strangers_only || subscriber->token == NULL || !subscriber->token->is_current) {
+            subscriber_end(subscriber);
         }
     }
 }
 
-void event_readers_end(struct event_readers *readers)
+void subscribers_end(struct subscribers *subscribers)
 {
-    list_end(&readers->live, false);
-    list_end(&readers->behind, false);
+    list_end(&subscribers->live, false);
+    list_end(&subscribers->behind, false);
 }
 
-void event_readers_end_strangers(struct event_readers *readers)
+void subscribers_end_strangers(struct subscribers *subscribers)
 {
-    list_end(&readers->live, true);
-    list_end(&readers->behind, true);
+    list_end(&subscribers->live, true);
+    list_end(&subscribers->behind, true);
 }
 
 /* ---- figures ---- */
 
-size_t event_readers_count(const struct event_readers *readers)
+size_t subscribers_count(const struct subscribers *subscribers)
 {
-    return readers->n;
+    return subscribers->n;
 }
 
-uint64_t event_readers_events(const struct event_readers *readers, enum event_kind kind)
+uint64_t subscribers_events(const struct subscribers *subscribers, enum event_kind kind)
 {
-    return readers->counts[kind];
+    return subscribers->counts[kind];
 }

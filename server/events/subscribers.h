@@ -23,35 +23,35 @@
 #define EVENT_COMMENT_MS 15000u /* how often a reader hears that the stream is alive */
 #define EVENT_KINDS      (EVENT_MEMBER + 1)
 
-struct event_readers;
+struct subscribers;
 
-struct event_readers_options {
+struct subscribers_options {
     const struct loop *loop;
     uint64_t (*applied_index)(void *arg); /* of the table */
     void *arg;
 };
 
-struct event_readers *event_readers_open(const struct event_readers_options *options); /* never NULL */
-void event_readers_close(struct event_readers *readers);                               /* all streams must be closed */
+struct subscribers *subscribers_open(const struct subscribers_options *options); /* never NULL */
+void subscribers_close(struct subscribers *subscribers);                         /* all streams must be closed */
 
 /* ---- what happened ---- */
 
 /* Inside apply: only keeps a copy. */
-void event_readers_record(struct event_readers *readers, const struct event *event);
+void subscribers_record(struct subscribers *subscribers, const struct event *event);
 /* The table is another one, and what lies between isn't known: every reader is told so. */
-void event_readers_skip(struct event_readers *readers);
+void subscribers_skip(struct subscribers *subscribers);
 /* An acquire was refused here. Past the bound of a turn it is left out. */
-void event_readers_refused(struct event_readers *readers, const struct api_request *request,
-                           const struct outcome *outcome);
+void subscribers_refused(struct subscribers *subscribers, const struct api_request *request,
+                         const struct outcome *outcome);
 /* An admin's call was answered here; left out likewise. */
-void event_readers_admin(struct event_readers *readers, const struct api_request *request,
-                         const struct api_admin_call *call);
+void subscribers_admin(struct subscribers *subscribers, const struct api_request *request,
+                       const struct api_admin_call *call);
 /* Who leads; told when it isn't who led before. `leader` NULL: nobody is known. */
-void event_readers_leader(struct event_readers *readers, const char *leader, uint64_t term);
+void subscribers_leader(struct subscribers *subscribers, const char *leader, uint64_t term);
 
 /* ---- who listens ---- */
 
-struct event_reader_begin {
+struct subscriber_begin {
     struct exchange *exchange; /* is answered with a stream that begins so: */
     unsigned status;
     const struct http_header *headers;
@@ -62,16 +62,16 @@ struct event_reader_begin {
 };
 /* A comment at once; then what was missed since the last id (or `reset`, when that is gone), and then what comes. There
  * must be fewer than LIMIT_EVENT_READERS. */
-void event_readers_add(struct event_readers *readers, const struct event_reader_begin *begin);
+void subscribers_add(struct subscribers *subscribers, const struct subscriber_begin *begin);
 /* Ends every stream: what is unsent is still sent. */
-void event_readers_end(struct event_readers *readers);
+void subscribers_end(struct subscribers *subscribers);
 /* … of those whose token doesn't count any more, or who have none. */
-void event_readers_end_strangers(struct event_readers *readers);
+void subscribers_end_strangers(struct subscribers *subscribers);
 
 /* ---- figures ---- */
 
-size_t event_readers_count(const struct event_readers *readers);
+size_t subscribers_count(const struct subscribers *subscribers);
 /* Of the log's events, those of this kind that happened here since the start. */
-uint64_t event_readers_events(const struct event_readers *readers, enum event_kind kind);
+uint64_t subscribers_events(const struct subscribers *subscribers, enum event_kind kind);
 
 #endif

@@ -1,4 +1,4 @@
-/* subscribers_private: what the files of event_readers share.
+/* subscribers_private: what the files of subscribers share.
  *
  *   subscribers.c  who listens; what happened
  *   fanout.c  who is told what, and when
@@ -29,29 +29,29 @@
 
 enum {
     ASIDE_BYTES = LIMIT_EVENT_PORTION_BYTES / 2, /* of what isn't in the log, in one round, … */
-    ASIDE_PIECES = EVENT_PORTION_PIECES / 2,     /* … and its number, … */
+    ASIDE_PIECES = EVENT_BATCH_PIECES / 2,       /* … and its number, … */
     ASIDE_REFUSALS = ASIDE_PIECES - 8,           /* … of which these may be refusals */
 };
 
-struct event_reader {
-    struct event_readers *readers;
+struct subscriber {
+    struct subscribers *subscribers;
     struct exchange *exchange;
-    struct token *token;             /* in use; NULL: none was needed */
-    TAILQ_ENTRY(event_reader) entry; /* among those that are live, or those that catch up */
-    uint64_t place;                  /* of the next event for it */
-    uint64_t round;                  /* that it had its part of */
+    struct token *token;           /* in use; NULL: none was needed */
+    TAILQ_ENTRY(subscriber) entry; /* among those that are live, or those that catch up */
+    uint64_t place;                /* of the next event for it */
+    uint64_t round;                /* that it had its part of */
     bool is_live;
     bool is_full; /* while catching up: waits until it has room */
     bool is_over; /* cut or ended; waits for its `closed` */
     struct event_filter filter;
 };
-TAILQ_HEAD(event_reader_list, event_reader);
+TAILQ_HEAD(subscriber_list, subscriber);
 
-struct event_readers {
-    struct event_readers_options options;
+struct subscribers {
+    struct subscribers_options options;
     struct event_ring *ring;
-    struct event_reader_list live;
-    struct event_reader_list behind;
+    struct subscriber_list live;
+    struct subscriber_list behind;
     size_t n_behind;
     size_t n; /* both */
     uint64_t told;
@@ -66,8 +66,8 @@ struct event_readers {
     struct post turn;
     struct timer *pause_timer;
     struct timer *comment_timer;
-    struct event_portion portion;      /* of the round */
-    struct event_portion aside;        /* what isn't in the log: for the next round */
+    struct event_batch batch;          /* of the round */
+    struct event_batch aside;          /* what isn't in the log: for the next round */
     struct buffer text;                /* for one reader; empty between uses */
     char leader[LIMIT_NAME_BYTES + 1]; /* "": nobody */
     uint64_t leader_term;
@@ -76,17 +76,17 @@ struct event_readers {
 
 /* ---- subscribers.c ---- */
 
-void readers_wake(struct event_readers *readers);
-void reader_write(struct event_reader *reader, struct slice text);
-void reader_end(struct event_reader *reader);
-void reader_write_reset(struct event_reader *reader);
+void subscribers_wake(struct subscribers *subscribers);
+void subscriber_write(struct subscriber *subscriber, struct slice text);
+void subscriber_end(struct subscriber *subscriber);
+void subscriber_write_reset(struct subscriber *subscriber);
 /* Into the list where it belongs; one that is live gets nothing of a round that is under way. */
-void reader_insert(struct event_reader *reader, bool is_live);
-void reader_remove(struct event_reader *reader);
+void subscriber_insert(struct subscriber *subscriber, bool is_live);
+void subscriber_remove(struct subscriber *subscriber);
 
 /* ---- fanout.c ---- */
 
-void telling_turn(struct post *post);
-void telling_pause_over(void *readers);
+void fanout_turn(struct post *post);
+void fanout_pause_over(void *subscribers);
 
 #endif

@@ -7,12 +7,13 @@
 
 #include "core/lock_table.h"
 
-struct reboots {
+struct fleetlock_stats {
     uint64_t held; /* of the first LIMIT_LIST locks of reboot.* */
     int64_t oldest_wall_ms;
 };
 
 /* `page` has room for LIMIT_LIST. */
-void reboots_look(struct lock_table *table, struct grant_view *page, struct reboots *reboots);
+void fleetlock_stats_collect(struct lock_table *table, struct grant_view *page,
+                             struct fleetlock_stats *fleetlock_stats);
 
 #endif

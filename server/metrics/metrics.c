@@ -373,17 +373,18 @@ static void put_freezes(struct buffer *text, const struct metrics_facts *facts)
     }
 }
 
-static void put_reboots(struct buffer *text, const struct reboots *reboots)
+static void put_reboots(struct buffer *text, const struct fleetlock_stats *fleetlock_stats)
 {
     static const char oldest[] = "baton_reboot_lock_oldest_timestamp_seconds";
-    put_gauge(text, "baton_reboot_locks", reboots->held, "Locks without an end: machines that reboot (FleetLock).");
+    put_gauge(text, "baton_reboot_locks", fleetlock_stats->held,
+              "Locks without an end: machines that reboot (FleetLock).");
     exposition_family(text, oldest, "gauge", "When the oldest of these was granted, since 1970-01-01T00:00:00Z.");
-    if (reboots->held > 0 && reboots->oldest_wall_ms >= 0) {
-        exposition_seconds(text, oldest, NULL, (uint64_t)reboots->oldest_wall_ms * 1000000u);
+    if (fleetlock_stats->held > 0 && fleetlock_stats->oldest_wall_ms >= 0) {
+        exposition_seconds(text, oldest, NULL, (uint64_t)fleetlock_stats->oldest_wall_ms * 1000000u);
     }
 }
 
-static void put_events(struct buffer *text, const struct event_readers *readers)
+static void put_events(struct buffer *text, const struct subscribers *subscribers)
 {
     static const char name[] = "baton_events_total";
     static const char *const kinds[EVENT_KINDS] = {
@@ -397,7 +398,7 @@ static void put_events(struct buffer *text, const struct event_readers *readers)
         struct labels labels;
         labels_clear(&labels);
         labels_add(&labels, "kind", kinds[kind]);
-        exposition_number(text, name, &labels, event_readers_events(readers, (enum event_kind)kind));
+        exposition_number(text, name, &labels, subscribers_events(subscribers, (enum event_kind)kind));
     }
 }
 
@@ -408,8 +409,8 @@ static void put_cluster(struct buffer *text, const struct metrics_facts *facts)
     put_gauge(text, "baton_waiting_requests", facts->status->waiters, "Requests of all nodes that wait for a lock.");
     put_table(text, facts->counts);
     put_freezes(text, facts);
-    put_reboots(text, &facts->reboots);
-    put_events(text, facts->readers);
+    put_reboots(text, &facts->fleetlock_stats);
+    put_events(text, facts->subscribers);
     schedule_metrics_render(facts->schedules, facts->counts->policies, text);
 }
 
@@ -465,7 +466,7 @@ static void put_http(struct buffer *text, const struct metrics *metrics, const s
     put_gauge(text, "baton_http_connections", facts->connections, "Connections of clients that are open.");
     put_gauge(text, "baton_requests_in_flight", facts->requests_in_flight,
               "Requests that are not answered yet, and grants that are being given back.");
-    put_gauge(text, "baton_event_readers", event_readers_count(facts->readers),
+    put_gauge(text, "baton_event_readers", subscribers_count(facts->subscribers),
               "Clients that listen to events on this node.");
     if (facts->certificate_expiry_s > 0) {
         put_gauge(text, "baton_tls_certificate_expiry_timestamp_seconds", (uint64_t)facts->certificate_expiry_s,

@@ -50,9 +50,9 @@ struct metrics_facts {
     size_t n_freezes;
     const struct storage_figures *storage;
     const struct process_figures *process;
-    const struct event_readers *readers;
+    const struct subscribers *subscribers;
     const struct schedule_metrics *schedules;
-    struct reboots reboots;
+    struct fleetlock_stats fleetlock_stats;
     uint64_t uptime_ms;
     int64_t certificate_expiry_s; /* 0: there is none */
     uint64_t connections;

@@ -136,7 +136,7 @@ bool schedule_metrics_gather(struct schedule_metrics *metrics, struct lock_table
     if (metrics->after_len > 0) {
         query.after_id = (struct slice){.base = metrics->after, .len = metrics->after_len};
     }
-    size_t n = covered_policies(table, permit, &query, page, &more);
+    size_t n = scoped_list_policies(table, permit, &query, page, &more);
     for (size_t i = 0; i < n; i++) {
         put_schedule(metrics, table, now_ms, &page[i]);
     }

@@ -33,9 +33,9 @@ static void refuse_unknown(struct request *request)
 {
     struct service *service = request->service;
     uint8_t address[HTTP_ADDRESS_BYTES];
-    _Static_assert(sizeof address == FAILURES_ADDRESS_BYTES, "the same addresses");
+    _Static_assert(sizeof address == RATE_LIMIT_ADDRESS_BYTES, "the same addresses");
     exchange_client_address(request->exchange, address);
-    uint64_t wait_ms = failures_count(&service->failures, address, loop_mono_ms(service->options.loop));
+    uint64_t wait_ms = rate_limit_count_failure(&service->rate_limit, address, loop_mono_ms(service->options.loop));
     if (wait_ms == 0) {
         request_refuse(request, API_UNAUTHENTICATED,
                        "This token is unknown here. Look whether it is whole, and whether its line is in the file of "

@@ -48,7 +48,7 @@ static void request_begin_stream(struct request *request, uint64_t generation)
     }
     answer_headers_fill(&headers, service, &answer);
     answer_headers_add(&headers, "Cache-Control", "no-store");
-    struct event_reader_begin begin = {
+    struct subscriber_begin begin = {
         .exchange = request->exchange,
         .status = answer.status,
         .headers = headers.list,
@@ -57,7 +57,7 @@ static void request_begin_stream(struct request *request, uint64_t generation)
         .token = request->token,
         .generation = generation,
     };
-    event_readers_add(service->readers, &begin);
+    subscribers_add(service->subscribers, &begin);
     request_count_answer(request, answer.status);
     api_answer_close(&answer);
     request_release(request);
@@ -92,7 +92,7 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
         request_refuse(request, API_UNAUTHENTICATED, "The token isn't in this node's file any more.");
         return true;
     }
-    if (event_readers_count(service->readers) == LIMIT_EVENT_READERS) {
+    if (subscribers_count(service->subscribers) == LIMIT_EVENT_READERS) {
         request_refuse(request, API_OVERLOADED,
                        "Too many readers of events are connected to this node. Connect to another one.");
         return true;
@@ -123,12 +123,12 @@ void request_listen(struct request *request)
 
 void service_record_event(struct service *service, const struct event *event)
 {
-    event_readers_record(service->readers, event);
+    subscribers_record(service->subscribers, event);
 }
 
 void service_skip_events(struct service *service)
 {
-    event_readers_skip(service->readers);
+    subscribers_skip(service->subscribers);
 }
 
 void service_look_who_leads(struct service *service)
@@ -136,6 +136,6 @@ void service_look_who_leads(struct service *service)
     struct replica_status status;
     if (service->replica != NULL) {
         replica_status(service->replica, &status);
-        event_readers_leader(service->readers, status.leader, status.term);
+        subscribers_leader(service->subscribers, status.leader, status.term);
     }
 }

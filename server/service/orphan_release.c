@@ -14,7 +14,8 @@ enum {
     GIVE_BACK_UNKNOWN_MS = 600000, /* how long it is asked whether there is a grant, at most, and at most its TTL */
 };
 
-static void give_back_done(struct operation *operation, enum operation_status status, const struct outcome *outcome);
+static void orphan_release_done(struct operation *operation, enum operation_status status,
+                                const struct outcome *outcome);
 
 void key_draw(const struct service *service, char key[MADE_KEY_TEXT_BYTES])
 {
@@ -24,16 +25,16 @@ void key_draw(const struct service *service, char key[MADE_KEY_TEXT_BYTES])
     digest128_print(&drawn, key);
 }
 
-static void give_back_submit(struct request *request)
+static void orphan_release_submit(struct request *request)
 {
     struct command command = request->operation.command;
     const struct permit *permit = token_permit(request->token);
     request->operation =
-        (struct operation){.command = command, .permit = permit, .done = give_back_done, .data = request};
+        (struct operation){.command = command, .permit = permit, .done = orphan_release_done, .data = request};
     replica_submit(request->service->replica, &request->operation);
 }
 
-void give_back_timer_fired(void *arg)
+void orphan_release_timer_fired(void *arg)
 {
     struct service *service = arg;
     struct request *request = service->give_backs;
@@ -41,14 +42,14 @@ void give_back_timer_fired(void *arg)
     while (request != NULL) {
         struct request *next = request->next;
         request->next = NULL;
-        give_back_submit(request);
+        orphan_release_submit(request);
         request = next;
     }
 }
 
-void give_back_stop(struct service *service)
+void orphan_release_stop(struct service *service)
 {
-    loop_timer_stop(service->options.loop, service->give_back_timer);
+    loop_timer_stop(service->options.loop, service->orphan_release_timer);
     while (service->give_backs != NULL) {
         struct request *request = service->give_backs;
         service->give_backs = request->next;
@@ -56,7 +57,7 @@ void give_back_stop(struct service *service)
     }
 }
 
-static void give_back_release(struct request *request, uint64_t token, uint64_t remaining_ms)
+static void orphan_release_grant(struct request *request, uint64_t token, uint64_t remaining_ms)
 {
     struct service *service = request->service;
     struct slice schedule_id = {.base = request->give_back_id, .len = request->parsed.schedule_id.len};
@@ -73,11 +74,12 @@ static void give_back_release(struct request *request, uint64_t token, uint64_t 
                     .outcome = RUN_ABANDONED,
                     .bound_holder = holder},
     };
-    give_back_submit(request);
+    orphan_release_submit(request);
 }
 
 /* Of the release, or of the acquire that was repeated to learn what there is to release. */
-static void give_back_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
+static void orphan_release_done(struct operation *operation, enum operation_status status,
+                                const struct outcome *outcome)
 {
     struct request *request = operation->data;
     struct service *service = request->service;
@@ -87,7 +89,7 @@ static void give_back_done(struct operation *operation, enum operation_status st
     }
     if (is_acquire && status == OPERATION_APPLIED && outcome->code == OUTCOME_DONE && outcome->has_grant &&
         !service->stopping) {
-        give_back_release(request, outcome->grant.token, outcome->grant.remaining_ms);
+        orphan_release_grant(request, outcome->grant.token, outcome->grant.remaining_ms);
         return;
     }
     bool is_over = loop_mono_ns(service->options.loop) >= request->give_back_until_ns;
@@ -96,7 +98,7 @@ static void give_back_done(struct operation *operation, enum operation_status st
         return;
     }
     if (service->give_backs == NULL) {
-        loop_timer_start(service->options.loop, service->give_back_timer, GIVE_BACK_PAUSE_MS);
+        loop_timer_start(service->options.loop, service->orphan_release_timer, GIVE_BACK_PAUSE_MS);
     }
     request->next = service->give_backs;
     service->give_backs = request;
@@ -111,7 +113,7 @@ static bool request_is_forsaken(const struct request *request)
 }
 
 /* Parts with the exchange; from here on the object gives back. */
-static void give_back_begin(struct request *request)
+static void orphan_release_begin(struct request *request)
 {
     struct service *service = request->service;
     request->gives_back = true;
@@ -126,14 +128,14 @@ static void give_back_begin(struct request *request)
     request->exchange = NULL;
 }
 
-bool give_back_granted(struct request *request, const struct outcome *outcome)
+bool orphan_release_granted(struct request *request, const struct outcome *outcome)
 {
     /* Repeated: somebody else's grant, by an accident of keys. */
     if (outcome->code != OUTCOME_DONE || !outcome->has_grant || outcome->repeated || !request_is_forsaken(request)) {
         return false;
     }
-    give_back_begin(request);
-    give_back_release(request, outcome->grant.token, outcome->grant.remaining_ms);
+    orphan_release_begin(request);
+    orphan_release_grant(request, outcome->grant.token, outcome->grant.remaining_ms);
     return true;
 }
 
@@ -153,7 +155,7 @@ static bool acquire_keep(struct acquire_command *acquire, struct arena *arena)
 }
 
 /* With its key, which its client never learns, there is at most one grant: asks for it until it is known. */
-bool give_back_unknown(struct request *request)
+bool orphan_release_unknown(struct request *request)
 {
     if (!request_is_forsaken(request)) {
         return false;
@@ -165,8 +167,8 @@ bool give_back_unknown(struct request *request)
     bool is_short = acquire.has_ttl && acquire.ttl_ms < GIVE_BACK_UNKNOWN_MS;
     uint64_t wait_ms = is_short ? acquire.ttl_ms : GIVE_BACK_UNKNOWN_MS;
     request->give_back_until_ns = loop_mono_ns(request->service->options.loop) + wait_ms * 1000000u;
-    give_back_begin(request);
+    orphan_release_begin(request);
     request->operation.command = (struct command){.kind = COMMAND_ACQUIRE, .acquire = acquire};
-    give_back_submit(request);
+    orphan_release_submit(request);
     return true;
 }

@@ -6,10 +6,10 @@
 
 /* An acquire was applied with `outcome`, or nobody knows whether it was (NULL). True: its client has hung up and nobody
  * can claim the grant, so that it is given back, and the request is answered. */
-bool give_back_granted(struct request *request, const struct outcome *outcome) MUST_CHECK;
-bool give_back_unknown(struct request *request) MUST_CHECK;
-void give_back_timer_fired(void *service);
-void give_back_stop(struct service *service); /* forgets those that wait for their next attempt */
+bool orphan_release_granted(struct request *request, const struct outcome *outcome) MUST_CHECK;
+bool orphan_release_unknown(struct request *request) MUST_CHECK;
+void orphan_release_timer_fired(void *service);
+void orphan_release_stop(struct service *service); /* forgets those that wait for their next attempt */
 
 void key_draw(const struct service *service, char key[MADE_KEY_TEXT_BYTES]);
 

@@ -154,7 +154,7 @@ static void render_read(struct request *request, struct lock_table *table, struc
         show_status(request, table, answer);
         return;
     case API_LOCK_LIST:
-        n = covered_locks(table, permit, &parsed->list, page->locks, &rest);
+        n = scoped_list_locks(table, permit, &parsed->list, page->locks, &rest);
         age_grants(page->locks, n, time_since_entry_ms(request, table));
         api_render_locks(page->locks, n, rest, answer);
         return;
@@ -162,7 +162,7 @@ static void render_read(struct request *request, struct lock_table *table, struc
         show_schedule(request, table, answer);
         return;
     case API_SCHEDULE_LIST:
-        n = covered_policies(table, permit, &parsed->list, page->policies, &more);
+        n = scoped_list_policies(table, permit, &parsed->list, page->policies, &more);
         next = more && n > 0 ? page->policies[n - 1].schedule_id : (struct slice){0};
         if (parsed->only_overdue) {
             n = keep_overdue(page->policies, n, replica_now_estimate_ms(request->service->replica));
@@ -177,14 +177,14 @@ static void render_read(struct request *request, struct lock_table *table, struc
         show_group(request, table, answer);
         return;
     case API_GROUP_LIST:
-        n = covered_groups(table, permit, &parsed->list, page->groups, &more);
+        n = scoped_list_groups(table, permit, &parsed->list, page->groups, &more);
         api_render_groups(page->groups, n, more, answer);
         return;
     case API_FREEZE_GET:
         show_freeze(request, table, answer);
         return;
     case API_FREEZE_LIST:
-        n = covered_freezes(table, permit, &parsed->list, page->freezes, &more);
+        n = scoped_list_freezes(table, permit, &parsed->list, page->freezes, &more);
         age_freezes(page->freezes, n, time_since_entry_ms(request, table));
         api_render_freezes(page->freezes, n, more, answer);
         return;

@@ -104,7 +104,7 @@ void request_note_admin(const struct request *request, unsigned status)
     };
     log_info(service->options.log, "admin call", LOG_SLICE("token_name", call.token_name),
              LOG_SLICE("method", call.method), LOG_SLICE("path", call.path), LOG_U64("status", status));
-    event_readers_admin(service->readers, &request->parsed, &call);
+    subscribers_admin(service->subscribers, &request->parsed, &call);
 }
 
 static void request_send(struct request *request, const struct api_answer *answer)

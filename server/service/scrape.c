@@ -82,12 +82,12 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
         .uptime_ms = now_ms - service->opened_ms,
         .storage = &storage,
         .process = &process,
-        .readers = service->readers,
+        .subscribers = service->subscribers,
         .schedules = schedules,
         .connections = service->http == NULL ? 0 : http_connections(service->http),
         .requests_in_flight = service->in_use,
         .certificate_expiry_s = service->http == NULL ? 0 : http_certificate_expiry_s(service->http),
-        .log_lines_dropped = service->options.journal == NULL ? 0 : service->options.journal->dropped_total,
+        .log_lines_dropped = service->options.log_writer == NULL ? 0 : service->options.log_writer->dropped_total,
     };
     storage_figures(service->options.storage, &storage);
     process_look(&service->process, now_ms, &process);
@@ -102,9 +102,9 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     if (table_to_tell(service) != NULL) {
         const struct list_query all = {.limit = LIMIT_LIST};
         bool more = false;
-        reboots_look(table, service->page.locks, &facts.reboots);
+        fleetlock_stats_collect(table, service->page.locks, &facts.fleetlock_stats);
         facts.freezes = service->page.freezes;
-        facts.n_freezes = covered_freezes(table, token_permit(request->token), &all, service->page.freezes, &more);
+        facts.n_freezes = scoped_list_freezes(table, token_permit(request->token), &all, service->page.freezes, &more);
     }
     struct api_answer answer;
     api_answer_init(&answer);

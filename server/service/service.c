@@ -57,7 +57,7 @@ static const char *request_refuse_browser(const struct request *request)
     size_t origins;
     size_t sites;
     struct slice mode = exchange_header(exchange, "Sec-Fetch-Mode", NULL);
-    struct browser_headers headers = {
+    struct csrf_headers headers = {
         .host = exchange_header(exchange, "Host", &hosts),
         .origin = exchange_header(exchange, "Origin", &origins),
         .sec_fetch_site = exchange_header(exchange, "Sec-Fetch-Site", &sites),
@@ -68,7 +68,7 @@ static const char *request_refuse_browser(const struct request *request)
     headers.ambiguous = hosts > 1 || origins > 1 || sites > 1;
     const struct service *service = request->service;
     const struct slice *known = service->tokens == NULL ? service->options.hosts : NULL;
-    const char *refused = browser_refuse(&headers, known, service->options.n_hosts);
+    const char *refused = csrf_refuse(&headers, known, service->options.n_hosts);
     if (refused == NULL || known == NULL || service->replica == NULL) {
         return refused;
     }
@@ -79,7 +79,7 @@ static const char *request_refuse_browser(const struct request *request)
     for (size_t i = 0; i < n; i++) {
         members[i] = slice_of(status.members[i].name);
     }
-    return browser_refuse(&headers, members, n);
+    return csrf_refuse(&headers, members, n);
 }
 
 /* Nothing can be proposed or looked up now. */
@@ -172,11 +172,11 @@ struct service *service_open(const struct service_options *options)
     service->options = *options;
     service->opened_ms = loop_mono_ms(options->loop);
     service->leader_is_stale = true;
-    service->give_back_timer = loop_timer_open(options->loop, give_back_timer_fired, service);
+    service->orphan_release_timer = loop_timer_open(options->loop, orphan_release_timer_fired, service);
     service->metrics = metrics_open();
-    struct event_readers_options readers = {
+    struct subscribers_options subscribers = {
         .loop = options->loop, .applied_index = service_applied_index, .arg = service};
-    service->readers = event_readers_open(&readers);
+    service->subscribers = subscribers_open(&subscribers);
     scrapes_open(service);
     process_init(&service->process);
     return service;
@@ -196,7 +196,7 @@ void service_attach(struct service *service, struct replica *replica)
 void service_use_tokens(struct service *service, const struct tokens *tokens)
 {
     service->tokens = tokens;
-    event_readers_end_strangers(service->readers);
+    subscribers_end_strangers(service->subscribers);
 }
 
 void service_look_again(struct service *service)
@@ -218,8 +218,8 @@ void service_note_turn(struct service *service, uint64_t wall_ns)
 void service_stop(struct service *service)
 {
     service->stopping = true;
-    give_back_stop(service);
-    event_readers_end(service->readers);
+    orphan_release_stop(service);
+    subscribers_end(service->subscribers);
     backup_stop(service);
     scrapes_end(service);
 }
@@ -239,9 +239,9 @@ size_t service_pending(const struct service *service)
 void service_close(struct service *service)
 {
     CHECK(service->in_use == 0);
-    loop_timer_close(service->options.loop, service->give_back_timer);
+    loop_timer_close(service->options.loop, service->orphan_release_timer);
     request_pool_close(service);
-    event_readers_close(service->readers);
+    subscribers_close(service->subscribers);
     scrapes_close(service);
     metrics_close(service->metrics);
     free(service);

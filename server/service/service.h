@@ -1,4 +1,4 @@
-/* service: from an exchange to its answer. Parses (api), refuses what a foreign web page sends (browser), answers here
+/* service: from an exchange to its answer. Parses (api), refuses what a foreign web page sends (csrf), answers here
  * what this node knows, proposes or asks the replica for the rest, and renders what comes back. It counts what it answers
  * (metrics).
  *
@@ -28,10 +28,10 @@ struct service_options {
     const char *node;
     const struct slice *hosts; /* names by which browsers may reach this node (csrf.h); kept by the caller */
     size_t n_hosts;
-    bool has_fleetlock;            /* it takes part in the FleetLock protocol */
-    size_t requests;               /* LIMIT_REQUESTS; past it 503 overloaded */
-    struct storage *storage;       /* for its figures; outlives the service */
-    const struct journal *journal; /* as well; NULL: none */
+    bool has_fleetlock;                  /* it takes part in the FleetLock protocol */
+    size_t requests;                     /* LIMIT_REQUESTS; past it 503 overloaded */
+    struct storage *storage;             /* for its figures; outlives the service */
+    const struct log_writer *log_writer; /* as well; NULL: none */
 };
 
 /* From now on clients need one of these, kept by the caller until the next call; before the first one they need none. Who

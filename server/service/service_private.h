@@ -34,12 +34,12 @@ struct service {
     struct replica *replica;
     struct http_server *http;
     const struct tokens *tokens; /* NULL: they are off */
-    struct failures failures;
+    struct rate_limit rate_limit;
     bool stopping;
     uint64_t opened_ms;
     struct request *free;
     struct request *give_backs; /* waiting for their next attempt */
-    struct timer *give_back_timer;
+    struct timer *orphan_release_timer;
     size_t n_give_backs; /* those under way, too */
     size_t in_use;
     char leader_http[LEADER_TEXT_BYTES]; /* "" when it isn't known */
@@ -49,7 +49,7 @@ struct service {
     uint64_t stall_seen_ms;
     struct loop_pauses pauses;
     struct metrics *metrics;
-    struct event_readers *readers;
+    struct subscribers *subscribers;
     struct backup *backup; /* the one that is being read; NULL: none */
     struct scrapes *scrapes;
     struct process process;

@@ -118,7 +118,7 @@ static void log_outcome(const struct request *request, const struct outcome *out
 static void tell_readers(const struct request *request, const struct outcome *outcome)
 {
     if (request->parsed.command.kind == COMMAND_ACQUIRE && outcome->code != OUTCOME_DONE) {
-        event_readers_refused(request->service->readers, &request->parsed, outcome);
+        subscribers_refused(request->service->subscribers, &request->parsed, outcome);
     }
 }
 
@@ -128,7 +128,7 @@ static void operation_done(struct operation *operation, enum operation_status st
 {
     struct request *request = operation->data;
     metrics_count_operation(request->service->metrics, &request->parsed.command, status, outcome);
-    if (status == OPERATION_UNKNOWN && give_back_unknown(request)) {
+    if (status == OPERATION_UNKNOWN && orphan_release_unknown(request)) {
         return;
     }
     if (status != OPERATION_APPLIED) {
@@ -137,7 +137,7 @@ static void operation_done(struct operation *operation, enum operation_status st
     }
     log_outcome(request, outcome);
     tell_readers(request, outcome);
-    if (give_back_granted(request, outcome)) {
+    if (orphan_release_granted(request, outcome)) {
         return;
     }
     if (request->parsed.route == API_MEMBER_ADD && outcome->code == OUTCOME_DONE) {

@@ -19,7 +19,7 @@
 
 enum { DROPPED_LINE_BYTES = 256 }; /* what the line about dropped ones takes at most */
 
-static int64_t journal_wall_ms(void *data)
+static int64_t log_writer_wall_ms(void *data)
 {
     (void)data;
     struct timespec now;
@@ -37,32 +37,32 @@ static int64_t mono_ms(void)
 /* ---- writing without waiting ---- */
 
 /* As write(2) on a descriptor that doesn't block. */
-static ssize_t journal_try(const struct journal *journal, const void *bytes, size_t len)
+static ssize_t log_writer_try(const struct log_writer *log_writer, const void *bytes, size_t len)
 {
-    struct pollfd writable = {.fd = journal->fd, .events = POLLOUT};
-    switch (journal->way) {
-    case JOURNAL_SOCKET:
-        return send(journal->fd, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL);
-    case JOURNAL_POLLED:
+    struct pollfd writable = {.fd = log_writer->fd, .events = POLLOUT};
+    switch (log_writer->way) {
+    case LOG_WRITER_SOCKET:
+        return send(log_writer->fd, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL);
+    case LOG_WRITER_POLLED:
         if (poll(&writable, 1, 0) == 0) {
             errno = EAGAIN;
             return -1;
         }
-        return write(journal->fd, bytes, len < PIPE_BUF ? len : PIPE_BUF); /* a writable pipe has room for that */
-    case JOURNAL_DIRECTLY:
-    case JOURNAL_REOPENED:
+        return write(log_writer->fd, bytes, len < PIPE_BUF ? len : PIPE_BUF); /* a writable pipe has room for that */
+    case LOG_WRITER_DIRECTLY:
+    case LOG_WRITER_REOPENED:
         break;
     }
-    return write(journal->fd, bytes, len);
+    return write(log_writer->fd, bytes, len);
 }
 
 /* Writes as much of `bytes` as is taken now; returns how much. `*failed`: the descriptor takes nothing of it, ever. */
-static size_t journal_put(const struct journal *journal, const uint8_t *bytes, size_t len, bool *failed)
+static size_t log_writer_put(const struct log_writer *log_writer, const uint8_t *bytes, size_t len, bool *failed)
 {
     size_t done = 0;
     *failed = false;
     while (done < len) {
-        ssize_t n = journal_try(journal, bytes + done, len - done);
+        ssize_t n = log_writer_try(log_writer, bytes + done, len - done);
         if (n > 0) {
             done += (size_t)n;
         } else if (n == 0 || errno != EINTR) {
@@ -96,21 +96,21 @@ static size_t waiting_piece(const struct buffer *waiting)
     return (size_t)(end - waiting->base) + 1;
 }
 
-static void journal_drop(struct journal *journal, size_t lines)
+static void log_writer_drop(struct log_writer *log_writer, size_t lines)
 {
-    journal->dropped += lines;
-    journal->dropped_total += lines;
+    log_writer->dropped += lines;
+    log_writer->dropped_total += lines;
 }
 
-static bool waiting_flush(struct journal *journal)
+static bool waiting_flush(struct log_writer *log_writer)
 {
-    struct buffer *waiting = &journal->waiting;
+    struct buffer *waiting = &log_writer->waiting;
     while (waiting->len > 0) {
         bool failed;
         size_t piece = waiting_piece(waiting);
-        size_t done = journal_put(journal, waiting->base, piece, &failed);
+        size_t done = log_writer_put(log_writer, waiting->base, piece, &failed);
         if (failed) {
-            journal_drop(journal, count_lines(waiting->base, waiting->len));
+            log_writer_drop(log_writer, count_lines(waiting->base, waiting->len));
             buffer_clear(waiting);
             return true;
         }
@@ -123,111 +123,112 @@ static bool waiting_flush(struct journal *journal)
     return true;
 }
 
-static void journal_wait(struct journal *journal, const uint8_t *rest, size_t len)
+static void log_writer_wait(struct log_writer *log_writer, const uint8_t *rest, size_t len)
 {
-    bool is_first = journal->waiting.len == 0;
-    if (!is_first && journal->waiting.len + len > LIMIT_JOURNAL_BYTES) {
-        journal_drop(journal, 1);
+    bool is_first = log_writer->waiting.len == 0;
+    if (!is_first && log_writer->waiting.len + len > LIMIT_JOURNAL_BYTES) {
+        log_writer_drop(log_writer, 1);
         return;
     }
-    buffer_append(&journal->waiting, rest, len);
-    if (is_first && journal->waits != NULL) {
-        journal->waits(journal->waits_arg);
+    buffer_append(&log_writer->waiting, rest, len);
+    if (is_first && log_writer->waits != NULL) {
+        log_writer->waits(log_writer->waits_arg);
     }
 }
 
 /* The line about those that are missing stands where they are missing. */
-static void journal_tell_dropped(struct journal *journal)
+static void log_writer_tell_dropped(struct log_writer *log_writer)
 {
-    uint64_t dropped = journal->dropped;
-    uint64_t dropped_total = journal->dropped_total;
-    journal->dropped = 0;
-    log_warning(journal->log, "lines of the log were dropped", LOG_U64("lines", dropped));
-    if (journal->dropped > 0) {
-        journal->dropped = dropped; /* told in vain */
-        journal->dropped_total = dropped_total;
+    uint64_t dropped = log_writer->dropped;
+    uint64_t dropped_total = log_writer->dropped_total;
+    log_writer->dropped = 0;
+    log_warning(log_writer->log, "lines of the log were dropped", LOG_U64("lines", dropped));
+    if (log_writer->dropped > 0) {
+        log_writer->dropped = dropped; /* told in vain */
+        log_writer->dropped_total = dropped_total;
     }
 }
 
-static void journal_write(void *data, const char *line, size_t len)
+static void log_writer_write(void *data, const char *line, size_t len)
 {
-    struct journal *journal = data;
-    bool is_free = waiting_flush(journal);
-    if (journal->dropped > 0) {
-        if (journal->waiting.len + DROPPED_LINE_BYTES + len > LIMIT_JOURNAL_BYTES) {
-            journal_drop(journal, 1);
+    struct log_writer *log_writer = data;
+    bool is_free = waiting_flush(log_writer);
+    if (log_writer->dropped > 0) {
+        if (log_writer->waiting.len + DROPPED_LINE_BYTES + len > LIMIT_JOURNAL_BYTES) {
+            log_writer_drop(log_writer, 1);
             return;
         }
-        journal_tell_dropped(journal);
-        is_free = journal->waiting.len == 0;
+        log_writer_tell_dropped(log_writer);
+        is_free = log_writer->waiting.len == 0;
     }
     bool failed = false;
-    size_t done = is_free ? journal_put(journal, (const uint8_t *)line, len, &failed) : 0;
+    size_t done = is_free ? log_writer_put(log_writer, (const uint8_t *)line, len, &failed) : 0;
     if (failed) {
-        journal_drop(journal, 1);
+        log_writer_drop(log_writer, 1);
     } else if (done < len) {
-        journal_wait(journal, (const uint8_t *)line + done, len - done);
+        log_writer_wait(log_writer, (const uint8_t *)line + done, len - done);
     }
 }
 
-bool journal_flush(struct journal *journal)
+bool log_writer_flush(struct log_writer *log_writer)
 {
-    if (waiting_flush(journal) && journal->dropped > 0) {
-        journal_tell_dropped(journal);
+    if (waiting_flush(log_writer) && log_writer->dropped > 0) {
+        log_writer_tell_dropped(log_writer);
     }
-    return journal->waiting.len == 0;
+    return log_writer->waiting.len == 0;
 }
 
 /* ---- life ---- */
 
-void journal_open(struct journal *journal, int fd, enum journal_format format, enum log_level level, struct log *log)
+void log_writer_open(struct log_writer *log_writer, int fd, enum log_writer_format format, enum log_level level,
+                     struct log *log)
 {
-    *journal = (struct journal){.fd = fd, .way = JOURNAL_DIRECTLY, .log = log};
-    buffer_init(&journal->waiting);
+    *log_writer = (struct log_writer){.fd = fd, .way = LOG_WRITER_DIRECTLY, .log = log};
+    buffer_init(&log_writer->waiting);
     struct stat about;
     bool is_open = fstat(fd, &about) == 0;
     if (is_open && S_ISSOCK(about.st_mode)) {
-        journal->way = JOURNAL_SOCKET;
+        log_writer->way = LOG_WRITER_SOCKET;
     } else if (is_open && (S_ISFIFO(about.st_mode) || isatty(fd))) {
         char path[32];
         (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
         int reopened = open(path, O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-        journal->way = reopened < 0 ? JOURNAL_POLLED : JOURNAL_REOPENED;
-        journal->fd = reopened < 0 ? fd : reopened;
+        log_writer->way = reopened < 0 ? LOG_WRITER_POLLED : LOG_WRITER_REOPENED;
+        log_writer->fd = reopened < 0 ? fd : reopened;
     }
     *log = (struct log){
         .level = level,
-        .data = journal,
-        .wall_ms = journal_wall_ms,
-        .write = journal_write,
-        .render = format == JOURNAL_JSON ? api_render_log_json : log_render_text,
+        .data = log_writer,
+        .wall_ms = log_writer_wall_ms,
+        .write = log_writer_write,
+        .render = format == LOG_WRITER_JSON ? api_render_log_json : log_render_text,
     };
 }
 
-void journal_watch(struct journal *journal, void (*waits)(void *arg), void *arg)
+void log_writer_watch(struct log_writer *log_writer, void (*waits)(void *arg), void *arg)
 {
-    journal->waits = waits;
-    journal->waits_arg = arg;
-    if (waits != NULL && journal->waiting.len > 0) {
+    log_writer->waits = waits;
+    log_writer->waits_arg = arg;
+    if (waits != NULL && log_writer->waiting.len > 0) {
         waits(arg);
     }
 }
 
-void journal_close(struct journal *journal, unsigned within_ms)
+void log_writer_close(struct log_writer *log_writer, unsigned within_ms)
 {
     int64_t until_ms = mono_ms() + within_ms;
     for (;;) {
-        bool is_free = journal_flush(journal);
+        bool is_free = log_writer_flush(log_writer);
         int64_t left_ms = until_ms - mono_ms();
         if (is_free || left_ms <= 0) {
             break;
         }
-        struct pollfd writable = {.fd = journal->fd, .events = POLLOUT};
+        struct pollfd writable = {.fd = log_writer->fd, .events = POLLOUT};
         (void)poll(&writable, 1, (int)left_ms);
     }
-    buffer_close(&journal->waiting);
-    if (journal->way == JOURNAL_REOPENED) {
-        (void)close(journal->fd);
-        journal->fd = -1;
+    buffer_close(&log_writer->waiting);
+    if (log_writer->way == LOG_WRITER_REOPENED) {
+        (void)close(log_writer->fd);
+        log_writer->fd = -1;
     }
 }

@@ -11,19 +11,19 @@
 #include "base/log.h"
 #include "base/slice.h"
 
-enum journal_format { JOURNAL_TEXT, JOURNAL_JSON };
+enum log_writer_format { LOG_WRITER_TEXT, LOG_WRITER_JSON };
 
 /* How a write is kept from blocking. */
-enum journal_way {
-    JOURNAL_DIRECTLY, /* a file: it never takes long */
-    JOURNAL_SOCKET,   /* asked for with each write */
-    JOURNAL_REOPENED, /* a pipe or a terminal, opened once more without blocking: the given description is others', too */
-    JOURNAL_POLLED,   /* one that can't be opened again: looked at before each write */
+enum log_writer_way {
+    LOG_WRITER_DIRECTLY, /* a file: it never takes long */
+    LOG_WRITER_SOCKET,   /* asked for with each write */
+    LOG_WRITER_REOPENED, /* a pipe or a terminal, opened once more without blocking: the given description is others', too */
+    LOG_WRITER_POLLED, /* one that can't be opened again: looked at before each write */
 };
 
-struct journal {
+struct log_writer {
     int fd; /* what is written to: the caller's, or ours when it was reopened */
-    enum journal_way way;
+    enum log_writer_way way;
     const struct log *log;
     struct buffer waiting;  /* whole lines, but for the first, of which a part may have left */
     uint64_t dropped;       /* lines, since it was told last … */
@@ -32,14 +32,15 @@ struct journal {
     void *waits_arg;
 };
 
-/* Fills in `log`, which writes to `fd` through `journal`; both must outlive it. */
-void journal_open(struct journal *journal, int fd, enum journal_format format, enum log_level level, struct log *log);
-/* Calls `waits` (NULL: nobody) when lines begin to wait: journal_flush is to be called from time to time then. It must
+/* Fills in `log`, which writes to `fd` through `log_writer`; both must outlive it. */
+void log_writer_open(struct log_writer *log_writer, int fd, enum log_writer_format format, enum log_level level,
+                     struct log *log);
+/* Calls `waits` (NULL: nobody) when lines begin to wait: log_writer_flush is to be called from time to time then. It must
  * not log. */
-void journal_watch(struct journal *journal, void (*waits)(void *arg), void *arg);
+void log_writer_watch(struct log_writer *log_writer, void (*waits)(void *arg), void *arg);
 /* Writes what waits, as far as it goes, and then tells of dropped lines. True when nothing waits any more. */
-bool journal_flush(struct journal *journal);
+bool log_writer_flush(struct log_writer *log_writer);
 /* Gives what waits up to `within_ms` to leave, and drops the rest. Nothing may be logged afterwards. */
-void journal_close(struct journal *journal, unsigned within_ms);
+void log_writer_close(struct log_writer *log_writer, unsigned within_ms);
 
 #endif

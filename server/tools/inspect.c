@@ -78,127 +78,127 @@ static void look_until_sure(struct look *look, const struct tool_world *world, c
 
 /* ---- telling ---- */
 
-static void tell_state(struct report *report, const struct lock_table *table)
+static void tell_state(struct printer *printer, const struct lock_table *table)
 {
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
-    report_begin(report, "state");
-    report_number(report, "index", counts.index);
-    report_instant(report, "at", counts.wall_ms);
-    report_number(report, "locks", counts.held);
-    report_number(report, "schedules", counts.schedules);
-    report_number(report, "policies", counts.policies);
-    report_number(report, "groups", counts.groups);
-    report_number(report, "freezes", counts.freezes);
-    report_number(report, "next_token", counts.next_token);
-    report_number(report, "rules", counts.rules_version);
-    report_end(report);
+    printer_begin(printer, "state");
+    printer_number(printer, "index", counts.index);
+    printer_instant(printer, "at", counts.wall_ms);
+    printer_number(printer, "locks", counts.held);
+    printer_number(printer, "schedules", counts.schedules);
+    printer_number(printer, "policies", counts.policies);
+    printer_number(printer, "groups", counts.groups);
+    printer_number(printer, "freezes", counts.freezes);
+    printer_number(printer, "next_token", counts.next_token);
+    printer_number(printer, "rules", counts.rules_version);
+    printer_end(printer);
 }
 
-static void tell_identity(struct report *report, const struct storage_identity *identity)
+static void tell_identity(struct printer *printer, const struct storage_identity *identity)
 {
     const char *origin = identity->removed            ? "was removed from its cluster"
                          : !identity->initialised     ? "not founded yet"
                          : identity->founders.len > 0 ? "founded the cluster"
                                                       : "joined, restored or recovered";
-    report_word(report, "node", identity->name);
-    report_digits(report, "cluster_id", identity->cluster_id);
-    report_digits(report, "incarnation", identity->incarnation);
-    report_number(report, "node_id", identity->node_id);
-    report_word(report, "origin", origin);
-    report_text(report, "first_members", identity->spec);
+    printer_word(printer, "node", identity->name);
+    printer_digits(printer, "cluster_id", identity->cluster_id);
+    printer_digits(printer, "incarnation", identity->incarnation);
+    printer_number(printer, "node_id", identity->node_id);
+    printer_word(printer, "origin", origin);
+    printer_text(printer, "first_members", identity->spec);
 }
 
-static void tell_members(struct report *report, const struct storage *storage)
+static void tell_members(struct printer *printer, const struct storage *storage)
 {
     struct offline_member members[LIMIT_MEMBERS];
     size_t n = offline_members(storage, members);
-    report_begin_list(report, "members");
+    printer_begin_list(printer, "members");
     for (size_t i = 0; i < n; i++) {
-        report_begin(report, NULL);
-        report_word(report, "name", members[i].name);
-        report_word(report, "role", members[i].role);
-        report_word(report, "http", members[i].http);
-        report_word(report, "raft", members[i].raft);
-        report_end(report);
+        printer_begin(printer, NULL);
+        printer_word(printer, "name", members[i].name);
+        printer_word(printer, "role", members[i].role);
+        printer_word(printer, "http", members[i].http);
+        printer_word(printer, "raft", members[i].raft);
+        printer_end(printer);
     }
-    report_end_list(report);
+    printer_end_list(printer);
 }
 
-static void tell_entries(struct report *report, const struct storage_loaded *loaded, uint64_t shown)
+static void tell_entries(struct printer *printer, const struct storage_loaded *loaded, uint64_t shown)
 {
     size_t first = loaded->n_entries > shown ? loaded->n_entries - (size_t)shown : 0;
     struct buffer what;
     buffer_init(&what);
-    report_begin_list(report, "entries");
+    printer_begin_list(printer, "entries");
     for (size_t i = first; i < loaded->n_entries; i++) {
         buffer_clear(&what);
         offline_describe(&loaded->entries[i], &what);
-        report_begin(report, NULL);
-        report_number(report, "index", loaded->first_index + i);
-        report_number(report, "term", loaded->entries[i].term);
-        report_text(report, "what", buffer_slice(&what));
-        report_end(report);
+        printer_begin(printer, NULL);
+        printer_number(printer, "index", loaded->first_index + i);
+        printer_number(printer, "term", loaded->entries[i].term);
+        printer_text(printer, "what", buffer_slice(&what));
+        printer_end(printer);
     }
-    report_end_list(report);
+    printer_end_list(printer);
     buffer_close(&what);
 }
 
 /* What was read before the damage, if there is any: the rest is zero. */
-static void tell_storage(struct report *report, const struct storage *storage, uint64_t shown)
+static void tell_storage(struct printer *printer, const struct storage *storage, uint64_t shown)
 {
     struct storage_loaded loaded;
     struct storage_extent extent;
     storage_loaded(storage, &loaded);
     storage_extent(storage, &extent);
-    report_begin(report, "vote");
-    report_number(report, "term", loaded.term);
-    report_number(report, "voted_for", loaded.vote);
-    report_end(report);
-    report_begin(report, "snapshot");
-    report_number(report, "index", loaded.snapshot.index);
-    report_number(report, "term", loaded.snapshot.term);
-    report_number(report, "bytes", loaded.snapshot.size);
-    report_number(report, "chunks", loaded.snapshot.chunks);
-    report_end(report);
+    printer_begin(printer, "vote");
+    printer_number(printer, "term", loaded.term);
+    printer_number(printer, "voted_for", loaded.vote);
+    printer_end(printer);
+    printer_begin(printer, "snapshot");
+    printer_number(printer, "index", loaded.snapshot.index);
+    printer_number(printer, "term", loaded.snapshot.term);
+    printer_number(printer, "bytes", loaded.snapshot.size);
+    printer_number(printer, "chunks", loaded.snapshot.chunks);
+    printer_end(printer);
     bool is_empty = loaded.n_entries == 0; /* then the snapshot is where the log ends */
-    report_begin(report, "log");
-    report_number(report, "first_index", is_empty ? 0 : loaded.first_index);
-    report_number(report, "last_term", is_empty ? loaded.snapshot.term : loaded.entries[loaded.n_entries - 1].term);
-    report_number(report, "last_index", is_empty ? loaded.snapshot.index : loaded.first_index + loaded.n_entries - 1);
-    report_number(report, "first_segment", extent.first);
-    report_number(report, "last_segment", extent.last);
-    report_number(report, "prepared_segment", extent.highest);
-    report_end(report);
-    tell_members(report, storage);
-    tell_entries(report, &loaded, shown);
+    printer_begin(printer, "log");
+    printer_number(printer, "first_index", is_empty ? 0 : loaded.first_index);
+    printer_number(printer, "last_term", is_empty ? loaded.snapshot.term : loaded.entries[loaded.n_entries - 1].term);
+    printer_number(printer, "last_index", is_empty ? loaded.snapshot.index : loaded.first_index + loaded.n_entries - 1);
+    printer_number(printer, "first_segment", extent.first);
+    printer_number(printer, "last_segment", extent.last);
+    printer_number(printer, "prepared_segment", extent.highest);
+    printer_end(printer);
+    tell_members(printer, storage);
+    tell_entries(printer, &loaded, shown);
 }
 
-static void tell_look(struct report *report, const struct look *look, uint64_t shown)
+static void tell_look(struct printer *printer, const struct look *look, uint64_t shown)
 {
     const struct storage_identity *identity = look->storage == NULL ? NULL : storage_identity(look->storage);
     if (identity != NULL) {
-        tell_identity(report, identity);
+        tell_identity(printer, identity);
         if (identity->initialised) {
-            tell_storage(report, look->storage, shown);
+            tell_storage(printer, look->storage, shown);
         }
     }
     if (look->has_state) {
-        tell_state(report, look->table);
+        tell_state(printer, look->table);
     }
-    report_begin_list(report, "notes");
+    printer_begin_list(printer, "notes");
     for (size_t at = 0; at < look->notes.len;) {
         const char *sentence = (const char *)look->notes.base + at;
-        report_word(report, NULL, sentence);
+        printer_word(printer, NULL, sentence);
         at += strlen(sentence) + 1;
     }
-    report_end_list(report);
-    report_word(report, "damage", look->error == ERROR_NONE ? NULL : look->text.text);
+    printer_end_list(printer);
+    printer_word(printer, "damage", look->error == ERROR_NONE ? NULL : look->text.text);
 }
 
 /* ---- what is looked at ---- */
 
-static int inspect_directory(const char *path, uint64_t shown, struct report *report)
+static int inspect_directory(const char *path, uint64_t shown, struct printer *printer)
 {
     struct tool_world world;
     struct disk disk;
@@ -210,8 +210,8 @@ static int inspect_directory(const char *path, uint64_t shown, struct report *re
         look_until_sure(&look, &world, &disk);
         error = look.error;
         text = look.text;
-        report_word(report, "kind", "data directory");
-        tell_look(report, &look, shown);
+        printer_word(printer, "kind", "data directory");
+        tell_look(printer, &look, shown);
         look_end(&look);
         tool_disk_close(&world, &disk);
     }
@@ -219,22 +219,22 @@ static int inspect_directory(const char *path, uint64_t shown, struct report *re
     return error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, path, &text);
 }
 
-static int inspect_backup(const char *path, struct report *report)
+static int inspect_backup(const char *path, struct printer *printer)
 {
     struct lock_table *table = lock_table_open();
     struct backup_info info;
     struct error_text text = {{0}};
     enum error error = tool_read_backup(path, table, &info, &text);
-    report_word(report, "kind", "backup");
-    report_digits(report, "cluster_id", info.head.cluster_id);
-    report_instant(report, "taken_at", info.head.taken_wall_ms);
-    report_number(report, "index", info.head.index);
-    report_number(report, "bytes", info.bytes);
-    report_number(report, "chunks", info.chunks);
+    printer_word(printer, "kind", "backup");
+    printer_digits(printer, "cluster_id", info.head.cluster_id);
+    printer_instant(printer, "taken_at", info.head.taken_wall_ms);
+    printer_number(printer, "index", info.head.index);
+    printer_number(printer, "bytes", info.bytes);
+    printer_number(printer, "chunks", info.chunks);
     if (error == ERROR_NONE) {
-        tell_state(report, table);
+        tell_state(printer, table);
     }
-    report_word(report, "damage", error == ERROR_NONE ? NULL : text.text);
+    printer_word(printer, "damage", error == ERROR_NONE ? NULL : text.text);
     lock_table_close(table);
     return error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, path, &text);
 }
@@ -260,7 +260,7 @@ int tool_inspect(int argc, char *argv[])
     uint64_t shown = ENTRIES_SHOWN;
     struct error_text text = {{0}};
     struct stat about;
-    struct report report;
+    struct printer printer;
     enum error error = read_arguments(argc, argv, &is_json, &shown, &text);
     if (error == ERROR_NONE && stat(argv[1], &about) != 0) {
         error = error_set(&text, ERROR_NOT_FOUND, "%s: %s", argv[1], strerror(errno));
@@ -268,10 +268,10 @@ int tool_inspect(int argc, char *argv[])
     if (error != ERROR_NONE) {
         return tool_fail(error, "", &text);
     }
-    report_open(&report, is_json);
-    report_word(&report, "path", argv[1]);
+    printer_open(&printer, is_json);
+    printer_word(&printer, "path", argv[1]);
     int exit_code =
-        S_ISDIR(about.st_mode) ? inspect_directory(argv[1], shown, &report) : inspect_backup(argv[1], &report);
-    report_print(&report);
+        S_ISDIR(about.st_mode) ? inspect_directory(argv[1], shown, &printer) : inspect_backup(argv[1], &printer);
+    printer_print(&printer);
     return exit_code;
 }

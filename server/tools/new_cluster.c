@@ -23,7 +23,7 @@ enum { PATH_BYTES = 4096, NAME_BYTES = 32 };
 
 /* ---- arguments ---- */
 
-static int arguments_read(struct founding_tool *tool, int argc, char *argv[], bool is_restore)
+static int arguments_read(struct new_cluster *tool, int argc, char *argv[], bool is_restore)
 {
     struct error_text text = {{0}};
     const struct tool_flag flags[] = {{"--min-token", &tool->min_token, NULL}, {"--from", &tool->from, NULL}};
@@ -48,7 +48,7 @@ static int arguments_read(struct founding_tool *tool, int argc, char *argv[], bo
     }
 }
 
-enum error founding_choose_self(struct founding_tool *tool, const struct spec *spec)
+enum error new_cluster_choose_self(struct new_cluster *tool, const struct spec *spec)
 {
     struct options *options = &tool->options;
     struct endpoints endpoints;
@@ -70,7 +70,7 @@ enum error founding_choose_self(struct founding_tool *tool, const struct spec *s
 
 /* ---- the state ---- */
 
-static void state_revive(struct founding_tool *tool)
+static void state_revive(struct new_cluster *tool)
 {
     const struct revival revival = {
         .next_token = tool->next_token,
@@ -91,7 +91,7 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
 }
 
 /* What can't be removed is in the way of what comes next, and told then. */
-static void tree_remove(const struct founding_tool *tool, const char *name)
+static void tree_remove(const struct new_cluster *tool, const char *name)
 {
     char path[PATH_BYTES];
     if (snprintf(path, sizeof path, "%s/%s", tool->options.data_dir, name) < PATH_BYTES) {
@@ -101,18 +101,18 @@ static void tree_remove(const struct founding_tool *tool, const char *name)
 
 static void storage_closed(void *arg)
 {
-    struct founding_tool *tool = arg;
+    struct new_cluster *tool = arg;
     loop_uv_stop(tool->world.uv);
 }
 
 static void found_done(struct offline_founding *founding, enum error error)
 {
-    struct founding_tool *tool = founding->data;
+    struct new_cluster *tool = founding->data;
     tool->error = error;
     storage_close(tool->storage, error == ERROR_NONE, storage_closed, tool);
 }
 
-static enum error new_fill(struct founding_tool *tool)
+static enum error new_fill(struct new_cluster *tool)
 {
     const struct storage_options options = {
         .disk = &tool->new_disk,
@@ -144,13 +144,13 @@ static enum error new_fill(struct founding_tool *tool)
     return tool->error;
 }
 
-static enum error path_join(struct founding_tool *tool, const char *name, char path[PATH_BYTES])
+static enum error path_join(struct new_cluster *tool, const char *name, char path[PATH_BYTES])
 {
     int len = snprintf(path, PATH_BYTES, "%s/%s", tool->options.data_dir, name);
     return len < PATH_BYTES ? ERROR_NONE : error_set(&tool->text, ERROR_INVALID, "its path is too long");
 }
 
-enum error founding_look(struct founding_tool *tool, const struct disk *disk, struct storage **storage)
+enum error new_cluster_look(struct new_cluster *tool, const struct disk *disk, struct storage **storage)
 {
     const struct storage_options look = {
         .disk = disk,
@@ -163,12 +163,12 @@ enum error founding_look(struct founding_tool *tool, const struct disk *disk, st
 }
 
 /* As the first start will: what it would refuse takes nobody's place. */
-static enum error new_read(struct founding_tool *tool)
+static enum error new_read(struct new_cluster *tool)
 {
     struct storage *storage = NULL;
     lock_table_close(tool->table);
     tool->table = lock_table_open();
-    enum error error = founding_look(tool, &tool->new_disk, &storage);
+    enum error error = new_cluster_look(tool, &tool->new_disk, &storage);
     if (error == ERROR_NONE) {
         error = offline_load(storage, tool->table, &tool->text);
     }
@@ -178,7 +178,7 @@ static enum error new_read(struct founding_tool *tool)
     return error;
 }
 
-static enum error new_make(struct founding_tool *tool)
+static enum error new_make(struct new_cluster *tool)
 {
     char path[PATH_BYTES];
     enum error error = path_join(tool, STORAGE_NEW_TMP, path);
@@ -201,7 +201,7 @@ static enum error new_make(struct founding_tool *tool)
 
 /* ---- its place ---- */
 
-static enum error disk_refuse(struct founding_tool *tool, enum error error, const char *what, int os_error)
+static enum error disk_refuse(struct new_cluster *tool, enum error error, const char *what, int os_error)
 {
     return error_set(&tool->text, error, "%s: %s", what, strerror(os_error));
 }
@@ -231,7 +231,7 @@ static void names_each(void *arg, const char *name)
     names->has_others = names->has_others || !(is_one_of(name, parts) || is_one_of(name, nobodys));
 }
 
-enum error founding_clear(struct founding_tool *tool, const struct names *names)
+enum error new_cluster_clear(struct new_cluster *tool, const struct names *names)
 {
     int os_error = 0;
     if (names->has_new) {
@@ -248,7 +248,7 @@ enum error founding_clear(struct founding_tool *tool, const struct names *names)
     return ERROR_NONE;
 }
 
-enum error founding_read_names(struct founding_tool *tool, struct names *names)
+enum error new_cluster_read_names(struct new_cluster *tool, struct names *names)
 {
     char path[PATH_BYTES];
     int os_error = 0;
@@ -264,7 +264,7 @@ enum error founding_read_names(struct founding_tool *tool, struct names *names)
 }
 
 /* Of the new directory nothing is left but what its own process locked. */
-static void new_remove(struct founding_tool *tool)
+static void new_remove(struct new_cluster *tool)
 {
     char path[PATH_BYTES];
     int os_error = 0;
@@ -274,7 +274,7 @@ static void new_remove(struct founding_tool *tool)
     }
 }
 
-enum error founding_go_on(struct founding_tool *tool, unsigned kept)
+enum error new_cluster_resume(struct new_cluster *tool, unsigned kept)
 {
     char name[NAME_BYTES];
     (void)snprintf(name, sizeof name, KEPT "%u", kept);
@@ -285,7 +285,7 @@ enum error founding_go_on(struct founding_tool *tool, unsigned kept)
     return error;
 }
 
-static enum error new_take_place(struct founding_tool *tool, unsigned kept)
+static enum error new_take_place(struct new_cluster *tool, unsigned kept)
 {
     char name[NAME_BYTES];
     int os_error = 0;
@@ -301,10 +301,11 @@ static enum error new_take_place(struct founding_tool *tool, unsigned kept)
     if (error == ERROR_NONE) {
         error = disk->sync_directory(disk->impl, ".", &os_error);
     }
-    return error == ERROR_NONE ? founding_go_on(tool, kept) : disk_refuse(tool, error, "can't be written", os_error);
+    return error == ERROR_NONE ? new_cluster_resume(tool, kept)
+                               : disk_refuse(tool, error, "can't be written", os_error);
 }
 
-enum error founding_make(struct founding_tool *tool, unsigned kept)
+enum error new_cluster_make(struct new_cluster *tool, unsigned kept)
 {
     state_revive(tool);
     enum error error = new_make(tool);
@@ -313,9 +314,9 @@ enum error founding_make(struct founding_tool *tool, unsigned kept)
 
 /* ---- beginning and end ---- */
 
-int founding_begin(struct founding_tool *tool, int argc, char *argv[], bool is_restore)
+int new_cluster_begin(struct new_cluster *tool, int argc, char *argv[], bool is_restore)
 {
-    *tool = (struct founding_tool){.from = NULL};
+    *tool = (struct new_cluster){.from = NULL};
     int exit_code = arguments_read(tool, argc, argv, is_restore);
     if (exit_code != EXIT_ASKED) {
         options_close(&tool->options);
@@ -326,7 +327,7 @@ int founding_begin(struct founding_tool *tool, int argc, char *argv[], bool is_r
     return EXIT_ASKED;
 }
 
-enum error founding_take_directory(struct founding_tool *tool, enum disk_uv_io io)
+enum error new_cluster_take_directory(struct new_cluster *tool, enum disk_uv_io io)
 {
     int os_error = 0;
     enum error error =
@@ -341,30 +342,30 @@ enum error founding_take_directory(struct founding_tool *tool, enum disk_uv_io i
                                  : ERROR_NONE;
 }
 
-void founding_tell(const struct founding_tool *tool, unsigned kept)
+void new_cluster_print(const struct new_cluster *tool, unsigned kept)
 {
-    struct report report;
+    struct printer printer;
     struct lock_table_counts counts;
     char name[NAME_BYTES];
     (void)snprintf(name, sizeof name, KEPT "%u", kept);
     lock_table_count(tool->table, &counts);
-    report_open(&report, false);
-    report_word(&report, "data_dir", tool->options.data_dir);
-    report_word(&report, "node", tool->self.members[0].name);
-    report_word(&report, "address", tool->self.members[0].host);
-    report_number(&report, "locks", counts.held);
-    report_number(&report, "schedules", counts.schedules);
-    report_number(&report, "next_token", counts.next_token);
-    report_text(&report, "frozen", buffer_slice(&tool->reason));
+    printer_open(&printer, false);
+    printer_word(&printer, "data_dir", tool->options.data_dir);
+    printer_word(&printer, "node", tool->self.members[0].name);
+    printer_word(&printer, "address", tool->self.members[0].host);
+    printer_number(&printer, "locks", counts.held);
+    printer_number(&printer, "schedules", counts.schedules);
+    printer_number(&printer, "next_token", counts.next_token);
+    printer_text(&printer, "frozen", buffer_slice(&tool->reason));
     if (kept > 0) {
-        report_word(&report, "old_files", name);
+        printer_word(&printer, "old_files", name);
     }
-    report_word(&report, "next", "start it, and let others join it (--join) with empty directories");
-    report_print(&report);
-    founding_tell_reboots(tool);
+    printer_word(&printer, "next", "start it, and let others join it (--join) with empty directories");
+    printer_print(&printer);
+    new_cluster_print_reboots(tool);
 }
 
-int founding_end(struct founding_tool *tool, enum error error)
+int new_cluster_end(struct new_cluster *tool, enum error error)
 {
     int exit_code = error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, tool->options.data_dir, &tool->text);
     if (tool->has_disk) {

@@ -4,7 +4,7 @@
 
 #include "tools/common.h"
 
-struct founding_tool {
+struct new_cluster {
     struct options options;
     const char *min_token; /* NULL: not given */
     const char *from;
@@ -23,14 +23,14 @@ struct founding_tool {
 };
 
 /* Reads the arguments and opens the loop and an empty table; else the exit code, and there is nothing to end. */
-int founding_begin(struct founding_tool *tool, int argc, char *argv[], bool is_restore);
-int founding_end(struct founding_tool *tool, enum error error); /* says what is wrong; gives the exit code */
+int new_cluster_begin(struct new_cluster *tool, int argc, char *argv[], bool is_restore);
+int new_cluster_end(struct new_cluster *tool, enum error error); /* says what is wrong; gives the exit code */
 
 /* Where the others will find this node: its entry in `spec`, or, when that is NULL, as it would listen. */
-enum error founding_choose_self(struct founding_tool *tool, const struct spec *spec) MUST_CHECK;
+enum error new_cluster_choose_self(struct new_cluster *tool, const struct spec *spec) MUST_CHECK;
 
 /* Opens the data directory, and keeps everybody else out. */
-enum error founding_take_directory(struct founding_tool *tool, enum disk_uv_io io) MUST_CHECK;
+enum error new_cluster_take_directory(struct new_cluster *tool, enum disk_uv_io io) MUST_CHECK;
 struct names {
     unsigned kept; /* the highest number of what was kept */
     bool has_identity;
@@ -40,19 +40,19 @@ struct names {
     bool is_half;              /* … when the old identity had gone and the new one hadn't come */
     bool is_free;              /* for a restore: there is nothing, or what an earlier one left */
 };
-enum error founding_read_names(struct founding_tool *tool, struct names *names) MUST_CHECK;
+enum error new_cluster_read_names(struct new_cluster *tool, struct names *names) MUST_CHECK;
 /* Removes what an earlier attempt left. Where there is no identity, the parts that there are belong to it, too: a restore's, who
  * begins with nothing. `new.tmp` goes last, so that nobody takes the rest for anything else. */
-enum error founding_clear(struct founding_tool *tool, const struct names *names) MUST_CHECK;
+enum error new_cluster_clear(struct new_cluster *tool, const struct names *names) MUST_CHECK;
 
 /* Opens what is on `disk` to be looked at; storage_crash ends that. */
-enum error founding_look(struct founding_tool *tool, const struct disk *disk, struct storage **storage) MUST_CHECK;
+enum error new_cluster_look(struct new_cluster *tool, const struct disk *disk, struct storage **storage) MUST_CHECK;
 
 /* Makes a new cluster of the table, and puts it into the data directory. `kept`: the number of where the old files go; 0: there
  * are none. */
-enum error founding_make(struct founding_tool *tool, unsigned kept) MUST_CHECK;
-enum error founding_go_on(struct founding_tool *tool, unsigned kept) MUST_CHECK; /* after an interruption */
-void founding_tell(const struct founding_tool *tool, unsigned kept);
-void founding_tell_reboots(const struct founding_tool *tool); /* restore_reboots.c */
+enum error new_cluster_make(struct new_cluster *tool, unsigned kept) MUST_CHECK;
+enum error new_cluster_resume(struct new_cluster *tool, unsigned kept) MUST_CHECK; /* after an interruption */
+void new_cluster_print(const struct new_cluster *tool, unsigned kept);
+void new_cluster_print_reboots(const struct new_cluster *tool); /* restore_reboots.c */
 
 #endif

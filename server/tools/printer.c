@@ -8,134 +8,135 @@
 
 #include "base/checksum.h"
 
-void report_open(struct report *report, bool is_json)
+void printer_open(struct printer *printer, bool is_json)
 {
-    *report = (struct report){.is_json = is_json};
-    buffer_init(&report->text);
-    report->json.text = &report->text;
+    *printer = (struct printer){.is_json = is_json};
+    buffer_init(&printer->text);
+    printer->json.text = &printer->text;
     if (is_json) {
-        json_begin(&report->json, NULL, '{');
+        json_begin(&printer->json, NULL, '{');
     }
 }
 
-void report_print(struct report *report)
+void printer_print(struct printer *printer)
 {
-    if (report->is_json) {
-        json_end(&report->json, '}');
-        buffer_append(&report->text, "\n", 1);
+    if (printer->is_json) {
+        json_end(&printer->json, '}');
+        buffer_append(&printer->text, "\n", 1);
     }
-    (void)fwrite(report->text.base, 1, report->text.len, stdout);
-    buffer_close(&report->text);
+    (void)fwrite(printer->text.base, 1, printer->text.len, stdout);
+    buffer_close(&printer->text);
 }
 
-static void line_begin(struct report *report, const char *name)
+static void line_begin(struct printer *printer, const char *name)
 {
-    unsigned indent = 2 * report->depth;
-    if (report->is_item) {
-        buffer_printf(&report->text, "%*s- ", (int)indent - 2, "");
-        report->is_item = false;
+    unsigned indent = 2 * printer->depth;
+    if (printer->is_item) {
+        buffer_printf(&printer->text, "%*s- ", (int)indent - 2, "");
+        printer->is_item = false;
     } else {
-        buffer_printf(&report->text, "%*s", (int)indent, "");
+        buffer_printf(&printer->text, "%*s", (int)indent, "");
     }
-    buffer_printf(&report->text, "%s:", name);
+    buffer_printf(&printer->text, "%s:", name);
 }
 
-void report_begin(struct report *report, const char *name)
+void printer_begin(struct printer *printer, const char *name)
 {
-    if (report->is_json) {
-        json_begin(&report->json, name, '{');
+    if (printer->is_json) {
+        json_begin(&printer->json, name, '{');
         return;
     }
     if (name == NULL) {
-        report->is_item = true;
+        printer->is_item = true;
     } else {
-        line_begin(report, name);
-        buffer_append(&report->text, "\n", 1);
+        line_begin(printer, name);
+        buffer_append(&printer->text, "\n", 1);
     }
-    report->depth++;
+    printer->depth++;
 }
 
-void report_end(struct report *report)
+void printer_end(struct printer *printer)
 {
-    if (report->is_json) {
-        json_end(&report->json, '}');
+    if (printer->is_json) {
+        json_end(&printer->json, '}');
     } else {
-        report->depth--;
+        printer->depth--;
     }
 }
 
-void report_begin_list(struct report *report, const char *name)
+void printer_begin_list(struct printer *printer, const char *name)
 {
-    if (report->is_json) {
-        json_begin(&report->json, name, '[');
+    if (printer->is_json) {
+        json_begin(&printer->json, name, '[');
     } else {
-        line_begin(report, name);
-        buffer_append(&report->text, "\n", 1);
+        line_begin(printer, name);
+        buffer_append(&printer->text, "\n", 1);
     }
 }
 
-void report_end_list(struct report *report)
+void printer_end_list(struct printer *printer)
 {
-    if (report->is_json) {
-        json_end(&report->json, ']');
+    if (printer->is_json) {
+        json_end(&printer->json, ']');
     }
 }
 
-void report_text(struct report *report, const char *name, struct slice value)
+void printer_text(struct printer *printer, const char *name, struct slice value)
 {
-    if (report->is_json) {
-        json_put_text_or_null(&report->json, name, value);
+    if (printer->is_json) {
+        json_put_text_or_null(&printer->json, name, value);
         return;
     }
     if (name == NULL) {
-        buffer_printf(&report->text, "%*s-", (int)(2 * report->depth), "");
+        buffer_printf(&printer->text, "%*s-", (int)(2 * printer->depth), "");
     } else {
-        line_begin(report, name);
+        line_begin(printer, name);
     }
-    buffer_printf(&report->text, " %.*s\n", value.base == NULL ? 1 : (int)value.len,
+    buffer_printf(&printer->text, " %.*s\n", value.base == NULL ? 1 : (int)value.len,
                   value.base == NULL ? "-" : (const char *)value.base);
 }
 
-void report_word(struct report *report, const char *name, const char *value)
+void printer_word(struct printer *printer, const char *name, const char *value)
 {
-    report_text(report, name, slice_of(value));
+    printer_text(printer, name, slice_of(value));
 }
 
-void report_number(struct report *report, const char *name, uint64_t value)
+void printer_number(struct printer *printer, const char *name, uint64_t value)
 {
-    if (report->is_json) {
-        json_put_number(&report->json, name, value);
+    if (printer->is_json) {
+        json_put_number(&printer->json, name, value);
         return;
     }
-    line_begin(report, name);
-    buffer_printf(&report->text, " %" PRIu64 "\n", value);
+    line_begin(printer, name);
+    buffer_printf(&printer->text, " %" PRIu64 "\n", value);
 }
 
-void report_instant_text(int64_t wall_ms, char text[REPORT_INSTANT_BYTES])
+void printer_instant_text(int64_t wall_ms, char text[PRINTER_INSTANT_BYTES])
 {
     time_t seconds = (time_t)(wall_ms / 1000);
     struct tm parts;
-    if (gmtime_r(&seconds, &parts) == NULL || strftime(text, REPORT_INSTANT_BYTES, "%Y-%m-%dT%H:%M:%SZ", &parts) == 0) {
-        (void)snprintf(text, REPORT_INSTANT_BYTES, "?");
+    if (gmtime_r(&seconds, &parts) == NULL ||
+        strftime(text, PRINTER_INSTANT_BYTES, "%Y-%m-%dT%H:%M:%SZ", &parts) == 0) {
+        (void)snprintf(text, PRINTER_INSTANT_BYTES, "?");
     }
 }
 
-void report_instant(struct report *report, const char *name, int64_t wall_ms)
+void printer_instant(struct printer *printer, const char *name, int64_t wall_ms)
 {
-    char text[REPORT_INSTANT_BYTES];
-    if (report->is_json) {
-        json_put_instant(&report->json, name, wall_ms);
+    char text[PRINTER_INSTANT_BYTES];
+    if (printer->is_json) {
+        json_put_instant(&printer->json, name, wall_ms);
         return;
     }
-    report_instant_text(wall_ms, text);
-    report_word(report, name, text);
+    printer_instant_text(wall_ms, text);
+    printer_word(printer, name, text);
 }
 
-void report_digits(struct report *report, const char *name, const uint8_t bytes[16])
+void printer_digits(struct printer *printer, const char *name, const uint8_t bytes[16])
 {
     struct digest128 digest;
     char text[33];
     memcpy(digest.bytes, bytes, sizeof digest.bytes);
     digest128_print(&digest, text);
-    report_word(report, name, text);
+    printer_word(printer, name, text);
 }

@@ -8,7 +8,7 @@
 #include "api/json.h"
 #include "base/slice.h"
 
-struct report {
+struct printer {
     bool is_json;
     struct buffer text;
     struct json_writer json;
@@ -16,23 +16,23 @@ struct report {
     bool is_item; /* the next line begins an item of a list */
 };
 
-void report_open(struct report *report, bool is_json);
-void report_print(struct report *report); /* to standard output, and frees it */
+void printer_open(struct printer *printer, bool is_json);
+void printer_print(struct printer *printer); /* to standard output, and frees it */
 
 /* An object, or with `name` NULL one item of the list that it stands in. */
-void report_begin(struct report *report, const char *name);
-void report_end(struct report *report);
-void report_begin_list(struct report *report, const char *name);
-void report_end_list(struct report *report);
+void printer_begin(struct printer *printer, const char *name);
+void printer_end(struct printer *printer);
+void printer_begin_list(struct printer *printer, const char *name);
+void printer_end_list(struct printer *printer);
 
 /* With `name` NULL an item of a list. The absent slice is null. */
-void report_text(struct report *report, const char *name, struct slice value);
-void report_word(struct report *report, const char *name, const char *value);
-void report_number(struct report *report, const char *name, uint64_t value);
-void report_instant(struct report *report, const char *name, int64_t wall_ms);
+void printer_text(struct printer *printer, const char *name, struct slice value);
+void printer_word(struct printer *printer, const char *name, const char *value);
+void printer_number(struct printer *printer, const char *name, uint64_t value);
+void printer_instant(struct printer *printer, const char *name, int64_t wall_ms);
 /* As text alone, to the second. */
-#define REPORT_INSTANT_BYTES 32u
-void report_instant_text(int64_t wall_ms, char text[REPORT_INSTANT_BYTES]);
-void report_digits(struct report *report, const char *name, const uint8_t bytes[16]);
+#define PRINTER_INSTANT_BYTES 32u
+void printer_instant_text(int64_t wall_ms, char text[PRINTER_INSTANT_BYTES]);
+void printer_digits(struct printer *printer, const char *name, const uint8_t bytes[16]);
 
 #endif

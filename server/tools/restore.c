@@ -8,10 +8,10 @@
 #include "tools/printer.h"
 #include "tools/tools.h"
 
-static void reason_write(struct founding_tool *tool, const char *what, int64_t wall_ms)
+static void reason_write(struct new_cluster *tool, const char *what, int64_t wall_ms)
 {
-    char at[REPORT_INSTANT_BYTES];
-    report_instant_text(wall_ms, at);
+    char at[PRINTER_INSTANT_BYTES];
+    printer_instant_text(wall_ms, at);
     buffer_printf(
         &tool->reason,
         "%s: what was granted after %s isn't known here, and those jobs may still run. When none of them does, lift "
@@ -21,13 +21,13 @@ static void reason_write(struct founding_tool *tool, const char *what, int64_t w
 
 /* ---- restore ---- */
 
-static enum error restore(struct founding_tool *tool)
+static enum error restore(struct new_cluster *tool)
 {
     struct names names;
     struct backup_info info;
     struct error_text why = {{0}};
     const struct options *options = &tool->options;
-    enum error error = founding_choose_self(tool, options->has_cluster ? &options->cluster : NULL);
+    enum error error = new_cluster_choose_self(tool, options->has_cluster ? &options->cluster : NULL);
     if (error != ERROR_NONE) {
         return error;
     }
@@ -36,35 +36,35 @@ static enum error restore(struct founding_tool *tool)
     if (error != ERROR_NONE) {
         return error_set(&tool->text, error, "nothing was restored: %.100s: %.300s", tool->from, why.text);
     }
-    error = founding_take_directory(tool, DISK_UV_POOL);
+    error = new_cluster_take_directory(tool, DISK_UV_POOL);
     if (error == ERROR_NONE) {
-        error = founding_read_names(tool, &names);
+        error = new_cluster_read_names(tool, &names);
     }
     if (error == ERROR_NONE && !names.is_free) {
         error = error_set(&tool->text, ERROR_EXISTS, "isn't empty: give another directory, or move away what is in it");
     }
     if (error == ERROR_NONE) {
-        error = founding_clear(tool, &names);
+        error = new_cluster_clear(tool, &names);
     }
     if (error != ERROR_NONE) {
         return error;
     }
     reason_write(tool, "restored from a backup", info.head.taken_wall_ms);
-    return founding_make(tool, 0);
+    return new_cluster_make(tool, 0);
 }
 
 int tool_restore(int argc, char *argv[])
 {
-    struct founding_tool tool;
-    int exit_code = founding_begin(&tool, argc, argv, true);
+    struct new_cluster tool;
+    int exit_code = new_cluster_begin(&tool, argc, argv, true);
     if (exit_code != EXIT_ASKED) {
         return exit_code;
     }
     enum error error = restore(&tool);
     if (error == ERROR_NONE) {
-        founding_tell(&tool, 0);
+        new_cluster_print(&tool, 0);
     }
-    return founding_end(&tool, error);
+    return new_cluster_end(&tool, error);
 }
 
 /* ---- recover ---- */
@@ -83,7 +83,7 @@ static void warn(const struct lock_table *table)
 }
 
 /* Whose directory is it, and is there anything in it? A node that joined has nothing before it was sent all. */
-static enum error check_owner(struct founding_tool *tool, const struct storage *storage)
+static enum error check_owner(struct new_cluster *tool, const struct storage *storage)
 {
     struct storage_loaded loaded = {.n_entries = 0};
     struct options *options = &tool->options;
@@ -106,25 +106,25 @@ static enum error check_owner(struct founding_tool *tool, const struct storage *
     return ERROR_NONE;
 }
 
-static enum error choose_self(struct founding_tool *tool, struct slice first_spec)
+static enum error choose_self(struct new_cluster *tool, struct slice first_spec)
 {
     struct spec spec;
     if (tool->options.has_cluster) {
-        return founding_choose_self(tool, &tool->options.cluster);
+        return new_cluster_choose_self(tool, &tool->options.cluster);
     }
     enum error error = spec_parse(first_spec, &spec, &tool->text);
     if (error == ERROR_NONE) {
-        error = founding_choose_self(tool, &spec);
+        error = new_cluster_choose_self(tool, &spec);
     }
     spec_close(&spec);
     return error;
 }
 
 /* The lost cluster's last word, as this node has it. */
-static enum error state_read(struct founding_tool *tool)
+static enum error state_read(struct new_cluster *tool)
 {
     struct storage *storage = NULL;
-    enum error error = founding_look(tool, &tool->disk, &storage);
+    enum error error = new_cluster_look(tool, &tool->disk, &storage);
     if (error == ERROR_NONE) {
         error = check_owner(tool, storage);
     }
@@ -140,23 +140,23 @@ static enum error state_read(struct founding_tool *tool)
     return error;
 }
 
-static enum error recover(struct founding_tool *tool, unsigned *kept)
+static enum error recover(struct new_cluster *tool, unsigned *kept)
 {
     struct names names;
     struct lock_table_counts counts;
-    enum error error = founding_take_directory(tool, DISK_UV_LOOK);
+    enum error error = new_cluster_take_directory(tool, DISK_UV_LOOK);
     if (error == ERROR_NONE) {
-        error = founding_read_names(tool, &names);
+        error = new_cluster_read_names(tool, &names);
     }
     if (error != ERROR_NONE) {
         return error;
     }
     if (names.is_half) {
         *kept = 0;
-        return founding_go_on(tool, names.kept);
+        return new_cluster_resume(tool, names.kept);
     }
     if (names.has_identity) {
-        error = founding_clear(tool, &names);
+        error = new_cluster_clear(tool, &names);
     }
     if (error == ERROR_NONE) {
         error = state_read(tool);
@@ -168,22 +168,22 @@ static enum error recover(struct founding_tool *tool, unsigned *kept)
     lock_table_count(tool->table, &counts);
     reason_write(tool, "recovered from one node after the loss of a majority", counts.wall_ms);
     *kept = names.kept + 1;
-    return founding_make(tool, *kept);
+    return new_cluster_make(tool, *kept);
 }
 
 int tool_recover(int argc, char *argv[])
 {
-    struct founding_tool tool;
+    struct new_cluster tool;
     unsigned kept = 0;
-    int exit_code = founding_begin(&tool, argc, argv, false);
+    int exit_code = new_cluster_begin(&tool, argc, argv, false);
     if (exit_code != EXIT_ASKED) {
         return exit_code;
     }
     enum error error = recover(&tool, &kept);
     if (error == ERROR_NONE && kept > 0) {
-        founding_tell(&tool, kept);
+        new_cluster_print(&tool, kept);
     } else if (error == ERROR_NONE) {
         (void)printf("an earlier attempt was finished: the node can be started\n");
     }
-    return founding_end(&tool, error);
+    return new_cluster_end(&tool, error);
 }

@@ -11,14 +11,14 @@
 
 static void print_one(const struct grant_view *lock, bool is_first)
 {
-    char since[REPORT_INSTANT_BYTES];
-    report_instant_text(lock->acquired_wall_ms, since);
+    char since[PRINTER_INSTANT_BYTES];
+    printer_instant_text(lock->acquired_wall_ms, since);
     (void)printf("%s  %.*s by %.*s since %s, token %llu\n",
                  is_first ? "\nlocks without an end, of machines that were rebooting (FleetLock):\n" : "",
                  SLICE_PRINT(lock->schedule_id), SLICE_PRINT(lock->holder), since, (unsigned long long)lock->token);
 }
 
-void founding_tell_reboots(const struct founding_tool *tool)
+void new_cluster_print_reboots(const struct new_cluster *tool)
 {
     struct grant_view *page = calloc(LIMIT_LIST, sizeof *page);
     struct list_query query = {.prefix = slice_of(API_REBOOT_PREFIX), .limit = LIMIT_LIST};

@@ -34,7 +34,7 @@ void rig_open(struct rig *rig, size_t requests)
         .n_hosts = 1,
         .requests = requests,
         .storage = &rig->storage,
-        .journal = &rig->journal,
+        .log_writer = &rig->log_writer,
     };
     rig->service = service_open(&options);
     service_attach_http(rig->service, &rig->http);

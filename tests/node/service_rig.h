@@ -12,7 +12,7 @@ struct rig {
     struct replica replica;
     struct storage storage;
     struct http_server http;
-    struct journal journal;
+    struct log_writer log_writer;
     struct service *service;
 };
 

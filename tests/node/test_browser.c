@@ -21,14 +21,14 @@ static const struct slice no_hosts[1];
 static const char *refuse(const struct row *row)
 {
     const struct slice names[] = {slice_of("n1"), slice_of("baton.example")};
-    struct browser_headers headers = {
+    struct csrf_headers headers = {
         .host = slice_of(row->host),
         .origin = slice_of(row->origin),
         .sec_fetch_site = slice_of(row->site),
         .user_agent = slice_of(row->agent),
         .has_sec_fetch = row->site != NULL,
     };
-    return browser_refuse(&headers, names, 2);
+    return csrf_refuse(&headers, names, 2);
 }
 
 static void programs_pass_whatever_host_they_name(void **state)
@@ -116,22 +116,22 @@ static void browsers_may_use_no_name_that_is_not_ours(void **state)
 static void headers_that_stand_twice_are_refused_for_browsers_only(void **state)
 {
     (void)state;
-    struct browser_headers headers = {.host = slice_of("localhost"), .ambiguous = true};
-    assert_null(browser_refuse(&headers, no_hosts, 0));
+    struct csrf_headers headers = {.host = slice_of("localhost"), .ambiguous = true};
+    assert_null(csrf_refuse(&headers, no_hosts, 0));
     headers.has_sec_fetch = true;
-    assert_non_null(browser_refuse(&headers, no_hosts, 0));
+    assert_non_null(csrf_refuse(&headers, no_hosts, 0));
 }
 
 static void any_name_will_do_when_tokens_are_on(void **state)
 {
     (void)state;
-    struct browser_headers headers = {.host = slice_of("baton.example.org"), .user_agent = slice_of("Mozilla/")};
-    assert_non_null(browser_refuse(&headers, no_hosts, 0));
-    assert_null(browser_refuse(&headers, NULL, 0));
+    struct csrf_headers headers = {.host = slice_of("baton.example.org"), .user_agent = slice_of("Mozilla/")};
+    assert_non_null(csrf_refuse(&headers, no_hosts, 0));
+    assert_null(csrf_refuse(&headers, NULL, 0));
     headers.origin = slice_of("http://baton.example.org");
-    assert_null(browser_refuse(&headers, NULL, 0));
+    assert_null(csrf_refuse(&headers, NULL, 0));
     headers.origin = slice_of("http://example.org");
-    assert_non_null(browser_refuse(&headers, NULL, 0));
+    assert_non_null(csrf_refuse(&headers, NULL, 0));
 }
 
 static void a_host_of_any_length_and_bytes_is_looked_at_safely(void **state)
@@ -139,32 +139,32 @@ static void a_host_of_any_length_and_bytes_is_looked_at_safely(void **state)
     (void)state;
     char host[600];
     memset(host, 'x', sizeof host);
-    struct browser_headers headers = {
+    struct csrf_headers headers = {
         .host = {(const uint8_t *)host, sizeof host},
         .user_agent = slice_of("Mozilla/"),
     };
-    assert_non_null(browser_refuse(&headers, no_hosts, 0));
+    assert_non_null(csrf_refuse(&headers, no_hosts, 0));
     headers.host = (struct slice){(const uint8_t *)"n1\0", 3};
     const struct slice names[] = {slice_of("n1")};
-    assert_non_null(browser_refuse(&headers, names, 1));
+    assert_non_null(csrf_refuse(&headers, names, 1));
 }
 
 /* Somebody clicks a link to a page of ours, wherever that link stands; names are looked at all the same. */
 static void a_link_of_another_site_may_open_a_page(void **state)
 {
     (void)state;
-    struct browser_headers headers = {
+    struct csrf_headers headers = {
         .host = slice_of("localhost:7420"),
         .sec_fetch_site = slice_of("cross-site"),
         .has_sec_fetch = true,
         .opens_page = true,
     };
-    assert_null(browser_refuse(&headers, no_hosts, 0));
+    assert_null(csrf_refuse(&headers, no_hosts, 0));
     headers.host = slice_of("evil.example");
-    assert_non_null(browser_refuse(&headers, no_hosts, 0));
+    assert_non_null(csrf_refuse(&headers, no_hosts, 0));
     headers.host = slice_of("localhost:7420");
     headers.origin = slice_of("http://evil.example"); /* what is only opened has none */
-    assert_non_null(browser_refuse(&headers, no_hosts, 0));
+    assert_non_null(csrf_refuse(&headers, no_hosts, 0));
 }
 
 int main(void)

@@ -47,8 +47,8 @@ static void expect_all(struct rig *rig, struct list_query query)
     size_t n = 0;
     for (bool more = true; more;) {
         bool more_groups;
-        size_t n_page = covered_policies(rig->replica.table, &some, &query, policies, &more);
-        assert_int_equal(covered_groups(rig->replica.table, &some, &query, groups, &more_groups), n_page);
+        size_t n_page = scoped_list_policies(rig->replica.table, &some, &query, policies, &more);
+        assert_int_equal(scoped_list_groups(rig->replica.table, &some, &query, groups, &more_groups), n_page);
         assert_true(n_page <= query.limit && more == more_groups && (!more || n_page == query.limit));
         for (size_t i = 0; i < n_page; i++, n++) {
             while (n < N_IDS && (!permit_covers(&some, slice_of(ids[n])) ||
@@ -88,15 +88,15 @@ static void a_page_of_locks_may_end_within_a_schedule(void **state)
     enum list_rest rest;
     rig_fill(&rig);
     struct list_query query = {.limit = 3};
-    assert_int_equal(covered_locks(rig.replica.table, &some, &query, locks, &rest), 3);
+    assert_int_equal(scoped_list_locks(rig.replica.table, &some, &query, locks, &rest), 3);
     assert_int_equal(rest, LIST_REST_SAME);
     assert_true(slice_equal(locks[2].schedule_id, slice_of("app.2")));
     query = (struct list_query){.limit = 3, .after_id = slice_of("app.2"), .after_token = locks[2].token};
-    assert_int_equal(covered_locks(rig.replica.table, &some, &query, locks, &rest), 3);
+    assert_int_equal(scoped_list_locks(rig.replica.table, &some, &query, locks, &rest), 3);
     assert_true(slice_equal(locks[0].schedule_id, slice_of("app.2")) && slice_equal(locks[2].holder, slice_of("h1")));
     assert_int_equal(rest, LIST_REST_OTHERS); /* of another prefix */
     query = (struct list_query){.limit = 4, .after_id = slice_of("app.2.x"), .holder = slice_of("h1")};
-    assert_int_equal(covered_locks(rig.replica.table, &some, &query, locks, &rest), 2);
+    assert_int_equal(scoped_list_locks(rig.replica.table, &some, &query, locks, &rest), 2);
     assert_int_equal(rest, LIST_REST_NONE);
     rig_close(&rig);
 }

@@ -18,15 +18,15 @@
 #include "base/limits.h"
 #include "sys/log_writer.h"
 
-static size_t write_one(enum journal_format format, enum log_level level, char *line, size_t size)
+static size_t write_one(enum log_writer_format format, enum log_level level, char *line, size_t size)
 {
     int ends[2];
-    struct journal journal;
+    struct log_writer log_writer;
     struct log log;
     assert_int_equal(pipe(ends), 0);
-    journal_open(&journal, ends[1], format, LOG_LEVEL_INFO, &log);
+    log_writer_open(&log_writer, ends[1], format, LOG_LEVEL_INFO, &log);
     LOG_AT(&log, level, "ready", LOG_TEXT("node", "n1"), LOG_U64("term", 3));
-    journal_close(&journal, 0);
+    log_writer_close(&log_writer, 0);
     assert_int_equal(close(ends[1]), 0);
     ssize_t got = read(ends[0], line, size - 1);
     assert_true(got >= 0);
@@ -39,10 +39,10 @@ static void a_record_is_one_line_in_either_format(void **state)
 {
     (void)state;
     char line[1024];
-    size_t len = write_one(JOURNAL_TEXT, LOG_LEVEL_INFO, line, sizeof line);
+    size_t len = write_one(LOG_WRITER_TEXT, LOG_LEVEL_INFO, line, sizeof line);
     assert_non_null(strstr(line, " level=info msg=ready node=n1 term=3\n"));
     assert_ptr_equal(strchr(line, '\n'), line + len - 1);
-    len = write_one(JOURNAL_JSON, LOG_LEVEL_WARNING, line, sizeof line);
+    len = write_one(LOG_WRITER_JSON, LOG_LEVEL_WARNING, line, sizeof line);
     assert_int_equal(line[0], '{');
     assert_non_null(strstr(line, "\"msg\":\"ready\""));
     assert_non_null(strstr(line, "\"term\":3"));
@@ -83,24 +83,24 @@ static void records_above_the_level_are_dropped(void **state)
 {
     (void)state;
     char line[1024];
-    assert_int_equal(write_one(JOURNAL_TEXT, LOG_LEVEL_DEBUG, line, sizeof line), 0);
+    assert_int_equal(write_one(LOG_WRITER_TEXT, LOG_LEVEL_DEBUG, line, sizeof line), 0);
 }
 
 static void a_descriptor_that_takes_nothing_stops_nobody(void **state)
 {
     (void)state;
-    struct journal journal;
+    struct log_writer log_writer;
     struct log log;
-    journal_open(&journal, -1, JOURNAL_TEXT, LOG_LEVEL_INFO, &log);
+    log_writer_open(&log_writer, -1, LOG_WRITER_TEXT, LOG_LEVEL_INFO, &log);
     log_info(&log, "lost", LOG_TEXT("node", "n1"));
-    journal_close(&journal, 0);
+    log_writer_close(&log_writer, 0);
 }
 
 /* ---- a reader that is slow ---- */
 
 struct slow {
     int ends[2]; /* read from, logged to */
-    struct journal journal;
+    struct log_writer log_writer;
     struct log log;
     unsigned waits;
     unsigned logged;
@@ -124,8 +124,8 @@ static void slow_open(struct slow *slow)
     slow->len = 0;
     slow->text = malloc(4 * LIMIT_JOURNAL_BYTES);
     assert_non_null(slow->text);
-    journal_open(&slow->journal, slow->ends[1], JOURNAL_TEXT, LOG_LEVEL_INFO, &slow->log);
-    journal_watch(&slow->journal, count_waits, slow);
+    log_writer_open(&slow->log_writer, slow->ends[1], LOG_WRITER_TEXT, LOG_LEVEL_INFO, &slow->log);
+    log_writer_watch(&slow->log_writer, count_waits, slow);
 }
 
 static void slow_open_pipe(struct slow *slow)
@@ -151,16 +151,16 @@ static void slow_log(struct slow *slow)
 /* Until lines wait, or until some had to be dropped. */
 static void slow_log_until_it_waits(struct slow *slow)
 {
-    while (slow->journal.waiting.len == 0) {
+    while (slow->log_writer.waiting.len == 0) {
         slow_log(slow);
     }
 }
 
 static void slow_log_until_it_drops(struct slow *slow)
 {
-    while (slow->journal.dropped == 0) {
+    while (slow->log_writer.dropped == 0) {
         slow_log(slow);
-        assert_true(slow->journal.waiting.len <= LIMIT_JOURNAL_BYTES);
+        assert_true(slow->log_writer.waiting.len <= LIMIT_JOURNAL_BYTES);
     }
 }
 
@@ -181,7 +181,7 @@ static void slow_read(struct slow *slow)
 static void assert_told_everything(struct slow *slow, bool has_gaps)
 {
     slow_read(slow);
-    while (!journal_flush(&slow->journal)) {
+    while (!log_writer_flush(&slow->log_writer)) {
         slow_read(slow);
     }
     slow_read(slow);
@@ -212,11 +212,11 @@ static void lines_wait_while_a_pipe_is_full(void **state)
     slow_log_until_it_waits(&slow);
     slow_log(&slow);
     assert_int_equal(slow.waits, 1);
-    assert_false(journal_flush(&slow.journal));
+    assert_false(log_writer_flush(&slow.log_writer));
     assert_told_everything(&slow, false);
     slow_log_until_it_waits(&slow);
     assert_int_equal(slow.waits, 2);
-    journal_close(&slow.journal, 0); /* in vain */
+    log_writer_close(&slow.log_writer, 0); /* in vain */
     slow_close(&slow);
 }
 
@@ -229,18 +229,18 @@ static void past_the_bound_lines_are_dropped_and_their_number_is_told(void **sta
     for (int i = 0; i < 100; i++) {
         slow_log(&slow);
     }
-    assert_true(slow.journal.dropped >= 90);
+    assert_true(slow.log_writer.dropped >= 90);
     slow_read(&slow); /* a pipe's worth: there is room for a part of what waits, and the next line tells of the gap */
-    uint64_t dropped = slow.journal.dropped_total;
-    assert_int_equal(dropped, slow.journal.dropped);
+    uint64_t dropped = slow.log_writer.dropped_total;
+    assert_int_equal(dropped, slow.log_writer.dropped);
     slow_log(&slow);
-    assert_int_equal(slow.journal.dropped, 0);
-    assert_int_equal(slow.journal.dropped_total, dropped); /* which is never told, and so never forgotten */
+    assert_int_equal(slow.log_writer.dropped, 0);
+    assert_int_equal(slow.log_writer.dropped_total, dropped); /* which is never told, and so never forgotten */
     slow_log_until_it_drops(&slow);
-    assert_true(slow.journal.dropped_total > dropped);
+    assert_true(slow.log_writer.dropped_total > dropped);
     assert_told_everything(&slow, true);
     slow_log_until_it_drops(&slow);
-    journal_close(&slow.journal, 0); /* in vain, yet it ends */
+    log_writer_close(&slow.log_writer, 0); /* in vain, yet it ends */
     slow_close(&slow);
 }
 
@@ -249,9 +249,9 @@ static void others_who_share_the_pipe_still_block_on_it(void **state)
     (void)state;
     struct slow slow;
     slow_open_pipe(&slow);
-    assert_int_equal(slow.journal.way, JOURNAL_REOPENED);
+    assert_int_equal(slow.log_writer.way, LOG_WRITER_REOPENED);
     assert_int_equal(fcntl(slow.ends[1], F_GETFL) & O_NONBLOCK, 0);
-    journal_close(&slow.journal, 0);
+    log_writer_close(&slow.log_writer, 0);
     slow_close(&slow);
 }
 
@@ -260,12 +260,12 @@ static void a_pipe_that_cannot_be_opened_again_is_polled(void **state)
     (void)state;
     struct slow slow;
     slow_open_pipe(&slow);
-    journal_close(&slow.journal, 0);
-    slow.journal.fd = slow.ends[1];
-    slow.journal.way = JOURNAL_POLLED;
+    log_writer_close(&slow.log_writer, 0);
+    slow.log_writer.fd = slow.ends[1];
+    slow.log_writer.way = LOG_WRITER_POLLED;
     slow_log_until_it_drops(&slow);
     assert_told_everything(&slow, true);
-    journal_close(&slow.journal, 0);
+    log_writer_close(&slow.log_writer, 0);
     slow_close(&slow);
 }
 
@@ -277,7 +277,7 @@ static void a_socket_that_is_full_stops_nobody(void **state)
     slow_open(&slow);
     slow_log_until_it_drops(&slow);
     assert_told_everything(&slow, true);
-    journal_close(&slow.journal, 0);
+    log_writer_close(&slow.log_writer, 0);
     slow_close(&slow);
 }
 
@@ -295,14 +295,14 @@ static void a_line_longer_than_a_pipe_stays_whole(void **state)
     }
     do {
         slow_read(&slow);
-    } while (!journal_flush(&slow.journal));
+    } while (!log_writer_flush(&slow.log_writer));
     slow_read(&slow);
     const char *second = strstr(slow.text, "text=") + 5 + 100000;
     assert_int_equal(strncmp(second, "\ntime=", 6), 0);
     assert_int_equal(strspn(strstr(second, "text=") + 5, "x"), 100000);
     assert_int_equal(slow.text[slow.len - 1], '\n');
     free(text);
-    journal_close(&slow.journal, 0);
+    log_writer_close(&slow.log_writer, 0);
     slow_close(&slow);
 }
 
@@ -315,8 +315,8 @@ static void a_reader_that_is_gone_stops_nobody(void **state)
     assert_int_equal(close(slow.ends[0]), 0);
     slow_log(&slow);
     slow_log(&slow);
-    assert_int_equal(slow.journal.waiting.len, 0);
-    journal_close(&slow.journal, 60000); /* there is nothing to wait for */
+    assert_int_equal(slow.log_writer.waiting.len, 0);
+    log_writer_close(&slow.log_writer, 60000); /* there is nothing to wait for */
     slow.ends[0] = dup(slow.ends[1]);
     slow_close(&slow);
 }

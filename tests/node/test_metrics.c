@@ -617,7 +617,7 @@ static void the_node_itself_is_shown(void **state)
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
     rig.http.connections = 17;
-    rig.journal.dropped_total = 3;
+    rig.log_writer.dropped_total = 3;
     service_note_turn(rig.service, 60000);
     service_note_turn(rig.service, UINT64_C(1500000000));
     assert_series(&rig, "baton_build_info{version=\"" BATON_VERSION "\"}", "1");
@@ -666,15 +666,15 @@ static void every_answer_of_the_contract_finds_its_place_and_the_text_stays_smal
     struct schedule_metrics schedules = {.shown = 0};
     struct fake_loop world;
     fake_loop_open(&world);
-    struct event_readers *readers = event_readers_open(&(struct event_readers_options){.loop = &world.loop});
+    struct subscribers *readers = subscribers_open(&(struct subscribers_options){.loop = &world.loop});
     struct metrics_facts facts = {
-        .storage = &storage, .process = &process, .readers = readers, .schedules = &schedules};
+        .storage = &storage, .process = &process, .subscribers = readers, .schedules = &schedules};
     struct api_answer answer;
     api_answer_init(&answer);
     metrics_render(metrics, &facts, &answer);
     assert_true(answer.body.len < 512u * 1024u); /* about as much as is written in a millisecond */
     api_answer_close(&answer);
-    event_readers_close(readers);
+    subscribers_close(readers);
     fake_loop_close(&world);
     metrics_close(metrics);
 }

@@ -97,7 +97,7 @@ static void every_flag_is_understood_in_both_forms(void **state)
     assert_int_equal(options.request_timeout_ms, 600000);
     assert_int_equal(options.disk_io, DISK_UV_POOL);
     assert_int_equal(options.log_level, LOG_LEVEL_DEBUG);
-    assert_int_equal(options.log_format, JOURNAL_JSON);
+    assert_int_equal(options.log_format, LOG_WRITER_JSON);
     assert_int_equal(options.state_hash_every, 1000);
     options_close(&options);
 }

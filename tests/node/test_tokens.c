@@ -176,56 +176,56 @@ static void a_token_with_the_same_line_stays(void **state)
 
 /* ---- failures ---- */
 
-static uint64_t fail_from(struct failures *failures, uint32_t address, uint64_t now_ms)
+static uint64_t fail_from(struct rate_limit *rate_limit, uint32_t address, uint64_t now_ms)
 {
-    uint8_t bytes[FAILURES_ADDRESS_BYTES] = {[10] = 0xff, [11] = 0xff};
+    uint8_t bytes[RATE_LIMIT_ADDRESS_BYTES] = {[10] = 0xff, [11] = 0xff};
     memcpy(bytes + 12, &address, 4);
-    return failures_count(failures, bytes, now_ms);
+    return rate_limit_count_failure(rate_limit, bytes, now_ms);
 }
 
 static void an_address_may_fail_so_often_in_a_minute(void **state)
 {
     (void)state;
-    struct failures *failures = calloc(1, sizeof *failures);
+    struct rate_limit *rate_limit = calloc(1, sizeof *rate_limit);
     for (unsigned i = 0; i < LIMIT_TOKEN_FAILURES; i++) {
-        assert_int_equal(fail_from(failures, 1, 1000), 0);
+        assert_int_equal(fail_from(rate_limit, 1, 1000), 0);
     }
-    assert_int_equal(fail_from(failures, 1, 1000), FAILURES_WINDOW_MS);
-    assert_int_equal(fail_from(failures, 1, 2000), FAILURES_WINDOW_MS - 1000);
-    assert_int_equal(fail_from(failures, 2, 2000), 0);
-    assert_int_equal(fail_from(failures, 1, 1000 + FAILURES_WINDOW_MS), 0);
-    free(failures);
+    assert_int_equal(fail_from(rate_limit, 1, 1000), RATE_LIMIT_WINDOW_MS);
+    assert_int_equal(fail_from(rate_limit, 1, 2000), RATE_LIMIT_WINDOW_MS - 1000);
+    assert_int_equal(fail_from(rate_limit, 2, 2000), 0);
+    assert_int_equal(fail_from(rate_limit, 1, 1000 + RATE_LIMIT_WINDOW_MS), 0);
+    free(rate_limit);
 }
 
 static void so_many_addresses_are_remembered(void **state)
 {
     (void)state;
-    struct failures *failures = calloc(1, sizeof *failures);
+    struct rate_limit *rate_limit = calloc(1, sizeof *rate_limit);
     for (uint32_t address = 0; address < LIMIT_TOKEN_ADDRESSES; address++) {
         for (unsigned i = 0; i < LIMIT_TOKEN_FAILURES; i++) {
-            assert_int_equal(fail_from(failures, address, 1000 + address), 0);
+            assert_int_equal(fail_from(rate_limit, address, 1000 + address), 0);
         }
     }
-    assert_int_not_equal(fail_from(failures, 0, 3000), 0);
-    assert_int_equal(fail_from(failures, LIMIT_TOKEN_ADDRESSES, 3000), 0); /* in the place of the first */
-    assert_int_not_equal(fail_from(failures, 1, 3000), 0);
-    assert_int_equal(fail_from(failures, 0, 3000), 0);
-    free(failures);
+    assert_int_not_equal(fail_from(rate_limit, 0, 3000), 0);
+    assert_int_equal(fail_from(rate_limit, LIMIT_TOKEN_ADDRESSES, 3000), 0); /* in the place of the first */
+    assert_int_not_equal(fail_from(rate_limit, 1, 3000), 0);
+    assert_int_equal(fail_from(rate_limit, 0, 3000), 0);
+    free(rate_limit);
 }
 
 static void a_network_of_ipv6_is_one_address(void **state)
 {
     (void)state;
-    struct failures *failures = calloc(1, sizeof *failures);
-    uint8_t address[FAILURES_ADDRESS_BYTES] = {0x20, 1, 0xd, 0xb8};
+    struct rate_limit *rate_limit = calloc(1, sizeof *rate_limit);
+    uint8_t address[RATE_LIMIT_ADDRESS_BYTES] = {0x20, 1, 0xd, 0xb8};
     for (unsigned i = 0; i < LIMIT_TOKEN_FAILURES; i++) {
         address[15] = (uint8_t)i;
-        assert_int_equal(failures_count(failures, address, 1000), 0);
+        assert_int_equal(rate_limit_count_failure(rate_limit, address, 1000), 0);
     }
-    assert_int_not_equal(failures_count(failures, address, 1000), 0);
+    assert_int_not_equal(rate_limit_count_failure(rate_limit, address, 1000), 0);
     address[7] = 1;
-    assert_int_equal(failures_count(failures, address, 1000), 0);
-    free(failures);
+    assert_int_equal(rate_limit_count_failure(rate_limit, address, 1000), 0);
+    free(rate_limit);
 }
 
 int main(void)
