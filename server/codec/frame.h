@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/slice.h"
 #include "core/model/command.h"
+#include "core/model/outcome.h"
 #include "core/model/permit.h"
 
 #define PROTOCOL_VERSION_OLDEST 1u

@@ -11,6 +11,7 @@
 #include "base/slice.h"
 #include "codec/command.pb-c.h"
 #include "core/model/command.h"
+#include "core/model/outcome.h"
 
 /* A wrong field's name is short; a bound keeps a hostile one from filling a log line. */
 #define OUTCOME_FIELD_BYTES LIMIT_NAME_BYTES

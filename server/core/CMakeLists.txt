@@ -2,6 +2,8 @@ baton_room(core
     SOURCES
         commands/acquire.c
         commands/acquire_checks.c
+        commands/freeze.c
+        commands/group.c
         commands/member.c
         commands/policy.c
         commands/renew_batch.c
@@ -21,6 +23,7 @@ baton_room(core
         model/schedule_pack.c
         restore.c
         store/deadline_heap.c
+        store/draft.c
         store/event.c
         store/freezes.c
         store/group.c

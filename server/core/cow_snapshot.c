@@ -1,9 +1,12 @@
 /* Freezing, thawing, and reading what is frozen. How it works is told in table.h; the reader's functions touch nothing
  * but the frozen struct, the chunks it lists, and the blocks in them. (Freezes, which keep locks from being granted, are
  * something else: see freezes.c.) */
-#include "core/store/table.h"
-
 #include <string.h>
+
+#include "core/store/freezes.h"
+#include "core/store/group.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 struct lock_table_frozen *lock_table_freeze(struct lock_table *table)
 {

@@ -5,11 +5,14 @@
  * they are absent and else their length + 1. They have nothing to do with the packed form, which every build may change:
  * members of different builds compare digests. So what stands here never changes for a version that was released; a field
  * that a later version adds is added for states of that version only. */
-#include "core/store/table.h"
-
 #include <string.h>
 
 #include "core/model/feature_version.h"
+#include "core/store/freezes.h"
+#include "core/store/group.h"
+#include "core/store/index.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 static void add_number(struct buffer *bytes, uint64_t value)
 {

@@ -1,8 +1,16 @@
 /* The invariants of the whole table, for tests and the simulator: every schedule is sound, and slots, heap,
  * forgetting, indexes, groups and sums agree about it; and so are groups and freezes. */
-#include "core/store/table.h"
-
 #include <stdlib.h>
+
+#include "core/commands/apply.h"
+#include "core/load.h"
+#include "core/store/deadline_heap.h"
+#include "core/store/freezes.h"
+#include "core/store/group.h"
+#include "core/store/index.h"
+#include "core/store/retention.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 static void check_heap(const struct lock_table *table, uint64_t n_due)
 {

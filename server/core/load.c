@@ -3,9 +3,17 @@
  *
  * One thing isn't looked at, since it would take an index that nothing else needs: that no token stands in two
  * schedules, unless both take slots of one group. */
-#include "core/store/table.h"
+#include "core/load.h"
 
+#include "core/commands/apply.h"
 #include "core/model/feature_version.h"
+#include "core/store/draft.h"
+#include "core/store/freezes.h"
+#include "core/store/group.h"
+#include "core/store/index_load.h"
+#include "core/store/retention.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 /* As many as the newest grant may leave: one live one counts towards the limit, the others go beyond it; and when they
  * are revoked none of them is forgotten yet. */

@@ -2,9 +2,9 @@
  *
  * Nobody knows here what the old cluster granted after the state was saved. So tokens go on above all that it can have given,
  * and everything is frozen until a lock that is missing here must have ended. */
-#include "core/store/table.h"
-
 #include "core/model/feature_version.h"
+#include "core/store/freezes.h"
+#include "core/store/table.h"
 
 #define TOKENS_PER_S (1ull << 20) /* more than any cluster ever grants in a second */
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "core/model/command.h"
+#include "core/model/outcome.h"
 
 static void codes_have_the_names_of_the_contract(void **state)
 {

@@ -9,6 +9,7 @@
 #include "fixture.h"
 
 #include "base/limits.h"
+#include "core/store/deadline_heap.h"
 #include "core/store/table.h"
 
 #include <stdio.h>

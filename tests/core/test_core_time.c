@@ -9,6 +9,7 @@
 #include "fixture.h"
 
 #include "base/limits.h"
+#include "core/store/deadline_heap.h"
 #include "core/store/table.h"
 
 static void a_lock_ends_at_its_deadline_and_not_a_millisecond_before(void **state)

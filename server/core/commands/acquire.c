@@ -4,6 +4,13 @@
  * A refusal changes nothing: it leaves no key, no occurrence, no schedule. */
 #include "core/commands/acquire.h"
 
+#include "core/commands/apply.h"
+#include "core/store/event.h"
+#include "core/store/freezes.h"
+#include "core/store/group.h"
+#include "core/store/retention.h"
+#include "core/store/view.h"
+
 /* ---- the grant ---- */
 
 static uint32_t count_attempt(struct acquisition *acquisition, uint64_t token)

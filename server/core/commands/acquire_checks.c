@@ -1,11 +1,13 @@
 /* What becomes of an acquire: in the order that API.md fixes ("Order of checks"), each function below either lets the
  * request through or gives its refusal (or, for a repeat, the first answer). Nothing is changed and nothing shown here:
  * whoever waits asks the same way (lock_table_probe). */
-#include "core/commands/acquire.h"
-
 #include <string.h>
 
+#include "core/commands/acquire.h"
 #include "core/model/feature_version.h"
+#include "core/store/draft.h"
+#include "core/store/freezes.h"
+#include "core/store/group.h"
 
 /* For the end of a check: always true. */
 static bool refuse(struct acquisition *acquisition, enum outcome_code code)

@@ -6,6 +6,8 @@
  * wanted change was removed. */
 #include <string.h>
 
+#include "core/commands/apply.h"
+#include "core/store/event.h"
 #include "core/store/table.h"
 
 #include "core/model/feature_version.h"

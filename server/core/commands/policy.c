@@ -1,6 +1,13 @@
 /* Setting and deleting a policy. What was granted keeps the terms that it was granted under, so neither touches a grant:
  * after the number of slots was lowered, more grants than slots may live. */
+#include "core/commands/apply.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/group.h"
+#include "core/store/retention.h"
+#include "core/store/slab.h"
 #include "core/store/table.h"
+#include "core/store/view.h"
 
 static const char *field_out_of_bounds(const struct put_schedule_command *command)
 {

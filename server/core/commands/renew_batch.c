@@ -2,7 +2,9 @@
  *
  * The table's slices hold until its next change, but here the next change may be the next renewal; so the answers are
  * copied into memory of their own. */
+#include "core/commands/apply.h"
 #include "core/store/table.h"
+#include "core/store/view.h"
 
 /* What one answer may show: the texts of the grant or of the run, and those of who has the lock now. */
 static struct slice keep(struct table_batch *batch, struct slice text)

@@ -1,7 +1,12 @@
 /* renew and release: what is done with a lock by the token that it was granted under. Both are idempotent by that token,
  * so neither has a key. Neither is ever refused for want of room. */
+#include "core/commands/apply.h"
 #include "core/model/feature_version.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/retention.h"
 #include "core/store/table.h"
+#include "core/store/view.h"
 
 /* What isn't kept was nobody's: it is lost, and that is no secret. */
 static bool is_anothers(struct slice bound_holder, const struct run_image *run)

@@ -4,7 +4,12 @@
  * Like release it is never refused for want of room. Who and why take some, though: when the counted state has none left,
  * the runs are revoked all the same, but that is not kept. And since its answer shows all the runs that it ended, it
  * forgets none: that is left to the next grant or end. */
+#include "core/commands/apply.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/retention.h"
 #include "core/store/table.h"
+#include "core/store/view.h"
 
 struct revoked_grant {
     uint64_t token;

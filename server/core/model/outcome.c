@@ -1,4 +1,4 @@
-#include "core/model/command.h"
+#include "core/model/outcome.h"
 
 static const char *const outcome_names[] = {
 #define X(name, text) text,

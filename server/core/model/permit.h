@@ -10,6 +10,7 @@
 #include <stddef.h>
 
 #include "core/model/command.h"
+#include "core/model/outcome.h"
 
 /* Each may do what those before it may. */
 enum permit_role { PERMIT_READ = 1, PERMIT_LOCK, PERMIT_ADMIN };

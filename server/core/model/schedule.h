@@ -1,15 +1,16 @@
 /* schedule: all that the table remembers of one schedule, in two forms. Private to core.
  *
  * Packed (`struct schedule`) is how it rests: one block of memory, never changed after it was made, so that a snapshot
- * can read it on another thread. Unpacked (`struct schedule_draft`) is how it is worked on: the structs of lock_table.h
+ * can read it on another thread. Unpacked (`struct schedule_draft`) is how it is worked on: the structs of image.h
  * in arrays with room for what one command adds. A change is unpack, edit, pack, and swap the pointer. With a full
  * memory (16 runs, 64 occurrences) that is a few microseconds, with all slots taken some tens; it buys that nothing in the
  * table needs a lock, a reference count or a partial copy, and that a held lock costs little memory. */
 #ifndef BATON_CORE_MODEL_SCHEDULE_H
 #define BATON_CORE_MODEL_SCHEDULE_H
 
+#include "base/check.h"
 #include "base/limits.h"
-#include "core/lock_table.h"
+#include "core/model/image.h"
 #include "core/model/rfc3339.h"
 
 /* ---- packed ---- */
@@ -138,8 +139,5 @@ struct grant_growth {
     bool has_new_occurrence;
 };
 uint64_t grant_growth_count_bytes(const struct grant_growth *growth);
-
-/* True when apply can have made this schedule in a table with these numbers. */
-bool schedule_image_is_sound(const struct schedule_image *image, const struct table_image *numbers);
 
 #endif

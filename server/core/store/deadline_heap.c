@@ -6,10 +6,13 @@
  * An entry is two words: of the deadline as many low bits as fit above the slot, and the token. Which of two ends first
  * they tell as on the face of a clock, for all lie within LIMIT_TTL_MS behind `heap_base_ms`: the time moves on only when
  * everything that is due by then has ended. */
-#include "core/store/table.h"
+#include "core/store/deadline_heap.h"
 
 #include <assert.h>
 #include <stdlib.h>
+
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 #define SLOT_BITS      24u
 #define SLOT_MASK      ((1ull << SLOT_BITS) - 1)

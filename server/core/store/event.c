@@ -1,5 +1,7 @@
 /* Telling what happens. Each event goes out where the thing is done, so that they come in the order of the state's own
  * changes, which is equal on every node: those of an entry's time first, then those of its commands, one after another. */
+#include "core/store/event.h"
+
 #include "core/store/table.h"
 
 void lock_table_observe(struct lock_table *table, void (*event)(void *arg, const struct event *event), void *arg)

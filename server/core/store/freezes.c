@@ -3,13 +3,17 @@
  * A scope is a schedule id, or the beginning of one followed by '*', which may be nothing: "*" is every schedule. Which
  * freezes lie over an id is found from the id: it is looked up whole, and so is each of its beginnings that is as long as
  * some scope's; however many freezes there are, that is a few look-ups. */
-#include "core/store/table.h"
+#include "core/store/freezes.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/model/feature_version.h"
+#include "core/store/event.h"
+#include "core/store/paging.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 /* The numbers are part of rules 2; see schedule.h. */
 #define COUNTED_FREEZE_BYTES 160u
@@ -148,7 +152,7 @@ struct freeze_view freeze_view_of(const struct lock_table *table, const struct t
     return view;
 }
 
-static const char *texts_out_of_bounds(const struct freeze_image *image)
+const char *freeze_image_bad_field(const struct freeze_image *image)
 {
     if (!scope_is_sound(image->scope)) {
         return "scope";
@@ -164,7 +168,7 @@ static const char *texts_out_of_bounds(const struct freeze_image *image)
 
 bool freeze_image_is_sound(const struct freeze_image *image, const struct table_image *numbers)
 {
-    return texts_out_of_bounds(image) == NULL && image->deadline_ms > numbers->now_ms &&
+    return freeze_image_bad_field(image) == NULL && image->deadline_ms > numbers->now_ms &&
            image->deadline_ms <= numbers->now_ms + image->ttl_ms && image->deadline_ms >= image->ttl_ms &&
            table_wall_is_sound(image->created_wall_ms);
 }
@@ -205,7 +209,7 @@ void freezes_add(struct lock_table *table, const struct freeze_image *image)
     table->state_bytes += freeze_image_count_bytes(image);
 }
 
-static void remove_freeze(struct lock_table *table, struct table_freeze *freeze)
+void freezes_remove(struct lock_table *table, struct table_freeze *freeze)
 {
     const struct freeze_image image = freeze_image_of(freeze);
     table->state_bytes -= freeze_image_count_bytes(&image);
@@ -236,7 +240,7 @@ void freezes_end_due(struct lock_table *table)
         struct table_freeze *freeze = first_to_end(table);
         const struct freeze_view view = freeze_view_of(table, freeze);
         event_tell_freeze(table, &view, true);
-        remove_freeze(table, freeze);
+        freezes_remove(table, freeze);
     }
 }
 
@@ -253,82 +257,9 @@ void freezes_force(struct lock_table *table, const struct freeze_image *image)
         forced.ttl_ms = before->ttl_ms;
     }
     if (before != NULL) {
-        remove_freeze(table, before);
+        freezes_remove(table, before);
     }
     freezes_add(table, &forced);
-}
-
-/* ---- commands ---- */
-
-/* What takes no more room than before is let through whatever the table has left. */
-static bool put_refuses_growth(const struct lock_table *table, bool no_growth, const struct freeze_image *image,
-                               const struct table_freeze *before)
-{
-    uint64_t bytes = freeze_image_count_bytes(image);
-    uint64_t bytes_before = 0;
-    if (before != NULL) {
-        const struct freeze_image image_before = freeze_image_of(before);
-        bytes_before = freeze_image_count_bytes(&image_before);
-    } else if (no_growth || table->freezes.by_scope.count >= LIMIT_FREEZES) {
-        return true;
-    }
-    return bytes > bytes_before && (no_growth || !table_has_room_for(table, bytes - bytes_before));
-}
-
-/* Nobody who freezes everything for ten minutes means to end early what a restore froze for a week: that has to be deleted. */
-static bool outlasts(const struct table_freeze *before, const struct freeze_image *image)
-{
-    return before->deadline_ms > image->deadline_ms &&
-           slice_equal(freeze_image_of(before).actor, slice_of(REVIVAL_ACTOR));
-}
-
-void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put_freeze_command *command,
-                      struct outcome *outcome)
-{
-    const struct freeze_image image = {.scope = command->scope,
-                                       .actor = command->actor,
-                                       .reason = command->reason,
-                                       .ttl_ms = command->ttl_ms,
-                                       .deadline_ms = table->numbers.now_ms + command->ttl_ms,
-                                       .created_wall_ms = table->numbers.wall_ms};
-    const char *field = texts_out_of_bounds(&image);
-    if (field != NULL) {
-        outcome_refuse_field(outcome, field);
-        return;
-    }
-    struct table_freeze *before = freezes_find(table, command->scope);
-    if (before != NULL && outlasts(before, &image)) {
-        outcome->has_freeze = true;
-        outcome->freeze = freeze_view_of(table, before);
-        return;
-    }
-    if (put_refuses_growth(table, no_growth, &image, before)) {
-        outcome->code = OUTCOME_CAPACITY;
-        return;
-    }
-    if (before != NULL) {
-        remove_freeze(table, before);
-    }
-    freezes_add(table, &image);
-    outcome->has_freeze = true;
-    outcome->freeze = freeze_view_of(table, freezes_find(table, command->scope));
-    event_tell_freeze(table, &outcome->freeze, false);
-}
-
-void apply_delete_freeze(struct lock_table *table, const struct delete_freeze_command *command, struct outcome *outcome)
-{
-    struct table_freeze *freeze = freezes_find(table, command->scope);
-    if (freeze == NULL) {
-        outcome->code = OUTCOME_NOT_FOUND;
-        return;
-    }
-    outcome->has_freeze = true;
-    outcome->freeze = freeze_view_of(table, freeze);
-    outcome->freeze.scope = text_keep(table->deleted.id, outcome->freeze.scope);
-    outcome->freeze.actor = text_keep(table->deleted.name, outcome->freeze.actor);
-    outcome->freeze.reason = text_keep(table->deleted.text, outcome->freeze.reason);
-    remove_freeze(table, freeze);
-    event_tell_freeze(table, &outcome->freeze, true);
 }
 
 /* ---- asking ---- */

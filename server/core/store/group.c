@@ -4,13 +4,18 @@
  *
  * A grant keeps the group that it was granted under. So a group can be deleted only when neither a policy names it nor a
  * grant takes its slots: what a policy or a grant names is always there. */
-#include "core/store/table.h"
+#include "core/store/group.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/model/feature_version.h"
+#include "core/store/index.h"
+#include "core/store/paging.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
+#include "core/store/view.h"
 
 /* The numbers are part of rules 2; see schedule.h. */
 #define COUNTED_GROUP_BYTES 160u
@@ -150,6 +155,19 @@ void groups_add(struct lock_table *table, const struct group_image *image)
     insert_group(table, image, NULL);
 }
 
+void groups_replace(struct lock_table *table, struct table_group *group, const struct group_image *image)
+{
+    struct group_use *use = group->use;
+    remove_group(table, group);
+    insert_group(table, image, use);
+}
+
+void groups_remove(struct lock_table *table, struct table_group *group)
+{
+    free(group->use);
+    remove_group(table, group);
+}
+
 /* ---- what schedules do ---- */
 
 static struct group_use *use_of(const struct lock_table *table, struct slice name)
@@ -240,62 +258,13 @@ bool groups_are_within_limits(const struct lock_table *table, const struct sched
     return true;
 }
 
-/* ---- commands ---- */
+/* ---- asking ---- */
 
-static void answer_group(struct outcome *outcome, const struct table_group *group)
+void outcome_set_group(struct outcome *outcome, const struct table_group *group)
 {
     outcome->has_group = true;
     outcome->group = group_view_of(group);
 }
-
-static bool put_refuses_growth(const struct lock_table *table, bool no_growth, const struct group_image *image)
-{
-    return no_growth || table->groups.by_name.count >= LIMIT_GROUPS ||
-           !table_has_room_for(table, group_image_count_bytes(image));
-}
-
-void apply_put_group(struct lock_table *table, bool no_growth, const struct put_group_command *command,
-                     struct outcome *outcome)
-{
-    const struct group_image image = {.name = command->name, .slots = command->slots};
-    if (!group_image_is_sound(&image)) {
-        bool has_name = image.name.len >= 1 && image.name.len <= LIMIT_NAME_BYTES;
-        outcome_refuse_field(outcome, has_name ? "slots" : "name");
-        return;
-    }
-    struct table_group *group = groups_find(table, command->name);
-    struct group_use *use = group != NULL ? group->use : NULL;
-    if (group == NULL && put_refuses_growth(table, no_growth, &image)) {
-        outcome->code = OUTCOME_CAPACITY;
-        return;
-    }
-    if (group != NULL) {
-        remove_group(table, group);
-    }
-    insert_group(table, &image, use);
-    answer_group(outcome, groups_find(table, command->name));
-    event_tell_group(table, &outcome->group, false);
-}
-
-void apply_delete_group(struct lock_table *table, const struct delete_group_command *command, struct outcome *outcome)
-{
-    struct table_group *group = groups_find(table, command->name);
-    if (group == NULL) {
-        outcome->code = OUTCOME_NOT_FOUND;
-        return;
-    }
-    answer_group(outcome, group);
-    if (group->use->held > 0 || group->use->schedules > 0) {
-        outcome->code = OUTCOME_GROUP_IN_USE;
-        return;
-    }
-    outcome->group.name = text_keep(table->deleted.id, outcome->group.name);
-    free(group->use);
-    remove_group(table, group);
-    event_tell_group(table, &outcome->group, true);
-}
-
-/* ---- asking ---- */
 
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group)
 {
@@ -303,7 +272,7 @@ void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table
     const struct table_node *unpacked = NULL; /* into `other`: the next grant is often of the same schedule */
     struct ordered_cursor at = ordered_seek(&table->groups.grants, &probe);
     uint64_t address;
-    answer_group(outcome, group);
+    outcome_set_group(outcome, group);
     outcome->holders = table->outcome_holders;
     while (outcome->n_holders < LIMIT_GROUP_HOLDERS && ordered_next(&at, &address) &&
            grant_at(address)->use == group->use) {

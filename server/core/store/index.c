@@ -1,13 +1,16 @@
 /* The indexes over the schedules: which there are, which have a live grant, which have a policy, and who holds what; and
  * what groups count of them. All but the first are kept up by comparing what a schedule was with what it becomes. Mostly nothing changes but which
  * grants live, and what was is read from the head of the packed block. */
-#include "core/store/table.h"
+#include "core/store/index.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/limits.h"
+#include "core/store/group.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 /* ---- the orders ---- */
 

@@ -3,9 +3,14 @@
  * A schedule that is added alone is looked for in each index, and with a million of them most of that time is spent waiting
  * for memory. Here they are sorted first, by id, and then their holders, by hash: so each goes where the one before it went,
  * and mostly behind all others. */
-#include "core/store/table.h"
+#include "core/store/index_load.h"
 
 #include <stdlib.h>
+
+#include "core/store/group.h"
+#include "core/store/index.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 struct loaded_schedule {
     const struct schedule *schedule;

@@ -1,9 +1,14 @@
 /* Pages of lists. A page begins where an index is asked for the later of the prefix and what the page before ended with,
  * goes on in the order of schedule ids, and ends with the limit or with the last id that has the prefix. So it costs what
  * it shows, and a look-up; and what changes between two pages can neither repeat nor hide what stays. */
-#include "core/store/table.h"
+#include "core/store/paging.h"
 
 #include <string.h>
+
+#include "core/store/index.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
+#include "core/store/view.h"
 
 static bool has_prefix(struct slice id, struct slice prefix)
 {

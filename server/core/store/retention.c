@@ -4,9 +4,12 @@
  * What the set has for each is one number: the instant above, the slot below. Of the instant that keeps 40 bits, which is
  * enough to tell which of two goes first, as on the face of a clock: all that wait lie within LIMIT_FORGET_MS of one
  * another, for whose time has come goes (advance) before any other is added. */
-#include "core/store/table.h"
+#include "core/store/retention.h"
 
 #include <assert.h>
+
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 #define SLOT_BITS 24u
 static_assert(LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE < 1u << SLOT_BITS, "a slot fits below the instant");

@@ -1,8 +1,12 @@
 /* Slots, and copy-on-write. See the picture in table.h. */
-#include "core/store/table.h"
+#include "core/store/slab.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#include "core/store/deadline_heap.h"
+#include "core/store/index.h"
+#include "core/store/table.h"
 
 /* ---- what was replaced ---- */
 

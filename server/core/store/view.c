@@ -1,9 +1,14 @@
 /* What answers and reads show of a schedule. A view is made from the draft; its slices point into the packed block that
  * the draft was unpacked from, so that it outlives the draft, but not the table's next change. */
-#include "core/store/table.h"
+#include "core/store/view.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#include "core/store/draft.h"
+#include "core/store/index.h"
+#include "core/store/slab.h"
+#include "core/store/table.h"
 
 struct grant_view grant_view_of(const struct lock_table *table, struct schedule_draft *draft,
                                 const struct grant_image *grant)

@@ -3,6 +3,7 @@
 #define BATON_REPLICA_STATE_COMMAND_COPY_H
 
 #include "core/model/command.h"
+#include "core/model/outcome.h"
 
 bool copy_command(struct arena *arena, const struct command *from, struct command *to) MUST_CHECK;
 /* `arena` has no bound. `shared`: an outcome that shows the same holders and lends them to the copy; NULL: none. */

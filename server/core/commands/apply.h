@@ -1,0 +1,32 @@
+/* apply: one function for each kind of command. */
+#ifndef BATON_CORE_COMMANDS_APPLY_H
+#define BATON_CORE_COMMANDS_APPLY_H
+
+#include "core/store/table.h"
+
+void apply_acquire(struct lock_table *table, bool no_growth, const struct acquire_command *command,
+                   struct outcome *outcome);
+void apply_renew(struct lock_table *table, const struct renew_command *command, struct outcome *outcome);
+void apply_release(struct lock_table *table, const struct release_command *command, struct outcome *outcome);
+void apply_put_schedule(struct lock_table *table, bool no_growth, const struct put_schedule_command *command,
+                        struct outcome *outcome);
+void apply_delete_schedule(struct lock_table *table, const struct delete_schedule_command *command,
+                           struct outcome *outcome);
+void apply_revoke(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
+void apply_renew_batch(struct lock_table *table, const struct renew_batch_command *command, struct outcome *outcome);
+void apply_put_group(struct lock_table *table, bool no_growth, const struct put_group_command *command,
+                     struct outcome *outcome);
+void apply_delete_group(struct lock_table *table, const struct delete_group_command *command, struct outcome *outcome);
+void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put_freeze_command *command,
+                      struct outcome *outcome);
+void apply_delete_freeze(struct lock_table *table, const struct delete_freeze_command *command,
+                         struct outcome *outcome);
+void apply_add_member(struct lock_table *table, bool no_growth, const struct add_member_command *command,
+                      struct outcome *outcome);
+void apply_remove_member(struct lock_table *table, const struct remove_member_command *command,
+                         struct outcome *outcome);
+void apply_end_change(struct lock_table *table, const struct end_change_command *command);
+void apply_transfer(const struct transfer_command *command, struct outcome *outcome);
+bool member_change_is_sound(const struct table_image *numbers);
+
+#endif

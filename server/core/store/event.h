@@ -1,0 +1,16 @@
+/* event: reports changes to the listener. Slices are those of the view, so each is called while these are valid. */
+#ifndef BATON_CORE_STORE_EVENT_H
+#define BATON_CORE_STORE_EVENT_H
+
+#include "core/store/table.h"
+
+void event_tell_grant(struct lock_table *table, enum event_kind kind, const struct grant_view *grant,
+                      struct slice group); /* without its metadata */
+void event_tell_run(struct lock_table *table, enum event_kind kind, const struct run_view *run, struct slice group);
+/* What is there now, or (is_gone) was until now. */
+void event_tell_policy(struct lock_table *table, const struct policy_view *policy, bool is_gone);
+void event_tell_group(struct lock_table *table, const struct group_view *group, bool is_gone);
+void event_tell_member(struct lock_table *table, const struct member_view *member);
+void event_tell_freeze(struct lock_table *table, const struct freeze_view *freeze, bool is_gone);
+
+#endif

@@ -1,0 +1,39 @@
+/* index: look-up of schedules, and walks in the order of their ids. */
+#ifndef BATON_CORE_STORE_INDEX_H
+#define BATON_CORE_STORE_INDEX_H
+
+#include "core/store/table.h"
+
+struct table_cursor {
+    const struct lock_table *table;
+    struct ordered_cursor at;
+    bool is_of_holder; /* it walks through the holdings, as far as they are this holder's */
+    uint64_t holder_number;
+};
+
+void index_open(struct lock_table *table);
+void index_close(struct lock_table *table);
+/* Of a schedule that was added; of one that is about to become `image`, while `node` and what `image` points to are still
+ * as they were; of one that is about to be removed, which has no grant any more. */
+void index_add(struct lock_table *table, const struct table_node *node, const struct schedule_image *image);
+void index_change(struct lock_table *table, const struct table_node *node, const struct schedule_image *image);
+void index_remove(struct lock_table *table, const struct table_node *node);
+/* index_add in two parts: what goes by the schedule's id, with its shares in groups; and one holder of it. */
+void index_add_schedule(struct lock_table *table, const struct table_node *node, const struct schedule_image *image);
+void index_add_holding(struct lock_table *table, struct slice holder, uint32_t slot);
+void index_check(const struct lock_table *table);
+
+struct table_node *table_find(const struct lock_table *table, struct slice schedule_id); /* NULL: not remembered */
+
+/* Walks are in the order of schedule ids, NULL is the end, and a change of the table ends them as well.
+ *     struct table_cursor at;
+ *     for (struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) */
+struct table_node *table_first(const struct lock_table *table, struct table_cursor *cursor); /* of all schedules */
+struct table_node *table_next(struct table_cursor *cursor);
+/* Each lets table_next begin with the first schedule whose id isn't before `id`, of those that have … */
+void table_seek_live(const struct lock_table *table, struct slice id, struct table_cursor *cursor); /* a live grant */
+void table_seek_held_by(const struct lock_table *table, struct slice holder, struct slice id,
+                        struct table_cursor *cursor); /* a live grant of this holder */
+void table_seek_policies(const struct lock_table *table, struct slice id, struct table_cursor *cursor); /* a policy */
+
+#endif

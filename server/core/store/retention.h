@@ -1,0 +1,21 @@
+/* retention: idle schedules, ordered by when they are forgotten. */
+#ifndef BATON_CORE_STORE_RETENTION_H
+#define BATON_CORE_STORE_RETENTION_H
+
+#include "core/store/table.h"
+
+void forgetting_open(struct lock_table *table);
+void forgetting_close(struct lock_table *table);
+/* Both go by the block that `node` has; one that isn't to be forgotten is no matter. */
+void forgetting_add(struct lock_table *table, const struct table_node *node);
+void forgetting_remove(struct lock_table *table, const struct table_node *node);
+struct table_node *forgetting_first(const struct lock_table *table); /* NULL: none is to be forgotten */
+uint64_t forgetting_next_ms(const struct lock_table *table);         /* SCHEDULE_NEVER_MS: the same */
+size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, size_t most); /* at most `most` */
+bool forgetting_has(const struct lock_table *table, const struct table_node *node, uint64_t forget_ms);
+
+/* table_commit and table_remove, for whoever isn't new to forgetting: what commands call. */
+void table_keep(struct lock_table *table, struct table_node *node, struct schedule_draft *draft);
+void table_drop(struct lock_table *table, struct table_node *node);
+
+#endif
