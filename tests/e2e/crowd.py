@@ -8,8 +8,10 @@ import selectors
 import socket
 import time
 
-from harness import Failure, check, source_address
+import marks
+from harness import Failure, check
 
+IP_BIND_ADDRESS_NO_PORT = 24
 _STATUS_LINE = re.compile(rb"HTTP/1\.1 (\d\d\d) ")
 
 
@@ -17,12 +19,19 @@ def allow_files(count):
     """Lets this process, and what it starts, open `count` files."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft < count:
+        if hard < count:
+            marks.require_root()
         resource.setrlimit(resource.RLIMIT_NOFILE, (count, max(count, hard)))
 
 
 class _Client:
     def __init__(self, port, source, tls):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60, source_address=source_address(source))
+        self.socket = socket.socket()
+        self.socket.settimeout(60)
+        if source is not None:
+            self.socket.setsockopt(socket.IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1)  # bind's search for a free port is slow
+            self.socket.bind((source, 0))
+        self.socket.connect(("127.0.0.1", port))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_hostname="127.0.0.1")

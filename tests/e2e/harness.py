@@ -26,9 +26,11 @@ BATOND = None  # path of the program under test, set by use_build_of
 BATON = None  # path of the clients' program, likewise
 ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
 RULES = 4  # what the program under test brings
+TIMEOUTS = {}  # flag to value, for a Cluster that doesn't have that flag; set by worker.py
 MOUNTS = []
 PROCESSES = []
 STARTED = []  # nodes that the running test has started; worker.py empties it before each test
+_ended = []  # clusters whose data is still on the disk
 _port_locks = []
 _ids = iter(range(10**9))
 
@@ -71,8 +73,9 @@ def equal(got, wanted, what):
 
 def wait_for(condition, what, seconds=20.0, pause=0.02, nodes=()):
     """Polls until `condition()` is true (or not None); returns its value. `nodes` have to run for it: it fails at once when
-    one of them has ended."""
-    deadline = time.monotonic() + seconds
+    one of them has ended. The pauses of a long wait grow to five times `pause`, since polling takes CPU time from other tests."""
+    began = time.monotonic()
+    deadline = began + seconds
     while True:
         for node in nodes:
             check(node.running, f"{node.name} {node.state}, so this can't be: {what}")
@@ -81,7 +84,7 @@ def wait_for(condition, what, seconds=20.0, pause=0.02, nodes=()):
             return value
         if time.monotonic() > deadline:
             raise Failure(f"after {seconds:.0f} s still not so: {what}")
-        time.sleep(pause)
+        time.sleep(min(max(pause, (time.monotonic() - began) / 10), 5 * pause))
 
 
 def wait_proposed(node, n=1, seconds=20.0):
@@ -309,9 +312,10 @@ class Node:
 
 
 class Cluster:
-    """Nodes n1 … n`size`. `proxies` are others' way to the Raft ports of those nodes that have one."""
+    """Nodes n1 … n`size`. `proxies` are others' way to the Raft ports of those nodes that have one.
+    `default_timing`: with batond's own timeouts instead of TIMEOUTS, for tests of elections."""
 
-    def __init__(self, size=3, flags=(), key=False, proxies=None, directories=None):
+    def __init__(self, size=3, flags=(), key=False, proxies=None, directories=None, default_timing=False):
         self.home = os.path.join(ROOT, unique("cluster"))
         os.makedirs(self.home)
         names = [f"n{i + 1}" for i in range(size)]
@@ -320,6 +324,9 @@ class Cluster:
         seen = {name: proxies[name].port if name in proxies else ports[name][1] for name in names}
         self.spec = ",".join(f"{name}=127.0.0.1:{ports[name][0]}:{seen[name]}" for name in names)
         flags = ["--cluster", self.spec, *flags]
+        for flag, value in TIMEOUTS.items():
+            if flag not in flags and not default_timing:
+                flags += [flag, value]
         if key:
             self.key_path = os.path.join(self.home, "cluster-key")
             with open(os.open(self.key_path, os.O_CREAT | os.O_WRONLY, 0o600), "wb") as file:
@@ -337,6 +344,7 @@ class Cluster:
     def __exit__(self, *_):
         end_politely([node.process for node in self.nodes if node.process is not None])
         self.kill()
+        _ended.append(self)
 
     def __getitem__(self, name):
         return next(node for node in self.nodes if node.name == name)
@@ -347,6 +355,35 @@ class Cluster:
         self.wait_ready()
         if not any(node.binary for node in self.nodes):
             self.wait_rules()
+        return self
+
+    def start_stable(self, election_timeout_ms=10000):
+        """With a long election timeout, so that the leader stays on a busy machine, and for that long without its followers. A first
+        election would take as long: so n1 begins with a short one, hands leadership on, and is started again."""
+        first, *others = self.nodes
+        first.start(extra=["--election-timeout", "300"])
+        for node in self.nodes:
+            node.flags += ["--election-timeout", str(election_timeout_ms)]
+        for node in others:
+            node.start()
+
+        def another_leads():
+            if self.leader(60) is not first:
+                return True
+            first.try_request("POST", "/cluster/transfer", {})
+            return False
+
+        def connected():
+            return all(member["reachable"] for node in self.nodes for member in node.request("GET", "/cluster").json["nodes"])
+
+        self.wait_ready()
+        self.wait_rules()
+        wait_for(another_leads, f"{first.name} hands leadership on", 60, pause=0.1)
+        equal(first.stop(), 0, f"{first.name}'s exit code")
+        first.start()
+        self.wait_ready()
+        self.wait_rules()
+        wait_for(connected, "all nodes are connected", nodes=self.nodes)
         return self
 
     def wait_rules(self):
@@ -405,7 +442,7 @@ _shared = []
 def shared_cluster():
     """A cluster that tests use together: they may not stop its nodes, and use names of their own."""
     if not _shared:
-        _shared.append(Cluster(flags=["--log-level", "debug"], key=True).start())
+        _shared.append(Cluster(flags=["--log-level", "debug", "--commit-timeout", "15000"], key=True).start_stable())
     STARTED.extend(node for node in _shared[0].nodes if node not in STARTED)
     return _shared[0]
 
@@ -413,6 +450,12 @@ def shared_cluster():
 def end_shared_cluster():
     """Stops it in order; returns the exit codes."""
     return _shared.pop().stop() if _shared else []
+
+
+def wipe_ended_clusters():
+    """Between tests: each node takes some 50 MiB of the disk."""
+    while _ended and os.environ.get("BATON_E2E_KEEP") is None:
+        shutil.rmtree(_ended.pop().home, ignore_errors=True)
 
 
 def leader_and_follower():
@@ -460,7 +503,7 @@ class Load(threading.Thread):
 
     def run(self):
         turn = self.number
-        while not self.ending.is_set():
+        while not self.ending.wait(0.01 if len(self.granted) > 100 else 0):  # a long test needs no more than steady load
             schedule = unique(f"load{self.number}")
             while not self.ending.is_set():
                 node = self.nodes[turn % len(self.nodes)]

@@ -6,6 +6,7 @@ doesn't allow must be refused. At the end of a run of all tests, `unseen` names 
 What goes through a socket of its own (raw bytes, load) isn't looked at.
 """
 
+import functools
 import json
 import pathlib
 import re
@@ -36,7 +37,7 @@ NEED_NOT_BE_SEEN = {
 
 UNKNOWN = object()  # the code of an answer whose body isn't there
 
-MISMATCHES = []  # of the running test; main.py empties it before each
+MISMATCHES = []  # of the running test; worker.py empties it before each
 
 _lock = threading.Lock()
 _answers = set()  # (operation's name, status, code or None)
@@ -60,14 +61,20 @@ def _validator(schema):
     """Made once for each schema; they live as long as CONTRACT, so their ids are theirs."""
     found = _validators.get(id(schema))
     if found is None:
-        jsonschema.Draft202012Validator.check_schema(schema)
         found = _validators[id(schema)] = jsonschema.Draft202012Validator(schema)
     return found
 
 
 def _complaint(schema, value):
     """What is wrong with `value`, None when nothing is."""
-    error = jsonschema.exceptions.best_match(_validator(schema).iter_errors(value))
+    _validator(schema)
+    return _judge(id(schema), json.dumps(value))
+
+
+@functools.lru_cache(maxsize=1024)
+def _judge(schema_id, text):
+    """Headers, and the responses to whoever polls, are the same again and again."""
+    error = jsonschema.exceptions.best_match(_validators[schema_id].iter_errors(json.loads(text)))
     if error is None:
         return None
     return f"{error.json_path}: {error.message}"[:600]

@@ -189,7 +189,7 @@ class Proxy:
     def _pump(self, source, sink, forward):
         pending, number = b"", 0
         try:
-            while part := source.recv(65536):
+            while part := source.recv(1 << 20):
                 pending += part
                 while True:
                     frame, pending = split_frame(pending, 16 if self.keyed and number >= 2 else 8)

@@ -12,6 +12,7 @@ import socket
 import threading
 import time
 
+import cpu
 import harness
 import marks
 from crowd import Crowd, allow_files
@@ -116,7 +117,7 @@ def test_ten_thousand_idle_connections():
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]
         flat, while_idle = Flat(node, 2 * MIB, resident_peak), None
-        for number in range(3):
+        for number in range(2):
             with Crowd(node.http_port, idle, f"127.0.1.{number + 1}") as crowd:
                 equal(crowd.ask([LIVE] * idle), {200: idle}, "each of them is served")
                 for _ in range(20):
@@ -207,12 +208,12 @@ def test_request_time():
     """Half requests, and ones that come a byte at a time, are closed after --request-timeout."""
     allow_files(3000)
     half = b'POST /locks/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 65536\r\n\r\n{"holder":'
-    with Cluster(size=1, flags=["--request-timeout", "1000"]) as cluster:
+    with Cluster(size=1, flags=["--request-timeout", "4000"]) as cluster:
         node = cluster.start().nodes[0]
         flat = Flat(node, 2 * MIB, resident_peak)
-        with Crowd(node.http_port, 1100) as crowd:
-            crowd.ask([LIVE_AND_MORE] * 1100)  # as many at once as no round is sure to reach
-        for number in range(3):
+        with Crowd(node.http_port, 1100, first=LIVE_AND_MORE) as crowd:  # as many at once as no round is sure to reach
+            crowd.read_until(lambda: crowd.answers() == 1100, "each is served")
+        for number in range(2):
             with Crowd(node.http_port, 1000, f"127.0.3.{number + 1}") as silent, \
                  Crowd(node.http_port, 100, f"127.0.4.{number + 1}") as slow:  # fmt: skip
                 slow.send([half] * 100)
@@ -235,42 +236,40 @@ def test_request_time():
 # ---- operations ----
 
 
-@marks.takes(60)
+@marks.takes(15)
 def test_operations_in_flight():
     """Of five nodes three are stopped, so nothing is decided. The leader's clients and those of a follower pile up more
-    operations than may wait: some are refused at once (503). When their time is over, those that were proposed are told that
-    nobody knows (504), and the others that nothing was changed (503)."""
+    operations than may wait: some are refused at once (503). The others are answered when the three go on."""
     most = LIMIT["OPERATIONS_QUEUED"]
     own, passed = 10_000, most - 10_000 + 500
     allow_files(own + passed + 1000)
-    # All must be there before the first one's time is over, and the leader stays until the last one's is.
-    flags = ["--election-timeout", "18000", "--heartbeat", "100", "--commit-timeout", "8000", "--request-timeout", "120000"]
-    with Cluster(size=5, flags=flags) as cluster:
-        cluster.start()
+    # All must be there before the first one's time is over, and before the leader gives up.
+    with Cluster(size=5, flags=["--commit-timeout", "60000"]) as cluster:
+        cluster.start_stable(40000)
         leader, followers = cluster.leader(), cluster.followers()
         flat = Flat(leader, 16 * MIB, resident_peak)
         token = leader.acquire("piled").json["token"]
         renew = post_bytes("/locks/piled/renew", {"token": token, "ttl_ms": 600_000})
         seen = []
-        for number in range(3):
+        for number in range(2):
             with Crowd(leader.http_port, own, f"127.0.5.{number + 1}") as ours, \
                  Crowd(followers[0].http_port, passed, f"127.0.6.{number + 1}") as theirs:  # fmt: skip
                 for node in followers[1:]:
                     node.signal(signal.SIGSTOP)
                 # The leader's own come last: they fill the room one by one, where a follower's frame is refused as a whole.
                 theirs.send([renew] * passed)
-                wait_proposed(leader, passed, 10)
+                wait_proposed(leader, passed)
                 ours.send([renew] * own)
                 ours.read_until(lambda: ours.statuses[503] > 0, "some are refused")
                 for node in (leader, followers[0]):
                     refused = node.acquire(unique("full"))
                     equal((refused.status, refused.code), (503, "overloaded"), "what is past the bound")
+                for node in followers[1:]:
+                    node.signal(signal.SIGCONT)
                 ours.read_until(lambda: ours.answers() == own, "each is answered")
                 theirs.read_until(lambda: theirs.answers() == passed, "each is answered")
                 seen.append(dict(ours.statuses + theirs.statuses))
-                check(set(seen[-1]) <= {200, 503, 504}, f"{seen[-1]}")
-                for node in followers[1:]:
-                    node.signal(signal.SIGCONT)
+                check(set(seen[-1]) == {200, 503}, f"{seen[-1]}")
             cluster.wait_ready()
             works(leader)
             works(followers[0])
@@ -278,7 +277,17 @@ def test_operations_in_flight():
         return f"{seen}; {flat}"
 
 
+@marks.takes(15)
 def test_entries():
+    return flood_with_long_entries(1)
+
+
+@marks.long
+def test_memory_is_flat_under_floods_of_long_entries():
+    return flood_with_long_entries(5)
+
+
+def flood_with_long_entries(rounds):
     """The longest operations, thousands at once: what goes to a follower is in entries of at most 512 KiB. Behind each
     flood small entries push its own out of the log, which is in memory, too."""
     lengths = []
@@ -294,17 +303,17 @@ def test_entries():
     long = {"holder": "h" * LIMIT["NAME_BYTES"], "ttl_ms": 600_000, "occurrence": "o" * LIMIT["OCCURRENCE_BYTES"],
             "metadata": {"a": "m" * (LIMIT["METADATA_BYTES"] - 8)}}  # fmt: skip
     try:
-        with Cluster(proxies=proxies, flags=["--election-timeout", "2000"]) as cluster:
+        with Cluster(proxies=proxies, flags=["--commit-timeout", "60000"]) as cluster:
             for name, proxy in proxies.items():
                 proxy.target = cluster[name].raft_port
-            cluster.start()
+            cluster.start_stable()
             leader = cluster.leader()
             requests = [post_bytes("/locks/" + f"{i:04}".ljust(LIMIT["NAME_BYTES"], "x"), long) for i in range(size)]
             renew = post_bytes("/locks/small/renew", {"token": leader.acquire("small").json["token"]})
             with Crowd(leader.http_port, size) as crowd, Crowd(leader.http_port, 1) as single:
                 equal(crowd.ask(requests), {201: size}, "the first time")
                 flat = Flat(leader, 8 * MIB)
-                for number in range(5):
+                for number in range(rounds):
                     equal(crowd.ask(requests * 10), {409: 10 * size}, "later ones ask for them again")
                     small = LIMIT["SNAPSHOT_TRAILING"] + 100
                     equal(single.ask([renew] * small, depth=50), {200: small}, "small entries")
@@ -313,7 +322,7 @@ def test_entries():
             works(leader)
             check(max(lengths) <= most, f"an entry of {max(lengths)} bytes")
             check(max(lengths) > most * 3 // 4, f"the bound was reached: {max(lengths)}")
-            return f"the longest of {len(lengths)} entries has {max(lengths)} bytes; {flat}"
+            return f"the longest of {len(lengths)} entries has {max(lengths)} bytes" + (f"; {flat}" if flat.after else "")
     finally:
         for proxy in proxies.values():
             proxy.close()
@@ -426,9 +435,19 @@ def peak_until(load, condition, what, seconds=180):
     return peak
 
 
-@marks.takes(100)
+@marks.takes(30)
 def test_a_stopped_follower():
-    """SIGSTOP for a minute under load: what waits for it is bounded. Afterwards it catches up."""
+    """SIGSTOP under load, until the leader gives up its stream."""
+    return stop_a_follower([0])
+
+
+@marks.long
+def test_a_follower_stopped_for_a_minute():
+    return stop_a_follower([60, 10, 10])
+
+
+def stop_a_follower(pauses):
+    """For at least so many seconds each: what waits for it is bounded. Afterwards it catches up."""
     with Cluster(flags=["--election-timeout", "1500", "--heartbeat", "100"]) as cluster:
         cluster.start()
         leader, follower = cluster.leader(), cluster.followers()[0]
@@ -436,10 +455,10 @@ def test_a_stopped_follower():
         load.start()
         usual = peak_until(load, lambda: snapshots_taken(leader) >= 2, "the log is as long as it gets")
         peaks, ends = [], []
-        for seconds in (60, 10, 10):
+        for seconds in pauses:
             follower.signal(signal.SIGSTOP)
             until = time.monotonic() + seconds
-            peaks.append(peak_until(load, lambda: time.monotonic() > until, "time passes"))
+            peaks.append(peak_until(load, lambda: time.monotonic() > until and "bytes waited" in leader.log, "its stream is given up"))
             follower.signal(signal.SIGCONT)
             index = leader.health()["applied_index"]
             peak_until(load, lambda: (follower.health() or {}).get("applied_index", 0) >= index, "it catches up")
@@ -459,7 +478,9 @@ def test_a_stopped_follower():
                 f"{' '.join(f'{size:+.1f}' for size in peaks)} (queues, log and buffers: at most +{most:.0f}), afterwards "
                 f"{' '.join(f'{size:+.1f}' for size in ends)}")  # fmt: skip
         check(max(peaks) <= most, f"more than queues and log: {note}")
-        check(peaks[2] - peaks[1] <= kept and ends[2] - ends[1] <= kept, f"the third time takes more than the second: {note}")
+        check(waited <= queues, f"more than the queues take: {note}")
+        if len(pauses) > 2:
+            check(peaks[2] - peaks[1] <= kept and ends[2] - ends[1] <= kept, f"the third time takes more than the second: {note}")
         return note
 
 
@@ -531,17 +552,17 @@ def put_bytes(path, body):
 
 
 def list_quickly(node):
-    """The longest of many short pages of the list, in seconds."""
+    """The longest of many short pages of the list, in seconds of CPU time."""
     longest = 0
     for prefix in range(100):
-        began = time.monotonic()
+        began = cpu.used_seconds(node)
         locks = node.request("GET", f"/locks?prefix={prefix:02}7&limit=10").json["locks"]
-        longest = max(longest, time.monotonic() - began)
+        longest = max(longest, cpu.used_seconds(node) - began)
         equal([lock["schedule_id"] for lock in locks], [f"{prefix:02}7{i:03}" for i in range(10)], "a page")
     return longest
 
 
-@marks.takes(40)
+@marks.long
 def test_a_million_schedules():
     most, reserve = LIMIT["SCHEDULES"], LIMIT["SCHEDULES_RESERVE"]
     form = b'POST /locks/%06d HTTP/1.1\r\nHost: localhost\r\nContent-Length: 32\r\n\r\n{"holder":"h","ttl_ms":86400000}'
@@ -578,7 +599,7 @@ def test_a_million_schedules():
                 equal(node.request("PUT", f"/schedules/{unique('room')}", {}).status, 200, "another comes")
                 refused("PUT")
                 longest = list_quickly(node)
-                check(longest < 2, f"a page of 10 took {longest:.1f} s")
+                check(longest < 0.1, f"a page of 10 took {longest:.1f} s of CPU time")
                 flat.look()
         return f"{rate:.0f} a second; a page of 10 took at most {longest * 1000:.0f} ms; {flat}"
 

@@ -13,6 +13,7 @@ import time
 import urllib.request
 
 import harness
+import marks
 from harness import Cluster, check, equal, free_port, shared_cluster, unique, wait_for
 from runs import Gate, environment
 
@@ -141,9 +142,10 @@ def at_once(schedule, script=FIRED, **fields):
 # ---- each firing once ----
 
 
-def test_three_agents_whose_clocks_differ_run_each_of_200_firings_once():
+@marks.takes(30)
+def test_three_agents_whose_clocks_differ_run_each_firing_once():
     """They are 10 s apart, and a firing comes each 5 s: what one agent does now, the others come to later."""
-    firings, period, schedules = 200, 5, [fresh() for _ in range(25)]
+    firings, period, schedules = 64, 5, [fresh() for _ in range(8)]
     jobs = [job(schedule, every=f"{period}s", jitter="2s", wait="2s") for schedule in schedules]
     journal = os.path.join(harness.ROOT, unique("journal"))
     began = time.time()

@@ -104,8 +104,8 @@ def test_distributed_lock_of_cpp():
 def test_kept_beyond_its_ttl():
     cluster = shared_cluster()
     schedule = short(cluster.nodes[0], unique("keep"))
-    with Hold(cluster.nodes, schedule, 900) as hold:
-        hold.wait("renewed", 6)  # two TTLs
+    with Hold(cluster.nodes, schedule, 3000) as hold:
+        hold.wait("renewed", 4)  # more than a TTL
         equal(cluster.nodes[0].status(schedule).json["holders"][0]["token"], hold.token, "the token")
         equal(hold.release(), ["0"], "released")
         equal(hold.seen("lost", "over", "revoked"), [], "bad news")
@@ -154,7 +154,7 @@ def test_observed_without_renewals():
         revoke(cluster.nodes[0], schedule)
         check(int(hold.wait("revoked")[1]) > 0, "the job has time to end")
     schedule = short(cluster.nodes[0], unique("observe"))
-    with Hold(cluster.nodes, schedule, 1000, how="observe") as hold:
+    with Hold(cluster.nodes, schedule, 3000, how="observe") as hold:
         hold.wait("near")
         hold.wait("over")
         equal(hold.seen("renewed"), [], "renewals")
@@ -164,7 +164,7 @@ def test_a_holder_that_slept_too_long():
     cluster = shared_cluster()
     node = cluster.nodes[0]
     schedule = short(node, unique("sleep"))
-    with Hold(cluster.nodes, schedule, 700) as hold:
+    with Hold(cluster.nodes, schedule, 3000) as hold:
         hold.wait("renewed")
         hold.process.send_signal(signal.SIGSTOP)
         wait_for(lambda: node.acquire(schedule, "other").status == 201, "another gets the lock")
@@ -174,10 +174,10 @@ def test_a_holder_that_slept_too_long():
 
 
 def test_kept_while_nodes_die():
-    with Cluster() as cluster:
+    with Cluster(default_timing=True) as cluster:
         cluster.start()
         schedule = short(cluster.nodes[0], "s")
-        with Hold(cluster.nodes, schedule, 5000) as hold:
+        with Hold(cluster.nodes, schedule, 8000) as hold:
             hold.wait("renewed")
             dead = cluster.leader()
             dead.kill()

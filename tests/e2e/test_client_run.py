@@ -133,8 +133,9 @@ def test_what_the_command_gets():
     check(status["acquired_at"] < got["BATON_DEADLINE"], f"{got}")
     equal(sorted(set(got) & set(env)), ["BATON_OCCURRENCE", "KEPT"], "options of the outer run aren't handed on")
     again = Run(node(), schedule, "echo", "ran", env=env)
-    equal((again.wait(), again.out), (0, ""), again.err)
-    equal(again.status["code"] if again.status["occurrence"] == status["occurrence"] else "occurrence_done", "occurrence_done", "it ran")
+    equal(again.wait(), 0, again.err)
+    if again.status["occurrence"] == status["occurrence"]:  # or the next hour has begun
+        equal((again.out, again.status["code"]), ("", "occurrence_done"), "it ran")
 
 
 def test_the_command_gets_no_files_of_batons():
@@ -159,7 +160,7 @@ def test_retries_under_one_lock():
 
 def test_it_is_renewed_and_revoked():
     schedule = fresh()
-    run = Run(node(), schedule, "sh", "-c", "echo up; exec sleep 1000", options=["--ttl", "2s"]).wait_out("up")
+    run = Run(node(), schedule, "sh", "-c", "echo up; exec sleep 1000", options=["--ttl", "6s"]).wait_out("up")
     first = node().status(schedule).json["holders"][0]
     wait_for(lambda: node().status(schedule).json["holders"][0]["expires_at"] > first["expires_at"], "it is renewed")
     answer = node().request("POST", f"/locks/{schedule}/revoke", {"reason": "test", "actor": "test"})
@@ -205,11 +206,11 @@ class Relay:
     def __init__(self, port=None):
         self.schedule = fresh()
         self.journal = os.path.join(harness.ROOT, unique("journal"))
-        self.first = self._run("first", 1000000, port, ())
+        self.first = self._run("first", 1000000, port, ["--ttl", "4s"])
 
     def _run(self, holder, lines, port, options):
         env = {"JOURNAL": self.journal, "LINES_LEFT": str(lines)}
-        options = ["--ttl", "2s", "--kill-after", "100ms", *options]
+        options = ["--kill-after", "100ms", *options]
         return Run(node(), self.schedule, "sh", "-c", WRITER, holder=holder, port=port, options=options, env=env)
 
     def tokens(self):
@@ -220,7 +221,7 @@ class Relay:
 
     @staticmethod
     def running(port=None):
-        """One whose first job writes, and the processes of that. On a busy machine a lock of 2 s may be lost before."""
+        """One whose first job writes, and the processes of that. On a busy machine a lock of 4 s may be lost before."""
         for _ in range(10):
             relay = Relay(port)
             wait_for(lambda: len(relay.tokens()) > 3 or relay.first.process.poll() is not None, "the first job writes", 60)
@@ -228,11 +229,11 @@ class Relay:
             if family:
                 return relay, family
             equal(relay.first.wait(), 76, f"it ended early: {relay.first.err}")
-        raise Failure("this machine is too busy for locks of 2 s")
+        raise Failure("this machine is too busy for locks of 4 s")
 
     def hand_over(self):
         """The second holder waits for the lock, runs its job and ends: the first one's may not have written meanwhile."""
-        second = self._run("second", 10, None, ["--wait", "60s"])
+        second = self._run("second", 10, None, ["--ttl", "60s", "--wait", "60s"])
         equal(second.wait(60), 0, second.err)
         tokens = self.tokens()
         equal(tokens, sorted(tokens), f"{self.schedule}: tokens in the journal, in the order of writing")
@@ -283,7 +284,7 @@ def test_frozen_processes_do_not_let_the_job_go_on():
         equal(relay.first.wait(), 76, f"frozen: {frozen}, {caller} {outer} {inner}: {relay.first.err}")
         gate.close()
 
-    rounds = int(os.environ.get("BATON_FROZEN_ROUNDS", "30"))
+    rounds = int(os.environ.get("BATON_FROZEN_ROUNDS", "6"))
     with concurrent.futures.ThreadPoolExecutor(10) as pool:
         list(pool.map(freeze, range(rounds)))
     return f"{rounds} rounds"

@@ -298,8 +298,8 @@ def test_many_exchanges_share_one_connection():
 
 def test_a_grant_that_nobody_can_claim_is_given_back():
     """The followers stand still while the client hangs up, so that its grant commits only afterwards."""
-    with Cluster(flags=["--election-timeout", "2000", "--heartbeat", "100"]) as cluster:
-        cluster.start()
+    with Cluster(flags=["--commit-timeout", "60000"]) as cluster:
+        cluster.start_stable()
         leader, followers = cluster.leader(), cluster.followers()
         schedules = {"without a key": unique("hang-up"), "with a key": unique("hang-up")}
         for node in followers:
@@ -323,9 +323,8 @@ def test_a_grant_that_nobody_can_claim_is_given_back():
 def test_a_grant_of_unknown_outcome_that_nobody_can_claim_is_given_back():
     """As before, but the followers stand still until the request was given up: whether it was granted, its node then has
     to find out by itself."""
-    flags = ["--election-timeout", "5000", "--heartbeat", "100", "--commit-timeout", "300"]
-    with Cluster(flags=flags) as cluster:
-        cluster.start()
+    with Cluster(flags=["--commit-timeout", "1000"]) as cluster:
+        cluster.start_stable()
         leader, followers = cluster.leader(), cluster.followers()
         gone, listening = unique("hang-up"), unique("listening")
         for node in followers:

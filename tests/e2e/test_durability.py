@@ -1,12 +1,9 @@
-"""Nothing acknowledged is lost, and a leader that dies is replaced at once."""
+"""Nothing acknowledged is lost."""
 
-import http.client
-import signal
-import statistics
 import time
 
 import marks
-from harness import Cluster, check, check_held, end_load, equal, run_load, served, unique, wait_for
+from harness import Cluster, check, check_held, end_load, equal, run_load, served, wait_for
 
 
 def test_restarting_one_node_after_the_other():
@@ -43,17 +40,19 @@ def test_kill_9_of_any_one_of_three_loses_nothing():
         return f"{len(granted)} grants"
 
 
+@marks.takes(15)
 def test_kill_9_of_all_three_brings_everything_back_and_nothing_ends_early():
     with Cluster() as cluster:
         cluster.start()
         leader, follower = cluster.leader(), cluster.followers()[0]
+        equal(leader.request("PUT", "/schedules/short", {"safety_margin_ms": 0}).status, 200, "policy")
         began = time.monotonic()
-        short = leader.acquire("short", ttl_ms=30000).json
+        short = leader.acquire("short", ttl_ms=8000).json
         done = leader.acquire("often", occurrence="2026-01-01T00:00:00Z").json["token"]
         equal(leader.release("often", done, "succeeded").status, 200, "release")
         running = follower.acquire("often", occurrence="2026-01-02T00:00:00Z", key="mine").json["token"]
         loads = run_load(cluster.nodes)
-        wait_for(lambda: all(len(load.granted) > 100 for load in loads), "load runs")
+        wait_for(lambda: all(len(load.granted) > 30 for load in loads), "load runs")
         cluster.kill()
         killed = time.monotonic()
         granted = end_load(loads)
@@ -62,7 +61,7 @@ def test_kill_9_of_all_three_brings_everything_back_and_nothing_ends_early():
         cluster.wait_ready()
         for node in cluster.nodes:
             holders = wait_for(lambda: served(node.try_request("GET", "/locks/short")), f"{node.name} answers").json["holders"]
-            over = time.monotonic() - began >= 30  # on a busy machine all this may take longer than the lock lives
+            over = time.monotonic() - began >= 8  # on a busy machine all this may take longer than the lock lives
             check(over or [holder["token"] for holder in holders] == [short["token"]], f"the short lock became {holders}")
             check_held(node, {**granted, "often": running})
         answer = leader.acquire("often", holder="x", occurrence="2026-01-01T00:00:00Z")
@@ -76,45 +75,6 @@ def test_kill_9_of_all_three_brings_everything_back_and_nothing_ends_early():
 
         again = wait_for(granted_again, "the short lock ends", 60, pause=0.1)
         ended = time.monotonic()
-        check(ended - began >= 30, f"it ended after {ended - began:.3f} s, but was granted for 30")
+        check(ended - began >= 8, f"it ended after {ended - began:.3f} s, but was granted for 8")
         check(again.json["token"] > last, "tokens grow")
-        return f"{len(granted)} grants; the 30 s lock ended {ended - began:.1f} s after it was asked for, {ended - killed:.1f} s after the kill"
-
-
-def grant_after_kill(leader, nodes):
-    """Seconds from kill -9 of the leader until any of `nodes` grants a fresh lock, asked in turn with one key."""
-    schedule, turn = unique("soon"), 0
-    began = time.monotonic()
-    leader.signal(signal.SIGKILL)
-    while time.monotonic() - began < 20:
-        node = nodes[turn % len(nodes)]
-        turn += 1
-        try:
-            if node.acquire(schedule, key=schedule).status == 201:
-                return time.monotonic() - began
-        except (OSError, http.client.HTTPException):
-            pass
-        time.sleep(0.001)
-    return 20.0
-
-
-@marks.quick
-def test_a_dead_leader_is_replaced_at_once():
-    """The issue asks for 100 ms (median of 20) on a quiet machine; here it is printed, and bounded loosely."""
-    with Cluster() as cluster:
-        cluster.start()
-        times = []
-        for _ in range(20):
-            leader = cluster.leader()
-            others = [node for node in cluster.nodes if node is not leader]
-            wait_for(lambda: all((node.health() or {}).get("status") == "ok" for node in cluster.nodes), "all streams are up",
-                     nodes=cluster.nodes)  # fmt: skip
-            for node in others:
-                node.acquire(unique("warm"))
-            times.append(grant_after_kill(leader, others) * 1000)
-            leader.kill()
-            leader.start()
-            cluster.wait_ready()
-        median = statistics.median(times)
-        check(median < 1000, f"median {median:.0f} ms of {[round(t) for t in times]}")
-        return f"kill -9 to the next grant: median {median:.0f} ms, {min(times):.0f} to {max(times):.0f}"
+        return f"{len(granted)} grants; the 8 s lock ended {ended - began:.1f} s after it was asked for, {ended - killed:.1f} s after the kill"

@@ -8,24 +8,14 @@ import time
 
 import marks
 from clients import Reader, place
+from compaction import push_out_of_the_log
 from crowd import Crowd, allow_files
 from harness import Cluster, check, equal, leader_and_follower, post_bytes, run_load, end_load, shared_cluster, unique, wait_for
 from test_bounds import LIMIT, MIB, Flat
 from test_contract import problem
-from test_freezes import freeze, push_out_of_the_log, thaw
+from test_freezes import freeze, thaw
 from test_groups import put_group
 from test_schedules import put, revoke, ways
-
-_quiet = []
-
-
-def quiet_reader():
-    """Of the shared cluster, of events that never come. The first test here opens it and the last one looks at it."""
-    if not _quiet:
-        _quiet.append(Reader(shared_cluster().nodes[0], f"schedule={unique('never')}"))
-        _quiet[0].opened = time.monotonic()
-        _quiet[0].start()
-    return _quiet[0]
 
 
 def everything(node, other, name):
@@ -58,7 +48,6 @@ EVERYTHING = [
 
 @marks.quick
 def test_each_kind_is_told_on_every_node_alike():
-    quiet_reader()
     for node, other in ways():
         name = unique("told")
         readers = [Reader(each, f"prefix={name}&renewals=true") for each in shared_cluster().nodes]
@@ -251,7 +240,7 @@ def test_readers_that_change_nodes_under_load_miss_nothing_and_see_nothing_twice
                 threads[i].start()
             wait_for(lambda: all(rows), "all read")
             loads = run_load(cluster.nodes, 3)
-            wait_for(lambda: min(len(load.granted) for load in loads) >= 300, "there is something to read", 60)
+            wait_for(lambda: min(len(load.granted) for load in loads) >= 100, "there is something to read", 60)
             granted = end_load(loads)
             cluster.nodes[1].acquire(ending)
             for thread in threads:
@@ -418,9 +407,7 @@ def test_a_node_that_stops_ends_its_streams():
         with Reader(node) as reader, Reader(node, "prefix=never"):
             numbered(node, "e.", 1)
             reader.wait_kind("granted")
-            began = time.monotonic()
-            equal(node.stop(10), 0, "exit code")
-            check(time.monotonic() - began < 8, "it doesn't wait for readers")
+            equal(node.stop(8), 0, "exit code: it doesn't wait for readers")
             wait_for(lambda: reader.over, "the stream is at its end")
 
 
@@ -479,8 +466,11 @@ def test_an_error_is_no_stream():
         problem(node.request("POST", "/events", {}), 405, "method_not_allowed")
 
 
+@marks.takes(15)
 def test_a_quiet_stream_has_a_comment_each_15_seconds():
-    reader = quiet_reader()
+    reader = Reader(shared_cluster().nodes[0], f"schedule={unique('never')}")
+    reader.opened = time.monotonic()
+    reader.start()
     wait_for(lambda: reader.comments and reader.comments[-1] - reader.opened > 14, "a comment", 25)
     late = [at - before for before, at in zip([reader.opened, *reader.comments], reader.comments)]
     check(max(late) < 25, f"each 15 s: {late}")

@@ -11,6 +11,7 @@ import statistics
 import threading
 import time
 
+import marks
 from harness import Cluster, check, equal, unique, wait_for
 
 ROUNDS = int(os.environ.get("BATON_FAILOVER_ROUNDS", "3"))
@@ -116,8 +117,19 @@ def silent(cluster):
     return took
 
 
+@marks.quick
+def test_a_dead_leader_is_replaced_at_once():
+    """Its closed connections tell, and nobody waits for the election timeout."""
+    timeout_ms = 3000
+    with Cluster(flags=["--election-timeout", str(timeout_ms)]) as cluster:
+        cluster.start()
+        times = [killed(cluster) for _ in range(5)]
+        check(statistics.median(times) < timeout_ms / 2, f"{times}")
+        return told("kill -9 to the next grant: median", times)
+
+
 def test_there_is_soon_another_leader():
-    with Cluster() as cluster:
+    with Cluster(default_timing=True) as cluster:
         cluster.start()
         times = {
             "kill -9 to the next grant": killed,

@@ -53,7 +53,7 @@ def reflect(proxy, _forward, frame):
 def disturb(mutate, keyed, seconds=3, flags=(), secret=None):
     proxies = {name: Proxy(free_port(), keyed) for name in ("n1", "n2", "n3")}
     try:
-        with Cluster(proxies=proxies, key=keyed, flags=flags) as cluster:
+        with Cluster(proxies=proxies, key=keyed, flags=flags, default_timing=True) as cluster:
             for node in cluster.nodes:
                 node.secret = secret
             for name, proxy in proxies.items():
@@ -63,11 +63,11 @@ def disturb(mutate, keyed, seconds=3, flags=(), secret=None):
                 proxy.mutate = mutate
             loads = run_load(cluster.nodes, threads=3)
             wait_for(lambda: all(proxy.mutations >= 4 * seconds for proxy in proxies.values()), "frames were disturbed", 60)
+            wait_for(lambda: sum(len(load.granted) for load in loads) > 10, "locks are granted while frames are disturbed", 60)
             for proxy in proxies.values():
                 proxy.mutate = None
             granted = end_load(loads)
             cluster.wait_ready()
-            check(len(granted) > 10, f"only {len(granted)} grants while frames were disturbed")
             for node in cluster.nodes:
                 check_held(node, granted)
             count = sum(proxy.mutations for proxy in proxies.values())

@@ -2,8 +2,8 @@
 
 import time
 
-from crowd import Crowd
-from harness import Cluster, Failure, blast, check, equal, post_bytes, unique, wait_for
+from compaction import push_out_of_the_log
+from harness import Cluster, blast, check, equal, post_bytes, unique, wait_for
 from test_contract import INSTANT, both, problem
 from test_groups import grouped, put_group
 from test_rules import common_hashes
@@ -207,20 +207,6 @@ def test_there_are_at_most_a_thousand():
 
 
 # ---- what a cluster lives through ----
-
-
-def push_out_of_the_log(leader):
-    """Writes until the leader has taken a snapshot and what was before isn't in its log any more: who is away then needs the
-    snapshot. Over few connections, so that these are more entries than are kept."""
-    body = {"holder": "h" * 256, "ttl_ms": 3600000, "occurrence": "o" * 128, "metadata": {"x": "y" * 1000}}
-    taken = leader.log.count("snapshot taken")
-    with Crowd(leader.http_port, 4) as crowd:
-        for i in range(20):
-            requests = [post_bytes(f"/locks/{unique('push').ljust(256, '.')}", body) for _ in range(11000 if i == 0 else 1000)]
-            equal(crowd.ask(requests), {201: len(requests)}, "answers")
-            if leader.log.count("snapshot taken") > taken:
-                return
-    raise Failure("the leader took no snapshot")
 
 
 def fill(node, prefix):

@@ -7,7 +7,8 @@ import shutil
 import signal
 import socket
 
-import harness
+import marks
+from disks import big_entries
 from harness import (
     Cluster, Node, blast, check, equal, free_port, mount_tmpfs, post_bytes, unique, unmount, wait_for, wait_proposed,
 )  # fmt: skip
@@ -46,36 +47,7 @@ def slow_log(path, delay_ms, first=1):
     return ["strace", "-f", "--seccomp-bpf", "-o", path, "-e", f"trace={LOG_WRITES}", "-e", inject]
 
 
-class BusySnapshot:
-    """A leader whose snapshot is due and can't be taken, because a follower's disk is so slow that it still needs the
-    entries that the snapshot would drop. That it is said takes a minute, which other tests use meanwhile."""
-
-    def __init__(self):
-        # a long election time-out: the slow one must not disturb, nor lead
-        self.cluster = Cluster(flags=["--disk-io", "pool", "--election-timeout", "3000"])
-        self.cluster.start()
-        self.leader, self.slow = self.cluster.leader(), self.cluster.followers()[0]
-        equal(self.slow.stop(), 0, "stop")
-        self.slow.start(wrapper=slow_log(f"{self.slow.directory}.strace", 20000, first=4))
-        wait_for(lambda: self.slow.health(), "its streams are up", nodes=[self.slow])
-        wait_for(lambda: not reason(self.leader, "member_unreachable"), "and the leader's", nodes=[self.leader])
-        body = {"holder": "h", "ttl_ms": 3600000, "metadata": {"x": "y" * 1000}}
-        requests = (post_bytes(f"/locks/{unique('busy')}", body) for _ in range(20000))
-        equal(blast(self.leader.http_port, requests, connections=4), {201: 20000}, "answers")
-
-
-_busy = []
-
-
-def busy_snapshot():
-    if not _busy:
-        _busy.append(BusySnapshot())
-    harness.STARTED.extend(node for node in _busy[0].cluster.nodes if node not in harness.STARTED)
-    return _busy[0]
-
-
 def test_a_cluster_without_troubles_is_ok():
-    busy_snapshot()  # begins now, and is looked at in the last test
     with Cluster() as cluster:
         cluster.start()
 
@@ -220,15 +192,24 @@ def test_stopping():
         equal(leader.wait_exit(), 0, "exit code")
 
 
+@marks.takes(80)
 def test_snapshot_busy():
-    busy = busy_snapshot()
-    try:
-        wait_reason(busy.leader, "snapshot_busy", 200, "degraded", 120)
-        check("snapshot due for a minute" in busy.leader.log, "it is logged as well")
-        busy.slow.kill()
-        busy.slow.start()
-        wait_gone(busy.leader, "snapshot_busy", 60)
-        wait_for(lambda: "snapshot taken" in busy.leader.log, "then it is taken", nodes=[busy.leader])
-    finally:
-        busy.cluster.kill()
-        _busy.clear()
+    """A leader's snapshot is due and can't be taken, because a follower's disk is so slow that it still needs the entries that the
+    snapshot would drop. That is said after a minute."""
+    # a long election time-out: the slow one must not disturb, nor lead
+    with Cluster(flags=["--disk-io", "pool", "--election-timeout", "3000"]) as cluster:
+        cluster.start()
+        leader, slow = cluster.leader(), cluster.followers()[0]
+        equal(slow.stop(), 0, "stop")
+        slow.start(wrapper=slow_log(f"{slow.directory}.strace", 20000, first=4))
+        wait_for(lambda: slow.health(), "its streams are up", nodes=[slow])
+        wait_for(lambda: not reason(leader, "member_unreachable"), "and the leader's", nodes=[leader])
+        small = post_bytes("/renew", {"locks": [{"schedule_id": "x", "token": 1}]})
+        equal(blast(leader.http_port, [small] * 2300, connections=1), {200: 2300}, "more entries than are kept")
+        equal(big_entries(leader, 70), {200: 70}, "enough bytes for a snapshot")
+        wait_reason(leader, "snapshot_busy", 200, "degraded", 120)
+        check("snapshot due for a minute" in leader.log, "it is logged as well")
+        slow.kill()
+        slow.start()
+        wait_gone(leader, "snapshot_busy", 60)
+        wait_for(lambda: "snapshot taken" in leader.log, "then it is taken", nodes=[leader])

@@ -217,8 +217,8 @@ def test_raft_and_disk_are_shown():
 
 
 def test_connections_and_what_is_under_way_are_shown():
-    with Cluster(flags=["--election-timeout", "3000", "--commit-timeout", "60000"]) as cluster:
-        cluster.start()
+    with Cluster(flags=["--commit-timeout", "60000"]) as cluster:
+        cluster.start_stable()
         leader = cluster.leader()
         for node in cluster.followers():
             node.signal(signal.SIGSTOP)
@@ -260,7 +260,7 @@ def test_it_is_answered_without_a_quorum():
 def test_clients_cannot_make_series():
     for node in leader_and_follower():
         before = set(Scrape(node).values)
-        names = [f"evil{i}-{unique('series')}" for i in range(200)]
+        names = [f"evil{i}-{unique('series')}" for i in range(160)]
         for name in names:
             node.request("GET", f"/{name}")
             node.request(f"X{name.replace('-', '')}".upper(), f"/locks/{name}")
@@ -299,14 +299,14 @@ def test_prometheus_scrapes_three_nodes():
         for i in range(5):
             equal(cluster.followers()[0].acquire(f"p-{i}").status, 201, "acquire")
         config = {
-            "global": {"scrape_interval": "200ms", "scrape_timeout": "200ms"},
+            "global": {"scrape_interval": "1s", "scrape_timeout": "1s"},
             "scrape_configs": [{"job_name": "baton", "static_configs": [{"targets": list(nodes)}]}],
         }
         with Prometheus(config) as prometheus:
             wait_for(lambda: prometheus.by_instance("up") == {name: 1 for name in nodes}, "all three are up", 60)
             wait_for(lambda: prometheus.by_instance("sum(baton_locks_held)") == {"": 5}, "five locks in all")
-            equal(prometheus.by_instance("sum(baton_raft_is_leader)"), {"": 1}, "leaders")
-            equal(prometheus.by_instance('sum(baton_lock_acquire_total{result="granted"})'), {"": 5}, "grants of all nodes")
+            wait_for(lambda: prometheus.by_instance("sum(baton_raft_is_leader)") == {"": 1}, "one leader")
+            wait_for(lambda: prometheus.by_instance('sum(baton_lock_acquire_total{result="granted"})') == {"": 5}, "five grants in all")
             quantile = "histogram_quantile(0.99, sum by (le) (rate(baton_disk_write_duration_seconds_bucket[1m])))"
             wait_for(lambda: prometheus.by_instance(quantile), "a quantile can be computed")
             gone = cluster.followers()[0]

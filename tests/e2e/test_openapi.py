@@ -9,6 +9,8 @@ import re
 import signal
 import subprocess
 
+import jsonschema
+
 import openapi
 from harness import (
     Answer, Cluster, Node, check, equal, free_port, leader_and_follower, mount_tmpfs, shared_cluster, unique, unmount, wait_for,
@@ -67,6 +69,11 @@ def is_noticed(method, where, sent, answer):
         openapi.MISMATCHES.remove(str(mismatch))
         return True
     return False
+
+
+def test_the_schemas_are_valid():
+    for schema in CONTRACT.document["components"]["schemas"].values():
+        jsonschema.Draft202012Validator.check_schema(schema)
 
 
 def test_what_is_not_described_is_noticed():
@@ -230,8 +237,8 @@ def test_without_a_leader_nothing_is_done_for_anybody():
 
 def test_a_write_that_cannot_be_decided_is_said_to_be_in_doubt():
     """The followers stand still for each: what waits behind it would be known not to have been proposed."""
-    with Cluster(flags=["--election-timeout", "2000", "--heartbeat", "100", "--commit-timeout", "300"]) as cluster:
-        cluster.start()
+    with Cluster(flags=["--commit-timeout", "300"]) as cluster:
+        cluster.start_stable()
         for operation in WRITES:
             leader, followers = cluster.leader(), cluster.followers()
             for node in followers:

@@ -199,8 +199,8 @@ def test_what_is_cut_off_grants_nothing_and_the_others_go_on():
             for node in cluster.nodes:
                 node.heal()
             cluster.wait_ready()
+        wait_for(lambda: sum(len(load.granted) for load in loads) > 100, "they were granted some")
         granted = {**end_load(loads), **rivals.end()}
-        check(len(granted) > 100, "they were granted some")
         for node in cluster.nodes:
             check_held(node, granted)
         return f"{len(granted)} grants in {len(cuts)} partitions"

@@ -274,7 +274,7 @@ def test_a_log_that_nobody_reads_stops_nothing():
 
 
 def test_sigterm_hands_leadership_over_and_leaves_with_0():
-    with Cluster(flags=["--election-timeout", "1000", "--heartbeat", "100"]) as cluster:
+    with Cluster(flags=["--election-timeout", "2000", "--heartbeat", "100"]) as cluster:
         cluster.start()
         for number in (signal.SIGTERM, signal.SIGINT):
             leader = cluster.leader()

@@ -145,14 +145,14 @@ def test_renewals_extend_until_a_deadline_and_none_after_it():
         schedule, kept = unique("deadline"), unique("kept")
         put(node, schedule, safety_margin_ms=0)
         put(node, kept, safety_margin_ms=0)
-        tokens = {each: node.acquire(each, ttl_ms=1000).json["token"] for each in (schedule, kept)}
+        tokens = {each: node.acquire(each, ttl_ms=3000).json["token"] for each in (schedule, kept)}
 
         def both_renewed():
             [result] = renew_all(other, [{"schedule_id": kept, "token": tokens[kept]}])  # noqa: B023: used at once
             check("code" not in result, f"it lives as long as it is renewed: {result}")
             return not node.status(schedule).json["held"]  # noqa: B023: used at once
 
-        wait_for(both_renewed, "the other one ends", pause=0.1)
+        wait_for(both_renewed, "the other one ends")
         results = renew_all(other, [{"schedule_id": each, "token": token} for each, token in tokens.items()])
         equal([result.get("code") for result in results], ["lock_lost", None], "at its deadline expiry wins")
         equal(results[0]["run"]["outcome"], "expired", "its run")

@@ -3,18 +3,17 @@ the way back is open until the rules are raised. tests/upgrade/build.sh makes th
 
 import os
 import subprocess
-import time
 
 import harness
 import marks
-from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, wait_for
+from disks import big_entries
+from harness import RULES, Cluster, check, check_listed, end_load, equal, run_load, wait_for
 from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
 
-MARKS = (marks.unsanitized, marks.together, marks.takes(30))
-HOUR = 3600 * 1000
+MARKS = (marks.unsanitized, marks.takes(100))
 
 
 def released(version):
@@ -60,16 +59,8 @@ def under_load(cluster, action):
 def grow_until_snapshot(node):
     """What it writes under the old rules the old program must read."""
     before = snapshots(node)
-    pad = {"pad": "x" * 1000}
-    for turn in range(6):
-        requests = (post_bytes(f"/locks/pad-{turn}-{i}", {"holder": "h", "ttl_ms": HOUR, "metadata": pad}) for i in range(4000))
-        equal(blast(node.http_port, requests), {201: 4000}, "answers")
-        deadline = time.monotonic() + 1
-        while time.monotonic() < deadline:
-            if any(name.endswith(".snapshot") for name, _ in snapshots(node) - before):
-                return
-            time.sleep(0.02)
-    check(False, f"{node.name} took no snapshot")
+    equal(big_entries(node, 70), {200: 70}, "answers")
+    wait_for(lambda: any(name.endswith(".snapshot") for name, _ in snapshots(node) - before), f"{node.name} takes a snapshot", 60)
 
 
 def upgrade_from(version, ask_what_is_new):
@@ -77,7 +68,7 @@ def upgrade_from(version, ask_what_is_new):
     (old_name, was), (name, now) = versions_of(old), versions_of(harness.BATOND)
     check(old_name == f"batond {version}" != name, f"{old_name!r} and {name!r} are two versions")
     check(was["rules"] < now["rules"] and was["protocol"] <= now["protocol"], f"versions differ: {was}, {now}")
-    with Cluster(flags=["--state-hash-every", "25"], key=True) as cluster:
+    with Cluster(flags=["--state-hash-every", "5"], key=True) as cluster:
         for node in cluster.nodes:
             node.binary = old
         cluster.start()
@@ -128,5 +119,6 @@ def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
     return upgrade_from("0.2.0", lambda node: ask(node, LOCK, "g", "m1"))
 
 
+@marks.long
 def test_a_release_may_be_left_out():
     return upgrade_from("0.1.0", lambda node: node.request("PUT", "/groups/g", {"slots": 1}))

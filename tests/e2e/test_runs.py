@@ -3,6 +3,8 @@
 import subprocess
 import time
 
+import cpu
+import marks
 from crowd import Crowd
 from harness import Cluster, check, equal, post_bytes, unique, wait_for
 from test_bounds import put_bytes
@@ -105,9 +107,9 @@ def test_a_schedule_is_overdue_when_nothing_succeeds():
         equal(shown(node, schedule)["overdue"], True, "that makes nothing better")
         run_once(node, schedule, "failed")
         equal(shown(other, schedule)["overdue"], True, "nor does a failure")
-        run_once(node, schedule)
         at = time.monotonic()
-        equal(shown(other, schedule)["overdue"], False, "a success does")
+        run_once(node, schedule)
+        check(not shown(other, schedule)["overdue"] or time.monotonic() - at >= 1.5, "a success does")
         wait_for(lambda: shown(other, schedule)["overdue"], "until it is late again")  # noqa: B023: used at once
         check(time.monotonic() - at >= 1.4, "not before its time")
         put(node, schedule)
@@ -209,15 +211,9 @@ def test_metrics_tell_of_each_schedule_with_a_policy():
         check(not Scrape(leader).has("baton_schedule_overdue", schedule="plain"), "gone with its policy")
 
 
-def stalls_over(scrape, seconds):
-    """How many turns of the loop took longer."""
-    buckets = {float(dict(labels)["le"]): value for (name, labels), value in scrape.values.items() if name == "baton_loop_stall_seconds_bucket"}
-    bound = max(le for le in buckets if le <= seconds)
-    return buckets[float("inf")] - buckets[bound], bound
-
-
+@marks.unsanitized
 def test_two_thousand_policies_are_scraped_without_a_stall():
-    count, scrapes = 2000, 20
+    count, scrapes = 2000, 5
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]
         with Crowd(node.http_port, 32) as crowd:
@@ -227,17 +223,14 @@ def test_two_thousand_policies_are_scraped_without_a_stall():
             for _ in range(4):
                 equal(crowd.ask([post_bytes(f"/locks/{name}", {"holder": "h", "ttl_ms": 1}) for name in names], depth=8), {201: count},
                       "runs")  # fmt: skip
-                wait_for(lambda: Scrape(node).get("baton_locks_held") == 0, "they end")
-        before, bound = stalls_over(Scrape(node), 0.1)
-        began, sizes = time.monotonic(), []
+                wait_for(lambda: not get(node, "/locks?limit=1")["locks"], "they end")
+        before = cpu.used_seconds(node)
         for _ in range(scrapes):
-            scrape = Scrape(node)
-            sizes.append(len(scrape.text))
-            equal(sum(name == "baton_schedule_overdue" for name, _ in scrape.values), count, "each is told of")
-        took = time.monotonic() - began
-        after, _ = stalls_over(scrape, 0.1)
-        note = f"{took / scrapes * 1000:.0f} ms for each scrape of {sizes[-1]} bytes, {after - before:.0f} turns of the loop over {bound * 1000:.0f} ms"
-        check(after - before <= 1, note)  # a busy machine may take its time once
+            text = node.request("GET", "/metrics").body
+            equal(text.count(b"\nbaton_schedule_overdue{"), count, "each is told of")
+        each = (cpu.used_seconds(node) - before) / scrapes
+        note = f"{each * 1000:.0f} ms of CPU time for each scrape of {len(text)} bytes"
+        check(each < 0.1, note)
         return note
 
 

@@ -3,9 +3,10 @@ cluster lives through."""
 
 import time
 
+from compaction import push_out_of_the_log
 from crowd import Crowd
 from harness import (
-    Cluster, blast, check, equal, leader_and_follower, post_bytes, unique, wait_for,
+    Cluster, check, equal, leader_and_follower, post_bytes, unique, wait_for,
 )  # fmt: skip
 from test_contract import INSTANT, both, problem
 
@@ -237,7 +238,7 @@ def test_a_softly_revoked_grant_ends_at_its_deadline():
     for node, other in ways():
         schedule = unique("revoke")
         put(node, schedule, safety_margin_ms=0)
-        token = node.acquire(schedule, ttl_ms=2000, occurrence="x").json["token"]
+        token = node.acquire(schedule, ttl_ms=3000, occurrence="x").json["token"]
         equal(len(revoke(other, schedule).json["revoked"]), 1, "revoked")
         wait_for(lambda: not get(other, f"/locks/{schedule}")["held"], "the slot is free")
         [run] = runs(node, schedule)
@@ -417,12 +418,7 @@ def test_everything_is_there_after_a_restart_of_all_and_after_a_snapshot():
         away.kill()
         leader = cluster.leader()
         second = fill(leader, "while-away.")
-        body = {"holder": "h", "ttl_ms": 3600000, "metadata": {"x": "y" * 1000}}
-        # few connections, so that more entries are written than are kept behind a snapshot
-        requests = (post_bytes(f"/locks/big-{i}", body) for i in range(20000))
-        statuses = blast(leader.http_port, requests, connections=4)
-        equal(statuses, {201: 20000}, "answers")
-        wait_for(lambda: "snapshot taken" in leader.log, "the leader took a snapshot", 30, nodes=[leader])
+        push_out_of_the_log(leader)
         index = leader.health()["applied_index"]
         away.start()
         wait_for(lambda: (away.health() or {}).get("applied_index", 0) >= index, "it has caught up", 60, nodes=[away])

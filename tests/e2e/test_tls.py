@@ -9,6 +9,7 @@ import socket
 import ssl
 import subprocess
 
+import cpu
 import harness
 import marks
 from harness import ROOT, Cluster, Node, check, check_held, end_load, equal, free_port, raw_exchange, run_load, unique, wait_for
@@ -207,11 +208,12 @@ def first_word(context):
         return said.read()
 
 
-def test_thousands_of_handshakes_at_once_dont_cost_leadership():
+@marks.unsanitized
+def test_hundreds_of_handshakes_at_once_dont_cost_leadership():
     authority = Authority()
     with Guarded(authority) as cluster:
-        leader = cluster.start().leader()
-        crowd = [socket.create_connection(("127.0.0.1", leader.http_port), timeout=60) for _ in range(3000)]
+        leader = cluster.start(extra=["--log-level", "debug"]).leader()
+        crowd = [socket.create_connection(("127.0.0.1", leader.http_port), timeout=60) for _ in range(600)]
         words = [first_word(leader.tls) for _ in crowd]
         for client, word in zip(crowd, words, strict=True):
             client.sendall(word)
@@ -219,6 +221,9 @@ def test_thousands_of_handshakes_at_once_dont_cost_leadership():
             check(client.recv(1), "each is answered")
             client.close()
         check("leadership ended" not in leader.log, "it leads still")
+        longest = cpu.longest_turn_ms(leader.log)
+        check(longest < 150, f"a turn of the loop took {longest:.0f} ms of CPU time, half of the default election timeout")
+        return f"the longest turn took {longest:.0f} ms of CPU time"
 
 
 def test_a_node_joins_and_another_leaves_behind_tls_with_tokens():

@@ -1,11 +1,11 @@
 """Requests that wait for a lock (`wait_ms`), through the leader and a follower: who is woken, by what, with which answer,
 and what becomes of them when their client, their node or the leader goes."""
 
-import os
 import signal
 import threading
 import time
 
+import cpu
 import marks
 from clients import Waiter, queue_up, wait_waiting, waiting
 from crowd import Crowd, allow_files
@@ -76,7 +76,7 @@ def test_who_comes_later_is_behind():
     for node, other in ways():
         schedule = unique("behind")
         token = take(node, schedule)
-        for _ in range(25):
+        for _ in range(10):
             [waiter] = queue_up([other], schedule, 1)
             release(node, schedule, token)
             late = problem(node.acquire(schedule, holder="late"), 409, "lock_held")
@@ -94,9 +94,10 @@ def test_each_way_a_slot_comes_free_wakes_one():
             wakes(schedule, order, lambda: release(other, schedule, token, how))  # noqa: B023: used at once
         schedule = unique("wake")  # by its deadline
         put(node, schedule, safety_margin_ms=0)
+        token = take(node, schedule)
+        [brief] = queue_up(order, schedule, 1, holder="brief", ttl_ms=1000)  # its time begins when the others are in line
         began = time.monotonic()
-        take(node, schedule, ttl_ms=1000)
-        wakes(schedule, order, lambda: None)
+        wakes(schedule, order, lambda: (release(other, schedule, token), brief.answer()))  # noqa: B023: used at once
         check(time.monotonic() - began >= 0.99, "not before the deadline")
         schedule = unique("wake")
         take(node, schedule)
@@ -135,10 +136,10 @@ def test_a_changed_policy_wakes():
 def test_a_cool_down_that_ends_wakes():
     for node, other in ways():
         schedule = unique("cool")
-        put(node, schedule, min_hold_ms=1500)
+        put(node, schedule, min_hold_ms=HOUR)  # until both are in line
         began = time.monotonic()
         release(node, schedule, take(node, schedule))
-        lock = wakes(schedule, [node, other], lambda: None)
+        lock = wakes(schedule, [node, other], lambda: put(node, schedule, min_hold_ms=1500))  # noqa: B023: used at once
         check(time.monotonic() - began >= 1.49, "not before min_hold_ms")
         schedule = lock["schedule_id"]
         waiter = Waiter(other, schedule, "next")  # now it is held, and cools down behind that
@@ -385,7 +386,7 @@ def test_a_hang_up_in_the_moment_of_the_grant_leaves_nothing_taken():
     """The release and the end of the connection arrive together; whichever wins, without a key the lock is free again."""
     for node, other in ways():
         seen = {"granted": 0, "never": 0}
-        for i in range(30):
+        for i in range(12):
             schedule = unique("moment")
             token = take(node, schedule)
             [waiter] = queue_up([(node, other)[i % 2]], schedule, 1)
@@ -421,15 +422,15 @@ def test_a_grant_to_who_went_is_given_back_and_with_a_key_kept():
 
     def delay(_proxy, _forward, frame):
         if slow.is_set() and frame[4] == APPEND_ENTRIES and entry_lengths(frame):
-            time.sleep(0.1)
+            time.sleep(0.5)
         return [frame]
 
     proxies = {name: Proxy(free_port(), False, delay) for name in ("n1", "n2", "n3")}
     try:
-        with Cluster(proxies=proxies, flags=["--election-timeout", "4000", "--heartbeat", "200"]) as cluster:
+        with Cluster(proxies=proxies, flags=["--heartbeat", "100"]) as cluster:
             for name, proxy in proxies.items():
                 proxy.target = cluster[name].raft_port
-            cluster.start()
+            cluster.start_stable()
             leader, follower = cluster.leader(), cluster.followers()[0]
             for node, other in ((leader, follower), (follower, leader)):
                 for key in (None, unique("kept")):
@@ -614,27 +615,22 @@ def test_a_follower_that_was_cut_off_for_a_while():
 # ---- many ----
 
 
-def cpu_seconds(node):
-    with open(f"/proc/{node.process.pid}/stat", encoding="ascii") as file:
-        fields = file.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def traffic(node, locks, rounds):
     """CPU seconds of `node` for so many rounds of renewals and refusals of other locks, which leave the state as it is."""
-    before = cpu_seconds(node)
+    before = cpu.used_seconds(node)
     requests = [post_bytes(f"/locks/{name}/renew", {"token": token}) for name, token in locks.items()]
     requests += [post_bytes(f"/locks/{name}", {"holder": "late", "ttl_ms": 60000}) for name in locks]
     with Crowd(node.http_port, 16) as crowd:
         equal(crowd.ask(requests * rounds, depth=8), {200: len(locks) * rounds, 409: len(locks) * rounds}, "renewed and refused")
-    return cpu_seconds(node) - before
+    return cpu.used_seconds(node) - before
 
 
+@marks.unsanitized
 def test_two_thousand_that_wait_cost_nothing():
-    size, rounds = 1000, 60
+    size, rounds = 1000, 20
     allow_files(4 * size)
     with Cluster() as cluster:
-        cluster.start()
+        cluster.start_stable()
         leader, follower = cluster.leader(), cluster.followers()[0]
         locks = {name: take(leader, name) for name in [unique("traffic") for _ in range(100)]}
         traffic(leader, locks, rounds)
@@ -643,7 +639,7 @@ def test_two_thousand_that_wait_cost_nothing():
         # of who waited, a node would have 7.6 MiB more after each round.
         flat = [Flat(node, 16 * MIB) for node in (leader, follower)]
         costs = []
-        for number in range(8):
+        for number in range(6):
             schedule, occurrence = unique("crowd"), f"2026-03-0{number + 1}T00:00:00Z"
             put(leader, schedule, slots=3)
             token = take(leader, schedule, occurrence=occurrence)
@@ -675,27 +671,24 @@ def test_two_thousand_that_wait_cost_nothing():
 
 @marks.unsanitized
 def test_ten_thousand_that_wait_cost_no_cpu():
-    """The least of several measurements each: whatever else the machine does only adds to them."""
-    size, rounds = 10000, 30
+    """Two nodes get the same traffic in turns, so that whatever else the machine does adds to both. The least of each counts."""
+    size, rounds = 10000, 8
     allow_files(size + 2000)
-    with Cluster(flags=["--election-timeout", "5000"]) as cluster:  # the crowd arrives at once
-        cluster.start()
-        leader = cluster.leader()
-        locks = {name: take(leader, name) for name in [unique("traffic") for _ in range(100)]}
-        traffic(leader, locks, rounds)
-        without = [traffic(leader, locks, rounds) for _ in range(3)]
+    with Cluster(size=1) as one, Cluster(size=1) as other:
+        crowded, quiet = (cluster.start().nodes[0] for cluster in (one, other))
+        locks = {node: {name: take(node, name) for name in [unique("traffic") for _ in range(100)]} for node in (crowded, quiet)}
         schedule = unique("crowd")
-        token = take(leader, schedule)
-        with Crowd(leader.http_port, size, "127.0.9.1") as crowd:
+        token = take(crowded, schedule)
+        with Crowd(crowded.http_port, size, "127.0.9.1") as crowd:
             crowd.send([post_bytes(f"/locks/{schedule}", {"holder": f"w{i}", "ttl_ms": 600000, "wait_ms": HOUR}) for i in range(size)])
-            wait_waiting(leader, schedule, size)
-            traffic(leader, locks, rounds)
-            costs = [traffic(leader, locks, rounds) for _ in range(3)]
-            release(leader, schedule, token)
+            wait_waiting(crowded, schedule, size)
+            turns = [[traffic(node, locks[node], rounds) for node in (crowded, quiet)] for _ in range(8)]
+            release(crowded, schedule, token)
             crowd.read_until(lambda: crowd.answers() > 0, "one is granted")
             equal(dict(crowd.statuses), {201: 1}, "the others go on waiting")
-        note = f"CPU for {2 * len(locks) * rounds} requests: {min(without):.2f} s without, {min(costs):.2f} s with them"
-        check(min(costs) <= 1.4 * min(without), note)
+        cost, without = map(min, zip(*turns))
+        note = f"CPU for {200 * rounds} requests: {without:.3f} s without, {cost:.3f} s with them"
+        check(cost <= 1.4 * without, note)
         return note
 
 

@@ -21,6 +21,10 @@ from selection import Test
 
 import openapi
 
+# Longer than batond's defaults, so that a busy machine neither changes the leader in the middle of a test nor closes a crowd's
+# first connections before its last ones are open.
+TIMEOUTS = {"--election-timeout": "1000", "--request-timeout": "60000"}
+
 
 def cpu_seconds() -> float:
     """User and system time of this process, of the children it has waited for, and of those that still run."""
@@ -54,6 +58,7 @@ def run(test: Test) -> Result:
     openapi.MISMATCHES.clear()
     began, cpu_before = time.monotonic(), cpu_seconds()
     verdict, note = call(test)
+    harness.wipe_ended_clusters()
     return Result(verdict, note, time.monotonic() - began, cpu_seconds() - cpu_before)
 
 
@@ -80,6 +85,7 @@ def main() -> None:
     descriptor, directory, batond = sys.argv[1:]
     sys.path.append(directory)
     harness.use_build_of(batond)
+    harness.TIMEOUTS = TIMEOUTS
     # A shell's `&` and nohup leave signals ignored, and the programs under test would inherit that.
     signal.signal(signal.SIGQUIT, signal.SIG_DFL)
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):

@@ -25,8 +25,8 @@ if [ ! -x "$program" ]; then
         exit 1
     }
     tar -xf "$home/source.tar" -C "$home/source"
-    # Not optimised much: it is built more often than it has to be fast.
-    cmake -G Ninja -S "$home/source" -B "$home/build" -DBATON_TESTS=OFF -DCMAKE_C_FLAGS=-O1 >&2
+    # Not optimised: it is built more often than it has to be fast.
+    cmake -G Ninja -S "$home/source" -B "$home/build" -DBATON_TESTS=OFF -DCMAKE_C_FLAGS=-O0 >&2
     cmake --build "$home/build" --target batond >&2
     cp "$home/build/server/node/batond" "$program.new"
     rm -rf "$home/source" "$home/source.tar" "$home/build"

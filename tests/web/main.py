@@ -7,6 +7,7 @@ All other lines are for people.
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 
@@ -14,7 +15,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "e2e"))
 
 import harness  # noqa: E402
+import marks  # noqa: E402
 import scene  # noqa: E402
+import worker  # noqa: E402
 from test_disk import LedFromSmallDisk  # noqa: E402
 from test_tokens import Guarded, TokenFile  # noqa: E402
 
@@ -63,6 +66,9 @@ class Orders:
 
 def main():
     harness.BATOND = os.path.abspath(sys.argv[1])
+    harness.TIMEOUTS = worker.TIMEOUTS
+    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+        signal.signal(number, worker.interrupt)
     orders = Orders()
     command = ["node", str(HERE / "tests.mjs"), *sys.argv[2:]]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, encoding="utf-8") as tests:
@@ -70,7 +76,10 @@ def main():
         for line in tests.stdout:
             if line.startswith("> "):
                 name, _, named = line[2:].partition(" ")
-                answer = getattr(orders, name)(**json.loads(named))
+                try:
+                    answer = getattr(orders, name)(**json.loads(named))
+                except marks.Skip as skip:
+                    answer = {"skip": str(skip)}
                 print(json.dumps(answer), file=tests.stdin, flush=True)
             else:
                 print(line, end="", flush=True)

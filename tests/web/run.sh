@@ -4,6 +4,7 @@
 #   tests/web/run.sh BATOND [NAME…]    only tests whose names contain one of NAME
 #   tests/web/run.sh --install         only see to it that the packages are there
 #
+# Without root it skips the test of a full disk, and the last line ends with `, 1 skipped`.
 # Wants Debian's chromium and node. The packages that drive the browser and look for what keeps people out are npm's, at the versions,
 # and with the checksums, of package-lock.json; they are installed below build/. Screenshots: build/tests/web.
 set -eu

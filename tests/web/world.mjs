@@ -12,6 +12,7 @@ const axe = fs.readFileSync(packages.resolve("axe-core/axe.min.js"), "utf8");
 const shots = `${root}/build/tests/web`;
 
 export class Failure extends Error {}
+class Skip extends Error {}
 
 export function check(condition, message) {
     if (!condition) {
@@ -40,7 +41,11 @@ const answers = readline.createInterface({ input: process.stdin })[Symbol.asyncI
 
 export async function order(name, named = {}) {
     process.stdout.write(`> ${name} ${JSON.stringify(named)}\n`);
-    return JSON.parse((await answers.next()).value);
+    const answer = JSON.parse((await answers.next()).value);
+    if (answer?.skip) {
+        throw new Skip(answer.skip);
+    }
+    return answer;
 }
 
 /** A request of no browser's. */
@@ -108,27 +113,29 @@ export async function lookForBarriers(page, what, sample = "html") {
 export async function runAll(tests) {
     fs.rmSync(shots, { recursive: true, force: true });
     const wanted = process.argv.slice(2);
-    const counts = [0, 0];
+    const counts = { ok: 0, FAILED: 0, skip: 0 };
     for (const [name, test] of Object.entries(tests)) {
         const text = name.replaceAll("_", " ");
         if (wanted.length > 0 && !wanted.some((part) => name.includes(part))) {
             continue;
         }
         const began = performance.now();
+        let verdict = "ok";
         let why = "";
         try {
             await test();
         } catch (error) {
-            why = `: ${error instanceof Failure ? error.message : error.stack}`;
+            verdict = error instanceof Skip ? "skip" : "FAILED";
+            why = `: ${error instanceof Failure || error instanceof Skip ? error.message : error.stack}`;
             for (const [number, page] of (browser?.contexts() ?? []).flatMap((context) => context.pages()).entries()) {
                 await shoot(page, `FAILED ${text} ${number}`).catch(() => {});
             }
         }
         await Promise.all((browser?.contexts() ?? []).map((context) => context.close()));
-        counts[why === "" ? 0 : 1]++;
-        console.log(`${why === "" ? "ok    " : "FAILED"} web: ${text} (${((performance.now() - began) / 1000).toFixed(1)} s)${why}`);
+        counts[verdict]++;
+        console.log(`${verdict.padEnd(6)} web: ${text} (${((performance.now() - began) / 1000).toFixed(1)} s)${why}`);
     }
     await browser?.close();
-    console.log(`${counts[0]} passed, ${counts[1]} failed`);
-    process.exit(counts[1] === 0 && counts[0] > 0 ? 0 : 1);
+    console.log(`${counts.ok} passed, ${counts.FAILED} failed${counts.skip > 0 ? `, ${counts.skip} skipped` : ""}`);
+    process.exit(counts.FAILED === 0 && counts.ok + counts.skip > 0 ? 0 : 1);
 }
