@@ -125,7 +125,9 @@ bool request_authorize(struct request *request)
     const struct tokens *tokens = request->service->tokens;
     if (tokens == NULL || api_route_access(request->parsed.route) == API_ACCESS_OPEN) {
         /* Whoever has no token must not fill the state: a lock without an end is never forgotten, and each name is one more. */
-        request->parsed.command.acquire.needs_policy = tokens != NULL && request->parsed.route == API_FLEETLOCK_LOCK;
+        if (tokens != NULL && request->parsed.route == API_FLEETLOCK_LOCK) {
+            request->parsed.command.acquire.needs_policy = true;
+        }
         return true;
     }
     struct slice secret = request_secret(request);
