@@ -25,7 +25,8 @@
  *
  * Endpoints are asked in turn, beginning with the one that answered last. The leader that the service names is asked first
  * when it is one of them. Redirects aren't followed. http_proxy, https_proxy and no_proxy of the environment count, but not
- * for loopback addresses. */
+ * for loopback addresses. A request without a response after a second is sent again on a new connection, to the next endpoint
+ * or address, and the first decisive response counts. */
 #ifndef BATON_H
 #define BATON_H
 
@@ -84,7 +85,7 @@ struct baton_options {
     const char *endpoints;
     const char *holder;     /* who asks, unique among the nodes; default: the host's name */
     const char *token_file; /* holds the secret for "Authorization: Bearer"; read at each request */
-    const char *ca_file;    /* PEM, for https; default: the system's */
+    const char *ca_file;    /* PEM: the only CAs trusted for https; default: the system's */
     /* Of a call in all, over every endpoint and retry; default: 10,000. A wait comes on top, and after it a renewal with a
      * time of its own. */
     uint64_t timeout_ms;

@@ -21,8 +21,9 @@ header() {
     [ -z "${BATON_TOKEN_FILE:-}" ] || printf 'Authorization: Bearer %s\n' "$(cat "$BATON_TOKEN_FILE")"
 }
 
+# Without --capath, curl trusts the system's CA directory as well.
 for node in $(printf %s "${BATON_ENDPOINT:-http://127.0.0.1:7420}" | tr , ' '); do
-    if header | curl -sSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE"} -H @- \
+    if header | curl -sSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE" --capath /dev/null} -H @- \
         -o "$new.part" "$node/cluster/backup" &&
         batond inspect "$new.part" >/dev/null && sync "$new.part"; then
         mv "$new.part" "$new"

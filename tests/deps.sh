@@ -74,3 +74,7 @@ for service in $absent; do
         $sudo systemctl disable --now "$service.service"
     fi
 done
+
+case " $* " in
+*" e2e "*) "$here/e2e/libcurl.sh" ;;
+esac

@@ -12,9 +12,9 @@
 
 #include "agent/config.h"
 #include "agent/outcome.h"
+#include "lib/random.h"
 
 enum {
-    DUTY_KEY_BYTES = 33,
     DUTY_LATE_MS = 60000,          /* who comes so late, or less, is on time; beyond it a firing is missed */
     DUTY_STEP_MS = 3 * 3600 * 1000 /* a change of the clock up to this makes nobody late */
 };
@@ -43,7 +43,7 @@ struct duty {
     bool lacks_service;   /* the last attempt was one of them */
     /* What the firing is asked for with, the same at each attempt: of one that got no answer the service may know more than we
      * do, and gives who repeats it the lock that it granted. An empty key: none was sent yet. */
-    char key[DUTY_KEY_BYTES];
+    char key[RANDOM_KEY_BYTES];
     uint64_t ttl_ms;
     pid_t pid; /* RUNNING: `baton run` */
     char *status_file;

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -82,19 +81,13 @@ static void finish(struct agent *agent, struct duty *duty, const struct outcome 
     }
 }
 
-static void draw_key(char key[DUTY_KEY_BYTES])
-{
-    unsigned char bytes[DUTY_KEY_BYTES / 2] = {0};
-    (void)!getrandom(bytes, sizeof bytes, 0); /* so few bytes don't fail once the machine has started */
-    for (size_t i = 0; i < sizeof bytes; i++) {
-        (void)sprintf(key + 2 * i, "%02x", bytes[i]);
-    }
-}
-
 static void start(struct agent *agent, struct duty *duty)
 {
     if (duty->key[0] == 0) {
-        draw_key(duty->key);
+        if (!random_key(duty->key)) {
+            finish(agent, duty, &(struct outcome){.skip = SKIP_UNAVAILABLE, .text = RANDOM_KEY_FAILED});
+            return;
+        }
         duty->ttl_ms = duty_ttl_ms(duty, &agent->now);
     }
     agent_keep_directory(agent);

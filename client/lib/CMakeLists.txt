@@ -8,6 +8,8 @@ include(CMakePackageConfigHelpers)
 
 add_library(baton_objects OBJECT
     acquire.c
+    address_set.c
+    attempts.c
     call.c
     client.c
     deadline.c
@@ -15,10 +17,13 @@ add_library(baton_objects OBJECT
     exchange.c
     keepalive.c
     lock.c
+    random.c
+    response.c
     result.c
     retry.c
     revocation_watch.c
-    show.c)
+    show.c
+    trust.c)
 set_target_properties(baton_objects PROPERTIES C_VISIBILITY_PRESET hidden)
 target_include_directories(baton_objects PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_objects PUBLIC PkgConfig::JANSSON PRIVATE PkgConfig::CURL)

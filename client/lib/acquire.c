@@ -2,14 +2,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include "lib/call.h"
 #include "lib/client.h"
 #include "lib/lock.h"
+#include "lib/random.h"
 #include "lib/result.h"
 
-enum { KEY_BYTES = 16, OCCURRENCE_MAX = 128, WAIT_MOST_MS = 3600000 };
+enum { OCCURRENCE_MAX = 128, WAIT_MOST_MS = 3600000 };
 
 /* NULL, or what is wrong with the request. */
 static const char *complaint(const struct baton_request *request)
@@ -65,15 +65,6 @@ static json_t *make_body(const struct baton *client, const struct baton_request 
     return body;
 }
 
-static void draw_key(char key[KEY_BYTES * 2 + 1])
-{
-    unsigned char bytes[KEY_BYTES] = {0};
-    (void)!getrandom(bytes, sizeof bytes, 0); /* so few bytes don't fail once the machine has started */
-    for (size_t i = 0; i < sizeof bytes; i++) {
-        (void)sprintf(key + 2 * i, "%02x", bytes[i]);
-    }
-}
-
 /* A grant whose answer was lost, and which expired before it was asked for again: no job ran under it. */
 static bool expired_unseen(const struct baton_result *result, const json_t *answer)
 {
@@ -94,14 +85,16 @@ static void shorten(struct baton_call *call, const struct baton *client, uint64_
 static enum baton_status ask(struct baton *client, const struct baton_request *request, struct baton_call *call,
                              json_t **answer, struct baton_result *result)
 {
-    char key[KEY_BYTES * 2 + 1];
+    char key[RANDOM_KEY_BYTES];
     uint64_t begin_ns = deadline_now_ns();
-    draw_key(key);
+    if (request->idempotency_key == NULL && !random_key(key)) {
+        return result_set(result, BATON_UNAVAILABLE, RANDOM_KEY_FAILED);
+    }
     call->idempotency_key = request->idempotency_key != NULL ? request->idempotency_key : key;
     enum baton_status status = baton_call(client, call, answer, result);
-    if (request->idempotency_key == NULL && status == BATON_REFUSED && expired_unseen(result, *answer)) {
+    if (request->idempotency_key == NULL && status == BATON_REFUSED && expired_unseen(result, *answer) &&
+        random_key(key)) {
         json_decref(*answer);
-        draw_key(key);
         shorten(call, client, begin_ns);
         status = baton_call(client, call, answer, result);
     }

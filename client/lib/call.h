@@ -16,9 +16,10 @@ struct baton_call {
     uint64_t wait_ms;            /* the service may take so much longer: each attempt sends what is left as "wait_ms" */
     uint64_t timeout_ms;         /* 0: the client's */
     /* For what may be sent twice: a 504, a broken connection or an answer that makes no sense is tried again at the next
-     * endpoint, while there is time. Without it only what surely changed nothing is: no connection, or a 503. */
+     * endpoint, while there is time. Without it only what surely changed nothing is: no connection, a 503, or a GET that
+     * got no response. */
     bool may_repeat;
-    bool is_one_round; /* each endpoint is asked once at most: for questions about the nodes themselves */
+    bool is_one_round; /* no endpoint responds twice: for questions about the nodes themselves */
     uint64_t
         first_sent_ns; /* out: CLOCK_BOOTTIME before the first attempt that may have taken effect; 0: there was none */
     uint64_t last_sent_ns; /* out: before the one that was answered */

@@ -141,7 +141,13 @@ struct baton *client_copy(const struct baton *client)
         .log_context = client->log_context,
     };
     struct baton *copy = NULL;
-    return baton_open(&options, &copy, NULL) == BATON_OK ? copy : NULL;
+    if (baton_open(&options, &copy, NULL) != BATON_OK) {
+        return NULL;
+    }
+    for (size_t i = 0; i < client->n_endpoints; i++) {
+        copy->endpoints[i].suspects = client->endpoints[(client->current + i) % client->n_endpoints].suspects;
+    }
+    return copy;
 }
 
 enum baton_status client_check(const struct baton *client, struct baton_result *result)

@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include "baton.h"
+#include "lib/address_set.h"
 
 enum {
     CLIENT_ENDPOINTS_MAX = 32,
@@ -22,6 +23,9 @@ struct endpoint {
     char *address;      /* "10.0.0.1:7420", as the service names its leader */
     bool is_loopback;   /* no proxy is asked for it */
     uint64_t failed_ns; /* when it last gave no good answer; 0: never */
+    /* Addresses of its host that were tried and haven't responded well since. New connections prefer the others. */
+    struct address_set suspects;
+    bool was_untrusted; /* its last certificate was rejected */
 };
 
 /* Everything here belongs to one thread, but for `stopping`. */

@@ -3,21 +3,69 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/curl_options.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
+#include "lib/trust.h"
+
+enum { RETRY_DNS_CACHE_S = 5 }; /* a retry doesn't rely on older addresses: the node may have moved */
+
+/* The value when `line` is the header `name`, which includes its colon; else NULL. */
+static const char *header_value(const char *line, const char *name)
+{
+    size_t len = strlen(name);
+    return strncasecmp(line, name, len) == 0 ? line + len + strspn(line + len, " \t") : NULL;
+}
+
+/* A node that can't serve is left, with its connection: behind a load balancer the next one leads elsewhere. */
+static void take_status(struct exchange *exchange)
+{
+    long status = 0;
+    char *address = NULL;
+    (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
+    (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_IP, &address);
+    if (status == 100) {
+        exchange->was_continued = exchange->continue_ms != 0;
+    } else if (status >= 500) {
+        (void)curl_easy_setopt(exchange->easy, CURLOPT_FORBID_REUSE, 1L);
+    } else if (status >= 200 && address != NULL) {
+        address_set_remove(&exchange->endpoint->suspects, address);
+    }
+}
+
+static void take_header(struct exchange *exchange, const char *line)
+{
+    const char *seconds = header_value(line, "Retry-After:");
+    const char *leader = header_value(line, "Baton-Leader:");
+    if (seconds != NULL) {
+        unsigned long after = strtoul(seconds, NULL, 10);
+        exchange->retry_after_ms = after < 1000000 ? after * 1000 : 0;
+    } else if (leader != NULL) {
+        (void)snprintf(exchange->leader, sizeof exchange->leader, "%.*s", (int)strcspn(leader, " \t"), leader);
+    } else if (line[0] == 0) {
+        take_status(exchange);
+    }
+}
 
 static size_t on_head(char *bytes, size_t size, size_t n, void *context)
 {
     struct exchange *exchange = context;
-    (void)bytes;
-    exchange->head_len += size * n;
-    return exchange->head_len <= EXCHANGE_HEAD_MAX ? size * n : 0; /* interim answers may go on for ever */
+    char line[CLIENT_URL_MAX];
+    size_t len = size * n;
+    (void)snprintf(line, sizeof line, "%.*s", (int)(len < sizeof line ? len : sizeof line - 1), bytes);
+    line[strcspn(line, "\r\n")] = 0;
+    take_header(exchange, line);
+    exchange->heard_ns = deadline_now_ns();
+    exchange->head_len += len;
+    return exchange->head_len <= EXCHANGE_HEAD_MAX ? len : 0; /* interim answers may go on for ever */
 }
 
 static size_t on_body(char *bytes, size_t size, size_t n, void *context)
@@ -25,6 +73,7 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *context)
     struct exchange *exchange = context;
     size_t len = size * n;
     long status = 0;
+    exchange->heard_ns = deadline_now_ns();
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     if (exchange->take != NULL && status / 100 == 2) {
         exchange->was_stopped = !exchange->take(exchange->context, bytes, len);
@@ -44,12 +93,37 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *context)
     return len;
 }
 
-/* The job that the caller starts must not inherit the connection: the service would take it for a living client. */
+/* libcurl always begins with the first address of a name, and stays with one that accepts the connection, as a frozen node's
+ * does. Without a socket it goes on to the next address. */
 static curl_socket_t on_socket(void *context, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    (void)context;
+    struct exchange *exchange = context;
+    struct address_set *suspects = &exchange->endpoint->suspects;
+    char text[INET6_ADDRSTRLEN];
     (void)purpose;
+    if (getnameinfo(&address->addr, address->addrlen, text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0) {
+        text[strcspn(text, "%")] = 0; /* libcurl reports addresses without their zone */
+        if (exchange->avoids_suspects && address_set_has(suspects, text)) {
+            exchange->has_skipped = true;
+            return CURL_SOCKET_BAD;
+        }
+        address_set_add(suspects, text);
+    }
+    /* The job that the caller starts must not inherit the connection: the service would take it for a living client. */
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+}
+
+/* The connection is there, new or kept, and the request is about to be sent. */
+// NOLINTNEXTLINE(readability-non-const-parameter,bugprone-easily-swappable-parameters): libcurl's signature
+static int on_sending(void *context, char *address, char *local_address, int port, int local_port)
+{
+    struct exchange *exchange = context;
+    (void)local_address;
+    (void)port;
+    (void)local_port;
+    exchange->may_have_arrived = true;
+    address_set_add(&exchange->endpoint->suspects, address);
+    return CURL_PREREQFUNC_OK;
 }
 
 static bool add_header(struct exchange *exchange, const char *line)
@@ -95,7 +169,8 @@ static bool add_headers(const struct baton *client, struct exchange *exchange)
     char key[sizeof "Idempotency-Key: " + BATON_NAME_MAX];
     (void)snprintf(key, sizeof key, "Idempotency-Key: %s",
                    exchange->idempotency_key != NULL ? exchange->idempotency_key : "");
-    bool added = add_header(exchange, "Accept: application/json, */*") && add_header(exchange, "Expect:") &&
+    bool added = add_header(exchange, "Accept: application/json, */*") &&
+                 add_header(exchange, exchange->continue_ms != 0 ? "Expect: 100-continue" : "Expect:") &&
                  (exchange->body == NULL || add_header(exchange, "Content-Type: application/json")) &&
                  (exchange->idempotency_key == NULL || add_header(exchange, key)) &&
                  (client->token_file == NULL || add_secret(exchange, client->token_file));
@@ -105,8 +180,9 @@ static bool add_headers(const struct baton *client, struct exchange *exchange)
     return added;
 }
 
-static void set_what_is_sent(const struct baton *client, const struct endpoint *endpoint, struct exchange *exchange)
+static void set_what_is_sent(struct exchange *exchange)
 {
+    const struct endpoint *endpoint = exchange->endpoint;
     CURL *easy = exchange->easy;
     char *url = NULL;
     if (asprintf(&url, "%s%s", endpoint->url, exchange->path) >= 0) {
@@ -123,10 +199,6 @@ static void set_what_is_sent(const struct baton *client, const struct endpoint *
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, exchange->list);
     (void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "libbaton/" BATON_VERSION);
     (void)curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
-    (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-    if (client->ca_file != NULL) {
-        (void)curl_easy_setopt(easy, CURLOPT_CAINFO, client->ca_file);
-    }
     if (endpoint->is_loopback) { /* elsewhere the environment's proxies count, as for every program on the machine */
         (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     }
@@ -147,7 +219,23 @@ static void set_bounds(struct exchange *exchange)
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, 5L);
-    (void)curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, exchange->is_sent_once ? 1L : 0L);
+    (void)curl_easy_setopt(easy, CURLOPT_EXPECT_100_TIMEOUT_MS, (long)exchange->continue_ms);
+    (void)curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, exchange->closes_connection ? 1L : 0L);
+    if (exchange->needs_new_connection) {
+        (void)curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+        (void)curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, (long)RETRY_DNS_CACHE_S);
+    }
+}
+
+static void set_callbacks(struct exchange *exchange)
+{
+    CURL *easy = exchange->easy;
+    exchange->reports_sending = curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, on_sending) == CURLE_OK &&
+                                curl_easy_setopt(easy, CURLOPT_PREREQDATA, exchange) == CURLE_OK;
+    (void)curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, exchange->detail);
+    /* Only to name the issuer in the next error: libcurl fails the handshake over any certificate that it can't print. */
+    (void)curl_easy_setopt(easy, CURLOPT_CERTINFO, exchange->endpoint->was_untrusted ? 1L : 0L);
+    (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, exchange);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, on_socket);
     (void)curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_head);
     (void)curl_easy_setopt(easy, CURLOPT_HEADERDATA, exchange);
@@ -159,6 +247,8 @@ static void set_bounds(struct exchange *exchange)
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
 {
     exchange->end = CURLE_FAILED_INIT;
+    exchange->endpoint = &client->endpoints[i];
+    exchange->avoids_suspects = true;
     exchange->easy = curl_easy_init();
     if (exchange->easy == NULL || !add_headers(client, exchange)) {
         if (exchange->why[0] == 0) {
@@ -166,8 +256,13 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
         }
         return false;
     }
-    set_what_is_sent(client, &client->endpoints[i], exchange);
+    if (client->ca_file != NULL && !trust_only(exchange->easy, client->ca_file)) {
+        (void)snprintf(exchange->why, sizeof exchange->why, "this libcurl can't use a CA file");
+        return false;
+    }
+    set_what_is_sent(exchange);
     set_bounds(exchange);
+    set_callbacks(exchange);
     if (curl_multi_add_handle(client->multi, exchange->easy) != CURLM_OK) {
         (void)snprintf(exchange->why, sizeof exchange->why, "no memory");
         return false;
@@ -176,20 +271,33 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
     return true;
 }
 
-static const char *header(const struct exchange *exchange, const char *name)
+bool exchange_poll(struct baton *client, struct exchange *exchange)
 {
-    struct curl_header *found = NULL;
-    return curl_easy_header(exchange->easy, name, 0, CURLH_HEADER, -1, &found) == CURLHE_OK ? found->value : "";
+    if (exchange->end == CURLE_COULDNT_CONNECT && exchange->has_skipped) {
+        exchange->endpoint->suspects = (struct address_set){0};
+        exchange->avoids_suspects = false;
+        exchange->has_skipped = false;
+        if (curl_multi_remove_handle(client->multi, exchange->easy) == CURLM_OK &&
+            curl_multi_add_handle(client->multi, exchange->easy) == CURLM_OK) {
+            exchange->end = EXCHANGE_RUNS;
+        }
+    }
+    return exchange->end == EXCHANGE_RUNS;
 }
 
-static void explain(struct exchange *exchange)
+static void explain(const struct baton *client, struct exchange *exchange)
 {
+    const struct trust_failure failure = {
+        .easy = exchange->easy, .code = exchange->end, .detail = exchange->detail, .ca_file = client->ca_file};
+    if (trust_explain(&failure, exchange->why, sizeof exchange->why)) {
+        return;
+    }
     const char *why = curl_easy_strerror(exchange->end);
     long system_error = 0;
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_OS_ERRNO, &system_error);
-    if (exchange->end == EXCHANGE_RUNS) {
+    if (exchange->end == EXCHANGE_RUNS && atomic_load(&client->stopping)) {
         why = "it was broken off";
-    } else if (exchange->end == CURLE_OPERATION_TIMEDOUT) {
+    } else if (exchange->end == EXCHANGE_RUNS || exchange->end == CURLE_OPERATION_TIMEDOUT) {
         why = exchange->may_have_arrived ? "no answer in time" : "no connection in time";
     } else if (exchange->end == CURLE_WRITE_ERROR) {
         why = "the answer is longer than any of the service's";
@@ -199,25 +307,29 @@ static void explain(struct exchange *exchange)
     (void)snprintf(exchange->why, sizeof exchange->why, "%s", why);
 }
 
+/* Before 7.80 libcurl doesn't report sending, but sets this time at that moment. From 8.21 on it sets it after a failed
+ * connection as well, so the time is no substitute there. */
+static bool was_sent(const struct exchange *exchange)
+{
+    curl_off_t ready_us = 0;
+    if (!exchange->reports_sending) {
+        (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRETRANSFER_TIME_T, &ready_us);
+    }
+    return exchange->may_have_arrived || ready_us > 0;
+}
+
 void exchange_end(struct baton *client, struct exchange *exchange)
 {
     if (exchange->easy == NULL) {
         return;
     }
     long status = 0;
-    curl_off_t ready_us = 0;
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
-    (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRETRANSFER_TIME_T, &ready_us);
-    exchange->http_status = (int)status;
-    exchange->may_have_arrived = ready_us > 0;
-    if (exchange->end == CURLE_OK) {
-        char *behind = NULL;
-        const char *seconds = header(exchange, "Retry-After");
-        unsigned long after = strtoul(seconds, &behind, 10);
-        exchange->retry_after_ms = behind != seconds && after < 1000000 ? after * 1000 : 0;
-        (void)snprintf(exchange->leader, sizeof exchange->leader, "%s", header(exchange, "Baton-Leader"));
-    } else if (exchange->why[0] == 0) {
-        explain(exchange);
+    exchange->http_status = status >= 200 ? (int)status : 0; /* an interim response is none */
+    exchange->may_have_arrived = was_sent(exchange);
+    exchange->endpoint->was_untrusted = exchange->end == CURLE_PEER_FAILED_VERIFICATION;
+    if (exchange->end != CURLE_OK && exchange->why[0] == 0) {
+        explain(client, exchange);
     }
     (void)curl_multi_remove_handle(client->multi, exchange->easy);
     curl_easy_cleanup(exchange->easy);
@@ -226,16 +338,26 @@ void exchange_end(struct baton *client, struct exchange *exchange)
     exchange->list = NULL;
 }
 
+/* libcurl's own time-out stands still while the machine sleeps. */
+static uint64_t limit_ms(const struct exchange *exchange)
+{
+    if (exchange->heard_ns == 0 && exchange->head_ms != 0) {
+        return exchange->head_ms;
+    }
+    return exchange->total_ms != 0 ? exchange->total_ms + 1000 : UINT64_MAX;
+}
+
 void exchange_run(struct baton *client, size_t i, struct exchange *exchange)
 {
-    /* curl's own time-out stands still while the machine sleeps */
-    uint64_t most_ns = exchange->total_ms == 0 ? UINT64_MAX : (exchange->total_ms + 1000) * 1000000ull;
     uint64_t begin_ns = deadline_now_ns();
-    if (exchange_begin(client, i, exchange)) {
-        while (exchange->end == EXCHANGE_RUNS && !atomic_load(&client->stopping) &&
-               deadline_now_ns() - begin_ns < most_ns) {
-            client_turn(client, 1000);
+    (void)exchange_begin(client, i, exchange);
+    while (exchange_poll(client, exchange) && !atomic_load(&client->stopping) &&
+           (exchange->yields_to == NULL || exchange->yields_to->end == EXCHANGE_RUNS)) {
+        uint64_t spent_ms = (deadline_now_ns() - begin_ns) / 1000000u;
+        if (spent_ms >= limit_ms(exchange)) {
+            break;
         }
+        client_turn(client, limit_ms(exchange) - spent_ms);
     }
     exchange_end(client, exchange);
 }

@@ -15,6 +15,7 @@ enum {
     EXCHANGE_BODY_MAX = 16 << 20, /* a page of 1,000 locks with the longest metadata has a quarter of it */
     EXCHANGE_HEAD_MAX = 64 << 10,
     EXCHANGE_SILENCE_S = 25, /* of an answer without an end; the service says something each 15 s */
+    EXCHANGE_WHY_BYTES = 384,
 };
 
 struct exchange {
@@ -24,25 +25,36 @@ struct exchange {
     const char *body;            /* JSON, or NULL */
     const char *idempotency_key; /* or NULL */
     const char *const *headers;  /* more of them, NULL-terminated, or NULL */
-    uint64_t connect_ms;
-    uint64_t total_ms; /* 0: it may last, but not be silent */
-    bool is_sent_once; /* curl itself would send it again when a kept connection turns out to be closed */
+    uint64_t connect_ms;         /* 0: only `total_ms` counts */
+    uint64_t total_ms;           /* 0: it may last, but not be silent */
+    uint64_t head_ms;            /* exchange_run gives up when nothing has come by then; 0: no such bound */
+    uint64_t continue_ms;        /* sends "Expect: 100-continue", and holds the body back at most so long; 0: no */
+    bool needs_new_connection;
+    bool closes_connection;
+    const struct exchange *yields_to; /* exchange_run gives up when that one has ended; may be NULL */
     bool (*take)(void *context, const char *bytes, size_t len); /* gets the body of a 2xx; else it is kept here */
     void *context;
     /* what became of it */
     CURLcode end; /* EXCHANGE_RUNS until it is over */
     int http_status;
     bool may_have_arrived;
+    bool was_continued;      /* "100 Continue" came */
+    uint64_t heard_ns;       /* when bytes came last; 0: never */
     bool was_stopped;        /* `take` said so */
     uint64_t retry_after_ms; /* 0: not said */
     char leader[CLIENT_URL_MAX];
     char *bytes; /* the body, with a zero behind it, or NULL */
     size_t len;
-    char why[256]; /* what is wrong, when `end` isn't CURLE_OK */
+    char why[EXCHANGE_WHY_BYTES]; /* what is wrong, when `end` isn't CURLE_OK */
     /* private */
     CURL *easy;
     struct curl_slist *list;
+    struct endpoint *endpoint;
     size_t head_len;
+    bool reports_sending; /* libcurl calls before it sends the request */
+    bool avoids_suspects;
+    bool has_skipped; /* an address, as a suspect */
+    char detail[CURL_ERROR_SIZE];
 };
 
 #define EXCHANGE_RUNS CURL_LAST
@@ -50,7 +62,10 @@ struct exchange {
 /* Sends it to endpoint number `i`. False: it couldn't even begin, `why` says why; exchange_close it all the same. */
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange);
 
-/* After `end` was set, or to break it off: fills in what became of it. */
+/* True while it runs. When only suspect addresses are left to connect to, it starts over with those. */
+bool exchange_poll(struct baton *client, struct exchange *exchange);
+
+/* After exchange_poll returned false, or to break it off: fills in what became of it. */
 void exchange_end(struct baton *client, struct exchange *exchange);
 
 /* Begins, waits, ends. */

@@ -13,8 +13,8 @@
 
 #include "lib/client.h"
 #include "lib/lock.h"
+#include "lib/random.h"
 #include "lib/result.h"
-#include "lib/retry.h"
 #include "lib/revocation_watch.h"
 
 #define NS_PER_MS 1000000ull

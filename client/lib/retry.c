@@ -1,62 +1,35 @@
 /* Endpoints are asked in turn, beginning with the one that answered last; after a round of failures comes a pause, which
- * grows. Whoever says Retry-After is left alone for so long. */
+ * grows. Whoever says Retry-After is left alone for so long. A second attempt at an endpoint uses a new connection, so that a
+ * load balancer can choose another node. */
 #include "lib/retry.h"
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include "lib/deadline.h"
+#include "lib/random.h"
 
 #define NS_PER_MS 1000000ull
 
 enum {
     PAUSE_FIRST_MS = 100,
     PAUSE_MOST_MS = 2000,
-    CONNECT_MOST_MS = 2000, /* while there are other endpoints: one SYN may get lost */
+    PATIENCE_MOST_MS = 1000,
+    ATTEMPTS_LEAST = 3, /* that fit into any time-out: one endpoint may stand for a cluster */
+    DOUBLINGS_MOST = 4,
 };
-
-uint64_t random_below(uint64_t bound)
-{
-    uint64_t number = 0;
-    (void)!getrandom(&number, sizeof number, 0); /* so few bytes don't fail once the machine has started */
-    return number % bound;
-}
 
 void plan_begin(struct plan *plan, struct baton *client, struct plan_times times)
 {
     uint64_t now = deadline_now_ns();
+    uint64_t share_ms =
+        times.timeout_ms / (client->n_endpoints > ATTEMPTS_LEAST ? client->n_endpoints : ATTEMPTS_LEAST);
     memset(plan, 0, sizeof *plan);
     plan->client = client;
     plan->next = client->current;
     plan->wait_until_ns = now + times.wait_ms * NS_PER_MS;
     plan->deadline_ns = plan->wait_until_ns + times.timeout_ms * NS_PER_MS;
-}
-
-bool plan_next(struct plan *plan)
-{
-    const size_t n = plan->client->n_endpoints;
-    while (!atomic_load(&plan->client->stopping)) {
-        uint64_t now = deadline_now_ns();
-        uint64_t earliest = UINT64_MAX;
-        if (now >= plan->deadline_ns) {
-            return false;
-        }
-        for (size_t k = 0; k < n; k++) {
-            size_t i = (plan->next + k) % n;
-            if (plan->not_before_ns[i] <= now) {
-                plan->at = i;
-                plan->next = (i + 1) % n;
-                return true;
-            }
-            earliest = plan->not_before_ns[i] < earliest ? plan->not_before_ns[i] : earliest;
-        }
-        if (earliest >= plan->deadline_ns) {
-            return false;
-        }
-        client_pause(plan->client, earliest);
-    }
-    return false;
+    plan->patience_ms = share_ms < PATIENCE_MOST_MS ? share_ms + 1 : PATIENCE_MOST_MS;
 }
 
 uint64_t plan_wait_left_ms(const struct plan *plan)
@@ -64,40 +37,115 @@ uint64_t plan_wait_left_ms(const struct plan *plan)
     return deadline_left_ms(plan->wait_until_ns, deadline_now_ns());
 }
 
-void plan_bound(const struct plan *plan, struct exchange *exchange)
+uint64_t plan_ready_ns(const struct plan *plan)
 {
-    const size_t n = plan->client->n_endpoints;
-    uint64_t wait_ms = plan_wait_left_ms(plan);
-    uint64_t left_ms = deadline_left_ms(plan->deadline_ns, deadline_now_ns());
-    uint64_t spare_ms = left_ms > wait_ms ? left_ms - wait_ms : 0;
-    uint64_t share_ms = spare_ms / (n - plan->attempts % n) + 1; /* 0 would mean no bound at all */
-    exchange->connect_ms = n > 1 && share_ms > CONNECT_MOST_MS ? CONNECT_MOST_MS : share_ms;
-    exchange->total_ms = wait_ms + (plan->may_repeat ? share_ms : spare_ms + 1);
+    uint64_t earliest = UINT64_MAX;
+    for (size_t i = 0; i < plan->client->n_endpoints; i++) {
+        earliest = plan->not_before_ns[i] < earliest ? plan->not_before_ns[i] : earliest;
+    }
+    return earliest;
 }
 
-bool plan_go_on(struct plan *plan, enum verdict verdict, const struct exchange *exchange)
+bool plan_pause(const struct plan *plan)
+{
+    uint64_t ready_ns = plan_ready_ns(plan);
+    if (ready_ns >= plan->deadline_ns) {
+        return false;
+    }
+    client_pause(plan->client, ready_ns);
+    return !atomic_load(&plan->client->stopping) && deadline_now_ns() < plan->deadline_ns;
+}
+
+static size_t rounds_failed(const struct plan *plan)
+{
+    return plan->failures / plan->client->n_endpoints;
+}
+
+/* Attempts that overlap need no bound but the call's. The others get one that doubles, so that a slow node gets its turn. */
+static void bound(const struct plan *plan, struct exchange *exchange, uint64_t now)
+{
+    size_t rounds = rounds_failed(plan);
+    uint64_t left_ms = deadline_left_ms(plan->deadline_ns, now) + 1; /* 0 would mean no bound at all */
+    uint64_t own_ms = plan->patience_ms << (rounds < DOUBLINGS_MOST ? rounds : DOUBLINGS_MOST);
+    own_ms = own_ms < left_ms ? own_ms : left_ms;
+    if (exchange->take != NULL) {
+        exchange->head_ms = own_ms;
+    } else if (!plan->may_overlap) {
+        exchange->connect_ms = own_ms;
+        exchange->total_ms = left_ms;
+        exchange->needs_new_connection = true; /* libcurl resends when a kept connection turns out to be closed */
+    } else {
+        exchange->total_ms = left_ms + plan->patience_ms; /* the call ends first */
+        exchange->continue_ms = plan_wait_left_ms(plan) > plan->patience_ms ? plan->patience_ms / 2 + 1 : 0;
+    }
+}
+
+size_t plan_start(struct plan *plan, struct exchange *exchange)
+{
+    const size_t n = plan->client->n_endpoints;
+    uint64_t now = deadline_now_ns();
+    size_t at = plan->next;
+    for (size_t k = 1; k < n && plan->not_before_ns[at] > now; k++) {
+        at = (plan->next + k) % n;
+    }
+    plan->next = (at + 1) % n;
+    exchange->needs_new_connection = plan->not_before_ns[at] != 0;
+    plan->not_before_ns[at] = now + n * plan->patience_ms * NS_PER_MS; /* while it is silent, the others come first */
+    bound(plan, exchange, now);
+    return at;
+}
+
+/* The next call doesn't begin where this one failed. */
+static void blame(struct plan *plan, size_t at, const struct exchange *exchange)
 {
     struct baton *client = plan->client;
-    struct endpoint *endpoint = &client->endpoints[plan->at];
+    client->endpoints[at].failed_ns = deadline_now_ns();
+    client->current = client->current == at ? (at + 1) % client->n_endpoints : client->current;
+    memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
+}
+
+/* A load balancer accepts a connection and drops it when the node behind it is dead. */
+static bool was_dropped(const struct exchange *exchange)
+{
+    return exchange->http_status == 0 && (exchange->may_have_arrived || exchange->end == CURLE_SSL_CONNECT_ERROR);
+}
+
+static uint64_t retry_ns(const struct plan *plan, const struct exchange *exchange)
+{
+    size_t rounds = rounds_failed(plan);
+    if (plan->is_one_round && (!was_dropped(exchange) || rounds + 1 >= ATTEMPTS_LEAST)) {
+        return UINT64_MAX;
+    }
+    uint64_t pause_ms = rounds <= DOUBLINGS_MOST ? PAUSE_FIRST_MS << rounds : PAUSE_MOST_MS;
+    pause_ms = pause_ms / 2 + random_below(pause_ms);
+    pause_ms = exchange->retry_after_ms > pause_ms ? exchange->retry_after_ms : pause_ms;
+    return deadline_now_ns() + pause_ms * NS_PER_MS;
+}
+
+bool plan_go_on(struct plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange)
+{
+    struct baton *client = plan->client;
     plan->is_answered = verdict == VERDICT_ANSWERED;
     plan->http_status = exchange->http_status != 0 ? exchange->http_status : plan->http_status;
     if (plan->is_answered) {
-        endpoint->failed_ns = 0;
-        client->current = plan->at;
+        client->endpoints[at].failed_ns = 0;
+        client->current = at;
         endpoints_follow(client, exchange->leader);
         return false;
     }
-    uint64_t now = deadline_now_ns();
-    size_t round = plan->attempts++ / client->n_endpoints;
-    uint64_t pause_ms = round < 5 ? PAUSE_FIRST_MS << round : PAUSE_MOST_MS;
-    pause_ms = pause_ms / 2 + random_below(pause_ms);
-    pause_ms = exchange->retry_after_ms > pause_ms ? exchange->retry_after_ms : pause_ms;
-    plan->not_before_ns[plan->at] = now + pause_ms * NS_PER_MS;
-    endpoint->failed_ns = now;
-    memcpy(plan->why[plan->at], exchange->why, sizeof plan->why[0]);
-    /* The next call doesn't begin where this one failed. */
-    client->current = client->current == plan->at ? plan->next : client->current;
-    return verdict == VERDICT_UNCHANGED || plan->may_repeat;
+    plan->not_before_ns[at] = retry_ns(plan, exchange);
+    plan->failures++;
+    blame(plan, at, exchange);
+    return verdict == VERDICT_UNCHANGED || plan->may_repeat || (plan->may_overlap && exchange->http_status == 0);
+}
+
+void plan_note_silence(struct plan *plan, size_t at, const struct exchange *exchange, bool was_overdue)
+{
+    if (was_overdue) {
+        blame(plan, at, exchange);
+    } else if (plan->why[at][0] == 0) { /* an earlier reason says more than that the time ran out */
+        memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
+    }
 }
 
 void plan_explain(const struct plan *plan, char *text, size_t size)

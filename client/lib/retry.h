@@ -4,26 +4,22 @@
 
 #include "lib/client.h"
 #include "lib/exchange.h"
-
-/* What an attempt means for the next one. */
-enum verdict {
-    VERDICT_ANSWERED,  /* there is no next one */
-    VERDICT_UNCHANGED, /* it surely changed nothing: may be sent again */
-    VERDICT_DOUBTFUL,  /* it may have taken effect, or may still: only for what may be sent twice */
-};
+#include "lib/response.h"
 
 struct plan {
     struct baton *client;
     uint64_t deadline_ns;   /* of the whole call */
     uint64_t wait_until_ns; /* of the wait that the service was asked for, which is part of it */
-    bool may_repeat;
-    size_t attempts;
-    size_t next;                                  /* where to look for the next endpoint */
-    size_t at;                                    /* the endpoint of this attempt */
-    bool is_answered;                             /* the last attempt decided */
-    int http_status;                              /* of the newest answer; 0: none came */
-    uint64_t not_before_ns[CLIENT_ENDPOINTS_MAX]; /* a failed one gets a pause */
-    char why[CLIENT_ENDPOINTS_MAX][256];          /* what is wrong with each */
+    uint64_t patience_ms;   /* how long an attempt may be silent before the next one starts */
+    bool may_repeat;        /* after any failure */
+    bool may_overlap;       /* while there is no response */
+    bool is_one_round;      /* an endpoint that responds, or refuses the connection, isn't asked again */
+    size_t failures;
+    size_t next;                                        /* where to look for the next endpoint */
+    bool is_answered;                                   /* the last attempt decided */
+    int http_status;                                    /* of the newest answer; 0: none came */
+    uint64_t not_before_ns[CLIENT_ENDPOINTS_MAX];       /* 0: not asked yet */
+    char why[CLIENT_ENDPOINTS_MAX][EXCHANGE_WHY_BYTES]; /* what is wrong with each */
 };
 
 struct plan_times {
@@ -33,21 +29,24 @@ struct plan_times {
 
 void plan_begin(struct plan *plan, struct baton *client, struct plan_times times);
 
-/* Chooses `at`, after a pause when all have failed. False: there is no time left, or the client is stopping. */
-bool plan_next(struct plan *plan);
-
 uint64_t plan_wait_left_ms(const struct plan *plan);
 
-/* Gives the attempt its share of the time, so that a dead endpoint leaves some for the others. */
-void plan_bound(const struct plan *plan, struct exchange *exchange);
+/* When the first endpoint may be asked again. */
+uint64_t plan_ready_ns(const struct plan *plan);
 
-/* Keeps what came of it. True: there may be another attempt. */
-bool plan_go_on(struct plan *plan, enum verdict verdict, const struct exchange *exchange);
+/* Sleeps until then. False: there is no time left, or the client is stopping. */
+bool plan_pause(const struct plan *plan);
+
+/* Not before plan_ready_ns. Returns the endpoint of the next attempt, and sets the bounds of `exchange`. */
+size_t plan_start(struct plan *plan, struct exchange *exchange);
+
+/* Records how an attempt at endpoint `at` ended. True: there may be another. */
+bool plan_go_on(struct plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange);
+
+/* Records an abandoned attempt. Only one that `was_overdue` counts against its endpoint. */
+void plan_note_silence(struct plan *plan, size_t at, const struct exchange *exchange, bool was_overdue);
 
 /* "URL: why; URL: why" */
 void plan_explain(const struct plan *plan, char *text, size_t size);
-
-/* 0 … bound − 1, for pauses that shouldn't fall together; bound > 0. */
-uint64_t random_below(uint64_t bound);
 
 #endif

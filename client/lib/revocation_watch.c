@@ -7,8 +7,8 @@
 
 #include "lib/call.h"
 #include "lib/deadline.h"
+#include "lib/random.h"
 #include "lib/result.h"
-#include "lib/retry.h"
 
 #define NS_PER_MS 1000000ull
 #define NEVER     UINT64_MAX
@@ -76,10 +76,8 @@ static bool take(void *context, const char *bytes, size_t len)
 {
     struct sentry *sentry = context;
     if (!sentry->is_heard) {
-        struct curl_header *leader = NULL;
         sentry->is_heard = true;
-        sentry->has_leader =
-            curl_easy_header(sentry->stream.easy, "Baton-Leader", 0, CURLH_HEADER, -1, &leader) == CURLHE_OK;
+        sentry->has_leader = sentry->stream.leader[0] != 0;
         sentry->open_ns = sentry->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
         sentry->look_ns = 0; /* what happened before the stream began isn't told by it */
     }
@@ -111,8 +109,12 @@ static void stream_open(struct sentry *sentry)
     sentry->at = (sentry->at + 1) % sentry->client->n_endpoints;
     sentry->line_len = 0;
     sentry->event[0] = 0;
-    sentry->stream = (struct exchange){
-        .method = "GET", .path = sentry->path, .take = take, .context = sentry, .connect_ms = RETRY_FIRST_MS};
+    sentry->stream = (struct exchange){.method = "GET",
+                                       .path = sentry->path,
+                                       .take = take,
+                                       .context = sentry,
+                                       .connect_ms = RETRY_FIRST_MS,
+                                       .needs_new_connection = sentry->failures > 0};
     sentry->is_open = true;
     sentry->opened_ns = deadline_now_ns();
     sentry->open_ns = NEVER;
@@ -123,7 +125,7 @@ static void stream_open(struct sentry *sentry)
 
 static void stream_tend(struct sentry *sentry)
 {
-    if (sentry->is_open && sentry->stream.end != EXCHANGE_RUNS) {
+    if (sentry->is_open && !exchange_poll(sentry->client, &sentry->stream)) {
         /* each endpoint once, then with growing pauses; a proxy may end every stream as soon as it has begun */
         bool has_lasted = deadline_now_ns() - sentry->opened_ns > LASTING_MS * NS_PER_MS;
         sentry->failures = has_lasted ? 0 : sentry->failures;

@@ -26,12 +26,13 @@ now_ms() {
 }
 
 # ask METHOD PATH [BODY]: once. Sets $status, $answer, and $sent, when it was sent. 1 when this node didn't decide: the next one is
-# asked next time. All requests here may be repeated.
+# asked next time. All requests here may be repeated. Without --capath, curl trusts the system's CA directory as well.
 ask() {
     sent=$(now_ms)
     answer=$(
         { [ -z "${BATON_TOKEN_FILE:-}" ] || printf 'header = "Authorization: Bearer %s"' "$(cat "$BATON_TOKEN_FILE")"; } |
-            curl -sS -K - ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE"} -m 3 -X "$1" -H "Idempotency-Key: $key" -d "${3:-}" -w ' %{http_code}' "${endpoints%% *}$2" 2>&1
+            curl -sS -K - ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE" --capath /dev/null} -m 3 \
+                -X "$1" -H "Idempotency-Key: $key" -d "${3:-}" -w ' %{http_code}' "${endpoints%% *}$2" 2>&1
     )
     status=${answer##* }
     answer=${answer% *}

@@ -11,6 +11,7 @@
 #include "api/api.h"
 #include "base/check.h"
 #include "batond/daemon.h"
+#include "lib/trust.h"
 #include "sys/sd_notify.h"
 
 enum {
@@ -88,9 +89,11 @@ static bool ask(const char *url, const struct credentials *credentials, const st
     buffer_init(&answer);
     struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
     const char *secret = credentials->authorization;
+    char detail[CURL_ERROR_SIZE] = "";
     bool is_set = headers != NULL && (secret[0] == 0 || curl_slist_append(headers, secret) != NULL) &&
-                  (credentials->authority == NULL ||
-                   curl_easy_setopt(curl, CURLOPT_CAINFO, credentials->authority) == CURLE_OK) &&
+                  (credentials->authority == NULL || trust_only(curl, credentials->authority)) &&
+                  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail) == CURLE_OK &&
+                  curl_easy_setopt(curl, CURLOPT_DNS_SHUFFLE_ADDRESSES, 1L) == CURLE_OK && /* one may be frozen */
                   curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_POSTFIELDS, (const char *)body->base) == CURLE_OK &&
@@ -105,7 +108,11 @@ static bool ask(const char *url, const struct credentials *credentials, const st
     long status = 0;
     bool is_joined = false;
     if (code != CURLE_OK) {
-        (void)error_set(why, ERROR_NETWORK, "%s", curl_easy_strerror(code));
+        const struct trust_failure failure = {
+            .easy = curl, .code = code, .detail = detail, .ca_file = credentials->authority};
+        if (!trust_explain(&failure, why->text, sizeof why->text)) {
+            (void)error_set(why, ERROR_NETWORK, "%s", curl_easy_strerror(code));
+        }
     } else {
         CHECK(curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status) == CURLE_OK);
         is_joined = api_parse_joined((unsigned)status, buffer_slice(&answer), joined, why);

@@ -34,6 +34,9 @@ CLIENT_ROOMS = {
     "baton": {"command", "agent"},
 }
 
+# Single headers of libbaton that are used outside their module, and by whom: each exists once for the whole project.
+SHARED = {"lib/random.h": r"client/agent/", "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$"}
+
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
 FOREIGN = [
     (r"xxhash\.h", r"server/base/"),
@@ -112,6 +115,8 @@ def complain(path, quote, header):
     complaint = foreign_complaint(path, header)
     if complaint is not None:
         return complaint
+    if header in SHARED and re.match(SHARED[header], path):
+        return ""
     if path.startswith("client/"):
         return client_complaint(path, quote, header)
     target = header.split("/")[0]

@@ -2,3 +2,8 @@
 add_library(disk_faults MODULE disk_faults.c)
 target_compile_options(disk_faults PRIVATE -fno-sanitize=all)
 target_link_options(disk_faults PRIVATE -fno-sanitize=all)
+
+# Preloaded into a real baton by tests/e2e/test_client_keys.py.
+add_library(random_faults MODULE random_faults.c)
+target_compile_options(random_faults PRIVATE -fno-sanitize=all)
+target_link_options(random_faults PRIVATE -fno-sanitize=all)

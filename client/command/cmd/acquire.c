@@ -1,12 +1,11 @@
 /* baton acquire: a lock for a shell script. The token goes to standard output, and nothing else. */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 
 #include "command/api/request.h"
 #include "command/cmd/command.h"
+#include "lib/random.h"
 
 struct wanted {
     uint64_t ttl_ms;
@@ -50,16 +49,6 @@ static json_t *body_of(struct ask *ask, const struct wanted *wanted)
     return body;
 }
 
-/* One key for all attempts of this call, so that an answer that was lost on the way doesn't lose the lock. */
-static void key_draw(char key[33])
-{
-    uint64_t parts[2];
-    if (getrandom(parts, sizeof parts, 0) != sizeof parts) {
-        abort(); /* so few bytes always come, from Linux 3.17 on */
-    }
-    (void)snprintf(key, 33, "%016" PRIx64 "%016" PRIx64, parts[0], parts[1]);
-}
-
 /* Nobody got the token: the lock would be taken until its time is over, and no job would run. */
 static void give_back(struct ask *ask, const char *schedule, const char *token)
 {
@@ -83,8 +72,12 @@ static json_t *renew_after_wait(struct ask *ask, const char *schedule, json_t *l
 
 static void acquire(struct ask *ask, const char *schedule, const struct wanted *wanted, const json_t *body)
 {
-    char drawn[33];
-    key_draw(drawn);
+    char drawn[RANDOM_KEY_BYTES]; /* for all attempts, so that a lost response doesn't lose the lock */
+    if (wanted->key == NULL && !random_key(drawn)) {
+        command_complain(RANDOM_KEY_FAILED);
+        ask_fail(ask, EXIT_UNAVAILABLE);
+        return;
+    }
     bool waits = wanted->wait_ms != OPTION_ABSENT && wanted->wait_ms > 0;
     char *path = ask_path("/locks/", schedule, "");
     json_t *lock = ask_call(ask, &(struct baton_call){.method = "POST",

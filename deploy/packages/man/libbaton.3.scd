@@ -19,7 +19,7 @@ libbaton asks the lock service *batond*(8) for a lock before a job, and keeps it
 does, who owns what, and on which thread callbacks come.
 
 *baton_open*, *baton_close*
-	a client, which may be shared by threads
+	a client, for one thread at a time; it fails over between endpoints and addresses, and trusts only *ca\_file* if one is given
 
 *baton_acquire*
 	asks for the lock of a schedule; only *BATON_OK* means that the job may run

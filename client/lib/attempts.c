@@ -1,0 +1,292 @@
+/* An acquire that waits is silent by design, so it needs two other signs of life:
+ * - It is sent with "Expect: 100-continue". The interim response proves that a running node has it; from then on it is the
+ *   only attempt, and keeps its place in the queue.
+ * - Now and then the lock is read over another connection. If nobody waits for it, the node has frozen or is cut off, and the
+ *   acquire is sent again. */
+#include "lib/attempts.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/deadline.h"
+#include "lib/response.h"
+#include "lib/result.h"
+
+#define NS_PER_MS 1000000ull
+
+enum {
+    OPEN_MAX = 4,          /* attempts at once */
+    CHECK_FIRST_MS = 4000, /* between checks of a wait; doubled each time */
+    CHECK_MOST_MS = 32000,
+};
+
+struct attempt {
+    struct exchange exchange;
+    size_t at; /* its endpoint */
+    uint64_t sent_ns;
+    bool is_open;
+};
+
+struct attempts {
+    struct plan *plan;
+    struct baton_call *call;
+    struct attempt slots[OPEN_MAX];
+    size_t n_open;
+    json_t *answer;
+    bool is_over;
+    uint64_t check_ns; /* when the wait is checked next */
+    uint64_t check_pause_ms;
+};
+
+static uint64_t earlier(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static uint64_t later(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* The oldest open attempt other than `except`, or NULL. */
+static struct attempt *oldest(struct attempts *attempts, const struct attempt *except)
+{
+    struct attempt *found = NULL;
+    for (struct attempt *attempt = attempts->slots; attempt < attempts->slots + OPEN_MAX; attempt++) {
+        if (attempt->is_open && attempt != except && (found == NULL || attempt->sent_ns < found->sent_ns)) {
+            found = attempt;
+        }
+    }
+    return found;
+}
+
+/* When it has been silent for too long. */
+static uint64_t overdue_ns(const struct plan *plan, const struct attempt *attempt)
+{
+    uint64_t since_ns = later(attempt->sent_ns, attempt->exchange.heard_ns);
+    if (attempt->exchange.was_continued) {
+        since_ns = later(since_ns, plan->wait_until_ns);
+    }
+    return since_ns + plan->patience_ms * NS_PER_MS;
+}
+
+/* ---- ending ---- */
+
+static void note_sent(struct baton_call *call, const struct attempt *attempt)
+{
+    call->first_sent_ns = call->first_sent_ns == 0 ? attempt->sent_ns : earlier(call->first_sent_ns, attempt->sent_ns);
+}
+
+static void attempt_end(struct attempts *attempts, struct attempt *attempt)
+{
+    exchange_end(attempts->plan->client, &attempt->exchange);
+    attempt->is_open = false;
+    attempts->n_open--;
+}
+
+/* Closes its connection. The request may still take effect. */
+static void abandon(struct attempts *attempts, struct attempt *attempt)
+{
+    attempt_end(attempts, attempt);
+    exchange_close(&attempt->exchange);
+    if (attempt->exchange.may_have_arrived) {
+        note_sent(attempts->call, attempt);
+    }
+    plan_note_silence(attempts->plan, attempt->at, &attempt->exchange,
+                      deadline_now_ns() >= overdue_ns(attempts->plan, attempt));
+}
+
+static void abandon_others(struct attempts *attempts, const struct attempt *kept)
+{
+    for (struct attempt *other; (other = oldest(attempts, kept)) != NULL;) {
+        abandon(attempts, other);
+    }
+}
+
+static void finish(struct attempts *attempts, struct attempt *attempt)
+{
+    struct exchange *exchange = &attempt->exchange;
+    attempt_end(attempts, attempt);
+    json_t *answer = response_take_json(exchange);
+    enum verdict verdict = response_judge(exchange, answer);
+    if (exchange->http_status != 0) {
+        json_decref(attempts->answer);
+        attempts->answer = answer;
+    }
+    if (verdict != VERDICT_UNCHANGED) {
+        note_sent(attempts->call, attempt);
+        attempts->call->last_sent_ns = attempt->sent_ns;
+    }
+    if (verdict == VERDICT_ANSWERED) {
+        abandon_others(attempts, NULL); /* first, so that its endpoint ends up as the good one */
+    }
+    attempts->is_over = !plan_go_on(attempts->plan, attempt->at, verdict, exchange);
+}
+
+/* Oldest first: a duplicate's response may describe what the original did, such as 404 after a delete. */
+static void finish_ended(struct attempts *attempts)
+{
+    while (!attempts->is_over) {
+        struct attempt *ended = NULL;
+        for (struct attempt *attempt = attempts->slots; attempt < attempts->slots + OPEN_MAX; attempt++) {
+            if (attempt->is_open && !exchange_poll(attempts->plan->client, &attempt->exchange) &&
+                (ended == NULL || attempt->sent_ns < ended->sent_ns)) {
+                ended = attempt;
+            }
+        }
+        if (ended == NULL) {
+            return;
+        }
+        finish(attempts, ended);
+    }
+}
+
+/* ---- starting ---- */
+
+/* The body of this attempt; a wait goes on where the last one broke off. NULL: there is none, or no memory. */
+static char *render_body(const struct baton_call *call, const struct plan *plan)
+{
+    if (call->body == NULL || call->wait_ms == 0) {
+        return call->body != NULL ? json_dumps(call->body, JSON_COMPACT) : NULL;
+    }
+    json_t *body = json_copy((json_t *)call->body);
+    bool is_set = json_object_set_new(body, "wait_ms", json_integer((json_int_t)plan_wait_left_ms(plan))) == 0;
+    char *text = is_set ? json_dumps(body, JSON_COMPACT) : NULL;
+    json_decref(body);
+    return text;
+}
+
+/* The oldest attempt is never given up for another: on a slow cluster it is the one that will be answered. */
+static struct attempt *free_slot(struct attempts *attempts)
+{
+    if (attempts->n_open == OPEN_MAX) {
+        abandon(attempts, oldest(attempts, oldest(attempts, NULL)));
+    }
+    struct attempt *attempt = attempts->slots;
+    while (attempt->is_open) {
+        attempt++;
+    }
+    return attempt;
+}
+
+static void start(struct attempts *attempts)
+{
+    struct plan *plan = attempts->plan;
+    const struct baton_call *call = attempts->call;
+    struct attempt *attempt = free_slot(attempts);
+    char *body = render_body(call, plan);
+    *attempt = (struct attempt){
+        .exchange = {.method = call->method,
+                     .path = call->path,
+                     .body = body,
+                     .idempotency_key = call->idempotency_key},
+        .sent_ns = deadline_now_ns(),
+        .is_open = true,
+    };
+    attempts->n_open++;
+    attempt->at = plan_start(plan, &attempt->exchange);
+    if (call->body == NULL || body != NULL) {
+        (void)exchange_begin(plan->client, attempt->at, &attempt->exchange);
+    } else {
+        attempt->exchange.end = CURLE_OUT_OF_MEMORY;
+        (void)snprintf(attempt->exchange.why, sizeof attempt->exchange.why, "no memory");
+    }
+    attempt->exchange.body = NULL; /* libcurl has a copy */
+    free(body);
+}
+
+/* When the next attempt may start; UINT64_MAX: not before one has ended. */
+static uint64_t start_ns(const struct attempts *attempts)
+{
+    const struct plan *plan = attempts->plan;
+    if (attempts->n_open > 0 && !plan->may_overlap) {
+        return UINT64_MAX;
+    }
+    uint64_t due_ns = plan_ready_ns(plan);
+    for (const struct attempt *attempt = attempts->slots; attempt < attempts->slots + OPEN_MAX; attempt++) {
+        if (!attempt->is_open) {
+            continue;
+        }
+        due_ns = later(due_ns, overdue_ns(plan, attempt));
+        if (attempts->n_open == OPEN_MAX) { /* behind a proxy that drops interim responses, all of them are waiting */
+            due_ns = later(due_ns, earlier(attempt->sent_ns + CHECK_FIRST_MS * NS_PER_MS, plan->wait_until_ns));
+        }
+    }
+    return due_ns;
+}
+
+/* ---- waits ---- */
+
+static bool nobody_waits(struct attempts *attempts, const struct attempt *waiter)
+{
+    struct baton *client = attempts->plan->client;
+    struct exchange check = {
+        .method = "GET",
+        .path = attempts->call->path,
+        .total_ms = attempts->plan->patience_ms,
+        .needs_new_connection = true,
+        .closes_connection = true,
+        .yields_to = &waiter->exchange,
+    };
+    exchange_run(client, (waiter->at + 1) % client->n_endpoints, &check);
+    json_t *lock = response_take_json(&check);
+    uint64_t waiting = 0;
+    bool is_empty = check.http_status == 200 && result_number(lock, "waiting", &waiting) && waiting == 0;
+    json_decref(lock);
+    return is_empty;
+}
+
+/* Returns when it is to be called again. */
+static uint64_t tend_wait(struct attempts *attempts)
+{
+    struct attempt *waiter = NULL;
+    for (struct attempt *attempt = attempts->slots; attempt < attempts->slots + OPEN_MAX; attempt++) {
+        if (attempt->is_open && attempt->exchange.was_continued &&
+            (waiter == NULL || attempt->sent_ns < waiter->sent_ns)) {
+            waiter = attempt;
+        }
+    }
+    if (waiter == NULL || plan_wait_left_ms(attempts->plan) == 0) {
+        return UINT64_MAX;
+    }
+    abandon_others(attempts, waiter);
+    uint64_t due_ns = later(attempts->check_ns, waiter->sent_ns + CHECK_FIRST_MS * NS_PER_MS);
+    if (deadline_now_ns() < due_ns) {
+        return due_ns;
+    }
+    if (nobody_waits(attempts, waiter)) {
+        waiter->exchange.was_continued = false; /* it is overdue, and stays open until another one is confirmed */
+    }
+    attempts->check_ns = deadline_now_ns() + attempts->check_pause_ms * NS_PER_MS;
+    attempts->check_pause_ms = earlier(2 * attempts->check_pause_ms, CHECK_MOST_MS);
+    return 0;
+}
+
+/* ---- the loop ---- */
+
+static void step(struct attempts *attempts)
+{
+    const struct plan *plan = attempts->plan;
+    uint64_t tend_ns = tend_wait(attempts);
+    uint64_t due_ns = start_ns(attempts);
+    uint64_t now = deadline_now_ns();
+    if (now >= plan->deadline_ns || (attempts->n_open == 0 && due_ns >= plan->deadline_ns)) {
+        attempts->is_over = true;
+    } else if (now >= due_ns) {
+        start(attempts);
+    } else if (now < tend_ns) {
+        client_turn(plan->client, deadline_left_ms(earlier(earlier(due_ns, tend_ns), plan->deadline_ns), now) + 1);
+    }
+    finish_ended(attempts);
+}
+
+json_t *attempts_run(struct plan *plan, struct baton_call *call)
+{
+    struct attempts attempts = {.plan = plan, .call = call, .check_pause_ms = CHECK_FIRST_MS};
+    while (!attempts.is_over && !atomic_load(&plan->client->stopping)) {
+        step(&attempts);
+    }
+    abandon_others(&attempts, NULL);
+    return attempts.answer;
+}

@@ -1,0 +1,168 @@
+/* libcurl reports every rejected certificate as CURLE_PEER_FAILED_VERIFICATION. The cause is in CURLINFO_SSL_VERIFYRESULT, in
+ * the numbering of the TLS back end, or else only in the error text. */
+#include "lib/trust.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/curl_options.h"
+
+enum cause { CAUSE_UNKNOWN, CAUSE_CA, CAUSE_ISSUER, CAUSE_NAME, CAUSE_EXPIRED, CAUSE_NOT_YET_VALID };
+
+bool trust_only(CURL *easy, const char *ca_file)
+{
+    /* A cached CA store or a resumed session would outlive a replaced file. */
+    (void)curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
+    (void)curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+    /* CAINFO replaces the default bundle, but not the default directory. Some back ends have no directory. */
+    CURLcode cleared = curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
+    return (cleared == CURLE_OK || cleared == CURLE_NOT_BUILT_IN) &&
+           curl_easy_setopt(easy, CURLOPT_CAINFO, ca_file) == CURLE_OK;
+}
+
+/* Bits of gnutls_certificate_status_t. */
+static enum cause cause_of_gnutls(long status)
+{
+    enum { SIGNER_NOT_FOUND = 1 << 6, NOT_ACTIVATED = 1 << 9, EXPIRED = 1 << 10, SIGNATURE_FAILURE = 1 << 11 };
+    if (status <= 0) {
+        return CAUSE_UNKNOWN;
+    }
+    if ((status & SIGNER_NOT_FOUND) != 0) {
+        return CAUSE_ISSUER;
+    }
+    if ((status & SIGNATURE_FAILURE) != 0) {
+        return CAUSE_CA;
+    }
+    if ((status & EXPIRED) != 0) {
+        return CAUSE_EXPIRED;
+    }
+    return (status & NOT_ACTIVATED) != 0 ? CAUSE_NOT_YET_VALID : CAUSE_UNKNOWN;
+}
+
+/* OpenSSL and its forks quote X509_verify_cert_error_string; mbedTLS, wolfSSL, NSS and rustls have their own phrases. */
+static enum cause cause_of_text(const char *detail)
+{
+    static const struct {
+        const char *phrase;
+        enum cause cause;
+    } phrases[] = {
+        {"subject name", CAUSE_NAME},
+        {"does not match", CAUSE_NAME},
+        {"not valid for name", CAUSE_NAME},
+        {"expired", CAUSE_EXPIRED},
+        {"expiration date", CAUSE_EXPIRED},
+        {"not yet valid", CAUSE_NOT_YET_VALID},
+        {"not activated", CAUSE_NOT_YET_VALID},
+        {"in the future", CAUSE_NOT_YET_VALID},
+        {"self-signed", CAUSE_CA},
+        {"self signed", CAUSE_CA},
+        {"signature failure", CAUSE_CA},
+        {"issuer", CAUSE_ISSUER},
+        {"signer", CAUSE_ISSUER},
+        {"first certificate", CAUSE_ISSUER},
+        {"trusted CA", CAUSE_ISSUER},
+    };
+    for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
+        if (strcasestr(detail, phrases[i].phrase) != NULL) {
+            return phrases[i].cause;
+        }
+    }
+    return CAUSE_UNKNOWN;
+}
+
+static enum cause cause_of(const struct trust_failure *failure)
+{
+    const char *back_end = curl_version_info(CURLVERSION_NOW)->ssl_version;
+    long status = 0;
+    (void)curl_easy_getinfo(failure->easy, CURLINFO_SSL_VERIFYRESULT, &status);
+    bool is_gnutls = back_end != NULL && strncmp(back_end, "GnuTLS", strlen("GnuTLS")) == 0;
+    enum cause cause = is_gnutls ? cause_of_gnutls(status) : CAUSE_UNKNOWN;
+    return cause != CAUSE_UNKNOWN ? cause : cause_of_text(failure->detail);
+}
+
+/* A field of the last certificate that the server sent, such as "Issuer:"; NULL: not available. */
+static const char *last_certificate_field(CURL *easy, const char *name)
+{
+    struct curl_certinfo *chain = NULL;
+    if (curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain) != CURLE_OK || chain == NULL || chain->num_of_certs < 1) {
+        return NULL;
+    }
+    for (const struct curl_slist *field = chain->certinfo[chain->num_of_certs - 1]; field != NULL;
+         field = field->next) {
+        if (strncmp(field->data, name, strlen(name)) == 0) {
+            return field->data + strlen(name);
+        }
+    }
+    return NULL;
+}
+
+/* Unless the chain ends in a root, nobody can tell an unknown root from a missing intermediate: the issuer is just absent. */
+static void explain_issuer(const struct trust_failure *failure, enum cause cause, char *text, size_t size)
+{
+    const char *store = failure->ca_file != NULL ? failure->ca_file : "the system's CA store";
+    const char *issuer = last_certificate_field(failure->easy, "Issuer:");
+    const char *subject = last_certificate_field(failure->easy, "Subject:");
+    char named[72] = "";
+    if (issuer != NULL) {
+        (void)snprintf(named, sizeof named, " (%.60s)", issuer);
+    }
+    if (cause == CAUSE_CA || (issuer != NULL && subject != NULL && strcmp(issuer, subject) == 0)) {
+        (void)snprintf(text, size,
+                       "TLS: unknown CA: the certificate authority%s isn't in %.100s; give the CA file of this cluster",
+                       named, store);
+        return;
+    }
+    (void)snprintf(text, size,
+                   "TLS: unknown CA or incomplete chain: the issuing authority%s isn't in %.100s; give the CA file of "
+                   "this cluster, or add the missing intermediate to the server's certificate file",
+                   named, store);
+}
+
+static void explain_certificate(const struct trust_failure *failure, char *text, size_t size)
+{
+    enum cause cause = cause_of(failure);
+    switch (cause) {
+    case CAUSE_CA:
+    case CAUSE_ISSUER:
+        explain_issuer(failure, cause, text, size);
+        return;
+    case CAUSE_NAME:
+        (void)snprintf(text, size,
+                       "TLS: wrong name: the server's certificate doesn't match the host name in this URL; use a name "
+                       "that it lists, or reissue it with this one");
+        return;
+    case CAUSE_EXPIRED:
+        (void)snprintf(text, size,
+                       "TLS: the server's certificate or one of its issuers has expired; renew it, or correct this "
+                       "machine's clock");
+        return;
+    case CAUSE_NOT_YET_VALID:
+        (void)snprintf(
+            text, size,
+            "TLS: the server's certificate or one of its issuers is not yet valid; check the clocks here and "
+            "where it was issued");
+        return;
+    case CAUSE_UNKNOWN:
+        (void)snprintf(text, size, "TLS: the server's certificate was rejected: %s", failure->detail);
+        return;
+    }
+}
+
+bool trust_explain(const struct trust_failure *failure, char *text, size_t size)
+{
+    switch (failure->code) {
+    case CURLE_PEER_FAILED_VERIFICATION:
+        explain_certificate(failure, text, size);
+        return true;
+    case CURLE_SSL_CACERT_BADFILE:
+        (void)snprintf(text, size, "TLS: can't load CA certificates from %.150s; it must be a readable PEM file",
+                       failure->ca_file != NULL ? failure->ca_file : "the system's CA store");
+        return true;
+    case CURLE_SSL_CONNECT_ERROR:
+        (void)snprintf(text, size, "TLS: the handshake failed; is the node up, and does it serve https? (%s)",
+                       failure->detail);
+        return true;
+    default:
+        return false;
+    }
+}

@@ -1,0 +1,25 @@
+/* trust: which CA a libcurl transfer trusts, and why a server's certificate was rejected.
+ *
+ * Depends on libcurl alone: batond links it too, for --join. Not installed. */
+#ifndef BATON_LIB_TRUST_H
+#define BATON_LIB_TRUST_H
+
+#include <curl/curl.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Trusts the CAs in `ca_file` and no others; the file is read for each new connection. False: libcurl refused, and the
+ * transfer must not start. */
+bool trust_only(CURL *easy, const char *ca_file) __attribute__((warn_unused_result));
+
+struct trust_failure {
+    CURL *easy; /* with CURLOPT_CERTINFO, some TLS back ends also reveal the issuer */
+    CURLcode code;
+    const char *detail;  /* the transfer's CURLOPT_ERRORBUFFER */
+    const char *ca_file; /* NULL: the system's CAs */
+};
+
+/* Says whether CA, chain, name or validity period is wrong, and what to do. False: it is no TLS error; `text` is untouched. */
+bool trust_explain(const struct trust_failure *failure, char *text, size_t size);
+
+#endif
