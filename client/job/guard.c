@@ -19,7 +19,6 @@
 #include "job/process.h"
 
 enum {
-    NS_PER_MS = 1000000,
     KILL_PAUSE_MS = 2,    /* between rounds of killing; doubled each time */
     KILL_PAUSE_STEPS = 6, /* so often */
     FOREIGN_ROUNDS = 3,   /* when only other users' processes are left: give up after so many */

@@ -57,6 +57,7 @@ struct guard_ending {
 uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shared, struct tree *tree,
                           const struct cgroup *cgroup, pid_t root);
 
+enum { NS_PER_MS = 1000000 };
 uint64_t guard_now_ns(void); /* CLOCK_BOOTTIME */
 
 /* `ns` so many milliseconds earlier, not below 0. */

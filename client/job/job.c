@@ -14,7 +14,7 @@
 
 #include "job/guard.h"
 
-enum { NS_PER_MS = 1000000, CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5 };
+enum { CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5 };
 
 struct job {
     struct guard_shared *shared;

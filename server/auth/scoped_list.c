@@ -1,15 +1,8 @@
 #include "auth/scoped_list.h"
 
-#include <string.h>
-
 #include "base/limits.h"
 
 /* ---- ranges ---- */
-
-static bool slice_begins(struct slice slice, struct slice prefix)
-{
-    return slice.len >= prefix.len && (prefix.len == 0 || memcmp(slice.base, prefix.base, prefix.len) == 0);
-}
 
 /* What begins with both; false: nothing does. */
 static bool prefixes_meet(struct slice a, struct slice b, struct slice *both)

@@ -33,6 +33,10 @@ static inline bool slice_equal(struct slice a, struct slice b) /* absent equals 
     }
     return a.len == b.len && memcmp(a.base, b.base, a.len) == 0;
 }
+static inline bool slice_begins(struct slice slice, struct slice prefix)
+{
+    return slice.len >= prefix.len && (prefix.len == 0 || memcmp(slice.base, prefix.base, prefix.len) == 0);
+}
 int slice_compare(struct slice a, struct slice b); /* by unsigned bytes, then by length; absent first */
 
 /* For printf: printf("%.*s", SLICE_PRINT(s)). */

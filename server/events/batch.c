@@ -48,11 +48,6 @@ void event_filter_set(struct event_filter *filter, const struct api_events *want
     filter->prefix = name_keep(filter->prefix_bytes, wanted->prefix);
 }
 
-static bool slice_begins(struct slice slice, struct slice prefix)
-{
-    return slice.len >= prefix.len && (prefix.len == 0 || memcmp(slice.base, prefix.base, prefix.len) == 0);
-}
-
 bool event_filter_wants(const struct event_filter *filter, const struct event_topic *topic)
 {
     if ((topic->is_renewal && !filter->renewals) || (topic->is_of_cluster && !permit_covers_all(filter->permit))) {

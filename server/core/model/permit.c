@@ -1,7 +1,5 @@
 #include "core/model/permit.h"
 
-#include <string.h>
-
 bool permit_role_parse(struct slice name, enum permit_role *role)
 {
     static const char *const names[] = {[PERMIT_READ] = "read", [PERMIT_LOCK] = "lock", [PERMIT_ADMIN] = "admin"};
@@ -15,11 +13,6 @@ bool permit_role_parse(struct slice name, enum permit_role *role)
 }
 
 /* ---- what is covered ---- */
-
-static bool slice_begins(struct slice slice, struct slice prefix)
-{
-    return slice.len >= prefix.len && (prefix.len == 0 || memcmp(slice.base, prefix.base, prefix.len) == 0);
-}
 
 bool permit_covers_all(const struct permit *permit)
 {

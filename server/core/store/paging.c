@@ -3,17 +3,10 @@
  * it shows, and a look-up; and what changes between two pages can neither repeat nor hide what stays. */
 #include "core/store/paging.h"
 
-#include <string.h>
-
 #include "core/store/index.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
 #include "core/store/view.h"
-
-static bool has_prefix(struct slice id, struct slice prefix)
-{
-    return id.len >= prefix.len && (prefix.len == 0 || memcmp(id.base, prefix.base, prefix.len) == 0);
-}
 
 struct slice name_page_begin(const struct list_query *query)
 {
@@ -23,7 +16,7 @@ struct slice name_page_begin(const struct list_query *query)
 
 enum page_step name_page_look(struct name_page *page, struct slice name)
 {
-    if (!has_prefix(name, page->query->prefix)) {
+    if (!slice_begins(name, page->query->prefix)) {
         return PAGE_END;
     }
     if (slice_equal(name, page->query->after_id)) {
@@ -101,7 +94,7 @@ size_t lock_table_list_locks(struct lock_table *table, const struct list_query *
         table_seek_live(table, name_page_begin(query), &at);
     }
     for (struct table_node *node = table_next(&at); node != NULL; node = table_next(&at)) {
-        if (!has_prefix(schedule_id(table_schedule(table, node)), query->prefix) ||
+        if (!slice_begins(schedule_id(table_schedule(table, node)), query->prefix) ||
             !page_add_schedule(&page, table_schedule(table, node))) {
             break;
         }
