@@ -19,7 +19,7 @@ include(GNUInstallDirs)
 
 # The presets turn both on.
 option(BATON_TESTS "Build the tests, which need cmocka and a C++ compiler" OFF)
-option(BATON_WERROR "Treat compiler warnings as errors" ON)
+option(BATON_WERROR "Treat compiler warnings as errors" OFF)
 set(BATON_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them (address,undefined or thread; with fuzzer-no-link for tests/fuzz)")
 
 if(BATON_TESTS)
@@ -68,6 +68,7 @@ endif()
 # On 32-bit targets off_t has 64 bits, and so has time_t, except in the files that baton_room() picks out.
 if(CMAKE_SIZEOF_VOID_P EQUAL 4)
     add_compile_definitions(_FILE_OFFSET_BITS=64)
+    add_compile_options(-Wno-psabi) # without SSE, GCC warns about the vector arguments of static functions
     include(CheckTypeSize)
     check_type_size(time_t SYSTEM_TIME_T_BYTES)
     if(SYSTEM_TIME_T_BYTES EQUAL 4)

@@ -40,7 +40,7 @@ packages() {
         ;;
     containers)
         for_root buildah podman catatonit podman-compose runc netavark aardvark-dns iptables iproute2 mmdebstrap prometheus \
-            ca-certificates
+            "$(packages harness)"
         ;;
     docs) for_root sqlite3 systemd etcd-server etcd-client procps "$(packages e2e)" ;;
     *)

@@ -67,7 +67,8 @@ steps() {
 QUICK='build includes limits unit-quick e2e-quick'
 DEFAULT='build unit e2e cluster web'
 DEFAULT_BACKGROUND='model sim'
-EXTRA='format shell spelling includes limits runner lint lint-self-test openapi licenses alerts chart cost monitoring packages
+EXTRA_ALONE='cost' # a busy CPU would change its counts
+EXTRA='format shell spelling includes limits runner lint lint-self-test openapi licenses alerts chart monitoring packages
     containers pods docs asan-unit asan-e2e'
 EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install 32-bit'
 
@@ -75,19 +76,20 @@ EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install 32-bit'
 list() {
     echo 'tests/run.sh quick' && list_steps $QUICK
     echo 'tests/run.sh' && list_steps $DEFAULT $DEFAULT_BACKGROUND
-    echo 'tests/run.sh extra' && list_steps $EXTRA $EXTRA_BACKGROUND
+    echo 'tests/run.sh extra' && list_steps $EXTRA_ALONE $EXTRA $EXTRA_BACKGROUND
 }
 
 installs=true
 [ "${1:-}" != --no-install ] || { installs=false && shift; }
+alone=
 meanwhile=
 case $* in
 --list) list; exit ;;
 -h | --help) usage; exit ;;
 --background*) results=$BATON_TEST_RESULTS; shift; run_background "$@"; exit ;;
 quick) chosen=$QUICK installs=false ;;
-'') chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND niceness=5 ;;
-extra) chosen=$EXTRA meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
+'') alone=build chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND niceness=5 ;;
+extra) alone=$EXTRA_ALONE chosen=$EXTRA meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
 *) require_steps "$@" && chosen=$* ;;
 esac
 
@@ -101,11 +103,9 @@ trap 'exit 1' HUP INT TERM
 
 # shellcheck disable=SC2086 # lists of words
 {
-    ! "$installs" || install_packages $chosen $meanwhile
-    if [ -n "$meanwhile" ]; then
-        run build
-        start_background "$niceness" $meanwhile
-    fi
+    ! "$installs" || install_packages $alone $chosen $meanwhile
+    run $alone
+    [ -z "$meanwhile" ] || start_background "$niceness" $meanwhile
     run $chosen
     [ -z "$meanwhile" ] || finish_background
 }
