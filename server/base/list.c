@@ -2,15 +2,40 @@
 
 #include "base/check.h"
 
-void chain_append(struct chain *chain, struct chain_link *link)
+/* `previous` NULL: at the beginning. */
+static void insert_after(struct chain *chain, struct chain_link *previous, struct chain_link *link)
 {
     CHECK(link->chain == NULL);
     link->chain = chain;
-    link->next = NULL;
-    link->previous = chain->last;
-    *(chain->last == NULL ? &chain->first : &chain->last->next) = link;
-    chain->last = link;
+    link->previous = previous;
+    link->next = previous == NULL ? chain->first : previous->next;
+    *(link->next == NULL ? &chain->last : &link->next->previous) = link;
+    *(previous == NULL ? &chain->first : &previous->next) = link;
     chain->n++;
+}
+
+void chain_append(struct chain *chain, struct chain_link *link)
+{
+    insert_after(chain, chain->last, link);
+}
+
+void chain_insert_sorted(struct chain *chain, struct chain_link *link,
+                         bool (*precedes)(struct chain_link *link, struct chain_link *other))
+{
+    struct chain_link *previous = chain->last;
+    while (previous != NULL && precedes(link, previous)) {
+        previous = previous->previous;
+    }
+    insert_after(chain, previous, link);
+}
+
+void chain_move_all(struct chain *from, struct chain *to)
+{
+    while (from->first != NULL) {
+        struct chain_link *link = from->first;
+        chain_remove(link);
+        chain_append(to, link);
+    }
 }
 
 void chain_remove(struct chain_link *link)

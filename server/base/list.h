@@ -3,6 +3,7 @@
 #ifndef BATON_BASE_LIST_H
 #define BATON_BASE_LIST_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct chain;
@@ -21,6 +22,10 @@ struct chain {
 #define OWNER_OF(link, type, member) ((type *)(void *)((char *)(link)-offsetof(type, member)))
 
 void chain_append(struct chain *chain, struct chain_link *link); /* in none before */
-void chain_remove(struct chain_link *link);                      /* from the one it is in, if any */
+/* The same, but before the links at the end of the chain that it `precedes`: equal ones keep their order of arrival. */
+void chain_insert_sorted(struct chain *chain, struct chain_link *link,
+                         bool (*precedes)(struct chain_link *link, struct chain_link *other));
+void chain_move_all(struct chain *from, struct chain *to); /* to its end, in order */
+void chain_remove(struct chain_link *link);                /* from the one it is in, if any */
 
 #endif

@@ -16,6 +16,7 @@
 
 #include "base/check.h"
 #include "base/error.h"
+#include "base/list.h"
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/slice.h"
@@ -123,7 +124,7 @@ struct operation {
     bool (*is_abandoned)(const struct operation *operation);
     void *data;
     /* private */
-    struct operation *next, *previous;
+    struct chain_link link;
     uint64_t number;
     uint64_t to; /* id of the member that it was passed on to */
     uint64_t deadline_ns;
@@ -156,7 +157,7 @@ struct replica_read {
     struct slice waiting_of; /* a schedule, valid until `done`: `waiting` is filled in; absent: it isn't asked for */
     uint64_t waiting;        /* how many wait for it, all over the cluster */
     /* private */
-    struct replica_read *next, *previous;
+    struct chain_link link;
     uint64_t number;
     uint64_t index;
     size_t place; /* of `waiting_of` in what was asked */

@@ -50,6 +50,36 @@ static void chain_keeps_its_order(void **state)
     assert_int_equal(chain.n, 0);
 }
 
+static bool has_smaller_key(struct chain_link *link, struct chain_link *other)
+{
+    return OWNER_OF(link, struct thing, link)->node.key < OWNER_OF(other, struct thing, link)->node.key;
+}
+
+static void chain_sorts_stably_and_moves_in_order(void **state)
+{
+    (void)state;
+    const uint64_t keys[] = {5, 9, 1, 5, 7};
+    struct thing things[6] = {0};
+    struct chain sorted = {0};
+    struct chain all = {0};
+    for (unsigned i = 0; i < 5; i++) {
+        things[i].node.key = keys[i];
+        chain_insert_sorted(&sorted, &things[i].link, has_smaller_key);
+    }
+    chain_append(&all, &things[5].link);
+    chain_move_all(&sorted, &all);
+    assert_null(sorted.first);
+    assert_int_equal(sorted.n, 0);
+    assert_int_equal(all.n, 6);
+    const unsigned order[] = {5, 2, 0, 3, 4, 1};
+    struct chain_link *link = all.last;
+    for (unsigned i = 6; i-- > 0; link = link->previous) {
+        assert_ptr_equal(link, &things[order[i]].link);
+        assert_ptr_equal(link->chain, &all);
+    }
+    assert_null(link);
+}
+
 static void heap_gives_the_smallest(void **state)
 {
     (void)state;
@@ -122,6 +152,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(chain_keeps_its_order),
+        cmocka_unit_test(chain_sorts_stably_and_moves_in_order),
         cmocka_unit_test(heap_gives_the_smallest),
         cmocka_unit_test(hash_finds_all_with_one_hash),
     };

@@ -51,11 +51,11 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
 static bool pack_own(struct replica *replica, struct packing *packing)
 {
     struct operations *operations = replica->operations;
-    struct operation *operation = operations->queued.first;
+    struct operation *operation = operation_of(operations->queued.first);
     if (operation == NULL || !packing_add(replica, packing, &operation->command, &(struct item){.own = operation})) {
         return false;
     }
-    operation_list_remove(&operations->queued, operation);
+    chain_remove(&operation->link);
     operation->state = OPERATION_PROPOSED;
     return true;
 }
@@ -78,10 +78,10 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
 static bool pack_foreign(struct replica *replica, struct packing *packing)
 {
     struct operations *operations = replica->operations;
-    struct passed *passed = operations->foreign_first;
-    if (passed == NULL) {
+    if (operations->foreign.first == NULL) {
         return false;
     }
+    struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
     const struct frame_operation *operation = &passed->operations[passed->packed];
     uint64_t number = operation->number;
     bool allowed = feature_version_allows(replica, &operation->command);
@@ -90,11 +90,7 @@ static bool pack_foreign(struct replica *replica, struct packing *packing)
         return false;
     }
     if (++passed->packed == passed->n_operations) {
-        operations->foreign_first = passed->next;
-        if (operations->foreign_first == NULL) {
-            operations->foreign_last = NULL;
-        }
-        passed->next = NULL;
+        chain_remove(&passed->link);
     }
     if (!allowed) {
         forward_answer(replica, passed, number, OPERATION_NOT_READY, NULL);
@@ -242,7 +238,7 @@ static bool has_work(const struct replica *replica)
     const struct operations *operations = replica->operations;
     const struct waiters *waiters = replica->waiters;
     return waiters->called_first.first != NULL || waiters->called.first != NULL || operations->queued.first != NULL ||
-           operations->foreign_first != NULL || reads_want_barrier(replica) || clock_tick_due(replica);
+           operations->foreign.first != NULL || reads_want_barrier(replica) || clock_tick_due(replica);
 }
 
 /* When a million locks end at once, each entry moves the time by as much as a turn of the loop can end of them. Such an

@@ -23,7 +23,7 @@ struct batch {
     struct raft_apply request;
     struct item *items;
     size_t n_items;
-    struct replica_read *reads; /* this entry is their barrier */
+    struct chain reads; /* this entry is their barrier */
     struct read_request *read_requests;
     raft_index read_index; /* what was committed when these came together: all that they must see */
 };

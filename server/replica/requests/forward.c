@@ -31,7 +31,8 @@ static size_t fill_frame(const struct replica *replica, struct frame_operation *
     CHECK(list != NULL);
     size_t n = 0;
     size_t bytes = REPLICA_FRAME_HEAD_BYTES;
-    for (struct operation *operation = operations->queued.first; operation != NULL; operation = operation->next) {
+    for (struct operation *operation = operation_of(operations->queued.first); operation != NULL;
+         operation = operation_of(operation->link.next)) {
         struct frame_operation next = {
             .number = operations->next_number + n + 1, .command = operation->command, .permit = operation->permit};
         next.wait_ms = operation->waiter == NULL ? 0 : wait_ops_left_ms(replica, operation->waiter);
@@ -65,15 +66,15 @@ static bool send_frame(struct replica *replica, struct member *leader)
     if (sent) {
         operations->next_sequence++;
         for (size_t i = 0; i < n; i++) {
-            struct operation *operation = operations->queued.first;
-            operation_list_remove(&operations->queued, operation);
+            struct operation *operation = operation_of(operations->queued.first);
+            chain_remove(&operation->link);
             operation->number = ++operations->next_number;
             operation->to = leader->id;
             operation->state = OPERATION_PASSED;
             if (operation->waiter != NULL) {
                 wait_ops_passed(replica, operation->waiter, leader->id);
             } else {
-                operation_list_insert(&operations->passed, operation);
+                operation_insert_by_deadline(&operations->passed, operation);
             }
         }
     }
@@ -99,14 +100,15 @@ static struct operation *take_passed(struct replica *replica, const struct membe
     if (waiter != NULL) {
         return waiter->own;
     }
-    struct operation *operation = operations->passed.first; /* answers come in order: it is near the beginning */
+    struct operation *operation =
+        operation_of(operations->passed.first); /* answers come in order: it is near the beginning */
     while (operation != NULL && operation->number != number) {
-        operation = operation->next;
+        operation = operation_of(operation->link.next);
     }
     if (operation == NULL || operation->to != member->id) {
         return NULL;
     }
-    operation_list_remove(&operations->passed, operation);
+    chain_remove(&operation->link);
     return operation;
 }
 
@@ -120,7 +122,7 @@ static bool asks_again(struct replica *replica, struct operation *operation)
         return false;
     }
     operation->state = OPERATION_QUEUED;
-    operation_list_insert(&operations->queued, operation);
+    operation_insert_by_deadline(&operations->queued, operation);
     operations->hold_ns = replica_now_ns(replica) + REPLICA_TICK_MS * NS_PER_MS;
     return true;
 }
@@ -158,11 +160,11 @@ void forward_take_outcomes(struct replica *replica, const struct member *member,
 /* What the member was sent, or was about to answer, is lost. */
 void forward_stream_lost(struct replica *replica, const struct member *member)
 {
-    struct operation *operation = replica->operations->passed.first;
+    struct operation *operation = operation_of(replica->operations->passed.first);
     while (operation != NULL) {
-        struct operation *next = operation->next;
+        struct operation *next = operation_of(operation->link.next);
         if (operation->to == member->id) {
-            operation_list_remove(&replica->operations->passed, operation);
+            chain_remove(&operation->link);
             operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
         }
         operation = next;
@@ -173,17 +175,18 @@ void forward_stream_lost(struct replica *replica, const struct member *member)
 void forward_leave_old_leader(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    struct operation_list left = {0};
-    for (struct operation *operation = operations->passed.first, *next; operation != NULL; operation = next) {
-        next = operation->next;
+    struct chain left = {0};
+    for (struct operation *operation = operation_of(operations->passed.first), *next; operation != NULL;
+         operation = next) {
+        next = operation_of(operation->link.next);
         if (operation->to != replica->seen_leader) {
-            operation_list_remove(&operations->passed, operation);
-            operation_list_append(&left, operation);
+            chain_remove(&operation->link);
+            chain_append(&left, &operation->link);
         }
     }
     while (left.first != NULL) {
-        struct operation *operation = left.first;
-        operation_list_remove(&left, operation);
+        struct operation *operation = operation_of(left.first);
+        chain_remove(&operation->link);
         operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
     }
 }
@@ -297,8 +300,7 @@ static void take_operations(struct replica *replica, struct member *member, cons
     if (n > 0) {
         operations->undecided += n;
         struct passed *passed = passed_new(member, frame, n);
-        *(operations->foreign_first == NULL ? &operations->foreign_first : &operations->foreign_last->next) = passed;
-        operations->foreign_last = passed;
+        chain_append(&operations->foreign, &passed->link);
     }
     for (size_t i = 0; i < frame->n_operations; i++) {
         if (waits(&frame->operations[i])) {
@@ -359,13 +361,12 @@ void forward_answer(struct replica *replica, struct passed *passed, uint64_t num
 void forward_refuse_foreign(struct replica *replica, enum operation_status status)
 {
     struct operations *operations = replica->operations;
-    while (operations->foreign_first != NULL) {
-        struct passed *passed = operations->foreign_first;
-        operations->foreign_first = passed->next;
+    while (operations->foreign.first != NULL) {
+        struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
+        chain_remove(&passed->link);
         size_t n = passed->n_operations;
         for (size_t i = passed->packed; i < n; i++) {
             forward_answer(replica, passed, passed->operations[i].number, status, NULL);
         }
     }
-    operations->foreign_last = NULL;
 }

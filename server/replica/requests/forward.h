@@ -7,7 +7,7 @@
 
 /* A FRAME_OPERATIONS that a member passed on to this leader, without those that wait. */
 struct passed {
-    struct passed *next;
+    struct chain_link link;
     uint64_t member_id;
     uint8_t run_id[16];
     struct arena arena;

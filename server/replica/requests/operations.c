@@ -21,31 +21,14 @@
 
 /* ---- lists ---- */
 
-void operation_list_append(struct operation_list *list, struct operation *operation)
+static bool ends_earlier(struct chain_link *link, struct chain_link *other)
 {
-    operation->next = NULL;
-    operation->previous = list->last;
-    *(list->last == NULL ? &list->first : &list->last->next) = operation;
-    list->last = operation;
+    return operation_of(link)->deadline_ns < operation_of(other)->deadline_ns;
 }
 
-void operation_list_insert(struct operation_list *list, struct operation *operation)
+void operation_insert_by_deadline(struct chain *list, struct operation *operation)
 {
-    struct operation *after = list->last;
-    while (after != NULL && after->deadline_ns > operation->deadline_ns) {
-        after = after->previous;
-    }
-    operation->previous = after;
-    operation->next = after == NULL ? list->first : after->next;
-    *(operation->next == NULL ? &list->last : &operation->next->previous) = operation;
-    *(after == NULL ? &list->first : &after->next) = operation;
-}
-
-void operation_list_remove(struct operation_list *list, struct operation *operation)
-{
-    *(operation->previous == NULL ? &list->first : &operation->previous->next) = operation->next;
-    *(operation->next == NULL ? &list->last : &operation->next->previous) = operation->previous;
-    operation->next = operation->previous = NULL;
+    chain_insert_sorted(list, &operation->link, ends_earlier);
 }
 
 /* The operation is on no list any more. */
@@ -68,7 +51,7 @@ void operation_refuse(struct replica *replica, struct operation *operation, enum
 {
     operation->state = OPERATION_REFUSED;
     operation->number = (uint64_t)status;
-    operation_list_append(&replica->operations->refused, operation);
+    chain_append(&replica->operations->refused, &operation->link);
     replica_want_turn(replica);
 }
 
@@ -83,6 +66,7 @@ void replica_submit(struct replica *replica, struct operation *operation)
     bool waits = operation->wait_ms > 0 && operation->command.kind == COMMAND_ACQUIRE;
     bool overloaded = waits ? !wait_ops_has_room(replica) : operations->undecided >= LIMIT_OPERATIONS_QUEUED;
     bool refused = overloaded || replica->closing != CLOSING_NOT;
+    operation->link = (struct chain_link){0};
     operation->waiter = NULL;
     operation->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
     replica_want_turn(replica);
@@ -96,18 +80,18 @@ void replica_submit(struct replica *replica, struct operation *operation)
         return;
     }
     operation->state = OPERATION_QUEUED;
-    operation_list_append(&operations->queued, operation);
+    chain_append(&operations->queued, &operation->link);
 }
 
 /* ---- turns ---- */
 
 static void answer_refused(struct replica *replica)
 {
-    struct operation_list refused = replica->operations->refused;
-    replica->operations->refused = (struct operation_list){0}; /* `done` may submit again */
+    struct chain refused = {0};
+    chain_move_all(&replica->operations->refused, &refused); /* `done` may submit again */
     while (refused.first != NULL) {
-        struct operation *operation = refused.first;
-        operation_list_remove(&refused, operation);
+        struct operation *operation = operation_of(refused.first);
+        chain_remove(&operation->link);
         operation_answer(replica, operation, (enum operation_status)operation->number, NULL);
     }
 }
@@ -120,12 +104,13 @@ static void refuse_newer(struct replica *replica)
         (feature_version_allows_wait(replica) && feature_version_in_force(replica) == rules_version_newest())) {
         return; /* nobody on this node can make such */
     }
-    for (struct operation *operation = operations->queued.first, *next; operation != NULL; operation = next) {
-        next = operation->next;
+    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
+         operation = next) {
+        next = operation_of(operation->link.next);
         bool is_newer = operation->waiter != NULL || operation->permit != NULL;
         if (!feature_version_allows(replica, &operation->command) ||
             (is_newer && !feature_version_allows_wait(replica))) {
-            operation_list_remove(&operations->queued, operation);
+            chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_NOT_READY);
         }
     }
@@ -157,14 +142,14 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
     uint64_t commit_ns = replica->options.commit_timeout_ms * NS_PER_MS;
     uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
     while (operations->queued.first != NULL) {
-        struct operation *operation = operations->queued.first;
+        struct operation *operation = operation_of(operations->queued.first);
         uint64_t since_ns = operation->deadline_ns - commit_ns;
         since_ns = since_ns > operations->leaderless_ns ? since_ns : operations->leaderless_ns;
         bool leaderless = operations->leaderless_ns != 0 && now_ns - since_ns >= patience_ns;
         if (!leaderless && now_ns < operation->deadline_ns) {
             return;
         }
-        operation_list_remove(&operations->queued, operation);
+        chain_remove(&operation->link);
         bool started = replica->stage == STAGE_RUNNING;
         enum operation_status none = started ? OPERATION_NO_LEADER : OPERATION_NOT_READY;
         operation_answer(replica, operation, operations->leaderless_ns != 0 ? none : OPERATION_OVERLOADED, NULL);
@@ -175,10 +160,11 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
 static void cancel_abandoned(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    for (struct operation *operation = operations->queued.first, *next; operation != NULL; operation = next) {
-        next = operation->next;
+    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
+         operation = next) {
+        next = operation_of(operation->link.next);
         if (operation->is_abandoned != NULL && operation->is_abandoned(operation)) {
-            operation_list_remove(&operations->queued, operation);
+            chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_CANCELLED);
         }
     }
@@ -200,9 +186,9 @@ void operations_tick(struct replica *replica)
     if (replica_running(replica)) {
         wait_cancel_tick(replica);
     }
-    while (operations->passed.first != NULL && now_ns >= operations->passed.first->deadline_ns) {
-        struct operation *operation = operations->passed.first;
-        operation_list_remove(&operations->passed, operation);
+    while (operations->passed.first != NULL && now_ns >= operation_of(operations->passed.first)->deadline_ns) {
+        struct operation *operation = operation_of(operations->passed.first);
+        chain_remove(&operation->link);
         operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
     }
 }
@@ -213,14 +199,14 @@ bool operations_pending(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
     return operations->queued.first != NULL || operations->passed.first != NULL || operations->refused.first != NULL ||
-           operations->foreign_first != NULL || replica->waiters->own.n > 0 || batches_pending(replica);
+           operations->foreign.first != NULL || replica->waiters->own.n > 0 || batches_pending(replica);
 }
 
-static void answer_list(struct replica *replica, struct operation_list *list, enum operation_status status)
+static void answer_list(struct replica *replica, struct chain *list, enum operation_status status)
 {
     while (list->first != NULL) {
-        struct operation *operation = list->first;
-        operation_list_remove(list, operation);
+        struct operation *operation = operation_of(list->first);
+        chain_remove(&operation->link);
         operation_answer(replica, operation, status, NULL);
     }
 }
@@ -241,9 +227,9 @@ void operations_answer_all(struct replica *replica)
 void operations_free(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    while (operations->foreign_first != NULL) {
-        struct passed *passed = operations->foreign_first;
-        operations->foreign_first = passed->next;
+    while (operations->foreign.first != NULL) {
+        struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
+        chain_remove(&passed->link);
         for (size_t unpacked = passed->n_operations - passed->packed; unpacked > 0; unpacked--) {
             forward_forget(passed); /* the last one frees, unless batches hold the rest */
         }

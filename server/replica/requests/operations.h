@@ -13,15 +13,11 @@ enum operation_state {
     OPERATION_REFUSED,  /* `number` is the status to answer with */
 };
 
-struct operation_list {
-    struct operation *first, *last;
-};
-
 struct operations {
-    struct operation_list queued, passed, refused; /* each in order of deadline; without those passed on that wait */
-    struct passed *foreign_first, *foreign_last;   /* not yet packed whole */
-    struct batch *batches;                         /* oldest first */
-    struct batch *retired;                         /* freed in the next turn, when libraft's step is over */
+    struct chain queued, passed, refused; /* each in order of deadline; without those passed on that wait */
+    struct chain foreign;                 /* struct passed: not yet packed whole */
+    struct batch *batches;                /* oldest first */
+    struct batch *retired;                /* freed in the next turn, when libraft's step is over */
     unsigned in_flight;
     uint64_t undecided; /* own and passed on to us, without those that wait */
     uint64_t next_batch, next_number, next_sequence;
@@ -30,9 +26,13 @@ struct operations {
     uint64_t hold_ns;        /* a member answered that it doesn't lead: don't pass on before this */
 };
 
-void operation_list_append(struct operation_list *list, struct operation *operation);
-void operation_list_insert(struct operation_list *list, struct operation *operation); /* by deadline */
-void operation_list_remove(struct operation_list *list, struct operation *operation);
+/* NULL for NULL, the end of a list. */
+static inline struct operation *operation_of(struct chain_link *link)
+{
+    return link == NULL ? NULL : OWNER_OF(link, struct operation, link);
+}
+
+void operation_insert_by_deadline(struct chain *list, struct operation *operation);
 void operation_answer(struct replica *replica, struct operation *operation, enum operation_status status,
                       const struct outcome *outcome);
 /* It is on no list, and answered in the next turn. */

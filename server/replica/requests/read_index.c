@@ -18,31 +18,15 @@
 
 #define READ_ASKS 2u /* FRAME_READ_INDEX in flight; the reads that arrive meanwhile wait for the next */
 
-static void list_append(struct read_list *list, struct replica_read *read)
+/* NULL for NULL, the end of a list. */
+static struct replica_read *read_of(struct chain_link *link)
 {
-    read->next = NULL;
-    read->previous = list->last;
-    *(list->last == NULL ? &list->first : &list->last->next) = read;
-    list->last = read;
+    return link == NULL ? NULL : OWNER_OF(link, struct replica_read, link);
 }
 
-static void list_insert(struct read_list *list, struct replica_read *read)
+static bool ends_earlier(struct chain_link *link, struct chain_link *other)
 {
-    struct replica_read *after = list->last;
-    while (after != NULL && after->deadline_ns > read->deadline_ns) {
-        after = after->previous;
-    }
-    read->previous = after;
-    read->next = after == NULL ? list->first : after->next;
-    *(read->next == NULL ? &list->last : &read->next->previous) = read;
-    *(after == NULL ? &list->first : &after->next) = read;
-}
-
-static void list_remove(struct read_list *list, struct replica_read *read)
-{
-    *(read->previous == NULL ? &list->first : &read->previous->next) = read->next;
-    *(read->next == NULL ? &list->last : &read->next->previous) = read->previous;
-    read->next = read->previous = NULL;
+    return read_of(link)->deadline_ns < read_of(other)->deadline_ns;
 }
 
 static void answer(struct replica *replica, struct replica_read *read, enum operation_status status)
@@ -63,7 +47,8 @@ void replica_read(struct replica *replica, struct replica_read *read)
     bool overloaded = replica->reads->n_pending > LIMIT_OPERATIONS_QUEUED;
     read->number = replica->closing != CLOSING_NOT ? OPERATION_NO_LEADER : overloaded ? OPERATION_OVERLOADED : 0;
     read->state = READ_WAITING;
-    list_append(read->number == 0 ? &replica->reads->waiting : &replica->reads->refused, read);
+    read->link = (struct chain_link){0};
+    chain_append(read->number == 0 ? &replica->reads->waiting : &replica->reads->refused, &read->link);
     replica_want_turn(replica);
 }
 
@@ -76,11 +61,10 @@ bool reads_want_barrier(const struct replica *replica)
 
 void reads_attach(struct replica *replica, struct batch *batch)
 {
-    batch->reads = replica->reads->waiting.first;
-    for (struct replica_read *read = batch->reads; read != NULL; read = read->next) {
+    chain_move_all(&replica->reads->waiting, &batch->reads);
+    for (struct replica_read *read = read_of(batch->reads.first); read != NULL; read = read_of(read->link.next)) {
         read->state = READ_BARRIER;
     }
-    replica->reads->waiting = (struct read_list){0};
     batch->read_requests = replica->reads->requests;
     batch->read_index = replica->raft.commit_index;
     replica->reads->requests = NULL;
@@ -138,11 +122,11 @@ static void requests_answer(struct replica *replica, struct read_request **list,
 
 void reads_detach(struct replica *replica, struct batch *batch)
 {
-    while (batch->reads != NULL) {
-        struct replica_read *read = batch->reads;
-        batch->reads = read->next;
+    while (batch->reads.first != NULL) {
+        struct replica_read *read = read_of(batch->reads.first);
+        chain_remove(&read->link);
         read->state = READ_WAITING;
-        list_insert(&replica->reads->waiting, read);
+        chain_insert_sorted(&replica->reads->waiting, &read->link, ends_earlier);
     }
     requests_answer(replica, &batch->read_requests, OPERATION_NO_LEADER, 0);
 }
@@ -150,10 +134,9 @@ void reads_detach(struct replica *replica, struct batch *batch)
 /* Inside apply. */
 void reads_barrier_applied(struct replica *replica, struct batch *batch)
 {
-    while (batch->reads != NULL) {
-        struct replica_read *read = batch->reads;
-        batch->reads = read->next;
-        read->next = read->previous = NULL;
+    while (batch->reads.first != NULL) {
+        struct replica_read *read = read_of(batch->reads.first);
+        chain_remove(&read->link);
         read->waiting = slice_is_present(read->waiting_of) ? replica_waiting(replica, read->waiting_of) : 0;
         answer(replica, read, OPERATION_APPLIED);
     }
@@ -209,7 +192,8 @@ static size_t fill_question(const struct replica *replica, struct frame_read_ind
 {
     bool may_ask = feature_version_allows_wait(replica); /* else nobody waits for anything */
     size_t n = 0;
-    for (struct replica_read *read = replica->reads->waiting.first; read != NULL; read = read->next) {
+    for (struct replica_read *read = read_of(replica->reads->waiting.first); read != NULL;
+         read = read_of(read->link.next)) {
         bool asks = may_ask && slice_is_present(read->waiting_of);
         if (asks && question->n_waiting_of == LIMIT_READ_COUNTS) {
             break;
@@ -238,25 +222,25 @@ static void ask(struct replica *replica, struct member *leader)
     reads->asks++;
     reads->asked_id = leader->id;
     for (; n > 0; n--) {
-        struct replica_read *read = reads->waiting.first;
-        list_remove(&reads->waiting, read);
+        struct replica_read *read = read_of(reads->waiting.first);
+        chain_remove(&read->link);
         read->state = READ_ASKED;
         read->number = reads->next_number;
-        list_insert(&reads->asked, read);
+        chain_insert_sorted(&reads->asked, &read->link, ends_earlier);
     }
 }
 
 /* Back to the beginning; `number` 0: all that was asked for. */
 static void ask_again(struct reads *reads, uint64_t number)
 {
-    struct replica_read *read = reads->asked.first;
+    struct replica_read *read = read_of(reads->asked.first);
     while (read != NULL) {
-        struct replica_read *next = read->next;
+        struct replica_read *next = read_of(read->link.next);
         if (number == 0 || read->number == number) {
-            list_remove(&reads->asked, read);
+            chain_remove(&read->link);
             read->state = READ_WAITING;
             read->number = 0;
-            list_insert(&reads->waiting, read);
+            chain_insert_sorted(&reads->waiting, &read->link, ends_earlier);
         }
         read = next;
     }
@@ -264,11 +248,11 @@ static void ask_again(struct reads *reads, uint64_t number)
 
 static void answer_refused(struct replica *replica)
 {
-    struct read_list refused = replica->reads->refused;
-    replica->reads->refused = (struct read_list){0}; /* `done` may ask again */
+    struct chain refused = {0};
+    chain_move_all(&replica->reads->refused, &refused); /* `done` may ask again */
     while (refused.first != NULL) {
-        struct replica_read *read = refused.first;
-        list_remove(&refused, read);
+        struct replica_read *read = read_of(refused.first);
+        chain_remove(&read->link);
         answer(replica, read, (enum operation_status)read->number);
     }
 }
@@ -302,15 +286,15 @@ void reads_take_result(struct replica *replica, struct member *member, const str
         ask_again(reads, frame->number);
         return;
     }
-    struct replica_read *read = reads->asked.first;
+    struct replica_read *read = read_of(reads->asked.first);
     while (read != NULL) {
-        struct replica_read *next = read->next;
+        struct replica_read *next = read_of(read->link.next);
         if (read->number == frame->number) {
-            list_remove(&reads->asked, read);
+            chain_remove(&read->link);
             read->state = READ_INDEXED;
             read->index = frame->index;
             read->waiting = read->place < frame->n_waiting ? frame->waiting[read->place] : 0;
-            list_insert(&reads->indexed, read);
+            chain_insert_sorted(&reads->indexed, &read->link, ends_earlier);
         }
         read = next;
     }
@@ -320,11 +304,11 @@ void reads_take_result(struct replica *replica, struct member *member, const str
 /* The table shows everything up to `index`. Inside apply, or from the top of the loop. */
 void reads_applied(struct replica *replica, raft_index index)
 {
-    struct replica_read *read = replica->reads->indexed.first;
+    struct replica_read *read = read_of(replica->reads->indexed.first);
     while (read != NULL) {
-        struct replica_read *next = read->next;
+        struct replica_read *next = read_of(read->link.next);
         if (read->index <= index) {
-            list_remove(&replica->reads->indexed, read);
+            chain_remove(&read->link);
             answer(replica, read, OPERATION_APPLIED);
         }
         read = next;
@@ -341,11 +325,11 @@ void reads_stream_lost(struct replica *replica, const struct member *member)
 
 /* ---- time, and the end ---- */
 
-static void answer_until(struct replica *replica, struct read_list *list, uint64_t now_ns)
+static void answer_until(struct replica *replica, struct chain *list, uint64_t now_ns)
 {
-    while (list->first != NULL && list->first->deadline_ns <= now_ns) {
-        struct replica_read *read = list->first;
-        list_remove(list, read);
+    while (list->first != NULL && read_of(list->first)->deadline_ns <= now_ns) {
+        struct replica_read *read = read_of(list->first);
+        chain_remove(&read->link);
         bool started = replica->stage == STAGE_RUNNING;
         answer(replica, read, started ? OPERATION_NO_LEADER : OPERATION_NOT_READY);
     }
@@ -368,9 +352,9 @@ void reads_tick(struct replica *replica)
         reads->asks = 0; /* an answer that never came must not keep later reads waiting */
     }
     for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
-        while (batch->reads != NULL && batch->reads->deadline_ns <= now_ns) {
-            struct replica_read *read = batch->reads;
-            batch->reads = read->next;
+        while (batch->reads.first != NULL && read_of(batch->reads.first)->deadline_ns <= now_ns) {
+            struct replica_read *read = read_of(batch->reads.first);
+            chain_remove(&read->link);
             answer(replica, read, OPERATION_NO_LEADER);
         }
     }

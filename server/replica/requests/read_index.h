@@ -17,15 +17,11 @@ struct read_request { /* a follower's FRAME_READ_INDEX */
     size_t n_waiting_of;
 };
 
-struct read_list {
-    struct replica_read *first, *last;
-};
-
 struct reads {
-    struct read_list waiting; /* for a barrier, or to be asked for */
-    struct read_list asked;   /* FRAME_READ_INDEX was sent */
-    struct read_list indexed; /* wait until `index` is applied */
-    struct read_list refused; /* `number` is the status to answer with */
+    struct chain waiting; /* for a barrier, or to be asked for */
+    struct chain asked;   /* FRAME_READ_INDEX was sent */
+    struct chain indexed; /* wait until `index` is applied */
+    struct chain refused; /* `number` is the status to answer with */
     struct read_request *requests;
     size_t n_requests;
     uint64_t n_pending;

@@ -25,7 +25,7 @@ void replica_cancel(struct replica *replica, struct operation *operation)
     }
     if (waiter == NULL) {
         if (operation->state == OPERATION_QUEUED) {
-            operation_list_remove(&replica->operations->queued, operation);
+            chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_CANCELLED);
         }
         return;
@@ -109,7 +109,7 @@ static void lose_leadership(struct replica *replica, struct waiter *waiter, cons
         min_heap_remove(&replica->waiters->ends, &waiter->end);
         own->state = OPERATION_QUEUED;
         own->deadline_ns = replica_now_ns(replica) + replica_commit_ns(replica);
-        operation_list_insert(&replica->operations->queued, own);
+        operation_insert_by_deadline(&replica->operations->queued, own);
     } else if (was == WAITER_NEW || was == WAITER_PARKED || was == WAITER_CALLED) {
         wait_ops_give_up(replica, waiter, was == WAITER_NEW);
     }

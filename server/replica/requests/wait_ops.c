@@ -83,7 +83,7 @@ void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operat
     waiter_leave(replica->waiters, waiter);
     min_heap_remove(&replica->waiters->ends, &waiter->end);
     if (own->state == OPERATION_QUEUED) {
-        operation_list_remove(&replica->operations->queued, own);
+        chain_remove(&own->link);
     }
     operation_refuse(replica, own, status);
 }
@@ -141,7 +141,7 @@ void wait_ops_submit(struct replica *replica, struct operation *operation)
     operation->waiter = waiter;
     if (!arrives(replica, waiter)) {
         operation->state = OPERATION_QUEUED;
-        operation_list_append(&replica->operations->queued, operation);
+        chain_append(&replica->operations->queued, &operation->link);
     }
 }
 
@@ -154,10 +154,10 @@ static void take_queued(struct replica *replica)
         !feature_version_allows_wait(replica)) {
         return;
     }
-    for (struct operation *operation = operations->queued.first; operation != NULL; operation = next) {
-        next = operation->next;
+    for (struct operation *operation = operation_of(operations->queued.first); operation != NULL; operation = next) {
+        next = operation_of(operation->link.next);
         if (operation->waiter != NULL) {
-            operation_list_remove(&operations->queued, operation);
+            chain_remove(&operation->link);
             arrive(replica, operation->waiter);
         }
     }
