@@ -199,6 +199,11 @@ static void start_hosts(struct node *node)
     }
 }
 
+static size_t connection_reserve(size_t connections)
+{
+    return connections / 4 < LIMIT_HTTP_RESERVE ? connections / 4 : LIMIT_HTTP_RESERVE;
+}
+
 static int start_http(struct node *node)
 {
     struct error_text error;
@@ -210,6 +215,7 @@ static int start_http(struct node *node)
         .n_hosts = node->n_hosts,
         .has_fleetlock = node->options->fleetlock,
         .requests = LIMIT_REQUESTS,
+        .reserve = connection_reserve(node->connections),
         .storage = node->storage,
         .log_writer = &node->log_writer,
     };
@@ -225,6 +231,8 @@ static int start_http(struct node *node)
         .listen_port = node->endpoints.http.port,
         .request_timeout_ms = node->options->request_timeout_ms,
         .connections = node->connections,
+        .reserve = service.reserve,
+        .compat = node->options->http_compat,
         .tls = tls.certificate == NULL ? NULL : &tls,
         .body_limit = service_body_limit,
         .request = service_request,

@@ -223,6 +223,12 @@ static enum error set_fleetlock(struct options *options, const char *value, cons
     return set_switch(&options->fleetlock, value, from, error);
 }
 
+static enum error set_http_compat(struct options *options, const char *value, const char *from,
+                                  struct error_text *error)
+{
+    return set_switch(&options->http_compat, value, from, error);
+}
+
 static enum error set_allow_host(struct options *options, const char *value, const char *from, struct error_text *error)
 {
     (void)from;
@@ -374,6 +380,8 @@ const struct flag flag_table[] = {
     {"heartbeat", "MS", "50", "how often a leader gives word", set_heartbeat},
     {"commit-timeout", "MS", "5000", "undecided after this long, a request is answered 504", set_commit_timeout},
     {"request-timeout", "MS", "10000", "a request that isn't complete after this long is dropped", set_request_timeout},
+    {"http-compat", NULL, "off", "use only documented calls of libmicrohttpd, as with an untested version",
+     set_http_compat},
     {"disk-io", "auto|aio|pool", "auto", "how the log is written: kernel AIO or threads", set_disk_io},
     {"state-hash-every", "N", "0, never",
      "log a checksum of the state at each log index that N divides, to compare\n"

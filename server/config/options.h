@@ -53,6 +53,7 @@ struct options {
     unsigned heartbeat_ms;
     unsigned commit_timeout_ms;
     unsigned request_timeout_ms;
+    bool http_compat; /* only documented calls of libmicrohttpd, whatever its version */
     enum disk_uv_io disk_io;
     uint64_t state_hash_every; /* 0: never */
     enum log_level log_level;

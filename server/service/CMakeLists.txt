@@ -13,5 +13,6 @@ baton_room(service
         service.c
         stale_write.c
         static_files.c
+        waiters.c
         write.c
     LINK baton_metrics baton_events baton_auth baton_sys baton_api baton_web baton_codec baton_core baton_base)

@@ -22,6 +22,7 @@ struct backup {
     struct service *service;
     struct request *request;   /* until the stream begins */
     struct exchange *exchange; /* the stream; NULL before, and when it is closed */
+    struct token *token;       /* of its reader; NULL: none */
     struct replica_image image;
     struct backup_encoder *encoder; /* NULL: the table was given back */
     struct buffer bytes;            /* what the pool has encoded last … */
@@ -47,6 +48,7 @@ static void backup_settle(struct backup *backup)
     }
     if (backup->exchange == NULL && backup->request == NULL) {
         buffer_close(&backup->bytes);
+        token_let_go(backup->token);
         free(backup);
         service->backup = NULL;
     }
@@ -191,9 +193,15 @@ static void backup_ask(struct request *request)
                        "Another backup is being read from this node. Ask again when it is done, or ask another node.");
         return;
     }
+    if (!exchange_admit_long(request->exchange)) {
+        request_refuse(request, API_OVERLOADED,
+                       "Waiters and event readers use all of this node's connections for long requests. Retry later or "
+                       "on another node.");
+        return;
+    }
     struct backup *backup = calloc(1, sizeof *backup);
     CHECK(backup != NULL);
-    *backup = (struct backup){.service = service, .request = request};
+    *backup = (struct backup){.service = service, .request = request, .token = token_use(request->token)};
     backup->image = (struct replica_image){.ready = image_ready, .recall = image_recall, .data = backup};
     backup->work = (struct work){.run = encode_run, .done = encode_done, .data = backup};
     service->backup = backup;
@@ -233,5 +241,13 @@ void backup_stop(struct service *service)
     if (backup != NULL && backup->exchange != NULL) { /* else the replica refuses it the table */
         backup_cut(backup);
         backup_settle(backup);
+    }
+}
+
+void backup_check_token(struct service *service)
+{
+    const struct backup *backup = service->backup;
+    if (backup != NULL && backup->token != NULL && !backup->token->is_current) {
+        backup_stop(service);
     }
 }

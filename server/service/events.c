@@ -92,9 +92,9 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
         request_refuse(request, API_UNAUTHENTICATED, "The token isn't in this node's file any more.");
         return true;
     }
-    if (subscribers_count(service->subscribers) == LIMIT_EVENT_READERS) {
+    if (subscribers_count(service->subscribers) == LIMIT_EVENT_READERS || !exchange_admit_long(request->exchange)) {
         request_refuse(request, API_OVERLOADED,
-                       "Too many readers of events are connected to this node. Connect to another one.");
+                       "Too many event readers and waiters are connected to this node. Connect to another one.");
         return true;
     }
     request_begin_stream(request, generation);

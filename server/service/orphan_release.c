@@ -61,8 +61,10 @@ static void orphan_release_grant(struct request *request, uint64_t token, uint64
 {
     struct service *service = request->service;
     struct slice schedule_id = {.base = request->give_back_id, .len = request->parsed.schedule_id.len};
-    log_info(service->options.log, "grant given back: its client hung up", LOG_SLICE("schedule", schedule_id),
-             LOG_U64("token", token));
+    log_info(service->options.log,
+             waiter_is_revoked(request) ? "grant given back: its API token was removed"
+                                        : "grant given back: its client hung up",
+             LOG_SLICE("schedule", schedule_id), LOG_U64("token", token));
     request->give_back_until_ns = loop_mono_ns(service->options.loop) + remaining_ms * 1000000u;
     const struct permit *permit = token_permit(request->token);
     struct slice holder = permit != NULL ? permit->holder : (struct slice){0};
@@ -104,12 +106,13 @@ static void orphan_release_done(struct operation *operation, enum operation_stat
     service->give_backs = request;
 }
 
-/* The client has closed its connection and has no key to come again with. */
+/* The client has closed its connection or lost its API token, and has no key to come again with. */
 static bool request_is_forsaken(const struct request *request)
 {
     const struct service *service = request->service;
     return request->parsed.route == API_ACQUIRE && request->key_is_made && !service->stopping &&
-           service->n_give_backs < LIMIT_GIVE_BACKS && exchange_is_gone(request->exchange);
+           service->n_give_backs < LIMIT_GIVE_BACKS &&
+           (waiter_is_revoked(request) || exchange_is_gone(request->exchange));
 }
 
 /* Parts with the exchange; from here on the object gives back. */
@@ -124,7 +127,11 @@ static void orphan_release_begin(struct request *request)
      * with the old one could still get the grant that is about to be released, and run its job without a lock. */
     char key[MADE_KEY_TEXT_BYTES];
     key_draw(service, key);
-    request_send_unknown(request, slice_of(key));
+    if (waiter_is_revoked(request)) {
+        waiter_send_denial(request);
+    } else {
+        request_send_unknown(request, slice_of(key));
+    }
     request->exchange = NULL;
 }
 

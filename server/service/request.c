@@ -23,6 +23,7 @@ struct request *request_take(struct service *service)
     request->next = NULL;
     request->key_is_made = false;
     request->gives_back = false;
+    request->wait = (struct wait){0};
     request->token = NULL;
     request->asked_renewals = (struct renew_batch_command){0};
     request->began_ns = loop_mono_ns(service->options.loop);

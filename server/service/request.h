@@ -12,6 +12,7 @@
 #include "auth/tokens.h"
 #include "base/limits.h"
 #include "service/service.h"
+#include "service/waiters.h"
 
 enum {
     MADE_KEY_BYTES = 16,
@@ -29,6 +30,7 @@ struct request {
     struct arena arena;
     struct operation operation;
     struct replica_read read;
+    struct wait wait;
     bool key_is_made; /* the client sent none */
     bool gives_back;
     char made_key[MADE_KEY_TEXT_BYTES];

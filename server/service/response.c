@@ -137,12 +137,19 @@ void request_answer(struct request *request, struct api_answer *answer)
     request_release(request);
 }
 
-void request_refuse(struct request *request, enum api_code code, const char *detail)
+void request_send_problem(struct request *request, enum api_code code, const char *detail)
 {
     struct api_answer answer;
     api_answer_init_for(&answer, exchange_path(request->exchange));
     api_render_problem(code, NULL, detail, &answer);
-    request_answer(request, &answer);
+    request_send(request, &answer);
+    api_answer_close(&answer);
+}
+
+void request_refuse(struct request *request, enum api_code code, const char *detail)
+{
+    request_send_problem(request, code, detail);
+    request_release(request);
 }
 
 void request_send_unknown(struct request *request, struct slice idempotency_key)

@@ -22,6 +22,7 @@ void request_refuse(struct request *request, enum api_code code, const char *det
 void request_refuse_status(struct request *request, enum operation_status status); /* but for OPERATION_APPLIED */
 
 /* These answer, and leave the request alone. */
+void request_send_problem(struct request *request, enum api_code code, const char *detail);
 void request_send_unknown(struct request *request, struct slice idempotency_key);
 /* Answers an exchange that never got a request. */
 void service_refuse(struct service *service, struct exchange *exchange, enum api_code code, const char *detail);

@@ -31,6 +31,7 @@ void service_look_who_leads(struct service *service);
 
 /* ---- backup.c ---- */
 
-void backup_stop(struct service *service); /* cuts it */
+void backup_stop(struct service *service);        /* cuts it */
+void backup_check_token(struct service *service); /* cuts it if its token was removed or changed */
 
 #endif

@@ -197,6 +197,8 @@ void service_use_tokens(struct service *service, const struct tokens *tokens)
 {
     service->tokens = tokens;
     subscribers_end_strangers(service->subscribers);
+    waiters_check_tokens(service);
+    backup_check_token(service);
 }
 
 void service_look_again(struct service *service)

@@ -30,12 +30,13 @@ struct service_options {
     size_t n_hosts;
     bool has_fleetlock;                  /* it takes part in the FleetLock protocol */
     size_t requests;                     /* LIMIT_REQUESTS; past it 503 overloaded */
+    size_t reserve;                      /* connections that http keeps for short requests */
     struct storage *storage;             /* for its figures; outlives the service */
     const struct log_writer *log_writer; /* as well; NULL: none */
 };
 
 /* From now on clients need one of these, kept by the caller until the next call; before the first one they need none. Who
- * listens with a token that is none of them any more hears its end. */
+ * listens with a token that is none of them any more hears its end, a waiter gets 401, and a backup is cut. */
 void service_use_tokens(struct service *service, const struct tokens *tokens);
 
 /* Copies the options. Never NULL. Until service_attach every request but those that this node answers by itself (health,

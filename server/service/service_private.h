@@ -42,6 +42,8 @@ struct service {
     struct timer *orphan_release_timer;
     size_t n_give_backs; /* those under way, too */
     size_t in_use;
+    struct chain waiters;                /* admitted, and not decided yet */
+    struct chain single_tries;           /* acquires that may not wait */
     char leader_http[LEADER_TEXT_BYTES]; /* "" when it isn't known */
     uint64_t leader_seen_ms;
     bool leader_is_stale;

@@ -124,10 +124,44 @@ static void tell_readers(const struct request *request, const struct outcome *ou
 
 /* ---- proposing ---- */
 
+static void request_refuse_wait(struct request *request)
+{
+    metrics_count_operation(request->service->metrics, &request->parsed.command, OPERATION_OVERLOADED, NULL);
+    waiter_send_denial(request);
+    request_release(request);
+}
+
+/* Its cancellation may have lost the race against a grant. One under the client's own key must stay: a retry on another node may
+ * have been given the same grant, and releasing it would let a second holder in. */
+static void revoked_waiter_done(struct request *request, enum operation_status status, const struct outcome *outcome)
+{
+    bool is_applied = status == OPERATION_APPLIED;
+    if ((is_applied && orphan_release_granted(request, outcome)) ||
+        (status == OPERATION_UNKNOWN && orphan_release_unknown(request))) {
+        return;
+    }
+    if (is_applied && outcome->code == OUTCOME_DONE) {
+        log_warning(request->service->options.log,
+                    "a lock was granted just as its API token was removed: it stays until its TTL expires",
+                    LOG_SLICE("schedule", request->parsed.schedule_id), LOG_U64("token", outcome->grant.token));
+    }
+    waiter_send_denial(request);
+    request_release(request);
+}
+
 static void operation_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
     struct request *request = operation->data;
+    waiter_end(request);
+    if (status == OPERATION_APPLIED && waiter_needed_to_wait(request, outcome)) {
+        request_refuse_wait(request);
+        return;
+    }
     metrics_count_operation(request->service->metrics, &request->parsed.command, status, outcome);
+    if (waiter_is_revoked(request)) {
+        revoked_waiter_done(request, status, outcome);
+        return;
+    }
     if (status == OPERATION_UNKNOWN && orphan_release_unknown(request)) {
         return;
     }
@@ -219,13 +253,8 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
-void request_propose(struct request *request)
+static void request_submit(struct request *request, uint64_t wait_ms)
 {
-    if (request_is_stale(request)) {
-        request_refuse_stale(request);
-        return;
-    }
-    uint64_t wait_ms = request->parsed.wait_ms;
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
         request_make_key(request);
     }
@@ -246,5 +275,19 @@ void request_propose(struct request *request)
     replica_submit(request->service->replica, &request->operation);
     if (wait_ms > 0) {
         exchange_watch(request->exchange, waiting_client_gone, request);
+    }
+}
+
+void request_propose(struct request *request)
+{
+    if (request_is_stale(request)) {
+        request_refuse_stale(request);
+        return;
+    }
+    enum wait_admission admission = request->parsed.wait_ms > 0 ? waiter_admit(request) : WAIT_TRY_ONCE;
+    if (admission == WAIT_REFUSED) {
+        request_refuse_wait(request);
+    } else {
+        request_submit(request, admission == WAIT_ADMITTED ? request->parsed.wait_ms : 0);
     }
 }

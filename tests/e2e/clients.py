@@ -18,12 +18,14 @@ from harness import Answer, Failure, check, equal, readable, wait_for
 class Waiter:
     """One acquire that may take long. It is sent at once; its answer is read when somebody asks for it."""
 
-    def __init__(self, node, schedule, holder="w", wait_ms=600000, ttl_ms=600000, key=None, **fields):
+    def __init__(self, node, schedule, holder="w", wait_ms=600000, ttl_ms=600000, key=None, secret=None, **fields):
         self.node = node
         self.path = f"/locks/{schedule}"
         self.schedule = schedule
         self.holder = holder
         self.headers = {} if key is None else {"Idempotency-Key": key}
+        if secret is not None:
+            self.headers["Authorization"] = f"Bearer {secret}"
         body = {"holder": holder, "ttl_ms": ttl_ms, "wait_ms": wait_ms, **fields}
         self.body = json.dumps({name: value for name, value in body.items() if value is not None}).encode()
         head = f"POST {self.path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(self.body)}\r\n"

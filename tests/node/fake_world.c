@@ -115,6 +115,11 @@ void exchange_answer(struct exchange *exchange, unsigned status, const struct ht
 
 /* ---- who hangs up, and streams ---- */
 
+bool exchange_admit_long(struct exchange *exchange)
+{
+    return !exchange->finds_no_connection;
+}
+
 void exchange_expect_wait(struct exchange *exchange)
 {
     CHECK(exchange->answers == 0);

@@ -27,6 +27,7 @@ struct exchange {
     struct http_header headers[FAKE_HEADERS];
     size_t n_headers;
     bool is_gone;
+    bool finds_no_connection; /* exchange_admit_long says no */
     uint64_t age_ms;
     void (*gone)(void *arg); /* set by exchange_watch */
     void *gone_arg;

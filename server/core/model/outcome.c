@@ -137,3 +137,8 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     }
     return true;
 }
+
+bool outcome_may_be_waited_out(enum outcome_code code)
+{
+    return code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL;
+}

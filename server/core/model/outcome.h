@@ -171,6 +171,7 @@ struct outcome {
     uint64_t margin_ms;
 };
 
+bool outcome_may_be_waited_out(enum outcome_code code); /* by an acquire with a wait */
 const char *outcome_code_name(enum outcome_code code);  /* as in the contract: "lock_held" */
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */
 const char *member_step_name(enum member_step step);    /* "joining", … */

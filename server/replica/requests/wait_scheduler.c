@@ -20,11 +20,6 @@
 
 #define TICK_LOOKS 16u
 
-bool outcome_may_be_waited_out(enum outcome_code code)
-{
-    return code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL;
-}
-
 /* ---- one look ---- */
 
 static struct probe probe(struct replica *replica, const struct waiter *waiter, unsigned *left)

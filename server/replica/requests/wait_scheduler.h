@@ -6,6 +6,5 @@
 
 void wait_scheduler_turn(struct replica *replica); /* this node leads, and its clock is ready */
 void wait_scheduler_tick(struct replica *replica);
-bool outcome_may_be_waited_out(enum outcome_code code);
 
 #endif

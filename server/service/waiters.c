@@ -1,0 +1,114 @@
+#include "service/waiters.h"
+
+#include <string.h>
+
+#include "service/response.h"
+#include "service/service_private.h"
+
+static void wait_count_for(struct wait *wait, struct token *token)
+{
+    struct token *before = wait->token;
+    wait->token = token_use(token);
+    token_let_go(before);
+}
+
+static enum wait_denial waiter_find_denial(struct request *request)
+{
+    return exchange_admit_long(request->exchange) ? WAIT_NOT_DENIED : WAIT_NO_CONNECTION;
+}
+
+enum wait_admission waiter_admit(struct request *request)
+{
+    struct service *service = request->service;
+    struct wait *wait = &request->wait;
+    wait->denial = waiter_find_denial(request);
+    if (wait->denial == WAIT_NOT_DENIED) {
+        chain_append(&service->waiters, &wait->link);
+        wait_count_for(wait, request->token);
+        return WAIT_ADMITTED;
+    }
+    /* Without a leader a try takes seconds, so tries must not fill the reserve either. */
+    if (service->single_tries.n > service->options.reserve / 4) {
+        return WAIT_REFUSED;
+    }
+    chain_append(&service->single_tries, &wait->link);
+    return WAIT_TRY_ONCE;
+}
+
+void waiter_end(struct request *request)
+{
+    chain_remove(&request->wait.link);
+    wait_count_for(&request->wait, NULL);
+}
+
+bool waiter_is_revoked(const struct request *request)
+{
+    return request->wait.denial == WAIT_TOKEN_REMOVED || request->wait.denial == WAIT_TOKEN_NARROWED;
+}
+
+bool waiter_needed_to_wait(const struct request *request, const struct outcome *outcome)
+{
+    bool is_single_try = request->wait.denial == WAIT_NO_CONNECTION;
+    return is_single_try && outcome_may_be_waited_out(outcome->code);
+}
+
+void waiter_send_denial(struct request *request)
+{
+    switch (request->wait.denial) {
+    case WAIT_NO_CONNECTION:
+        request_send_problem(request, API_OVERLOADED,
+                             "This node has no connection left for another waiter, so nothing was changed. Retry "
+                             "later or on another node.");
+        return;
+    case WAIT_TOKEN_REMOVED:
+        request_send_problem(request, API_UNAUTHENTICATED,
+                             "The API token was removed from this node's --tokens file while the request waited. "
+                             "Retry with a valid token.");
+        return;
+    case WAIT_TOKEN_NARROWED:
+        request_send_problem(request, API_FORBIDDEN,
+                             "The API token was changed while the request waited and no longer allows it. Retry with "
+                             "a token that does.");
+        return;
+    case WAIT_NOT_DENIED:
+        break;
+    }
+    CHECK(!"a denied waiter");
+}
+
+static struct token *tokens_find_digest(const struct tokens *tokens, const uint8_t *digest)
+{
+    for (size_t i = 0; i < tokens->n; i++) {
+        if (memcmp(tokens->list[i]->digest, digest, TOKEN_DIGEST_BYTES) == 0) {
+            return tokens->list[i];
+        }
+    }
+    return NULL;
+}
+
+static void waiter_check_token(struct request *request)
+{
+    struct service *service = request->service;
+    struct token *newer = tokens_find_digest(service->tokens, request->wait.token->digest);
+    if (newer != NULL && permit_refuse(&newer->permit, &request->parsed.command) == NULL) {
+        wait_count_for(&request->wait, newer);
+        return;
+    }
+    request->wait.denial = newer == NULL ? WAIT_TOKEN_REMOVED : WAIT_TOKEN_NARROWED;
+    waiter_end(request);
+    if (service->replica != NULL) {
+        replica_cancel(service->replica, &request->operation);
+    }
+}
+
+void waiters_check_tokens(struct service *service)
+{
+    struct chain_link *next;
+    for (struct chain_link *link = service->waiters.first; link != NULL; link = next) {
+        next = link->next;
+        struct request *request = OWNER_OF(link, struct request, wait.link);
+        if (request->wait.token != NULL && !request->wait.token->is_current) {
+            waiter_check_token(request);
+        }
+    }
+}
