@@ -1,7 +1,6 @@
 # The subcommands, for the program and for tests.
 add_library(baton_command STATIC
     api/actor.c
-    api/event_stream.c
     api/request.c
     cmd/acquire.c
     cmd/cluster.c

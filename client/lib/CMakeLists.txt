@@ -14,6 +14,7 @@ add_library(baton_objects OBJECT
     client.c
     deadline.c
     endpoint.c
+    event_stream.c
     exchange.c
     keepalive.c
     lock.c

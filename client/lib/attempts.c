@@ -13,8 +13,6 @@
 #include "lib/response.h"
 #include "lib/result.h"
 
-#define NS_PER_MS 1000000ull
-
 enum {
     OPEN_MAX = 4,          /* attempts at once */
     CHECK_FIRST_MS = 4000, /* between checks of a wait; doubled each time */

@@ -6,8 +6,6 @@
 /* Each side's clock may run wrong by 500 ppm, as much as the kernel corrects: together a thousandth. */
 enum { DRIFT_DIVISOR = 1000 };
 
-#define NS_PER_MS 1000000ull
-
 static uint64_t at_most(uint64_t value, uint64_t most)
 {
     return value < most ? value : most;

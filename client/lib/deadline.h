@@ -6,6 +6,8 @@
 
 #include <stdint.h>
 
+#define NS_PER_MS 1000000ull
+
 #define DEADLINE_MS_MAX (1ull << 53) /* what JSON carries exactly; longer times are this long */
 
 /* A grant or a renewal, as it was answered. */

@@ -12,12 +12,11 @@
 #include <unistd.h>
 
 #include "lib/client.h"
+#include "lib/deadline.h"
 #include "lib/lock.h"
 #include "lib/random.h"
 #include "lib/result.h"
 #include "lib/revocation_watch.h"
-
-#define NS_PER_MS 1000000ull
 
 enum { PAUSE_FIRST_MS = 100, PAUSE_MOST_MS = 2000 };
 

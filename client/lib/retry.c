@@ -9,8 +9,6 @@
 #include "lib/deadline.h"
 #include "lib/random.h"
 
-#define NS_PER_MS 1000000ull
-
 enum {
     PAUSE_FIRST_MS = 100,
     PAUSE_MOST_MS = 2000,

@@ -10,8 +10,7 @@
 #include "lib/random.h"
 #include "lib/result.h"
 
-#define NS_PER_MS 1000000ull
-#define NEVER     UINT64_MAX
+#define NEVER UINT64_MAX
 
 enum {
     FIRST_MS = 200,        /* a job that is over by then has cost no stream */
@@ -43,11 +42,12 @@ static bool is_reliable(const struct sentry *sentry)
     return sentry->is_open && sentry->is_heard && sentry->has_leader;
 }
 
-static void take_data(struct sentry *sentry, const char *text)
+static bool take_event(void *context, const char *kind, const char *id, const char *text)
 {
-    bool is_end = strcmp(sentry->event, "revoked") == 0 || strcmp(sentry->event, "expired") == 0 ||
-                  strcmp(sentry->event, "released") == 0;
-    bool is_leader = strcmp(sentry->event, "leader") == 0;
+    (void)id;
+    struct sentry *sentry = context;
+    bool is_end = strcmp(kind, "revoked") == 0 || strcmp(kind, "expired") == 0 || strcmp(kind, "released") == 0;
+    bool is_leader = strcmp(kind, "leader") == 0;
     json_t *data = is_end || is_leader ? json_loads(text, JSON_REJECT_DUPLICATES, NULL) : NULL;
     uint64_t token = 0;
     if (is_end && result_number(data, "token", &token) && token == sentry->token) {
@@ -59,17 +59,7 @@ static void take_data(struct sentry *sentry, const char *text)
         sentry->open_ns = sentry->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
     }
     json_decref(data);
-}
-
-static void take_line(struct sentry *sentry)
-{
-    static const char event[] = "event: ";
-    static const char data[] = "data: ";
-    if (strncmp(sentry->line, event, sizeof event - 1) == 0) {
-        (void)snprintf(sentry->event, sizeof sentry->event, "%s", sentry->line + sizeof event - 1);
-    } else if (strncmp(sentry->line, data, sizeof data - 1) == 0) {
-        take_data(sentry, sentry->line + sizeof data - 1);
-    }
+    return true;
 }
 
 static bool take(void *context, const char *bytes, size_t len)
@@ -81,16 +71,7 @@ static bool take(void *context, const char *bytes, size_t len)
         sentry->open_ns = sentry->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
         sentry->look_ns = 0; /* what happened before the stream began isn't told by it */
     }
-    for (size_t i = 0; i < len; i++) {
-        if (bytes[i] == '\n') {
-            sentry->line[sentry->line_len] = 0;
-            take_line(sentry);
-            sentry->line_len = 0;
-        } else if (sentry->line_len < sizeof sentry->line - 1) {
-            sentry->line[sentry->line_len++] = bytes[i];
-        }
-    }
-    return true;
+    return event_stream_feed(&sentry->parser, bytes, len);
 }
 
 static void stream_close(struct sentry *sentry)
@@ -98,6 +79,7 @@ static void stream_close(struct sentry *sentry)
     if (sentry->is_open) {
         exchange_end(sentry->client, &sentry->stream);
         exchange_close(&sentry->stream);
+        event_stream_reset(&sentry->parser);
     }
     sentry->is_open = false;
     sentry->is_heard = false;
@@ -107,8 +89,7 @@ static void stream_close(struct sentry *sentry)
 static void stream_open(struct sentry *sentry)
 {
     sentry->at = (sentry->at + 1) % sentry->client->n_endpoints;
-    sentry->line_len = 0;
-    sentry->event[0] = 0;
+    sentry->parser = (struct event_stream){.take = take_event, .context = sentry};
     sentry->stream = (struct exchange){.method = "GET",
                                        .path = sentry->path,
                                        .take = take,

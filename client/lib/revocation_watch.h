@@ -12,9 +12,8 @@
 
 #include "baton.h"
 #include "lib/client.h"
+#include "lib/event_stream.h"
 #include "lib/exchange.h"
-
-enum { SENTRY_LINE_MAX = 8192 }; /* a longer line of the stream is no event that is looked for */
 
 struct sentry {
     struct baton *client;
@@ -22,6 +21,7 @@ struct sentry {
     uint64_t token;
     char path[sizeof "/events?schedule=" + BATON_NAME_MAX];
     struct exchange stream;
+    struct event_stream parser;
     bool is_open;       /* the stream runs */
     bool is_heard;      /* and has said something */
     bool has_leader;    /* and comes from a node that hears of what happens */
@@ -31,9 +31,6 @@ struct sentry {
     uint64_t open_ns;   /* when to open the next one, or to leave a node without a leader */
     uint64_t look_ns;   /* when to look at the lock, while no stream can be relied on */
     bool is_alarmed;    /* the lock seems to have ended */
-    char line[SENTRY_LINE_MAX];
-    size_t line_len;
-    char event[16]; /* kind of the event whose data comes next */
 };
 
 enum sentry_sight {

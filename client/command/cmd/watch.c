@@ -5,10 +5,10 @@
 #include <string.h>
 #include <time.h>
 
-#include "command/api/event_stream.h"
 #include "command/api/request.h"
 #include "command/cmd/command.h"
 #include "command/format/event_line.h"
+#include "lib/event_stream.h"
 
 struct watch {
     struct ask *ask;

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "command/api/event_stream.h"
+#include "lib/event_stream.h"
 
 struct seen {
     char text[4096];

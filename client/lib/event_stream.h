@@ -1,6 +1,6 @@
 /* event_stream: server-sent events out of bytes as they arrive. Pure. Comments end here; so do events without data. */
-#ifndef BATON_COMMAND_API_EVENT_STREAM_H
-#define BATON_COMMAND_API_EVENT_STREAM_H
+#ifndef BATON_LIB_EVENT_STREAM_H
+#define BATON_LIB_EVENT_STREAM_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -9,7 +9,7 @@ enum { EVENT_STREAM_LINE_MAX = 65536, EVENT_STREAM_WORD_MAX = 256 };
 
 /* An event of the service has one line of data; of several the last one counts. */
 struct event_stream {
-    char line[EVENT_STREAM_LINE_MAX + 1];
+    char *line; /* allocated only while an event is being read */
     size_t len;
     char kind[EVENT_STREAM_WORD_MAX + 1];
     char id[EVENT_STREAM_WORD_MAX + 1]; /* of the event that is being read; "": it has none */
@@ -19,10 +19,10 @@ struct event_stream {
     void *context;
 };
 
-/* False: `take` wants no more, or a line is too long for what the service sends. */
+/* False: `take` wants no more, a line is too long for what the service sends, or memory ran out. */
 bool event_stream_feed(struct event_stream *stream, const char *bytes, size_t len);
 
-/* What was half read is dropped: another connection begins. */
+/* Drops and frees a partly read event. Call it when a connection ends. */
 void event_stream_reset(struct event_stream *stream);
 
 #endif

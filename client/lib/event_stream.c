@@ -1,4 +1,4 @@
-#include "command/api/event_stream.h"
+#include "lib/event_stream.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,9 @@
 void event_stream_reset(struct event_stream *stream)
 {
     free(stream->data);
+    free(stream->line);
     stream->data = NULL;
+    stream->line = NULL;
     stream->len = 0;
     stream->kind[0] = 0;
     stream->id[0] = 0;
@@ -60,6 +62,11 @@ bool event_stream_feed(struct event_stream *stream, const char *bytes, size_t le
         if (part > EVENT_STREAM_LINE_MAX - stream->len) {
             return false;
         }
+        char *line = realloc(stream->line, stream->len + part + 1);
+        if (line == NULL) {
+            return false;
+        }
+        stream->line = line;
         memcpy(stream->line + stream->len, bytes, part);
         stream->len += part;
         if (end == NULL) {
