@@ -121,12 +121,12 @@ static int begin(struct agent *agent, struct config *config)
 static void end(struct agent *agent)
 {
     web_close(agent->web);
-    for (int i = 0; i < agent->duty_count; i++) {
-        agent->duties[i]->job = NULL;
-        agent->duties[i]->state = DUTY_IDLE;
+    for (int i = 0; i < agent->job_state_count; i++) {
+        agent->job_states[i]->job = NULL;
+        agent->job_states[i]->phase = JOB_STATE_IDLE;
     }
-    agent_forget_duties(agent);
-    free((void *)agent->duties);
+    agent_forget_job_states(agent);
+    free((void *)agent->job_states);
     config_close(agent->config);
     if (agent->directory != NULL) {
         (void)rmdir(agent->directory);

@@ -15,8 +15,8 @@
 struct agent {
     const char *path; /* of the configuration */
     struct config *config;
-    struct duty **duties; /* one for each job, in the file's order, then those that only run to their end */
-    int duty_count;
+    struct job_state **job_states; /* one for each job, in the file's order, then those that only run to their end */
+    int job_state_count;
     struct log log;
     struct moment now;
     struct moment began;
@@ -41,9 +41,9 @@ void agent_watch_clock(struct agent *agent);
 void agent_loop(struct agent *agent);
 
 /* firing_log.c: what is logged of a firing. `text` is a reason, or a whole sentence of the service's, or "". */
-void tell_skip(struct agent *agent, const struct duty *duty, enum outcome_skip reason, int64_t firing_s,
-               const char *text);
-void tell_run(struct agent *agent, const struct duty *duty, const struct outcome *outcome);
+void firing_log_skip(struct agent *agent, const struct job_state *job_state, enum outcome_skip reason, int64_t firing_s,
+                     const char *text);
+void firing_log_run(struct agent *agent, const struct job_state *job_state, const struct outcome *outcome);
 
 /* report.c: GET /health and /metrics. A web_answer, whose context is the agent. */
 bool report_answer(void *context, const char *path, struct web_page *page);
@@ -57,6 +57,6 @@ void agent_reload(struct agent *agent);
 /* Opens the page where the configuration wants it, unless it is there. False: `why` says what is in the way. */
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size);
 /* Forgets the jobs that aren't in the configuration and don't run any more. */
-void agent_forget_duties(struct agent *agent);
+void agent_forget_job_states(struct agent *agent);
 
 #endif

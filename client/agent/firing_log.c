@@ -6,8 +6,8 @@
 #include "agent/agent.h"
 #include "baton.h"
 
-void tell_skip(struct agent *agent, const struct duty *duty, enum outcome_skip reason, int64_t firing_s,
-               const char *text)
+void firing_log_skip(struct agent *agent, const struct job_state *job_state, enum outcome_skip reason, int64_t firing_s,
+                     const char *text)
 {
     static const enum log_level levels[SKIP_KINDS] = {
         [SKIP_LOCK_HELD] = LOG_DEBUG,       [SKIP_GROUP_FULL] = LOG_DEBUG,
@@ -30,25 +30,25 @@ void tell_skip(struct agent *agent, const struct duty *duty, enum outcome_skip r
     if (strncmp(text, "schedule ", 9) == 0) { /* the service's own sentence */
         (void)snprintf(message, sizeof message, "%s", text);
     } else {
-        (void)snprintf(message, sizeof message, "schedule %s skipped — %s%s", duty->schedule,
+        (void)snprintf(message, sizeof message, "schedule %s skipped — %s%s", job_state->schedule,
                        sentences[reason] != NULL ? sentences[reason] : "", text);
     }
-    log_event(&agent->log, levels[reason], message, "schedule", duty->schedule, "occurrence", instant, "reason",
+    log_event(&agent->log, levels[reason], message, "schedule", job_state->schedule, "occurrence", instant, "reason",
               outcome_skip_names[reason], NULL);
 }
 
-void tell_run(struct agent *agent, const struct duty *duty, const struct outcome *outcome)
+void firing_log_run(struct agent *agent, const struct job_state *job_state, const struct outcome *outcome)
 {
     char instant[32];
     char duration[32];
     char token[32];
     char exit_code[16];
-    log_instant(duty->firing_s, instant);
+    log_instant(job_state->firing_s, instant);
     (void)snprintf(duration, sizeof duration, "%" PRIu64, outcome->duration_ms);
     (void)snprintf(token, sizeof token, "%" PRIu64, outcome->token);
     (void)snprintf(exit_code, sizeof exit_code, "%d", outcome->exit_code);
     log_event(&agent->log, outcome->run == RUN_SUCCEEDED ? LOG_INFO : LOG_WARNING, "job ended", "schedule",
-              duty->schedule, "occurrence", instant, "outcome", outcome_run_names[outcome->run], "duration_ms",
+              job_state->schedule, "occurrence", instant, "outcome", outcome_run_names[outcome->run], "duration_ms",
               duration, "exit_code", outcome->exit_code >= 0 ? exit_code : NULL, "token",
               outcome->token != 0 ? token : NULL, "reason", outcome->text[0] != 0 ? outcome->text : NULL, NULL);
 }

@@ -15,19 +15,20 @@
 #include "lib/random.h"
 
 enum {
-    DUTY_LATE_MS = 60000,          /* who comes so late, or less, is on time; beyond it a firing is missed */
-    DUTY_STEP_MS = 3 * 3600 * 1000 /* a change of the clock up to this makes nobody late */
+    JOB_STATE_LATE_MS = 60000,          /* who comes so late, or less, is on time; beyond it a firing is missed */
+    JOB_STATE_STEP_MS = 3 * 3600 * 1000 /* a change of the clock up to this makes nobody late */
 };
 
 struct moment {
     int64_t wall_ms;
-    uint64_t boot_ms;   /* CLOCK_BOOTTIME, which goes on while the machine sleeps, and which nobody sets */
-    int64_t forward_ms; /* by how much the wall clock was set forward since the moment before; 0 beyond DUTY_STEP_MS */
+    uint64_t boot_ms; /* CLOCK_BOOTTIME, which goes on while the machine sleeps, and which nobody sets */
+    int64_t
+        forward_ms; /* by how much the wall clock was set forward since the moment before; 0 beyond JOB_STATE_STEP_MS */
 };
 
-enum duty_state { DUTY_IDLE, DUTY_WAITING, DUTY_RUNNING };
+enum job_phase { JOB_STATE_IDLE, JOB_STATE_WAITING, JOB_STATE_RUNNING };
 
-struct duty {
+struct job_state {
     char *schedule;
     const struct config_job *job; /* borrowed; NULL: not in the configuration any more, and RUNNING */
     const char *holder;           /* borrowed; who draws the jitter */
@@ -35,7 +36,7 @@ struct duty {
     int64_t next_s;
     int64_t dealt_from_s; /* firings that followed one another, and were dealt with one by one, … */
     int64_t dealt_to_s;   /* … the last of them; 0: none yet */
-    enum duty_state state;
+    enum job_phase phase;
     int64_t firing_s;     /* WAITING, RUNNING: the planned instant, which is the occurrence */
     uint64_t start_at_ms; /* WAITING: until then, on CLOCK_BOOTTIME */
     unsigned in_vain;     /* attempts that found no service … */
@@ -59,34 +60,34 @@ struct duty {
 
 /* From the start, or with a timetable of its own: what is due begins a little before `now`, and with misfire: run a window
  * before it. */
-void duty_begin(struct duty *duty, const struct moment *now);
+void job_state_begin(struct job_state *job_state, const struct moment *now);
 /* After a reload, or when the clock was set back far: what is due begins at `now`. */
-void duty_plan(struct duty *duty, const struct moment *now);
+void job_state_plan(struct job_state *job_state, const struct moment *now);
 /* When the clock was set back by less: what it had been set forward over comes after all, what was dealt with doesn't come
  * again. */
-void duty_set_back(struct duty *duty, const struct moment *now);
+void job_state_set_back(struct job_state *job_state, const struct moment *now);
 
-enum duty_step {
-    DUTY_NOTHING, /* until duty_wake_ms is over */
-    DUTY_START,   /* start firing_s now, then call duty_started or duty_ended */
-    DUTY_SKIP,    /* `skip` says which firing, and why; ask again */
+enum job_state_step {
+    JOB_STATE_NOTHING, /* until job_state_wake_ms is over */
+    JOB_STATE_START,   /* start firing_s now, then call job_state_started or job_state_ended */
+    JOB_STATE_SKIP,    /* `skip` says which firing, and why; ask again */
 };
 
-struct duty_skip {
+struct job_state_skip {
     enum outcome_skip reason;
     int64_t firing_s;
 };
 
-enum duty_step duty_next(struct duty *duty, const struct moment *now, struct duty_skip *skip);
+enum job_state_step job_state_next(struct job_state *job_state, const struct moment *now, struct job_state_skip *skip);
 
 /* How long the lock lasts and how long to wait for it, for a start now; 0: not given. */
-uint64_t duty_ttl_ms(const struct duty *duty, const struct moment *now);
-uint64_t duty_wait_ms(const struct duty *duty, const struct moment *now);
+uint64_t job_state_ttl_ms(const struct job_state *job_state, const struct moment *now);
+uint64_t job_state_wait_ms(const struct job_state *job_state, const struct moment *now);
 
 /* Counts it. True: there was no service, and another attempt follows. */
-bool duty_ended(struct duty *duty, const struct outcome *outcome, const struct moment *now);
+bool job_state_ended(struct job_state *job_state, const struct outcome *outcome, const struct moment *now);
 
-/* How long duty_next has nothing to say unless something happens. */
-uint64_t duty_wake_ms(const struct duty *duty, const struct moment *now);
+/* How long job_state_next has nothing to say unless something happens. */
+uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now);
 
 #endif

@@ -44,7 +44,7 @@ static void take_time(struct agent *agent)
 {
     struct moment now = moment_now();
     int64_t set_ms = now.wall_ms - agent->now.wall_ms - (int64_t)(now.boot_ms - agent->now.boot_ms);
-    now.forward_ms = set_ms > 0 && set_ms <= DUTY_STEP_MS ? set_ms : 0;
+    now.forward_ms = set_ms > 0 && set_ms <= JOB_STATE_STEP_MS ? set_ms : 0;
     agent->now = now;
     if (set_ms > 1000 || set_ms < -1000) {
         char by[32];
@@ -52,82 +52,84 @@ static void take_time(struct agent *agent)
         log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", by, NULL);
     }
     config_refresh_zones(agent->config, now.wall_ms / 1000);
-    for (int i = 0; i < agent->duty_count; i++) {
-        if (agent->duties[i]->job == NULL || set_ms > -1000) {
+    for (int i = 0; i < agent->job_state_count; i++) {
+        if (agent->job_states[i]->job == NULL || set_ms > -1000) {
             continue;
         }
-        if (set_ms < -DUTY_STEP_MS) {
-            duty_plan(agent->duties[i], &now);
+        if (set_ms < -JOB_STATE_STEP_MS) {
+            job_state_plan(agent->job_states[i], &now);
         } else {
-            duty_set_back(agent->duties[i], &now);
+            job_state_set_back(agent->job_states[i], &now);
         }
     }
 }
 
 /* ---- starts and ends ---- */
 
-static void finish(struct agent *agent, struct duty *duty, const struct outcome *outcome)
+static void finish(struct agent *agent, struct job_state *job_state, const struct outcome *outcome)
 {
     if (outcome->has_run) {
-        tell_run(agent, duty, outcome);
+        firing_log_run(agent, job_state, outcome);
     }
-    if (duty_ended(duty, outcome, &agent->now)) {
+    if (job_state_ended(job_state, outcome, &agent->now)) {
         char instant[32];
-        log_instant(duty->firing_s, instant);
-        log_event(&agent->log, LOG_INFO, "lock service unavailable, the job waits for it", "schedule", duty->schedule,
-                  "occurrence", instant, "reason", outcome->text, NULL);
+        log_instant(job_state->firing_s, instant);
+        log_event(&agent->log, LOG_INFO, "lock service unavailable, the job waits for it", "schedule",
+                  job_state->schedule, "occurrence", instant, "reason", outcome->text, NULL);
     } else if (!outcome->has_run) {
-        tell_skip(agent, duty, outcome->skip, duty->firing_s, outcome->text);
+        firing_log_skip(agent, job_state, outcome->skip, job_state->firing_s, outcome->text);
     }
 }
 
-static void start(struct agent *agent, struct duty *duty)
+static void start(struct agent *agent, struct job_state *job_state)
 {
-    if (duty->key[0] == 0) {
-        if (!random_key(duty->key)) {
-            finish(agent, duty, &(struct outcome){.skip = SKIP_UNAVAILABLE, .text = RANDOM_KEY_FAILED});
+    if (job_state->key[0] == 0) {
+        if (!random_key(job_state->key)) {
+            finish(agent, job_state, &(struct outcome){.skip = SKIP_UNAVAILABLE, .text = RANDOM_KEY_FAILED});
             return;
         }
-        duty->ttl_ms = duty_ttl_ms(duty, &agent->now);
+        job_state->ttl_ms = job_state_ttl_ms(job_state, &agent->now);
     }
     agent_keep_directory(agent);
     struct launch launch = {
         .config = agent->config,
-        .job = duty->job,
-        .firing_s = duty->firing_s,
-        .key = duty->key,
-        .ttl_ms = duty->ttl_ms,
-        .wait_ms = duty_wait_ms(duty, &agent->now),
+        .job = job_state->job,
+        .firing_s = job_state->firing_s,
+        .key = job_state->key,
+        .ttl_ms = job_state->ttl_ms,
+        .wait_ms = job_state_wait_ms(job_state, &agent->now),
     };
-    free(duty->status_file);
-    duty->status_file = NULL;
-    int made = asprintf(&duty->status_file, "%s/%" PRIu64, agent->directory, agent->launches++);
-    launch.status_file = duty->status_file;
-    duty->pid = made >= 0 ? launch_start(&launch) : -1;
-    if (duty->pid < 0) {
+    free(job_state->status_file);
+    job_state->status_file = NULL;
+    int made = asprintf(&job_state->status_file, "%s/%" PRIu64, agent->directory, agent->launches++);
+    launch.status_file = job_state->status_file;
+    job_state->pid = made >= 0 ? launch_start(&launch) : -1;
+    if (job_state->pid < 0) {
         struct outcome outcome = {.skip = SKIP_UNAVAILABLE};
         (void)snprintf(outcome.text, sizeof outcome.text, "baton run can't be started: %s", strerror(errno));
-        duty->status_file = made >= 0 ? duty->status_file : NULL;
-        finish(agent, duty, &outcome);
+        job_state->status_file = made >= 0 ? job_state->status_file : NULL;
+        finish(agent, job_state, &outcome);
         return;
     }
-    duty->state = DUTY_RUNNING;
+    job_state->phase = JOB_STATE_RUNNING;
     char instant[32];
-    log_instant(duty->firing_s, instant);
-    log_event(&agent->log, LOG_DEBUG, "asking for the lock", "schedule", duty->schedule, "occurrence", instant, NULL);
+    log_instant(job_state->firing_s, instant);
+    log_event(&agent->log, LOG_DEBUG, "asking for the lock", "schedule", job_state->schedule, "occurrence", instant,
+              NULL);
 }
 
 static void start_due(struct agent *agent)
 {
-    for (int i = 0; i < agent->duty_count; i++) {
-        struct duty *duty = agent->duties[i];
-        struct duty_skip skip;
-        enum duty_step step;
-        while ((step = duty_next(duty, &agent->now, &skip)) == DUTY_SKIP) {
-            tell_skip(agent, duty, skip.reason, skip.firing_s, skip.reason == SKIP_UNAVAILABLE ? duty->why : "");
+    for (int i = 0; i < agent->job_state_count; i++) {
+        struct job_state *job_state = agent->job_states[i];
+        struct job_state_skip skip;
+        enum job_state_step step;
+        while ((step = job_state_next(job_state, &agent->now, &skip)) == JOB_STATE_SKIP) {
+            firing_log_skip(agent, job_state, skip.reason, skip.firing_s,
+                            skip.reason == SKIP_UNAVAILABLE ? job_state->why : "");
         }
-        if (step == DUTY_START) {
-            start(agent, duty);
+        if (step == JOB_STATE_START) {
+            start(agent, job_state);
         }
     }
 }
@@ -137,24 +139,24 @@ static void reap(struct agent *agent)
 {
     int status;
     for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;) {
-        for (int i = 0; i < agent->duty_count; i++) {
-            struct duty *duty = agent->duties[i];
-            if (duty->state == DUTY_RUNNING && duty->pid == pid) {
+        for (int i = 0; i < agent->job_state_count; i++) {
+            struct job_state *job_state = agent->job_states[i];
+            if (job_state->phase == JOB_STATE_RUNNING && job_state->pid == pid) {
                 struct outcome outcome;
-                outcome_read(duty->status_file, status, &outcome);
-                finish(agent, duty, &outcome);
+                outcome_read(job_state->status_file, status, &outcome);
+                finish(agent, job_state, &outcome);
                 break;
             }
         }
     }
-    agent_forget_duties(agent);
+    agent_forget_job_states(agent);
 }
 
 static int running_count(const struct agent *agent)
 {
     int count = 0;
-    for (int i = 0; i < agent->duty_count; i++) {
-        count += agent->duties[i]->state == DUTY_RUNNING;
+    for (int i = 0; i < agent->job_state_count; i++) {
+        count += agent->job_states[i]->phase == JOB_STATE_RUNNING;
     }
     return count;
 }
@@ -166,9 +168,9 @@ static void stop(struct agent *agent, const char *signal_name)
     (void)snprintf(running, sizeof running, "%d", running_count(agent));
     log_event(&agent->log, LOG_INFO, "stopping", "signal", signal_name, "running", running, NULL);
     agent->stops = true;
-    for (int i = 0; i < agent->duty_count; i++) {
-        if (agent->duties[i]->state == DUTY_RUNNING) {
-            (void)kill(agent->duties[i]->pid, SIGTERM);
+    for (int i = 0; i < agent->job_state_count; i++) {
+        if (agent->job_states[i]->phase == JOB_STATE_RUNNING) {
+            (void)kill(agent->job_states[i]->pid, SIGTERM);
         }
     }
 }
@@ -198,8 +200,8 @@ static int poll_timeout_ms(const struct agent *agent)
 {
     uint64_t timeout_ms = LOOK_MOST_MS;
     struct moment now = moment_now(); /* starting many jobs takes a while */
-    for (int i = 0; !agent->stops && i < agent->duty_count; i++) {
-        uint64_t wake_ms = duty_wake_ms(agent->duties[i], &now);
+    for (int i = 0; !agent->stops && i < agent->job_state_count; i++) {
+        uint64_t wake_ms = job_state_wake_ms(agent->job_states[i], &now);
         timeout_ms = wake_ms < timeout_ms ? wake_ms : timeout_ms;
     }
     int web_ms = agent->web != NULL ? web_timeout_ms(agent->web) : -1;

@@ -6,98 +6,99 @@
 
 #include "agent/agent.h"
 
-static struct duty *duty_find(const struct agent *agent, const char *schedule)
+static struct job_state *job_state_find(const struct agent *agent, const char *schedule)
 {
-    for (int i = 0; i < agent->duty_count; i++) {
-        if (strcmp(agent->duties[i]->schedule, schedule) == 0) {
-            return agent->duties[i];
+    for (int i = 0; i < agent->job_state_count; i++) {
+        if (strcmp(agent->job_states[i]->schedule, schedule) == 0) {
+            return agent->job_states[i];
         }
     }
     return NULL;
 }
 
-static void duty_free(struct duty *duty)
+static void job_state_free(struct job_state *job_state)
 {
-    if (duty != NULL) {
-        free(duty->status_file);
-        free(duty->schedule);
-        free(duty);
+    if (job_state != NULL) {
+        free(job_state->status_file);
+        free(job_state->schedule);
+        free(job_state);
     }
 }
 
-static struct duty *duty_new(const char *schedule)
+static struct job_state *job_state_new(const char *schedule)
 {
-    struct duty *duty = calloc(1, sizeof *duty);
-    if (duty != NULL && (duty->schedule = strdup(schedule)) == NULL) {
-        free(duty);
-        duty = NULL;
+    struct job_state *job_state = calloc(1, sizeof *job_state);
+    if (job_state != NULL && (job_state->schedule = strdup(schedule)) == NULL) {
+        free(job_state);
+        job_state = NULL;
     }
-    return duty;
+    return job_state;
 }
 
 /* Duties of all jobs of `config`, old ones where there are, with room for those that are left over. NULL: no memory. */
-static struct duty **duties_gather(const struct agent *agent, const struct config *config)
+static struct job_state **job_states_gather(const struct agent *agent, const struct config *config)
 {
-    struct duty **duties = calloc((size_t)config->job_count + (size_t)agent->duty_count + 1, sizeof(struct duty *));
-    for (int i = 0; duties != NULL && i < config->job_count; i++) {
-        struct duty *old = duty_find(agent, config->jobs[i].schedule);
-        duties[i] = old != NULL ? old : duty_new(config->jobs[i].schedule);
-        if (duties[i] == NULL) {
+    struct job_state **job_states =
+        calloc((size_t)config->job_count + (size_t)agent->job_state_count + 1, sizeof(struct job_state *));
+    for (int i = 0; job_states != NULL && i < config->job_count; i++) {
+        struct job_state *old = job_state_find(agent, config->jobs[i].schedule);
+        job_states[i] = old != NULL ? old : job_state_new(config->jobs[i].schedule);
+        if (job_states[i] == NULL) {
             for (int j = 0; j < i; j++) {
-                if (duty_find(agent, duties[j]->schedule) == NULL) {
-                    duty_free(duties[j]);
+                if (job_state_find(agent, job_states[j]->schedule) == NULL) {
+                    job_state_free(job_states[j]);
                 }
             }
-            free((void *)duties);
+            free((void *)job_states);
             return NULL;
         }
     }
-    return duties;
+    return job_states;
 }
 
 /* Whether the next attempt would say something else than the last one, for which the service refuses its key. */
-static bool asks_otherwise(const struct duty *duty, const struct config_job *job, const char *holder)
+static bool asks_otherwise(const struct job_state *job_state, const struct config_job *job, const char *holder)
 {
-    const struct config_job *old = duty->job;
-    return old == NULL || strcmp(duty->holder, holder) != 0 || old->estimate_ms != job->estimate_ms ||
+    const struct config_job *old = job_state->job;
+    return old == NULL || strcmp(job_state->holder, holder) != 0 || old->estimate_ms != job->estimate_ms ||
            old->ttl_ms != job->ttl_ms || old->window_ms != job->window_ms;
 }
 
 bool agent_take_config(struct agent *agent, struct config *config)
 {
-    struct duty **duties = duties_gather(agent, config);
-    if (duties == NULL) {
+    struct job_state **job_states = job_states_gather(agent, config);
+    if (job_states == NULL) {
         return false;
     }
     for (int i = 0; i < config->job_count; i++) {
-        if (duty_find(agent, duties[i]->schedule) != NULL &&
-            asks_otherwise(duties[i], &config->jobs[i], config->holder)) {
-            duties[i]->key[0] = 0;
+        if (job_state_find(agent, job_states[i]->schedule) != NULL &&
+            asks_otherwise(job_states[i], &config->jobs[i], config->holder)) {
+            job_states[i]->key[0] = 0;
         }
     }
-    for (int i = 0; i < agent->duty_count; i++) {
-        agent->duties[i]->job = NULL;
+    for (int i = 0; i < agent->job_state_count; i++) {
+        agent->job_states[i]->job = NULL;
     }
     for (int i = 0; i < config->job_count; i++) {
-        bool is_new = duty_find(agent, duties[i]->schedule) == NULL;
-        duties[i]->job = &config->jobs[i];
-        duties[i]->holder = config->holder;
+        bool is_new = job_state_find(agent, job_states[i]->schedule) == NULL;
+        job_states[i]->job = &config->jobs[i];
+        job_states[i]->holder = config->holder;
         if (is_new) {
-            duty_begin(duties[i], &agent->now);
+            job_state_begin(job_states[i], &agent->now);
         } else {
-            duty_plan(duties[i], &agent->now);
+            job_state_plan(job_states[i], &agent->now);
         }
     }
     int count = config->job_count;
-    for (int i = 0; i < agent->duty_count; i++) {
-        if (agent->duties[i]->job == NULL) {
-            duties[count++] = agent->duties[i];
+    for (int i = 0; i < agent->job_state_count; i++) {
+        if (agent->job_states[i]->job == NULL) {
+            job_states[count++] = agent->job_states[i];
         }
     }
-    free((void *)agent->duties);
-    agent->duties = duties;
-    agent->duty_count = count;
-    agent_forget_duties(agent);
+    free((void *)agent->job_states);
+    agent->job_states = job_states;
+    agent->job_state_count = count;
+    agent_forget_job_states(agent);
     config_close(agent->config);
     agent->config = config;
     agent->loaded_s = agent->now.wall_ms / 1000;
@@ -105,18 +106,18 @@ bool agent_take_config(struct agent *agent, struct config *config)
     return true;
 }
 
-void agent_forget_duties(struct agent *agent)
+void agent_forget_job_states(struct agent *agent)
 {
     int kept = 0;
-    for (int i = 0; i < agent->duty_count; i++) {
-        struct duty *duty = agent->duties[i];
-        if (duty->job == NULL && duty->state != DUTY_RUNNING) {
-            duty_free(duty);
+    for (int i = 0; i < agent->job_state_count; i++) {
+        struct job_state *job_state = agent->job_states[i];
+        if (job_state->job == NULL && job_state->phase != JOB_STATE_RUNNING) {
+            job_state_free(job_state);
         } else {
-            agent->duties[kept++] = duty;
+            agent->job_states[kept++] = job_state;
         }
     }
-    agent->duty_count = kept;
+    agent->job_state_count = kept;
 }
 
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size)

@@ -7,7 +7,8 @@
 
 #include "agent/agent.h"
 
-static const char *const state_names[] = {[DUTY_IDLE] = "idle", [DUTY_WAITING] = "waiting", [DUTY_RUNNING] = "running"};
+static const char *const state_names[] = {
+    [JOB_STATE_IDLE] = "idle", [JOB_STATE_WAITING] = "waiting", [JOB_STATE_RUNNING] = "running"};
 
 /* ---- /health ---- */
 
@@ -18,15 +19,15 @@ static json_t *instant_or_null(bool is_known, int64_t at_s)
     return is_known ? json_string(text) : json_null();
 }
 
-static json_t *job_render(const struct duty *duty)
+static json_t *job_render(const struct job_state *job_state)
 {
     return json_pack("{s:s, s:s, s:o, s:o, s:s?, s:o, s:o}", //
-                     "schedule", duty->schedule, "state", state_names[duty->state], "occurrence",
-                     instant_or_null(duty->state != DUTY_IDLE, duty->firing_s), "next_at",
-                     instant_or_null(duty->job != NULL && duty->has_next, duty->next_s), "last_outcome",
-                     duty->has_run ? outcome_run_names[duty->last_run] : NULL, "last_ended_at",
-                     instant_or_null(duty->has_run, duty->last_end_s), "last_success_at",
-                     instant_or_null(duty->last_success_s != 0, duty->last_success_s));
+                     "schedule", job_state->schedule, "state", state_names[job_state->phase], "occurrence",
+                     instant_or_null(job_state->phase != JOB_STATE_IDLE, job_state->firing_s), "next_at",
+                     instant_or_null(job_state->job != NULL && job_state->has_next, job_state->next_s), "last_outcome",
+                     job_state->has_run ? outcome_run_names[job_state->last_run] : NULL, "last_ended_at",
+                     instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
+                     instant_or_null(job_state->last_success_s != 0, job_state->last_success_s));
 }
 
 /* Why it isn't all well, in sentences. What jobs do is no business of the agent's health. */
@@ -39,10 +40,10 @@ static json_t *reasons_render(const struct agent *agent)
                        agent->refused);
         (void)json_array_append_new(reasons, json_string(text));
     }
-    for (int i = 0; i < agent->duty_count; i++) {
-        if (agent->duties[i]->lacks_service) {
-            (void)snprintf(text, sizeof text, "schedule %s: lock service unavailable: %s", agent->duties[i]->schedule,
-                           agent->duties[i]->why);
+    for (int i = 0; i < agent->job_state_count; i++) {
+        if (agent->job_states[i]->lacks_service) {
+            (void)snprintf(text, sizeof text, "schedule %s: lock service unavailable: %s",
+                           agent->job_states[i]->schedule, agent->job_states[i]->why);
             (void)json_array_append_new(reasons, json_string(text));
         }
     }
@@ -52,8 +53,8 @@ static json_t *reasons_render(const struct agent *agent)
 static char *health_render(const struct agent *agent)
 {
     json_t *jobs = json_array();
-    for (int i = 0; i < agent->duty_count; i++) {
-        (void)json_array_append_new(jobs, job_render(agent->duties[i]));
+    for (int i = 0; i < agent->job_state_count; i++) {
+        (void)json_array_append_new(jobs, job_render(agent->job_states[i]));
     }
     json_t *reasons = reasons_render(agent);
     const char *status = agent->stops ? "stopping" : json_array_size(reasons) > 0 ? "degraded" : "ok";
@@ -73,62 +74,62 @@ struct family {
     const char *name; /* behind "baton_agent_" */
     const char *type;
     const char *help;
-    void (*print)(FILE *out, const char *name, const struct duty *duty);
+    void (*print)(FILE *out, const char *name, const struct job_state *job_state);
 };
 
-static void print_runs(FILE *out, const char *name, const struct duty *duty)
+static void print_runs(FILE *out, const char *name, const struct job_state *job_state)
 {
     for (int i = 0; i < RUN_KINDS; i++) {
-        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\",outcome=\"%s\"} %" PRIu64 "\n", name, duty->schedule,
-                      outcome_run_names[i], duty->runs[i]);
+        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\",outcome=\"%s\"} %" PRIu64 "\n", name, job_state->schedule,
+                      outcome_run_names[i], job_state->runs[i]);
     }
 }
 
-static void print_skips(FILE *out, const char *name, const struct duty *duty)
+static void print_skips(FILE *out, const char *name, const struct job_state *job_state)
 {
     for (int i = 0; i < SKIP_KINDS; i++) {
-        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\",reason=\"%s\"} %" PRIu64 "\n", name, duty->schedule,
-                      outcome_skip_names[i], duty->skips[i]);
+        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\",reason=\"%s\"} %" PRIu64 "\n", name, job_state->schedule,
+                      outcome_skip_names[i], job_state->skips[i]);
     }
 }
 
-static void print_last_outcome(FILE *out, const char *name, const struct duty *duty)
+static void print_last_outcome(FILE *out, const char *name, const struct job_state *job_state)
 {
-    for (int i = 0; duty->has_run && i < RUN_KINDS; i++) {
-        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\",outcome=\"%s\"} %d\n", name, duty->schedule,
-                      outcome_run_names[i], i == (int)duty->last_run);
+    for (int i = 0; job_state->has_run && i < RUN_KINDS; i++) {
+        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\",outcome=\"%s\"} %d\n", name, job_state->schedule,
+                      outcome_run_names[i], i == (int)job_state->last_run);
     }
 }
 
-static void print_value(FILE *out, const char *name, const struct duty *duty, int64_t value)
+static void print_value(FILE *out, const char *name, const struct job_state *job_state, int64_t value)
 {
-    (void)fprintf(out, "baton_agent_%s{schedule=\"%s\"} %" PRId64 "\n", name, duty->schedule, value);
+    (void)fprintf(out, "baton_agent_%s{schedule=\"%s\"} %" PRId64 "\n", name, job_state->schedule, value);
 }
 
-static void print_running(FILE *out, const char *name, const struct duty *duty)
+static void print_running(FILE *out, const char *name, const struct job_state *job_state)
 {
-    print_value(out, name, duty, duty->state == DUTY_RUNNING);
+    print_value(out, name, job_state, job_state->phase == JOB_STATE_RUNNING);
 }
 
-static void print_next(FILE *out, const char *name, const struct duty *duty)
+static void print_next(FILE *out, const char *name, const struct job_state *job_state)
 {
-    if (duty->job != NULL && duty->has_next) {
-        print_value(out, name, duty, duty->next_s);
+    if (job_state->job != NULL && job_state->has_next) {
+        print_value(out, name, job_state, job_state->next_s);
     }
 }
 
-static void print_last_success(FILE *out, const char *name, const struct duty *duty)
+static void print_last_success(FILE *out, const char *name, const struct job_state *job_state)
 {
-    if (duty->last_success_s != 0) {
-        print_value(out, name, duty, duty->last_success_s);
+    if (job_state->last_success_s != 0) {
+        print_value(out, name, job_state, job_state->last_success_s);
     }
 }
 
-static void print_last_duration(FILE *out, const char *name, const struct duty *duty)
+static void print_last_duration(FILE *out, const char *name, const struct job_state *job_state)
 {
-    if (duty->has_run) {
-        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\"} %.3f\n", name, duty->schedule,
-                      (double)duty->last_duration_ms / 1000);
+    if (job_state->has_run) {
+        (void)fprintf(out, "baton_agent_%s{schedule=\"%s\"} %.3f\n", name, job_state->schedule,
+                      (double)job_state->last_duration_ms / 1000);
     }
 }
 
@@ -175,8 +176,8 @@ static char *metrics_render(const struct agent *agent)
         const struct family *family = &families[i];
         (void)fprintf(out, "# HELP baton_agent_%s %s\n# TYPE baton_agent_%s %s\n", family->name, family->help,
                       family->name, family->type);
-        for (int j = 0; j < agent->duty_count; j++) {
-            family->print(out, family->name, agent->duties[j]);
+        for (int j = 0; j < agent->job_state_count; j++) {
+            family->print(out, family->name, agent->job_states[j]);
         }
     }
     if (fclose(out) != 0) {

@@ -27,7 +27,7 @@ struct attempt {
 };
 
 struct attempts {
-    struct plan *plan;
+    struct retry_plan *plan;
     struct baton_call *call;
     struct attempt slots[OPEN_MAX];
     size_t n_open;
@@ -60,7 +60,7 @@ static struct attempt *oldest(struct attempts *attempts, const struct attempt *e
 }
 
 /* When it has been silent for too long. */
-static uint64_t overdue_ns(const struct plan *plan, const struct attempt *attempt)
+static uint64_t overdue_ns(const struct retry_plan *plan, const struct attempt *attempt)
 {
     uint64_t since_ns = later(attempt->sent_ns, attempt->exchange.heard_ns);
     if (attempt->exchange.was_continued) {
@@ -91,8 +91,8 @@ static void abandon(struct attempts *attempts, struct attempt *attempt)
     if (attempt->exchange.may_have_arrived) {
         note_sent(attempts->call, attempt);
     }
-    plan_note_silence(attempts->plan, attempt->at, &attempt->exchange,
-                      deadline_now_ns() >= overdue_ns(attempts->plan, attempt));
+    retry_note_silence(attempts->plan, attempt->at, &attempt->exchange,
+                       deadline_now_ns() >= overdue_ns(attempts->plan, attempt));
 }
 
 static void abandon_others(struct attempts *attempts, const struct attempt *kept)
@@ -119,7 +119,7 @@ static void finish(struct attempts *attempts, struct attempt *attempt)
     if (verdict == VERDICT_ANSWERED) {
         abandon_others(attempts, NULL); /* first, so that its endpoint ends up as the good one */
     }
-    attempts->is_over = !plan_go_on(attempts->plan, attempt->at, verdict, exchange);
+    attempts->is_over = !retry_go_on(attempts->plan, attempt->at, verdict, exchange);
 }
 
 /* Oldest first: a duplicate's response may describe what the original did, such as 404 after a delete. */
@@ -143,13 +143,13 @@ static void finish_ended(struct attempts *attempts)
 /* ---- starting ---- */
 
 /* The body of this attempt; a wait goes on where the last one broke off. NULL: there is none, or no memory. */
-static char *render_body(const struct baton_call *call, const struct plan *plan)
+static char *render_body(const struct baton_call *call, const struct retry_plan *plan)
 {
     if (call->body == NULL || call->wait_ms == 0) {
         return call->body != NULL ? json_dumps(call->body, JSON_COMPACT) : NULL;
     }
     json_t *body = json_copy((json_t *)call->body);
-    bool is_set = json_object_set_new(body, "wait_ms", json_integer((json_int_t)plan_wait_left_ms(plan))) == 0;
+    bool is_set = json_object_set_new(body, "wait_ms", json_integer((json_int_t)retry_wait_left_ms(plan))) == 0;
     char *text = is_set ? json_dumps(body, JSON_COMPACT) : NULL;
     json_decref(body);
     return text;
@@ -170,7 +170,7 @@ static struct attempt *free_slot(struct attempts *attempts)
 
 static void start(struct attempts *attempts)
 {
-    struct plan *plan = attempts->plan;
+    struct retry_plan *plan = attempts->plan;
     const struct baton_call *call = attempts->call;
     struct attempt *attempt = free_slot(attempts);
     char *body = render_body(call, plan);
@@ -183,7 +183,7 @@ static void start(struct attempts *attempts)
         .is_open = true,
     };
     attempts->n_open++;
-    attempt->at = plan_start(plan, &attempt->exchange);
+    attempt->at = retry_start(plan, &attempt->exchange);
     if (call->body == NULL || body != NULL) {
         (void)exchange_begin(plan->client, attempt->at, &attempt->exchange);
     } else {
@@ -197,11 +197,11 @@ static void start(struct attempts *attempts)
 /* When the next attempt may start; UINT64_MAX: not before one has ended. */
 static uint64_t start_ns(const struct attempts *attempts)
 {
-    const struct plan *plan = attempts->plan;
+    const struct retry_plan *plan = attempts->plan;
     if (attempts->n_open > 0 && !plan->may_overlap) {
         return UINT64_MAX;
     }
-    uint64_t due_ns = plan_ready_ns(plan);
+    uint64_t due_ns = retry_ready_ns(plan);
     for (const struct attempt *attempt = attempts->slots; attempt < attempts->slots + OPEN_MAX; attempt++) {
         if (!attempt->is_open) {
             continue;
@@ -245,7 +245,7 @@ static uint64_t tend_wait(struct attempts *attempts)
             waiter = attempt;
         }
     }
-    if (waiter == NULL || plan_wait_left_ms(attempts->plan) == 0) {
+    if (waiter == NULL || retry_wait_left_ms(attempts->plan) == 0) {
         return UINT64_MAX;
     }
     abandon_others(attempts, waiter);
@@ -265,7 +265,7 @@ static uint64_t tend_wait(struct attempts *attempts)
 
 static void step(struct attempts *attempts)
 {
-    const struct plan *plan = attempts->plan;
+    const struct retry_plan *plan = attempts->plan;
     uint64_t tend_ns = tend_wait(attempts);
     uint64_t due_ns = start_ns(attempts);
     uint64_t now = deadline_now_ns();
@@ -279,7 +279,7 @@ static void step(struct attempts *attempts)
     finish_ended(attempts);
 }
 
-json_t *attempts_run(struct plan *plan, struct baton_call *call)
+json_t *attempts_run(struct retry_plan *plan, struct baton_call *call)
 {
     struct attempts attempts = {.plan = plan, .call = call, .check_pause_ms = CHECK_FIRST_MS};
     while (!attempts.is_over && !atomic_load(&plan->client->stopping)) {

@@ -12,6 +12,6 @@
 #include "lib/retry.h"
 
 /* Returns the JSON of the last response, to be decref'd, or NULL. `plan` says whether it decided the call. */
-json_t *attempts_run(struct plan *plan, struct baton_call *call);
+json_t *attempts_run(struct retry_plan *plan, struct baton_call *call);
 
 #endif

@@ -12,10 +12,10 @@
 #include "lib/retry.h"
 
 /* Nobody decided: why, and what the last one said, as far as it is the contract's. */
-static enum baton_status unavailable(const struct plan *plan, const json_t *answer, struct baton_result *result)
+static enum baton_status unavailable(const struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     char why[sizeof result->text];
-    plan_explain(plan, why, sizeof why);
+    retry_explain(plan, why, sizeof why);
     (void)result_set(result, BATON_UNAVAILABLE, "%s", why);
     if (result != NULL) {
         const char *code = result_code(answer);
@@ -26,7 +26,7 @@ static enum baton_status unavailable(const struct plan *plan, const json_t *answ
 }
 
 /* What became of the call, in `result`. */
-static enum baton_status conclude(const struct plan *plan, const json_t *answer, struct baton_result *result)
+static enum baton_status conclude(const struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     if (!plan->is_answered) {
         return unavailable(plan, answer, result);
@@ -44,7 +44,7 @@ static enum baton_status conclude(const struct plan *plan, const json_t *answer,
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result)
 {
-    struct plan plan;
+    struct retry_plan plan;
     call->first_sent_ns = call->last_sent_ns = 0;
     if (answer != NULL) {
         *answer = NULL;
@@ -52,9 +52,9 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     if (client_check(client, result) != BATON_OK) {
         return BATON_INVALID;
     }
-    plan_begin(&plan, client,
-               (struct plan_times){.timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms,
-                                   .wait_ms = call->wait_ms});
+    retry_begin(&plan, client,
+                (struct retry_times){.timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms,
+                                     .wait_ms = call->wait_ms});
     plan.may_repeat = call->may_repeat;
     plan.may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
     plan.is_one_round = call->is_one_round;
@@ -70,17 +70,17 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
 
 /* One attempt at a body without an end. Returns whether there may be another: not once bytes were taken, since only the
  * caller knows where to go on. */
-static bool attempt_stream(struct plan *plan, struct exchange *exchange, json_t **answer)
+static bool attempt_stream(struct retry_plan *plan, struct exchange *exchange, json_t **answer)
 {
-    size_t at = plan_start(plan, exchange);
+    size_t at = retry_start(plan, exchange);
     exchange_run(plan->client, at, exchange);
     json_decref(*answer);
     *answer = response_take_json(exchange);
     if (exchange->http_status / 100 != 2) {
-        return plan_go_on(plan, at, response_judge(exchange, *answer), exchange);
+        return retry_go_on(plan, at, response_judge(exchange, *answer), exchange);
     }
     bool is_whole = exchange->was_stopped || exchange->end == CURLE_OK;
-    (void)plan_go_on(plan, at, is_whole ? VERDICT_ANSWERED : VERDICT_DOUBTFUL, exchange);
+    (void)retry_go_on(plan, at, is_whole ? VERDICT_ANSWERED : VERDICT_DOUBTFUL, exchange);
     return false;
 }
 
@@ -88,18 +88,18 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
                                     bool (*take)(void *context, const char *bytes, size_t len), void *context,
                                     struct baton_result *result)
 {
-    struct plan plan;
+    struct retry_plan plan;
     struct exchange exchange;
     json_t *answer = NULL;
     if (client_check(client, result) != BATON_OK) {
         return BATON_INVALID;
     }
-    plan_begin(&plan, client, (struct plan_times){.timeout_ms = client->timeout_ms});
+    retry_begin(&plan, client, (struct retry_times){.timeout_ms = client->timeout_ms});
     plan.may_repeat = true;
     do {
         exchange =
             (struct exchange){.method = "GET", .path = path, .headers = headers, .take = take, .context = context};
-    } while (plan_pause(&plan) && attempt_stream(&plan, &exchange, &answer));
+    } while (retry_pause(&plan) && attempt_stream(&plan, &exchange, &answer));
     enum baton_status status = conclude(&plan, answer, result);
     json_decref(answer);
     return status;

@@ -28,7 +28,7 @@ struct keeper {
     pthread_t thread;
     int stop_fd;  /* readable: stop */
     int timer_fd; /* on CLOCK_BOOTTIME, which the time-outs of poll don't count by */
-    struct sentry sentry;
+    struct revocation_watch revocation;
     uint64_t renew_ns; /* when to renew */
     uint64_t near_ns;  /* when to tell that no renewal came through */
     uint64_t pause_ms; /* after a renewal that failed */
@@ -87,15 +87,15 @@ static void take_loss(struct keeper *keeper, const json_t *problem)
     keeper->is_revoked = outcome != NULL && strcmp(outcome, "revoked") == 0;
     bool is_taken = false;
     if (keeper->is_revoked) { /* of several holders the refusal names one, and it needn't be us */
-        enum sentry_sight sight = sentry_look(&keeper->sentry, time_for_calls_ms(keeper));
-        is_taken = sight == SENTRY_UNKNOWN ? holder != NULL && strcmp(holder, keeper->client->holder) == 0
-                                           : sight != SENTRY_GONE;
+        enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
+        is_taken = sight == REVOCATION_WATCH_UNKNOWN ? holder != NULL && strcmp(holder, keeper->client->holder) == 0
+                                                     : sight != REVOCATION_WATCH_GONE;
     }
     if (!is_taken) {
         atomic_store(&keeper->lock->deadline_ns, 0);
         keeper->is_over = true;
     }
-    sentry_end(&keeper->sentry);
+    revocation_watch_end(&keeper->revocation);
     tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
 }
 
@@ -123,16 +123,16 @@ static void renew(struct keeper *keeper)
 /* Without renewals: the lock itself is looked at before anything is told. */
 static void confirm(struct keeper *keeper)
 {
-    enum sentry_sight sight = sentry_look(&keeper->sentry, time_for_calls_ms(keeper));
-    if (sight != SENTRY_REVOKED && sight != SENTRY_GONE) {
+    enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
+    if (sight != REVOCATION_WATCH_REVOKED && sight != REVOCATION_WATCH_GONE) {
         return;
     }
-    keeper->is_revoked = sight == SENTRY_REVOKED;
-    if (sight == SENTRY_GONE) {
+    keeper->is_revoked = sight == REVOCATION_WATCH_REVOKED;
+    if (sight == REVOCATION_WATCH_GONE) {
         atomic_store(&keeper->lock->deadline_ns, 0);
         keeper->is_over = true;
     }
-    sentry_end(&keeper->sentry);
+    revocation_watch_end(&keeper->revocation);
     tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
 }
 
@@ -158,7 +158,7 @@ static void rest(struct keeper *keeper)
     }
     set_timer(keeper, until);
     while (!atomic_load(&keeper->client->stopping)) {
-        uint64_t due = keeper->is_revoked ? until : earlier(until, sentry_due_ns(&keeper->sentry));
+        uint64_t due = keeper->is_revoked ? until : earlier(until, revocation_watch_due_ns(&keeper->revocation));
         uint64_t now = deadline_now_ns();
         if (now >= due) {
             break;
@@ -170,9 +170,9 @@ static void rest(struct keeper *keeper)
 
 static void tend(struct keeper *keeper)
 {
-    sentry_work(&keeper->sentry, time_for_calls_ms(keeper));
-    bool is_alarmed = keeper->sentry.is_alarmed;
-    keeper->sentry.is_alarmed = false;
+    revocation_watch_work(&keeper->revocation, time_for_calls_ms(keeper));
+    bool is_alarmed = keeper->revocation.is_alarmed;
+    keeper->revocation.is_alarmed = false;
     if (keeper->only_watches && is_alarmed) {
         confirm(keeper);
     } else if (!keeper->only_watches && (is_alarmed || deadline_now_ns() >= keeper->renew_ns)) {
@@ -217,14 +217,14 @@ static void *keep(void *argument)
     struct keeper *keeper = argument;
     here = keeper;
     plan_renewal(keeper);
-    sentry_begin(&keeper->sentry, keeper->client, keeper->lock->schedule, keeper->lock->token);
+    revocation_watch_begin(&keeper->revocation, keeper->client, keeper->lock->schedule, keeper->lock->token);
     while (!keeper->is_over && !atomic_load(&keeper->client->stopping)) {
         rest(keeper);
         if (!atomic_load(&keeper->client->stopping)) {
             work(keeper);
         }
     }
-    sentry_end(&keeper->sentry);
+    revocation_watch_end(&keeper->revocation);
     if (keeper->is_orphan) {
         keeper_free(keeper);
     }

@@ -17,7 +17,7 @@ enum {
     DOUBLINGS_MOST = 4,
 };
 
-void plan_begin(struct plan *plan, struct baton *client, struct plan_times times)
+void retry_begin(struct retry_plan *plan, struct baton *client, struct retry_times times)
 {
     uint64_t now = deadline_now_ns();
     uint64_t share_ms =
@@ -30,12 +30,12 @@ void plan_begin(struct plan *plan, struct baton *client, struct plan_times times
     plan->patience_ms = share_ms < PATIENCE_MOST_MS ? share_ms + 1 : PATIENCE_MOST_MS;
 }
 
-uint64_t plan_wait_left_ms(const struct plan *plan)
+uint64_t retry_wait_left_ms(const struct retry_plan *plan)
 {
     return deadline_left_ms(plan->wait_until_ns, deadline_now_ns());
 }
 
-uint64_t plan_ready_ns(const struct plan *plan)
+uint64_t retry_ready_ns(const struct retry_plan *plan)
 {
     uint64_t earliest = UINT64_MAX;
     for (size_t i = 0; i < plan->client->n_endpoints; i++) {
@@ -44,9 +44,9 @@ uint64_t plan_ready_ns(const struct plan *plan)
     return earliest;
 }
 
-bool plan_pause(const struct plan *plan)
+bool retry_pause(const struct retry_plan *plan)
 {
-    uint64_t ready_ns = plan_ready_ns(plan);
+    uint64_t ready_ns = retry_ready_ns(plan);
     if (ready_ns >= plan->deadline_ns) {
         return false;
     }
@@ -54,13 +54,13 @@ bool plan_pause(const struct plan *plan)
     return !atomic_load(&plan->client->stopping) && deadline_now_ns() < plan->deadline_ns;
 }
 
-static size_t rounds_failed(const struct plan *plan)
+static size_t rounds_failed(const struct retry_plan *plan)
 {
     return plan->failures / plan->client->n_endpoints;
 }
 
 /* Attempts that overlap need no bound but the call's. The others get one that doubles, so that a slow node gets its turn. */
-static void bound(const struct plan *plan, struct exchange *exchange, uint64_t now)
+static void bound(const struct retry_plan *plan, struct exchange *exchange, uint64_t now)
 {
     size_t rounds = rounds_failed(plan);
     uint64_t left_ms = deadline_left_ms(plan->deadline_ns, now) + 1; /* 0 would mean no bound at all */
@@ -74,11 +74,11 @@ static void bound(const struct plan *plan, struct exchange *exchange, uint64_t n
         exchange->needs_new_connection = true; /* libcurl resends when a kept connection turns out to be closed */
     } else {
         exchange->total_ms = left_ms + plan->patience_ms; /* the call ends first */
-        exchange->continue_ms = plan_wait_left_ms(plan) > plan->patience_ms ? plan->patience_ms / 2 + 1 : 0;
+        exchange->continue_ms = retry_wait_left_ms(plan) > plan->patience_ms ? plan->patience_ms / 2 + 1 : 0;
     }
 }
 
-size_t plan_start(struct plan *plan, struct exchange *exchange)
+size_t retry_start(struct retry_plan *plan, struct exchange *exchange)
 {
     const size_t n = plan->client->n_endpoints;
     uint64_t now = deadline_now_ns();
@@ -94,7 +94,7 @@ size_t plan_start(struct plan *plan, struct exchange *exchange)
 }
 
 /* The next call doesn't begin where this one failed. */
-static void blame(struct plan *plan, size_t at, const struct exchange *exchange)
+static void blame(struct retry_plan *plan, size_t at, const struct exchange *exchange)
 {
     struct baton *client = plan->client;
     client->endpoints[at].failed_ns = deadline_now_ns();
@@ -108,7 +108,7 @@ static bool was_dropped(const struct exchange *exchange)
     return exchange->http_status == 0 && (exchange->may_have_arrived || exchange->end == CURLE_SSL_CONNECT_ERROR);
 }
 
-static uint64_t retry_ns(const struct plan *plan, const struct exchange *exchange)
+static uint64_t retry_ns(const struct retry_plan *plan, const struct exchange *exchange)
 {
     size_t rounds = rounds_failed(plan);
     if (plan->is_one_round && (!was_dropped(exchange) || rounds + 1 >= ATTEMPTS_LEAST)) {
@@ -120,7 +120,7 @@ static uint64_t retry_ns(const struct plan *plan, const struct exchange *exchang
     return deadline_now_ns() + pause_ms * NS_PER_MS;
 }
 
-bool plan_go_on(struct plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange)
+bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange)
 {
     struct baton *client = plan->client;
     plan->is_answered = verdict == VERDICT_ANSWERED;
@@ -137,7 +137,7 @@ bool plan_go_on(struct plan *plan, size_t at, enum verdict verdict, const struct
     return verdict == VERDICT_UNCHANGED || plan->may_repeat || (plan->may_overlap && exchange->http_status == 0);
 }
 
-void plan_note_silence(struct plan *plan, size_t at, const struct exchange *exchange, bool was_overdue)
+void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchange *exchange, bool was_overdue)
 {
     if (was_overdue) {
         blame(plan, at, exchange);
@@ -146,7 +146,7 @@ void plan_note_silence(struct plan *plan, size_t at, const struct exchange *exch
     }
 }
 
-void plan_explain(const struct plan *plan, char *text, size_t size)
+void retry_explain(const struct retry_plan *plan, char *text, size_t size)
 {
     size_t len = 0;
     text[0] = 0;

@@ -6,7 +6,7 @@
 #include "lib/exchange.h"
 #include "lib/response.h"
 
-struct plan {
+struct retry_plan {
     struct baton *client;
     uint64_t deadline_ns;   /* of the whole call */
     uint64_t wait_until_ns; /* of the wait that the service was asked for, which is part of it */
@@ -22,31 +22,31 @@ struct plan {
     char why[CLIENT_ENDPOINTS_MAX][EXCHANGE_WHY_BYTES]; /* what is wrong with each */
 };
 
-struct plan_times {
+struct retry_times {
     uint64_t timeout_ms;
     uint64_t wait_ms;
 };
 
-void plan_begin(struct plan *plan, struct baton *client, struct plan_times times);
+void retry_begin(struct retry_plan *plan, struct baton *client, struct retry_times times);
 
-uint64_t plan_wait_left_ms(const struct plan *plan);
+uint64_t retry_wait_left_ms(const struct retry_plan *plan);
 
 /* When the first endpoint may be asked again. */
-uint64_t plan_ready_ns(const struct plan *plan);
+uint64_t retry_ready_ns(const struct retry_plan *plan);
 
 /* Sleeps until then. False: there is no time left, or the client is stopping. */
-bool plan_pause(const struct plan *plan);
+bool retry_pause(const struct retry_plan *plan);
 
-/* Not before plan_ready_ns. Returns the endpoint of the next attempt, and sets the bounds of `exchange`. */
-size_t plan_start(struct plan *plan, struct exchange *exchange);
+/* Not before retry_ready_ns. Returns the endpoint of the next attempt, and sets the bounds of `exchange`. */
+size_t retry_start(struct retry_plan *plan, struct exchange *exchange);
 
 /* Records how an attempt at endpoint `at` ended. True: there may be another. */
-bool plan_go_on(struct plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange);
+bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange);
 
 /* Records an abandoned attempt. Only one that `was_overdue` counts against its endpoint. */
-void plan_note_silence(struct plan *plan, size_t at, const struct exchange *exchange, bool was_overdue);
+void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchange *exchange, bool was_overdue);
 
 /* "URL: why; URL: why" */
-void plan_explain(const struct plan *plan, char *text, size_t size);
+void retry_explain(const struct retry_plan *plan, char *text, size_t size);
 
 #endif

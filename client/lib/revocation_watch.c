@@ -26,37 +26,37 @@ static uint64_t in_ms(uint64_t ms)
     return deadline_now_ns() + ms * NS_PER_MS;
 }
 
-void sentry_begin(struct sentry *sentry, struct baton *client, const char *schedule, uint64_t token)
+void revocation_watch_begin(struct revocation_watch *watch, struct baton *client, const char *schedule, uint64_t token)
 {
-    *sentry = (struct sentry){.client = client, .schedule = schedule, .token = token};
-    (void)snprintf(sentry->path, sizeof sentry->path, "/events?schedule=%s", schedule);
-    sentry->open_ns = in_ms(FIRST_MS + random_below(FIRST_MS));
-    sentry->look_ns = in_ms(LOOK_MS);
-    sentry->at = random_below(client->n_endpoints);
+    *watch = (struct revocation_watch){.client = client, .schedule = schedule, .token = token};
+    (void)snprintf(watch->path, sizeof watch->path, "/events?schedule=%s", schedule);
+    watch->open_ns = in_ms(FIRST_MS + random_below(FIRST_MS));
+    watch->look_ns = in_ms(LOOK_MS);
+    watch->at = random_below(client->n_endpoints);
 }
 
 /* ---- the stream ---- */
 
-static bool is_reliable(const struct sentry *sentry)
+static bool is_reliable(const struct revocation_watch *watch)
 {
-    return sentry->is_open && sentry->is_heard && sentry->has_leader;
+    return watch->is_open && watch->is_heard && watch->has_leader;
 }
 
 static bool take_event(void *context, const char *kind, const char *id, const char *text)
 {
     (void)id;
-    struct sentry *sentry = context;
+    struct revocation_watch *watch = context;
     bool is_end = strcmp(kind, "revoked") == 0 || strcmp(kind, "expired") == 0 || strcmp(kind, "released") == 0;
     bool is_leader = strcmp(kind, "leader") == 0;
     json_t *data = is_end || is_leader ? json_loads(text, JSON_REJECT_DUPLICATES, NULL) : NULL;
     uint64_t token = 0;
-    if (is_end && result_number(data, "token", &token) && token == sentry->token) {
-        sentry->is_alarmed = true;
+    if (is_end && result_number(data, "token", &token) && token == watch->token) {
+        watch->is_alarmed = true;
     }
     if (is_leader) {
-        sentry->has_leader = json_is_string(json_object_get(data, "leader"));
-        sentry->look_ns = in_ms(LOOK_MS); /* once more when there is a leader again */
-        sentry->open_ns = sentry->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
+        watch->has_leader = json_is_string(json_object_get(data, "leader"));
+        watch->look_ns = in_ms(LOOK_MS); /* once more when there is a leader again */
+        watch->open_ns = watch->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
     }
     json_decref(data);
     return true;
@@ -64,67 +64,67 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
 
 static bool take(void *context, const char *bytes, size_t len)
 {
-    struct sentry *sentry = context;
-    if (!sentry->is_heard) {
-        sentry->is_heard = true;
-        sentry->has_leader = sentry->stream.leader[0] != 0;
-        sentry->open_ns = sentry->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
-        sentry->look_ns = 0; /* what happened before the stream began isn't told by it */
+    struct revocation_watch *watch = context;
+    if (!watch->is_heard) {
+        watch->is_heard = true;
+        watch->has_leader = watch->stream.leader[0] != 0;
+        watch->open_ns = watch->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
+        watch->look_ns = 0; /* what happened before the stream began isn't told by it */
     }
-    return event_stream_feed(&sentry->parser, bytes, len);
+    return event_stream_feed(&watch->parser, bytes, len);
 }
 
-static void stream_close(struct sentry *sentry)
+static void stream_close(struct revocation_watch *watch)
 {
-    if (sentry->is_open) {
-        exchange_end(sentry->client, &sentry->stream);
-        exchange_close(&sentry->stream);
-        event_stream_reset(&sentry->parser);
+    if (watch->is_open) {
+        exchange_end(watch->client, &watch->stream);
+        exchange_close(&watch->stream);
+        event_stream_reset(&watch->parser);
     }
-    sentry->is_open = false;
-    sentry->is_heard = false;
+    watch->is_open = false;
+    watch->is_heard = false;
 }
 
 /* Where the last one wasn't. The first is anywhere, so that the streams of many spread over the nodes. */
-static void stream_open(struct sentry *sentry)
+static void stream_open(struct revocation_watch *watch)
 {
-    sentry->at = (sentry->at + 1) % sentry->client->n_endpoints;
-    sentry->parser = (struct event_stream){.take = take_event, .context = sentry};
-    sentry->stream = (struct exchange){.method = "GET",
-                                       .path = sentry->path,
-                                       .take = take,
-                                       .context = sentry,
-                                       .connect_ms = RETRY_FIRST_MS,
-                                       .needs_new_connection = sentry->failures > 0};
-    sentry->is_open = true;
-    sentry->opened_ns = deadline_now_ns();
-    sentry->open_ns = NEVER;
-    if (!exchange_begin(sentry->client, sentry->at, &sentry->stream)) {
-        sentry->stream.end = CURLE_FAILED_INIT;
+    watch->at = (watch->at + 1) % watch->client->n_endpoints;
+    watch->parser = (struct event_stream){.take = take_event, .context = watch};
+    watch->stream = (struct exchange){.method = "GET",
+                                      .path = watch->path,
+                                      .take = take,
+                                      .context = watch,
+                                      .connect_ms = RETRY_FIRST_MS,
+                                      .needs_new_connection = watch->failures > 0};
+    watch->is_open = true;
+    watch->opened_ns = deadline_now_ns();
+    watch->open_ns = NEVER;
+    if (!exchange_begin(watch->client, watch->at, &watch->stream)) {
+        watch->stream.end = CURLE_FAILED_INIT;
     }
 }
 
-static void stream_tend(struct sentry *sentry)
+static void stream_tend(struct revocation_watch *watch)
 {
-    if (sentry->is_open && !exchange_poll(sentry->client, &sentry->stream)) {
+    if (watch->is_open && !exchange_poll(watch->client, &watch->stream)) {
         /* each endpoint once, then with growing pauses; a proxy may end every stream as soon as it has begun */
-        bool has_lasted = deadline_now_ns() - sentry->opened_ns > LASTING_MS * NS_PER_MS;
-        sentry->failures = has_lasted ? 0 : sentry->failures;
-        size_t rounds = sentry->failures++ / sentry->client->n_endpoints;
+        bool has_lasted = deadline_now_ns() - watch->opened_ns > LASTING_MS * NS_PER_MS;
+        watch->failures = has_lasted ? 0 : watch->failures;
+        size_t rounds = watch->failures++ / watch->client->n_endpoints;
         uint64_t pause_ms = rounds == 0 ? 1 : rounds < 7 ? RETRY_FIRST_MS << (rounds - 1) : RETRY_MOST_MS;
-        stream_close(sentry);
-        sentry->open_ns = in_ms(pause_ms / 2 + random_below(pause_ms));
-        sentry->look_ns = 0;
+        stream_close(watch);
+        watch->open_ns = in_ms(pause_ms / 2 + random_below(pause_ms));
+        watch->look_ns = 0;
     }
-    if (deadline_now_ns() >= sentry->open_ns) {
-        stream_close(sentry);
-        stream_open(sentry);
+    if (deadline_now_ns() >= watch->open_ns) {
+        stream_close(watch);
+        stream_open(watch);
     }
 }
 
 /* ---- questions ---- */
 
-static enum sentry_sight find(const struct sentry *sentry, const json_t *answer)
+static enum revocation_watch_sight find(const struct revocation_watch *watch, const json_t *answer)
 {
     size_t i = 0;
     json_t *holder = NULL;
@@ -132,45 +132,45 @@ static enum sentry_sight find(const struct sentry *sentry, const json_t *answer)
     json_array_foreach(holders, i, holder)
     {
         uint64_t token = 0;
-        if (result_number(holder, "token", &token) && token == sentry->token) {
-            return json_is_true(json_object_get(holder, "revoking")) ? SENTRY_REVOKED : SENTRY_KEPT;
+        if (result_number(holder, "token", &token) && token == watch->token) {
+            return json_is_true(json_object_get(holder, "revoking")) ? REVOCATION_WATCH_REVOKED : REVOCATION_WATCH_KEPT;
         }
     }
-    return json_is_array(holders) ? SENTRY_GONE : SENTRY_UNKNOWN;
+    return json_is_array(holders) ? REVOCATION_WATCH_GONE : REVOCATION_WATCH_UNKNOWN;
 }
 
-enum sentry_sight sentry_look(struct sentry *sentry, uint64_t timeout_ms)
+enum revocation_watch_sight revocation_watch_look(struct revocation_watch *watch, uint64_t timeout_ms)
 {
     char path[sizeof "/locks/" + BATON_NAME_MAX];
-    (void)snprintf(path, sizeof path, "/locks/%s", sentry->schedule);
+    (void)snprintf(path, sizeof path, "/locks/%s", watch->schedule);
     struct baton_call call = {
         .method = "GET", .path = path, .may_repeat = true, .timeout_ms = timeout_ms < LOOK_MS ? timeout_ms : LOOK_MS};
     json_t *answer = NULL;
-    enum baton_status status = baton_call(sentry->client, &call, &answer, NULL);
-    enum sentry_sight sight = status == BATON_OK ? find(sentry, answer) : SENTRY_UNKNOWN;
+    enum baton_status status = baton_call(watch->client, &call, &answer, NULL);
+    enum revocation_watch_sight sight = status == BATON_OK ? find(watch, answer) : REVOCATION_WATCH_UNKNOWN;
     json_decref(answer);
-    sentry->look_ns = is_reliable(sentry) && sight != SENTRY_UNKNOWN ? NEVER : in_ms(LOOK_MS);
+    watch->look_ns = is_reliable(watch) && sight != REVOCATION_WATCH_UNKNOWN ? NEVER : in_ms(LOOK_MS);
     return sight;
 }
 
-void sentry_work(struct sentry *sentry, uint64_t timeout_ms)
+void revocation_watch_work(struct revocation_watch *watch, uint64_t timeout_ms)
 {
-    stream_tend(sentry);
-    if (deadline_now_ns() >= sentry->look_ns) {
-        enum sentry_sight sight = sentry_look(sentry, timeout_ms);
-        sentry->is_alarmed = sentry->is_alarmed || sight == SENTRY_REVOKED || sight == SENTRY_GONE;
+    stream_tend(watch);
+    if (deadline_now_ns() >= watch->look_ns) {
+        enum revocation_watch_sight sight = revocation_watch_look(watch, timeout_ms);
+        watch->is_alarmed = watch->is_alarmed || sight == REVOCATION_WATCH_REVOKED || sight == REVOCATION_WATCH_GONE;
     }
 }
 
-uint64_t sentry_due_ns(const struct sentry *sentry)
+uint64_t revocation_watch_due_ns(const struct revocation_watch *watch)
 {
-    if (sentry->is_alarmed || (sentry->is_open && sentry->stream.end != EXCHANGE_RUNS)) {
+    if (watch->is_alarmed || (watch->is_open && watch->stream.end != EXCHANGE_RUNS)) {
         return 0;
     }
-    return sentry->open_ns < sentry->look_ns ? sentry->open_ns : sentry->look_ns;
+    return watch->open_ns < watch->look_ns ? watch->open_ns : watch->look_ns;
 }
 
-void sentry_end(struct sentry *sentry)
+void revocation_watch_end(struct revocation_watch *watch)
 {
-    stream_close(sentry);
+    stream_close(watch);
 }

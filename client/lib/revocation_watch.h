@@ -15,7 +15,7 @@
 #include "lib/event_stream.h"
 #include "lib/exchange.h"
 
-struct sentry {
+struct revocation_watch {
     struct baton *client;
     const char *schedule;
     uint64_t token;
@@ -33,23 +33,23 @@ struct sentry {
     bool is_alarmed;    /* the lock seems to have ended */
 };
 
-enum sentry_sight {
-    SENTRY_KEPT,
-    SENTRY_REVOKED, /* the slot stays taken, but the job is to end */
-    SENTRY_GONE,    /* others may have it */
-    SENTRY_UNKNOWN, /* no answer */
+enum revocation_watch_sight {
+    REVOCATION_WATCH_KEPT,
+    REVOCATION_WATCH_REVOKED, /* the slot stays taken, but the job is to end */
+    REVOCATION_WATCH_GONE,    /* others may have it */
+    REVOCATION_WATCH_UNKNOWN, /* no answer */
 };
 
-void sentry_begin(struct sentry *sentry, struct baton *client, const char *schedule, uint64_t token);
-void sentry_end(struct sentry *sentry);
+void revocation_watch_begin(struct revocation_watch *watch, struct baton *client, const char *schedule, uint64_t token);
+void revocation_watch_end(struct revocation_watch *watch);
 
 /* Opens and closes streams, and looks at the lock when that is due, for at most `timeout_ms`. */
-void sentry_work(struct sentry *sentry, uint64_t timeout_ms);
+void revocation_watch_work(struct revocation_watch *watch, uint64_t timeout_ms);
 
 /* Asks how it is with the lock. */
-enum sentry_sight sentry_look(struct sentry *sentry, uint64_t timeout_ms);
+enum revocation_watch_sight revocation_watch_look(struct revocation_watch *watch, uint64_t timeout_ms);
 
-/* When sentry_work has something to do; 0: now. */
-uint64_t sentry_due_ns(const struct sentry *sentry);
+/* When revocation_watch_work has something to do; 0: now. */
+uint64_t revocation_watch_due_ns(const struct revocation_watch *watch);
 
 #endif

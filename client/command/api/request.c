@@ -8,65 +8,66 @@
 #include "command/format/explain.h"
 #include "common/errors.h"
 
-int ask_parse(struct ask *ask, const struct usage *usage, int argc, char **argv, struct arguments *arguments)
+int request_parse(struct request *request, const struct usage *usage, int argc, char **argv,
+                  struct arguments *arguments)
 {
-    *ask = (struct ask){0};
+    *request = (struct request){0};
     int code = options_parse(usage, argc, argv, arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     (void)signal(SIGPIPE, SIG_IGN);
-    output_init(&ask->output, stdout);
+    output_init(&request->output, stdout);
     return OPTIONS_GO_ON;
 }
 
-int ask_open(struct ask *ask, const struct usage *usage, int argc, char **argv, struct arguments *arguments)
+int request_open(struct request *request, const struct usage *usage, int argc, char **argv, struct arguments *arguments)
 {
-    int code = ask_parse(ask, usage, argc, argv, arguments);
-    return code != OPTIONS_GO_ON ? code : common_open(&ask->common, &ask->client);
+    int code = request_parse(request, usage, argc, argv, arguments);
+    return code != OPTIONS_GO_ON ? code : common_open(&request->common, &request->client);
 }
 
-void ask_complain(struct ask *ask, const struct baton_result *result, const json_t *problem)
+void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem)
 {
     char text[4096];
-    if (strcmp(result->code, "not_found") == 0 && ask->what != NULL) {
-        (void)snprintf(text, sizeof text, "there is no %s %s", ask->what, ask->name);
+    if (strcmp(result->code, "not_found") == 0 && request->what != NULL) {
+        (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->name);
     } else {
         explain(result, problem, text, sizeof text);
     }
     command_complain("%s", text);
-    ask_fail(ask, common_exit(result));
+    request_fail(request, common_exit(result));
 }
 
-void ask_fail(struct ask *ask, int code)
+void request_fail(struct request *request, int code)
 {
-    ask->code = ask->code != 0 ? ask->code : code;
+    request->code = request->code != 0 ? request->code : code;
 }
 
-int ask_close(struct ask *ask)
+int request_close(struct request *request)
 {
-    baton_close(ask->client);
-    if (!output_finish(&ask->output)) {
-        ask_fail(ask, EXIT_OUTPUT);
+    baton_close(request->client);
+    if (!output_finish(&request->output)) {
+        request_fail(request, EXIT_OUTPUT);
     }
-    return ask->code;
+    return request->code;
 }
 
-json_t *ask_call(struct ask *ask, struct baton_call *call)
+json_t *request_call(struct request *request, struct baton_call *call)
 {
     struct baton_result result;
     json_t *answer = NULL;
-    enum baton_status status = baton_call(ask->client, call, &answer, &result);
+    enum baton_status status = baton_call(request->client, call, &answer, &result);
     if (status == BATON_OK && json_is_object(answer)) {
         return answer;
     }
     if (status == BATON_OK) {
         command_complain("what answered isn't baton: check --endpoint");
-        ask_fail(ask, EXIT_UNAVAILABLE);
+        request_fail(request, EXIT_UNAVAILABLE);
     } else {
-        ask_complain(ask, &result, answer);
-        if (ask->common.json && !ask->has_begun && answer != NULL) {
-            output_json(&ask->output, answer);
+        request_report_error(request, &result, answer);
+        if (request->common.json && !request->has_begun && answer != NULL) {
+            output_json(&request->output, answer);
         }
     }
     json_decref(answer);
@@ -84,7 +85,7 @@ static char *copy_of(const char *text)
     return copy;
 }
 
-char *ask_path(const char *before, const char *name, const char *after)
+char *request_path(const char *before, const char *name, const char *after)
 {
     char *escaped = baton_call_escape(name);
     char *path;
@@ -95,7 +96,7 @@ char *ask_path(const char *before, const char *name, const char *after)
     return path;
 }
 
-char *ask_query(char *path, const char *key, const char *value)
+char *request_query(char *path, const char *key, const char *value)
 {
     if (value == NULL) {
         return path;
@@ -116,7 +117,7 @@ char *ask_query(char *path, const char *key, const char *value)
 /* One list on its way out. JSON is written as the pages come, too: a million locks needn't fit into memory, and a document
  * that breaks off is none. */
 struct listing {
-    struct ask *ask;
+    struct request *request;
     const char *key;
     const struct show_field *fields;
     struct table *table; /* NULL: JSON */
@@ -126,7 +127,7 @@ struct listing {
 
 static void list_row(struct listing *listing, const json_t *row)
 {
-    const struct output *output = &listing->ask->output;
+    const struct output *output = &listing->request->output;
     if (listing->table != NULL) {
         show_row(listing->table, output, listing->fields, row);
     } else {
@@ -140,16 +141,16 @@ static void list_row(struct listing *listing, const json_t *row)
 /* Prints the page behind `after` (NULL: the first), and returns where the next one begins, malloc'd; NULL: there is none. */
 static char *list_page(struct listing *listing, const char *path, const char *after)
 {
-    struct ask *ask = listing->ask;
-    char *page = ask_query(copy_of(path), "after", after);
-    json_t *answer = ask_call(ask, &(struct baton_call){.method = "GET", .path = page, .may_repeat = true});
+    struct request *request = listing->request;
+    char *page = request_query(copy_of(path), "after", after);
+    json_t *answer = request_call(request, &(struct baton_call){.method = "GET", .path = page, .may_repeat = true});
     free(page);
     if (answer == NULL) {
         return NULL;
     }
     if (listing->table == NULL && after == NULL) {
-        (void)fprintf(ask->output.file, "{\"%s\":[", listing->key);
-        ask->has_begun = true;
+        (void)fprintf(request->output.file, "{\"%s\":[", listing->key);
+        request->has_begun = true;
     }
     const json_t *rows = json_object_get(answer, listing->key);
     size_t i;
@@ -162,7 +163,7 @@ static char *list_page(struct listing *listing, const char *path, const char *af
     listing->is_paged = json_object_get(answer, "next") != NULL;
     if (next != NULL && (i == 0 || (after != NULL && strcmp(next, after) == 0))) {
         command_complain("the service's list doesn't go on behind \"%s\"", next);
-        ask_fail(ask, EXIT_UNAVAILABLE);
+        request_fail(request, EXIT_UNAVAILABLE);
         next = NULL;
     }
     char *copy = next == NULL ? NULL : copy_of(next);
@@ -170,83 +171,85 @@ static char *list_page(struct listing *listing, const char *path, const char *af
     return copy;
 }
 
-void ask_list(struct ask *ask, char *path, const char *key, const struct show_field *fields, const char *none)
+void request_list(struct request *request, char *path, const char *key, const struct show_field *fields,
+                  const char *none)
 {
-    struct listing listing = {.ask = ask, .key = key, .fields = fields};
+    struct listing listing = {.request = request, .key = key, .fields = fields};
     struct table_column columns[TABLE_COLUMNS_MAX];
-    if (!ask->common.json) {
-        listing.table = show_table(&ask->output, fields, columns);
+    if (!request->common.json) {
+        listing.table = show_table(&request->output, fields, columns);
     }
     char *after = NULL;
     do {
         char *next = list_page(&listing, path, after);
         free(after);
         after = next;
-    } while (after != NULL && output_flush(&ask->output));
+    } while (after != NULL && output_flush(&request->output));
     free(after);
     free(path);
     if (listing.table != NULL) {
         table_close(listing.table);
     }
-    if (ask->code != 0) {
+    if (request->code != 0) {
         return;
     }
-    if (ask->common.json) {
-        (void)fprintf(ask->output.file, "]%s}\n", listing.is_paged ? ",\"next\":null" : "");
-    } else if (listing.count == 0 && ask->output.is_terminal) {
-        (void)fprintf(ask->output.file, "%s\n", none);
+    if (request->common.json) {
+        (void)fprintf(request->output.file, "]%s}\n", listing.is_paged ? ",\"next\":null" : "");
+    } else if (listing.count == 0 && request->output.is_terminal) {
+        (void)fprintf(request->output.file, "%s\n", none);
     }
 }
 
-void ask_record(struct ask *ask, const char *method, char *path, const json_t *body, const struct show_field *fields)
+void request_record(struct request *request, const char *method, char *path, const json_t *body,
+                    const struct show_field *fields)
 {
     struct baton_call call = {.method = method, .path = path, .body = body, .may_repeat = true};
-    json_t *answer = ask_call(ask, &call);
+    json_t *answer = request_call(request, &call);
     free(path);
-    if (answer != NULL && ask->common.json) {
-        output_json(&ask->output, answer);
+    if (answer != NULL && request->common.json) {
+        output_json(&request->output, answer);
     } else if (answer != NULL && fields != NULL) {
-        show_record(&ask->output, fields, answer);
+        show_record(&request->output, fields, answer);
     }
     json_decref(answer);
 }
 
-int ask_named(int argc, char **argv, const struct named *named)
+int request_by_name(int argc, char **argv, const struct named *named)
 {
-    struct ask ask;
+    struct request request;
     const struct usage usage = {.name = named->name,
                                 .arguments = named->argument,
                                 .about = named->about,
                                 .example = named->example,
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .least = 1,
                                 .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    ask.what = named->what;
-    ask.name = arguments.list[0];
-    ask_record(&ask, named->method, ask_path(named->path, arguments.list[0], ""), NULL, named->fields);
-    return ask_close(&ask);
+    request.what = named->what;
+    request.name = arguments.list[0];
+    request_record(&request, named->method, request_path(named->path, arguments.list[0], ""), NULL, named->fields);
+    return request_close(&request);
 }
 
-int ask_listed(int argc, char **argv, const struct listed *listed)
+int request_list_command(int argc, char **argv, const struct listed *listed)
 {
-    struct ask ask;
+    struct request request;
     const struct usage usage = {.name = listed->name,
                                 .arguments = "[PREFIX]",
                                 .about = listed->about,
                                 .example = listed->example,
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    char *path = ask_query(ask_path(listed->path, "", ""), "prefix", arguments.list[0]);
-    ask_list(&ask, path, listed->key, listed->fields, listed->none);
-    return ask_close(&ask);
+    char *path = request_query(request_path(listed->path, "", ""), "prefix", arguments.list[0]);
+    request_list(&request, path, listed->key, listed->fields, listed->none);
+    return request_close(&request);
 }

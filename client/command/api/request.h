@@ -1,13 +1,13 @@
 /* request: what most subcommands do: parse, ask the service, print the answer or say what is wrong, and end with the right code.
  *
- *     struct ask ask;
- *     int code = ask_open(&ask, &usage, argc, argv, &arguments);
+ *     struct request request;
+ *     int code = request_open(&request, &usage, argc, argv, &arguments);
  *     if (code != OPTIONS_GO_ON) {
  *         return code;
  *     }
- *     json_t *answer = ask_call(&ask, &(struct baton_call){.method = "GET", …});
- *     … nothing when answer is NULL: ask_close has the code …
- *     return ask_close(&ask); */
+ *     json_t *answer = request_call(&request, &(struct baton_call){.method = "GET", …});
+ *     … nothing when answer is NULL: request_close has the code …
+ *     return request_close(&request); */
 #ifndef BATON_COMMAND_API_REQUEST_H
 #define BATON_COMMAND_API_REQUEST_H
 
@@ -18,7 +18,7 @@
 #include "common/global_options.h"
 #include "lib/call.h"
 
-struct ask {
+struct request {
     struct common common;
     struct output output;
     struct baton *client;
@@ -28,31 +28,35 @@ struct ask {
     bool has_begun; /* a document is half printed, so that a problem can't be */
 };
 
-/* Parses into ask->common and `arguments`, and makes the client. usage->common has to be &ask->common. Standard output that
+/* Parses into request->common and `arguments`, and makes the client. usage->common has to be &request->common. Standard output that
  * nobody reads is an error from now on, and not a signal: see output_finish. */
-int ask_open(struct ask *ask, const struct usage *usage, int argc, char **argv, struct arguments *arguments);
+int request_open(struct request *request, const struct usage *usage, int argc, char **argv,
+                 struct arguments *arguments);
 
 /* The same without a client. */
-int ask_parse(struct ask *ask, const struct usage *usage, int argc, char **argv, struct arguments *arguments);
+int request_parse(struct request *request, const struct usage *usage, int argc, char **argv,
+                  struct arguments *arguments);
 
-/* Says why a call went wrong, and sets ask->code. `problem` may be NULL. */
-void ask_complain(struct ask *ask, const struct baton_result *result, const json_t *problem);
+/* Says why a call went wrong, and sets request->code. `problem` may be NULL. */
+void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem);
 
-/* The answer, to be decref'd. NULL: it was said what is wrong, ask->code is set, and with --json the problem was printed. */
-json_t *ask_call(struct ask *ask, struct baton_call *call);
+/* The answer, to be decref'd. NULL: it was said what is wrong, request->code is set, and with --json the problem was printed. */
+json_t *request_call(struct request *request, struct baton_call *call);
 
-/* `name` percent-encoded between the two. malloc'd, as is what ask_query gives. */
-char *ask_path(const char *before, const char *name, const char *after);
+/* `name` percent-encoded between the two. malloc'd, as is what request_query gives. */
+char *request_path(const char *before, const char *name, const char *after);
 
-/* Adds "?key=value" or "&key=value" to a path of ask_path or of here; nothing when `value` is NULL. Returns the new path. */
-char *ask_query(char *path, const char *key, const char *value);
+/* Adds "?key=value" or "&key=value" to a path of request_path or of here; nothing when `value` is NULL. Returns the new path. */
+char *request_query(char *path, const char *key, const char *value);
 
 /* A whole list, in as many pages as it takes: a table of `fields`, or one document as the service's own. Frees `path`.
  * `none` is said on a terminal when the list is empty. */
-void ask_list(struct ask *ask, char *path, const char *key, const struct show_field *fields, const char *none);
+void request_list(struct request *request, char *path, const char *key, const struct show_field *fields,
+                  const char *none);
 
 /* GET, PUT or DELETE `path`, which it frees, and print the answer as a record; `fields` NULL: not at all without --json. */
-void ask_record(struct ask *ask, const char *method, char *path, const json_t *body, const struct show_field *fields);
+void request_record(struct request *request, const char *method, char *path, const json_t *body,
+                    const struct show_field *fields);
 
 /* A subcommand that does one thing to one object: NAME is its only argument. */
 struct named {
@@ -65,7 +69,7 @@ struct named {
     const char *what;                /* "there is no WHAT NAME" */
     const struct show_field *fields; /* NULL: a success prints nothing without --json */
 };
-int ask_named(int argc, char **argv, const struct named *named);
+int request_by_name(int argc, char **argv, const struct named *named);
 
 /* A subcommand that prints a list, whole or by [PREFIX]. */
 struct listed {
@@ -77,12 +81,12 @@ struct listed {
     const struct show_field *fields;
     const char *none;
 };
-int ask_listed(int argc, char **argv, const struct listed *listed);
+int request_list_command(int argc, char **argv, const struct listed *listed);
 
 /* Sets a code when there is none yet. */
-void ask_fail(struct ask *ask, int code);
+void request_fail(struct request *request, int code);
 
 /* Returns the exit code. */
-int ask_close(struct ask *ask);
+int request_close(struct request *request);
 
 #endif

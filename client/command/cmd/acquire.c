@@ -17,9 +17,9 @@ struct wanted {
 };
 
 /* NULL: it was said what is wrong. */
-static json_t *body_of(struct ask *ask, const struct wanted *wanted)
+static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
-    json_t *body = json_pack("{s:s, s:s*}", "holder", baton_holder(ask->client), "occurrence", wanted->occurrence);
+    json_t *body = json_pack("{s:s, s:s*}", "holder", baton_holder(request->client), "occurrence", wanted->occurrence);
     if (body == NULL) {
         command_complain("--holder and --occurrence are printable ASCII without blanks");
         return NULL;
@@ -50,74 +50,76 @@ static json_t *body_of(struct ask *ask, const struct wanted *wanted)
 }
 
 /* Nobody got the token: the lock would be taken until its time is over, and no job would run. */
-static void give_back(struct ask *ask, const char *schedule, const char *token)
+static void give_back(struct request *request, const char *schedule, const char *token)
 {
-    char *path = ask_query(ask_query(ask_path("/locks/", schedule, ""), "token", token), "outcome", "abandoned");
-    (void)baton_call(ask->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, NULL,
+    char *path =
+        request_query(request_query(request_path("/locks/", schedule, ""), "token", token), "outcome", "abandoned");
+    (void)baton_call(request->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, NULL,
                      NULL);
     free(path);
 }
 
 /* What was waited for may have been granted a while ago: this way its time counts from now. */
-static json_t *renew_after_wait(struct ask *ask, const char *schedule, json_t *lock)
+static json_t *renew_after_wait(struct request *request, const char *schedule, json_t *lock)
 {
-    char *path = ask_path("/locks/", schedule, "/renew");
+    char *path = request_path("/locks/", schedule, "/renew");
     json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));
     json_t *renewed =
-        ask_call(ask, &(struct baton_call){.method = "POST", .path = path, .body = body, .may_repeat = true});
+        request_call(request, &(struct baton_call){.method = "POST", .path = path, .body = body, .may_repeat = true});
     json_decref(body);
     free(path);
     return renewed;
 }
 
-static void acquire(struct ask *ask, const char *schedule, const struct wanted *wanted, const json_t *body)
+static void acquire(struct request *request, const char *schedule, const struct wanted *wanted, const json_t *body)
 {
     char drawn[RANDOM_KEY_BYTES]; /* for all attempts, so that a lost response doesn't lose the lock */
     if (wanted->key == NULL && !random_key(drawn)) {
         command_complain(RANDOM_KEY_FAILED);
-        ask_fail(ask, EXIT_UNAVAILABLE);
+        request_fail(request, EXIT_UNAVAILABLE);
         return;
     }
     bool waits = wanted->wait_ms != OPTION_ABSENT && wanted->wait_ms > 0;
-    char *path = ask_path("/locks/", schedule, "");
-    json_t *lock = ask_call(ask, &(struct baton_call){.method = "POST",
-                                                      .path = path,
-                                                      .body = body,
-                                                      .idempotency_key = wanted->key != NULL ? wanted->key : drawn,
-                                                      .wait_ms = waits ? wanted->wait_ms : 0,
-                                                      .may_repeat = true});
+    char *path = request_path("/locks/", schedule, "");
+    json_t *lock =
+        request_call(request, &(struct baton_call){.method = "POST",
+                                                   .path = path,
+                                                   .body = body,
+                                                   .idempotency_key = wanted->key != NULL ? wanted->key : drawn,
+                                                   .wait_ms = waits ? wanted->wait_ms : 0,
+                                                   .may_repeat = true});
     free(path);
     const json_t *number = json_object_get(lock, "token");
     if (lock != NULL && (!json_is_integer(number) || json_integer_value(number) <= 0)) {
         command_complain("the answer has no token: check --endpoint");
-        ask_fail(ask, EXIT_UNAVAILABLE);
+        request_fail(request, EXIT_UNAVAILABLE);
     }
-    if (ask->code != 0) {
+    if (request->code != 0) {
         json_decref(lock);
         return;
     }
     char token[24];
     (void)snprintf(token, sizeof token, "%" JSON_INTEGER_FORMAT, json_integer_value(number));
     if (waits) {
-        json_t *renewed = renew_after_wait(ask, schedule, lock);
+        json_t *renewed = renew_after_wait(request, schedule, lock);
         json_decref(lock);
         lock = renewed;
     }
-    if (lock != NULL && ask->common.json) {
-        output_json(&ask->output, lock);
+    if (lock != NULL && request->common.json) {
+        output_json(&request->output, lock);
     } else if (lock != NULL) {
-        (void)fprintf(ask->output.file, "%s\n", token);
+        (void)fprintf(request->output.file, "%s\n", token);
     }
-    bool is_told = output_flush(&ask->output) && lock != NULL;
+    bool is_told = output_flush(&request->output) && lock != NULL;
     if (!is_told && wanted->key == NULL) { /* with his key the caller is given this very lock again */
-        give_back(ask, schedule, token);
+        give_back(request, schedule, token);
     }
     json_decref(lock);
 }
 
 int command_acquire(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     struct wanted wanted = {.ttl_ms = OPTION_ABSENT, .estimate_ms = OPTION_ABSENT, .wait_ms = OPTION_ABSENT};
     const struct option_entry options[] = {
         {"ttl", 0, "DUR", "how long the lock lasts unless it is renewed", .duration_ms = &wanted.ttl_ms},
@@ -140,21 +142,21 @@ int command_acquire(int argc, char **argv)
                    "/usr/local/bin/nightly-job\n"
                    "baton release nightly \"$token\"",
         .options = options,
-        .common = &ask.common,
+        .common = &request.common,
         .least = 1,
         .most = 1,
     };
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    json_t *body = body_of(&ask, &wanted);
+    json_t *body = body_of(&request, &wanted);
     if (body == NULL) {
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else {
-        acquire(&ask, arguments.list[0], &wanted, body);
+        acquire(&request, arguments.list[0], &wanted, body);
     }
     json_decref(body);
-    return ask_close(&ask);
+    return request_close(&request);
 }

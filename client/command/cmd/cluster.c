@@ -53,7 +53,7 @@ static const struct show_field health_fields[] = {
 
 int command_health(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     const struct usage usage = {
         .name = "health",
         .arguments = "",
@@ -61,32 +61,32 @@ int command_health(int argc, char **argv)
                  "for containers and scripts.",
         .example = "baton health --endpoint http://10.0.0.1:7420",
         .exits = "125  it can't serve, or can't be reached",
-        .common = &ask.common};
+        .common = &request.common};
     struct arguments arguments;
-    int code = ask_parse(&ask, &usage, argc, argv, &arguments);
+    int code = request_parse(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    be_impatient(&ask.common);
-    code = common_open(&ask.common, &ask.client);
+    be_impatient(&request.common);
+    code = common_open(&request.common, &request.client);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     json_t *health = NULL;
     struct baton_result result;
-    enum baton_status status = health_ask(ask.client, &health, &result);
+    enum baton_status status = health_ask(request.client, &health, &result);
     if (health == NULL) {
-        ask_complain(&ask, &result, NULL);
-    } else if (ask.common.json) {
-        output_json(&ask.output, health);
+        request_report_error(&request, &result, NULL);
+    } else if (request.common.json) {
+        output_json(&request.output, health);
     } else {
-        show_record(&ask.output, health_fields, health);
+        show_record(&request.output, health_fields, health);
     }
     if (status != BATON_OK) {
-        ask_fail(&ask, EXIT_UNAVAILABLE);
+        request_fail(&request, EXIT_UNAVAILABLE);
     }
     json_decref(health);
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 /* ---- cluster ---- */
@@ -109,9 +109,9 @@ static void *probe_run(void *context)
 }
 
 /* Opens a client for each endpoint of the list. False: it was said what is wrong. */
-static bool probes_open(struct ask *ask, struct probe *probes, int *n)
+static bool probes_open(struct request *request, struct probe *probes, int *n)
 {
-    char *list = strdup(ask->common.endpoints != NULL ? ask->common.endpoints : default_endpoint);
+    char *list = strdup(request->common.endpoints != NULL ? request->common.endpoints : default_endpoint);
     char *rest = NULL;
     int code = OPTIONS_GO_ON;
     for (char *part = strtok_r(list, ", ", &rest); part != NULL && code == OPTIONS_GO_ON;
@@ -124,7 +124,7 @@ static bool probes_open(struct ask *ask, struct probe *probes, int *n)
         struct probe *probe = &probes[*n];
         *n += 1;
         probe->endpoint = strdup(part);
-        probe->common = ask->common;
+        probe->common = request->common;
         probe->common.endpoints = probe->endpoint;
         code = common_open(&probe->common, &probe->client);
     }
@@ -133,7 +133,7 @@ static bool probes_open(struct ask *ask, struct probe *probes, int *n)
         command_complain("--endpoint names no endpoint");
         code = EXIT_USAGE;
     }
-    ask_fail(ask, code == OPTIONS_GO_ON ? 0 : code);
+    request_fail(request, code == OPTIONS_GO_ON ? 0 : code);
     return code == OPTIONS_GO_ON;
 }
 
@@ -186,7 +186,7 @@ static json_t *summary(const struct probe *probes, int n)
                      json_object_get(newest, "term"), "members", json_object_get(newest, "members"), "nodes", nodes);
 }
 
-static void cluster_print(struct ask *ask, const json_t *cluster)
+static void cluster_print(struct request *request, const json_t *cluster)
 {
     static const struct show_field head[] = {
         {"leader", "leader", SHOW_TEXT, false},
@@ -201,12 +201,12 @@ static void cluster_print(struct ask *ask, const json_t *cluster)
         {"UP", "uptime_ms", SHOW_TIME, false},     {"ENDPOINT", "endpoint", SHOW_TEXT, false},
         {"REASONS", "reasons", SHOW_WORDS, true},  {NULL, NULL, SHOW_TEXT, false},
     };
-    if (ask->output.is_terminal) { /* in a pipe there are only lines of one kind */
-        show_record(&ask->output, head, cluster);
-        (void)fputc('\n', ask->output.file);
+    if (request->output.is_terminal) { /* in a pipe there are only lines of one kind */
+        show_record(&request->output, head, cluster);
+        (void)fputc('\n', request->output.file);
     }
     struct table_column columns[TABLE_COLUMNS_MAX];
-    struct table *table = show_table(&ask->output, fields, columns);
+    struct table *table = show_table(&request->output, fields, columns);
     size_t i;
     const json_t *node;
     json_array_foreach(json_object_get(cluster, "nodes"), i, node)
@@ -218,19 +218,19 @@ static void cluster_print(struct ask *ask, const json_t *cluster)
         }
         json_object_set(row, "lag", json_object_get(node, "lag"));
         json_object_set(row, "endpoint", json_object_get(node, "endpoint"));
-        show_row(table, &ask->output, fields, row);
+        show_row(table, &request->output, fields, row);
         json_decref(row);
     }
     table_close(table);
 }
 
-static void probes_print(struct ask *ask, const struct probe *probes, int n)
+static void probes_print(struct request *request, const struct probe *probes, int n)
 {
     json_t *cluster = summary(probes, n);
-    if (ask->common.json) {
-        output_json(&ask->output, cluster);
+    if (request->common.json) {
+        output_json(&request->output, cluster);
     } else {
-        cluster_print(ask, cluster);
+        cluster_print(request, cluster);
     }
     json_decref(cluster);
     for (int i = 0; i < n; i++) {
@@ -239,12 +239,12 @@ static void probes_print(struct ask *ask, const struct probe *probes, int n)
         }
     }
     command_complain("no node can serve: look at the reasons, and whether the endpoints are right");
-    ask_fail(ask, EXIT_UNAVAILABLE);
+    request_fail(request, EXIT_UNAVAILABLE);
 }
 
 int command_cluster(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     const struct usage usage = {
         .name = "cluster",
         .arguments = "",
@@ -253,21 +253,21 @@ int command_cluster(int argc, char **argv)
                  "Name all nodes in --endpoint or BATON_ENDPOINT to see them all.",
         .example = "baton cluster --endpoint http://10.0.0.1:7420,http://10.0.0.2:7420,http://10.0.0.3:7420",
         .exits = "125  no endpoint can serve",
-        .common = &ask.common};
+        .common = &request.common};
     struct arguments arguments;
-    int code = ask_parse(&ask, &usage, argc, argv, &arguments);
+    int code = request_parse(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    be_impatient(&ask.common);
+    be_impatient(&request.common);
     struct probe *probes = calloc(ENDPOINTS_MAX, sizeof *probes);
     int n = 0;
     if (probes == NULL) {
         abort();
     }
-    if (probes_open(&ask, probes, &n)) {
+    if (probes_open(&request, probes, &n)) {
         probes_run(probes, n);
-        probes_print(&ask, probes, n);
+        probes_print(&request, probes, n);
     }
     for (int i = 0; i < n; i++) {
         baton_close(probes[i].client);
@@ -275,5 +275,5 @@ int command_cluster(int argc, char **argv)
         free(probes[i].endpoint);
     }
     free(probes);
-    return ask_close(&ask);
+    return request_close(&request);
 }

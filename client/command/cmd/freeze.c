@@ -26,7 +26,7 @@ struct freeze {
     uint64_t ttl_ms;
 };
 
-static void freeze(struct ask *ask, const char *scope, const struct freeze *freeze)
+static void freeze(struct request *request, const char *scope, const struct freeze *freeze)
 {
     char user[ACTOR_BYTES];
     actor_default(user);
@@ -34,16 +34,16 @@ static void freeze(struct ask *ask, const char *scope, const struct freeze *free
                              freeze->reason, "ttl_ms", (json_int_t)freeze->ttl_ms);
     if (body == NULL) {
         command_complain("--actor and --reason are UTF-8");
-        ask_fail(ask, EXIT_USAGE);
+        request_fail(request, EXIT_USAGE);
         return;
     }
-    ask_record(ask, "PUT", ask_path("/freezes/", scope, ""), body, record_fields);
+    request_record(request, "PUT", request_path("/freezes/", scope, ""), body, record_fields);
     json_decref(body);
 }
 
 int command_freeze(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     struct freeze wanted = {.ttl_ms = OPTION_ABSENT};
     const struct option_entry options[] = {
         {"for", 0, "DUR", "how long, at most 365d; required", .duration_ms = &wanted.ttl_ms},
@@ -58,28 +58,28 @@ int command_freeze(int argc, char **argv)
                  "SCOPE is '*' for all, a schedule, or the beginning of schedules and then *; quote it for the shell.",
         .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
         .options = options,
-        .common = &ask.common,
+        .common = &request.common,
         .least = 1,
         .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     if (wanted.ttl_ms == OPTION_ABSENT) {
         command_complain("say how long: --for 2h (see baton freeze --help)");
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else if (!reason_check(wanted.reason, usage.name)) {
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else {
-        freeze(&ask, arguments.list[0], &wanted);
+        freeze(&request, arguments.list[0], &wanted);
     }
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 int command_unfreeze(int argc, char **argv)
 {
-    return ask_named(
+    return request_by_name(
         argc, argv,
         &(struct named){.name = "unfreeze",
                         .argument = "SCOPE",
@@ -92,12 +92,13 @@ int command_unfreeze(int argc, char **argv)
 
 int command_freezes(int argc, char **argv)
 {
-    return ask_listed(argc, argv,
-                      &(struct listed){.name = "freezes",
-                                       .about = "The freezes in force, all or those whose scopes begin with PREFIX.",
-                                       .example = "baton freezes",
-                                       .path = "/freezes",
-                                       .key = "freezes",
-                                       .fields = list_fields,
-                                       .none = "nothing is frozen"});
+    return request_list_command(
+        argc, argv,
+        &(struct listed){.name = "freezes",
+                         .about = "The freezes in force, all or those whose scopes begin with PREFIX.",
+                         .example = "baton freezes",
+                         .path = "/freezes",
+                         .key = "freezes",
+                         .fields = list_fields,
+                         .none = "nothing is frozen"});
 }

@@ -18,7 +18,7 @@ static const struct show_field list_fields[] = {
 
 static int group_set(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     uint64_t slots = OPTION_ABSENT;
     const struct option_entry options[] = {
         {"slots", 0, "N", "how many locks may be held at once; 0 stops all new ones", .number = &slots},
@@ -30,28 +30,28 @@ static int group_set(int argc, char **argv)
                                          "Schedules join it with baton schedule set --group NAME.",
                                 .example = "baton group set database --slots 2",
                                 .options = options,
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .least = 1,
                                 .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     if (slots == OPTION_ABSENT) {
         command_complain("say how many locks may be held at once: --slots N (see baton group set --help)");
-        ask_fail(&ask, EXIT_USAGE);
-        return ask_close(&ask);
+        request_fail(&request, EXIT_USAGE);
+        return request_close(&request);
     }
     json_t *body = json_pack("{s:I}", "slots", (json_int_t)slots);
-    ask_record(&ask, "PUT", ask_path("/groups/", arguments.list[0], ""), body, record_fields);
+    request_record(&request, "PUT", request_path("/groups/", arguments.list[0], ""), body, record_fields);
     json_decref(body);
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 static int group_get(int argc, char **argv)
 {
-    return ask_named(
+    return request_by_name(
         argc, argv,
         &(struct named){.name = "group get",
                         .argument = "NAME",
@@ -65,26 +65,26 @@ static int group_get(int argc, char **argv)
 
 static int group_rm(int argc, char **argv)
 {
-    return ask_named(argc, argv,
-                     &(struct named){.name = "group rm",
-                                     .argument = "NAME",
-                                     .about = "Removes a group that no schedule names and no lock needs.",
-                                     .example = "baton group rm database",
-                                     .method = "DELETE",
-                                     .path = "/groups/",
-                                     .what = "group"});
+    return request_by_name(argc, argv,
+                           &(struct named){.name = "group rm",
+                                           .argument = "NAME",
+                                           .about = "Removes a group that no schedule names and no lock needs.",
+                                           .example = "baton group rm database",
+                                           .method = "DELETE",
+                                           .path = "/groups/",
+                                           .what = "group"});
 }
 
 static int group_list(int argc, char **argv)
 {
-    return ask_listed(argc, argv,
-                      &(struct listed){.name = "group list",
-                                       .about = "The groups, all or those that begin with PREFIX.",
-                                       .example = "baton group list",
-                                       .path = "/groups",
-                                       .key = "groups",
-                                       .fields = list_fields,
-                                       .none = "there are no groups"});
+    return request_list_command(argc, argv,
+                                &(struct listed){.name = "group list",
+                                                 .about = "The groups, all or those that begin with PREFIX.",
+                                                 .example = "baton group list",
+                                                 .path = "/groups",
+                                                 .key = "groups",
+                                                 .fields = list_fields,
+                                                 .none = "there are no groups"});
 }
 
 int command_group(int argc, char **argv)

@@ -15,7 +15,7 @@ static void line(struct table *table, enum table_colour colour, const char *titl
     table_cell(table, colour, text);
 }
 
-static void holders_print(struct ask *ask, struct table *table, const json_t *holders)
+static void holders_print(struct request *request, struct table *table, const json_t *holders)
 {
     static const struct part parts[] = {
         {"", "holder", SHOW_TEXT, ""},
@@ -32,12 +32,12 @@ static void holders_print(struct ask *ask, struct table *table, const json_t *ho
     json_array_foreach(holders, i, holder)
     {
         char text[2048];
-        phrase(&ask->output, parts, holder, text, sizeof text);
+        phrase(&request->output, parts, holder, text, sizeof text);
         line(table, TABLE_PLAIN, "holder", text);
     }
 }
 
-static void last_run_print(struct ask *ask, struct table *table, const json_t *run)
+static void last_run_print(struct request *request, struct table *table, const json_t *run)
 {
     static const struct part parts[] = {
         {"", "outcome", SHOW_OUTCOME, ""},
@@ -53,15 +53,15 @@ static void last_run_print(struct ask *ask, struct table *table, const json_t *r
     };
     static const struct show_field outcome = {"", "outcome", SHOW_OUTCOME, false};
     char text[2048];
-    enum table_colour colour = show_value(&ask->output, &outcome, run, text, sizeof text);
-    phrase(&ask->output, parts, run, text, sizeof text);
+    enum table_colour colour = show_value(&request->output, &outcome, run, text, sizeof text);
+    phrase(&request->output, parts, run, text, sizeof text);
     line(table, colour, "last run", text);
 }
 
-static void status_print(struct ask *ask, const json_t *status)
+static void status_print(struct request *request, const json_t *status)
 {
     static const struct table_column columns[2];
-    struct table *table = table_open(&ask->output, columns, 2);
+    struct table *table = table_open(&request->output, columns, 2);
     bool held = json_is_true(json_object_get(status, "held"));
     bool frozen = json_is_true(json_object_get(status, "frozen"));
     char waiting[32];
@@ -71,36 +71,36 @@ static void status_print(struct ask *ask, const json_t *status)
     line(table, held ? TABLE_NOTABLE : TABLE_GOOD, "lock", held ? "held" : "free");
     line(table, frozen ? TABLE_BAD : TABLE_PLAIN, "frozen", frozen ? "yes" : "no");
     line(table, TABLE_PLAIN, "waiting", waiting);
-    holders_print(ask, table, json_object_get(status, "holders"));
-    last_run_print(ask, table, json_object_get(status, "last_run"));
+    holders_print(request, table, json_object_get(status, "holders"));
+    last_run_print(request, table, json_object_get(status, "last_run"));
     table_close(table);
 }
 
 int command_show(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     const struct usage usage = {.name = "show",
                                 .arguments = "SCHEDULE",
                                 .about = "Who holds a lock, who waits for it, and what ran last.",
                                 .example = "baton show nightly",
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .least = 1,
                                 .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    char *path = ask_path("/locks/", arguments.list[0], "");
-    json_t *status = ask_call(&ask, &(struct baton_call){.method = "GET", .path = path, .may_repeat = true});
+    char *path = request_path("/locks/", arguments.list[0], "");
+    json_t *status = request_call(&request, &(struct baton_call){.method = "GET", .path = path, .may_repeat = true});
     free(path);
-    if (status != NULL && ask.common.json) {
-        output_json(&ask.output, status);
+    if (status != NULL && request.common.json) {
+        output_json(&request.output, status);
     } else if (status != NULL) {
-        status_print(&ask, status);
+        status_print(&request, status);
     }
     json_decref(status);
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 /* ---- list ---- */
@@ -114,7 +114,7 @@ static const struct show_field lock_fields[] = {
 
 int command_list(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     const char *holder = NULL;
     const struct option_entry options[] = {
         {"held-by", 0, "NAME", "only the locks of this holder", .text = &holder},
@@ -126,16 +126,17 @@ int command_list(int argc, char **argv)
                                     "The locks that are held, of all schedules or of those that begin with PREFIX.",
                                 .example = "baton list nightly-",
                                 .options = options,
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
-    char *path = ask_query(ask_query(ask_path("/locks", "", ""), "prefix", arguments.list[0]), "holder", holder);
-    ask_list(&ask, path, "locks", lock_fields, "no lock is held");
-    return ask_close(&ask);
+    char *path =
+        request_query(request_query(request_path("/locks", "", ""), "prefix", arguments.list[0]), "holder", holder);
+    request_list(&request, path, "locks", lock_fields, "no lock is held");
+    return request_close(&request);
 }
 
 /* ---- runs ---- */
@@ -156,7 +157,7 @@ static const struct show_field run_fields[] = {
 
 int command_runs(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     uint64_t limit = OPTION_ABSENT;
     const struct option_entry options[] = {
         {"limit", 'n', "N", "only the newest N", .number = &limit},
@@ -167,18 +168,18 @@ int command_runs(int argc, char **argv)
                                 .about = "The last runs of a schedule, the newest first. The service keeps 16.",
                                 .example = "baton runs nightly -n 5",
                                 .options = options,
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .least = 1,
                                 .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     char number[32];
     (void)snprintf(number, sizeof number, "%" PRIu64, limit);
-    char *path = ask_path("/schedules/", arguments.list[0], "/runs");
-    path = ask_query(path, "limit", limit != OPTION_ABSENT ? number : NULL);
-    ask_list(&ask, path, "runs", run_fields, "nothing has run");
-    return ask_close(&ask);
+    char *path = request_path("/schedules/", arguments.list[0], "/runs");
+    path = request_query(path, "limit", limit != OPTION_ABSENT ? number : NULL);
+    request_list(&request, path, "runs", run_fields, "nothing has run");
+    return request_close(&request);
 }

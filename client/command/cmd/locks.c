@@ -23,10 +23,10 @@ static json_int_t token_of(const char *text, const char *command)
     return token;
 }
 
-static void print_json(struct ask *ask, json_t *answer)
+static void print_json(struct request *request, json_t *answer)
 {
-    if (answer != NULL && ask->common.json) {
-        output_json(&ask->output, answer);
+    if (answer != NULL && request->common.json) {
+        output_json(&request->output, answer);
     }
     json_decref(answer);
 }
@@ -35,7 +35,7 @@ static void print_json(struct ask *ask, json_t *answer)
 
 int command_renew(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     uint64_t ttl_ms = OPTION_ABSENT;
     const struct option_entry options[] = {
         {"ttl", 0, "DUR", "how long it lasts from now (default: as long as it was granted for)",
@@ -48,36 +48,36 @@ int command_renew(int argc, char **argv)
                                 .example = "baton renew nightly \"$token\" --ttl 10m || exit",
                                 .exits = lost_code,
                                 .options = options,
-                                .common = &ask.common,
+                                .common = &request.common,
                                 .least = 2,
                                 .most = 2};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     json_int_t token = token_of(arguments.list[1], usage.name);
     if (token == 0) {
-        ask_fail(&ask, EXIT_USAGE);
-        return ask_close(&ask);
+        request_fail(&request, EXIT_USAGE);
+        return request_close(&request);
     }
     json_t *body = json_pack("{s:I}", "token", token);
     if (ttl_ms != OPTION_ABSENT) {
         json_object_set_new(body, "ttl_ms", json_integer((json_int_t)ttl_ms));
     }
-    char *path = ask_path("/locks/", arguments.list[0], "/renew");
-    print_json(&ask,
-               ask_call(&ask, &(struct baton_call){.method = "POST", .path = path, .body = body, .may_repeat = true}));
+    char *path = request_path("/locks/", arguments.list[0], "/renew");
+    print_json(&request, request_call(&request, &(struct baton_call){
+                                                    .method = "POST", .path = path, .body = body, .may_repeat = true}));
     free(path);
     json_decref(body);
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 /* ---- release ---- */
 
 int command_release(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     const char *outcome = NULL;
     const struct option_entry options[] = {
         {"outcome", 0, "WORD",
@@ -93,23 +93,24 @@ int command_release(int argc, char **argv)
         .example = "baton release nightly \"$token\" --outcome failed",
         .exits = lost_code,
         .options = options,
-        .common = &ask.common,
+        .common = &request.common,
         .least = 2,
         .most = 2};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     if (token_of(arguments.list[1], usage.name) == 0) {
-        ask_fail(&ask, EXIT_USAGE);
-        return ask_close(&ask);
+        request_fail(&request, EXIT_USAGE);
+        return request_close(&request);
     }
-    char *path = ask_query(ask_path("/locks/", arguments.list[0], ""), "token", arguments.list[1]);
-    path = ask_query(path, "outcome", outcome);
-    print_json(&ask, ask_call(&ask, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}));
+    char *path = request_query(request_path("/locks/", arguments.list[0], ""), "token", arguments.list[1]);
+    path = request_query(path, "outcome", outcome);
+    print_json(&request,
+               request_call(&request, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}));
     free(path);
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 /* ---- revoke ---- */
@@ -124,20 +125,20 @@ static const struct show_field revoked_fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-static void revoked_print(struct ask *ask, json_t *answer)
+static void revoked_print(struct request *request, json_t *answer)
 {
-    if (answer == NULL || ask->common.json) {
-        print_json(ask, answer);
+    if (answer == NULL || request->common.json) {
+        print_json(request, answer);
         return;
     }
     struct table_column columns[TABLE_COLUMNS_MAX];
-    struct table *table = show_table(&ask->output, revoked_fields, columns);
+    struct table *table = show_table(&request->output, revoked_fields, columns);
     const json_t *runs = json_object_get(answer, "revoked");
     size_t i;
     const json_t *run;
     json_array_foreach(runs, i, run)
     {
-        show_row(table, &ask->output, revoked_fields, run);
+        show_row(table, &request->output, revoked_fields, run);
     }
     table_close(table);
     if (json_array_size(runs) == 0) {
@@ -152,7 +153,7 @@ struct revocation {
     bool force;
 };
 
-static void revoke(struct ask *ask, const char *schedule, json_int_t token, const struct revocation *revocation)
+static void revoke(struct request *request, const char *schedule, json_int_t token, const struct revocation *revocation)
 {
     char user[ACTOR_BYTES];
     actor_default(user);
@@ -160,23 +161,24 @@ static void revoke(struct ask *ask, const char *schedule, json_int_t token, cons
                              revocation->reason, "force", revocation->force);
     if (body == NULL) {
         command_complain("--actor and --reason are UTF-8");
-        ask_fail(ask, EXIT_USAGE);
+        request_fail(request, EXIT_USAGE);
         return;
     }
     if (token != 0) {
         json_object_set_new(body, "token", json_integer(token));
     }
-    char *path = ask_path("/locks/", schedule, "/revoke");
+    char *path = request_path("/locks/", schedule, "/revoke");
     /* Without a token a second one would hit whoever has the lock by then. */
-    revoked_print(ask, ask_call(ask, &(struct baton_call){
-                                         .method = "POST", .path = path, .body = body, .may_repeat = token != 0}));
+    revoked_print(request,
+                  request_call(request, &(struct baton_call){
+                                            .method = "POST", .path = path, .body = body, .may_repeat = token != 0}));
     free(path);
     json_decref(body);
 }
 
 int command_revoke(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     struct revocation revocation = {0};
     const struct option_entry options[] = {
         REASON_OPTION(&revocation.reason),
@@ -191,19 +193,19 @@ int command_revoke(int argc, char **argv)
                  "It can't be renewed any more, and is free when the holder gives it back or its time is over.",
         .example = "baton revoke nightly --reason \"the database is being moved\"",
         .options = options,
-        .common = &ask.common,
+        .common = &request.common,
         .least = 1,
         .most = 2};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     json_int_t token = arguments.count > 1 ? token_of(arguments.list[1], usage.name) : 0;
     if ((arguments.count > 1 && token == 0) || !reason_check(revocation.reason, usage.name)) {
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else {
-        revoke(&ask, arguments.list[0], token, &revocation);
+        revoke(&request, arguments.list[0], token, &revocation);
     }
-    return ask_close(&ask);
+    return request_close(&request);
 }

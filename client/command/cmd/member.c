@@ -4,7 +4,7 @@
 
 static int member_rm(int argc, char **argv)
 {
-    return ask_named(
+    return request_by_name(
         argc, argv,
         &(struct named){.name = "member rm",
                         .argument = "NODE",

@@ -75,7 +75,7 @@ static json_t *policy_body(const struct policy *policy)
 
 static int schedule_set(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     struct policy policy = {OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT,
                             OPTION_ABSENT, OPTION_ABSENT, NULL,          NULL};
     const struct option_entry options[] = {
@@ -99,40 +99,40 @@ static int schedule_set(int argc, char **argv)
                  "Locks that are held keep the terms that they were granted under.",
         .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 1d",
         .options = options,
-        .common = &ask.common,
+        .common = &request.common,
         .least = 1,
         .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     json_t *body = policy_body(&policy);
     if (body == NULL) {
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else {
-        ask_record(&ask, "PUT", ask_path("/schedules/", arguments.list[0], ""), body, record_fields);
+        request_record(&request, "PUT", request_path("/schedules/", arguments.list[0], ""), body, record_fields);
     }
     json_decref(body);
-    return ask_close(&ask);
+    return request_close(&request);
 }
 
 static int schedule_get(int argc, char **argv)
 {
-    return ask_named(argc, argv,
-                     &(struct named){.name = "schedule get",
-                                     .argument = "SCHEDULE",
-                                     .about = "The policy of a schedule, and how it went lately.",
-                                     .example = "baton schedule get nightly",
-                                     .method = "GET",
-                                     .path = "/schedules/",
-                                     .what = "policy for schedule",
-                                     .fields = record_fields});
+    return request_by_name(argc, argv,
+                           &(struct named){.name = "schedule get",
+                                           .argument = "SCHEDULE",
+                                           .about = "The policy of a schedule, and how it went lately.",
+                                           .example = "baton schedule get nightly",
+                                           .method = "GET",
+                                           .path = "/schedules/",
+                                           .what = "policy for schedule",
+                                           .fields = record_fields});
 }
 
 static int schedule_rm(int argc, char **argv)
 {
-    return ask_named(
+    return request_by_name(
         argc, argv,
         &(struct named){.name = "schedule rm",
                         .argument = "SCHEDULE",
@@ -146,7 +146,7 @@ static int schedule_rm(int argc, char **argv)
 
 static int schedule_list(int argc, char **argv)
 {
-    return ask_listed(
+    return request_list_command(
         argc, argv,
         &(struct listed){.name = "schedule list",
                          .about = "The schedules that have a policy, all or those that begin with PREFIX.",

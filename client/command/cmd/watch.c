@@ -11,7 +11,7 @@
 #include "lib/event_stream.h"
 
 struct watch {
-    struct ask *ask;
+    struct request *request;
     const char *only; /* kinds, comma-separated; NULL: all */
     struct event_stream stream;
     char header[EVENT_STREAM_WORD_MAX + 32]; /* "Last-Event-ID: …", or "" */
@@ -45,8 +45,8 @@ static bool go_on_behind(struct watch *watch, const char *id)
 
 static void print_event(struct watch *watch, const char *kind, const char *id, const json_t *data)
 {
-    const struct output *output = &watch->ask->output;
-    if (watch->ask->common.json) {
+    const struct output *output = &watch->request->output;
+    if (watch->request->common.json) {
         json_t *event = json_pack("{s:s?, s:s, s:O}", "id", id[0] != 0 ? id : NULL, "event", kind, "data", data);
         if (event != NULL) {
             output_json(output, event);
@@ -71,7 +71,7 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
         print_event(watch, kind, id, data);
     }
     json_decref(data);
-    watch->is_over = !output_flush(&watch->ask->output);
+    watch->is_over = !output_flush(&watch->request->output);
     return !watch->is_over;
 }
 
@@ -85,11 +85,11 @@ static bool take_bytes(void *context, const char *bytes, size_t len)
     watch->is_connected = true;
     if (!event_stream_feed(&watch->stream, bytes, len) && !watch->is_over) {
         command_complain("what answered isn't baton: check --endpoint");
-        ask_fail(watch->ask, EXIT_UNAVAILABLE);
+        request_fail(watch->request, EXIT_UNAVAILABLE);
         watch->is_over = true;
     }
     /* Comments come when nothing happens, too: so `| head` doesn't stay until the next event. */
-    watch->is_over |= !output_is_read(&watch->ask->output);
+    watch->is_over |= !output_is_read(&watch->request->output);
     return !watch->is_over;
 }
 
@@ -100,12 +100,12 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
     const char *headers[] = {watch->header[0] != 0 ? watch->header : NULL, NULL};
     watch->is_connected = false;
     event_stream_reset(&watch->stream);
-    enum baton_status status = baton_call_stream(watch->ask->client, path, headers, take_bytes, watch, &result);
+    enum baton_status status = baton_call_stream(watch->request->client, path, headers, take_bytes, watch, &result);
     if (watch->is_over) {
         return false;
     }
     if (status != BATON_OK && (status != BATON_UNAVAILABLE || !(was_connected || watch->is_connected))) {
-        ask_complain(watch->ask, &result, NULL);
+        request_report_error(watch->request, &result, NULL);
         return false;
     }
     if (!watch->has_lost) {
@@ -133,13 +133,13 @@ static void follow_all(struct watch *watch, char *path)
 
 static char *watch_path(const char *prefix, const char *schedule, bool renewals)
 {
-    char *path = ask_query(ask_query(ask_path("/events", "", ""), "prefix", prefix), "schedule", schedule);
-    return ask_query(path, "renewals", renewals ? "true" : NULL);
+    char *path = request_query(request_query(request_path("/events", "", ""), "prefix", prefix), "schedule", schedule);
+    return request_query(path, "renewals", renewals ? "true" : NULL);
 }
 
 int command_watch(int argc, char **argv)
 {
-    struct ask ask;
+    struct request request;
     const char *schedule = NULL;
     const char *since = NULL;
     const char *only = NULL;
@@ -161,10 +161,10 @@ int command_watch(int argc, char **argv)
                  "When the connection breaks, it goes on at another node without a gap.",
         .example = "baton watch nightly- --only granted,expired",
         .options = options,
-        .common = &ask.common,
+        .common = &request.common,
         .most = 1};
     struct arguments arguments;
-    int code = ask_open(&ask, &usage, argc, argv, &arguments);
+    int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
@@ -172,17 +172,17 @@ int command_watch(int argc, char **argv)
     if (watch == NULL) {
         abort();
     }
-    *watch = (struct watch){.ask = &ask, .only = only, .stream = {.take = take_event, .context = watch}};
+    *watch = (struct watch){.request = &request, .only = only, .stream = {.take = take_event, .context = watch}};
     if (only != NULL && !event_kinds_check(only)) {
         command_complain("--only wants kinds of events with commas between them (see baton watch --help)");
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else if (since != NULL && !go_on_behind(watch, since)) {
         command_complain("--since wants the id of an event, as baton watch --json prints it");
-        ask_fail(&ask, EXIT_USAGE);
+        request_fail(&request, EXIT_USAGE);
     } else {
         follow_all(watch, watch_path(arguments.list[0], schedule, renewals));
     }
     event_stream_reset(&watch->stream);
     free(watch);
-    return ask_close(&ask);
+    return request_close(&request);
 }
