@@ -48,37 +48,37 @@ static void unpoison(void *block)
 }
 #endif
 
-static void *freeing_malloc(void *data, size_t size)
+static void *deferred_malloc(void *data, size_t size)
 {
     (void)data;
     return usual.malloc(usual.data, size);
 }
 
-static void *freeing_calloc(void *data, size_t count, size_t size)
+static void *deferred_calloc(void *data, size_t count, size_t size)
 {
     (void)data;
     return usual.calloc(usual.data, count, size);
 }
 
-static void *freeing_realloc(void *data, void *block, size_t size)
+static void *deferred_realloc(void *data, void *block, size_t size)
 {
     (void)data;
     return usual.realloc(usual.data, block, size);
 }
 
-static void *freeing_aligned_alloc(void *data, size_t alignment, size_t size)
+static void *deferred_aligned_alloc(void *data, size_t alignment, size_t size)
 {
     (void)data;
     return usual.aligned_alloc(usual.data, alignment, size);
 }
 
-static void freeing_aligned_free(void *data, size_t alignment, void *block)
+static void deferred_aligned_free(void *data, size_t alignment, void *block)
 {
     (void)data;
     usual.aligned_free(usual.data, alignment, block);
 }
 
-static void freeing_keep(void *data, void *block)
+static void deferred_keep(void *data, void *block)
 {
     struct deferred_free *deferred_free = data;
     if (block == NULL) {
@@ -100,12 +100,12 @@ static void freeing_keep(void *data, void *block)
 void deferred_free_begin(struct deferred_free *deferred_free)
 {
     static struct raft_heap keeping = {
-        .malloc = freeing_malloc,
-        .free = freeing_keep,
-        .calloc = freeing_calloc,
-        .realloc = freeing_realloc,
-        .aligned_alloc = freeing_aligned_alloc,
-        .aligned_free = freeing_aligned_free,
+        .malloc = deferred_malloc,
+        .free = deferred_keep,
+        .calloc = deferred_calloc,
+        .realloc = deferred_realloc,
+        .aligned_alloc = deferred_aligned_alloc,
+        .aligned_free = deferred_aligned_free,
     };
     CHECK(raft_heap_get() != &keeping);
     usual = *raft_heap_get();
