@@ -204,9 +204,12 @@
 /* Bytes of a chunk that a single schedule fills: with every slot taken, and the longest names and texts, 907 KiB. Past it: a
  * chunk that claims more is refused as damaged, or closes its connection. */
 #define LIMIT_SNAPSHOT_CHUNK_BYTES        (1024u * 1024u)
-/* Entries that the log keeps behind a snapshot for slow followers, on disk and in memory (a GiB, were all of them the
- * longest); never 0. Past it: they are dropped, and their segments recycled. */
+/* Entries that the log keeps behind a snapshot for slow followers, on disk and in memory. Past it: they are dropped, and
+ * their segments recycled. */
 #define LIMIT_SNAPSHOT_TRAILING           2048u
+/* Bytes of log records that hold these entries; half a segment on a disk without its reserve. One entry always stays. Past
+ * it: the same. */
+#define LIMIT_SNAPSHOT_TRAILING_BYTES     (16u * 1024u * 1024u)
 /* Milliseconds for which a leader proposes nothing because a snapshot is due, and its own disk is behind those of its followers.
  * Past it: it goes on without the snapshot, and tries again each minute. */
 #define LIMIT_SNAPSHOT_HOLD_MS            1000u

@@ -208,14 +208,22 @@ void storage_publish_cancel(struct storage *storage)
 
 /* ---- sweeping ---- */
 
+/* A file system may hold the space of a deleted file until its directory is synced, and segments are deleted for their space. */
 static void sweep_run(struct work *work)
 {
     struct storage *storage = work->data;
     struct storage_sweep *sweep = &storage->sweep;
+    bool has_segments = false;
     for (size_t i = 0; i < sweep->paths.n_names; i++) {
         if (storage_io_unlink(storage->disk, sweep->paths.names[i], false, &sweep->failure) != ERROR_NONE) {
             return;
         }
+        has_segments =
+            has_segments || strncmp(sweep->paths.names[i], STORAGE_PATH_LOG "/", sizeof STORAGE_PATH_LOG) == 0;
+    }
+    if (has_segments) {
+        enum error error = storage_io_sync_directory(storage->disk, STORAGE_PATH_LOG, &sweep->failure);
+        CHECK(error == sweep->failure.error); /* sweep_done goes by the latter */
     }
 }
 

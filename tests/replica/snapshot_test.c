@@ -309,15 +309,14 @@ static void dropped_transfer_is_cleared_away_whatever_comes_then(void **state)
 }
 
 /* All members' disks are full but for what a snapshot needs: the log lives on segments that snapshots give back. Members
- * that have just begun have two segments; `before` makes the log longer than that. One end is allowed, which one seed in four
- * comes to: that of a follower which fell behind the leader's log, and has no segment to install a snapshot with (docs/operations.md). */
+ * that have just begun have two segments; `before` makes the log longer than that. In one seed of four a follower falls
+ * behind the leader's log, and has no free segment to install a snapshot with. */
 static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
 {
     struct cluster cluster;
     cluster_open(&cluster, n, seed);
     cluster.segment_bytes = 256 * 1024;
     cluster.snapshot_trailing = 24;
-    cluster.watch = "snapshot ";
     cluster_start_all(&cluster);
     struct node *leader = cluster_wait_leader(&cluster);
     (void)work_hard(&cluster, leader, before);
@@ -343,10 +342,6 @@ static void renew_on_full_disks(uint64_t seed, unsigned n, unsigned before)
     }
     cluster_run(&cluster, 3000);
     for (unsigned i = 0; i < n; i++) {
-        bool was_installing = strstr(cluster.nodes[i].watched_line, "snapshot announced") != NULL;
-        if (was_installing && strstr(cluster.nodes[i].complaint, "making the segment") != NULL) {
-            continue;
-        }
         assert_string_equal(cluster.nodes[i].complaint, "");
         assert_true(cluster.nodes[i].up);
         assert_true(node_status(&cluster.nodes[i]).last_snapshot_index > 2400);
@@ -469,6 +464,46 @@ static void a_node_goes_on_when_a_snapshot_finds_no_room(void **state)
     a_snapshot_without_room_ends_nothing(77, 60, 0);
 }
 
+/* 160 entries are fewer than LIMIT_SNAPSHOT_TRAILING, and take 40 MiB. */
+static void trailing_log_is_bounded_in_bytes(void **state)
+{
+    (void)state;
+    enum { NAME_BYTES = 250, RENEWALS = 1000 };
+    static char name[NAME_BYTES + 1];
+    static struct renew_command renewals[RENEWALS];
+    memset(name, 'x', NAME_BYTES);
+    for (unsigned i = 0; i < RENEWALS; i++) {
+        renewals[i] = (struct renew_command){.schedule_id = slice_of(name), .token = 1000 + i};
+    }
+    struct cluster cluster;
+    cluster_open(&cluster, 1, 400);
+    node_set_rules(&cluster.nodes[0], RULES_VERSION_GROUPS);
+    cluster_start_all(&cluster);
+    struct node *node = cluster_wait_leader(&cluster);
+    cluster_run(&cluster, 1000); /* these rules are in force */
+    for (unsigned i = 0; i < 160; i++) {
+        struct ask ask = {0};
+        ask_begin(node, &ask);
+        ask.operation.command = (struct command){.kind = COMMAND_RENEW_BATCH,
+                                                 .renew_batch = {.renewals = renewals, .n_renewals = RENEWALS}};
+        node_enter(node);
+        replica_submit(node->replica, &ask.operation);
+        ask_wait(&cluster, &ask);
+        assert_int_equal(ask.status, OPERATION_APPLIED);
+    }
+    cluster_run(&cluster, 1000);
+    uint64_t snapshot = node_status(node).last_snapshot_index;
+    uint64_t in_memory = (snapshot - node->replica->raft.trail.offset) * NAME_BYTES * RENEWALS;
+    assert_true(snapshot > 120);
+    assert_in_range(in_memory, LIMIT_SNAPSHOT_TRAILING_BYTES / 2, LIMIT_SNAPSHOT_TRAILING_BYTES);
+    node_kill(node, SIM_KILLED);
+    node_start(node);
+    (void)cluster_wait_leader(&cluster);
+    uint64_t on_disk = (snapshot - node->replica->raft.trail.offset) * NAME_BYTES * RENEWALS;
+    assert_in_range(on_disk, in_memory, LIMIT_SNAPSHOT_TRAILING_BYTES + cluster.segment_bytes);
+    cluster_close(&cluster);
+}
+
 static bool frees_what_was_logged(void *arg)
 {
     const struct node *node = arg;
@@ -554,6 +589,7 @@ int main(void)
         cmocka_unit_test(member_with_a_slow_disk_takes_snapshots_under_load),
         cmocka_unit_test(leader_whose_disk_hangs_before_a_snapshot_goes_on),
         cmocka_unit_test(a_node_goes_on_when_a_snapshot_finds_no_room),
+        cmocka_unit_test(trailing_log_is_bounded_in_bytes),
         cmocka_unit_test(log_behind_a_snapshot_is_freed_a_little_a_turn),
         cmocka_unit_test(transfer_survives_a_cut_and_a_crash_of_the_receiver),
         cmocka_unit_test(newer_snapshot_replaces_one_that_waits),

@@ -41,15 +41,42 @@ struct put {
 
 /* ---- when one is due ---- */
 
+/* How many entries a snapshot that is taken now keeps. Without its reserve the log may have only two segments, and can
+ * recycle one only if the trailing entries fit into the other. */
+static unsigned trailing_entries(const struct replica *replica, const struct storage_figures *figures)
+{
+    struct storage_trailing most = {.entries = replica->options.snapshot_trailing,
+                                    .bytes = LIMIT_SNAPSHOT_TRAILING_BYTES};
+    if (most.entries == 0) {
+        most.entries = LIMIT_SNAPSHOT_TRAILING;
+    }
+    if (!figures->reserve_ok) {
+        most.bytes = figures->segment_bytes / 2;
+    }
+    return storage_snapshot_trailing(replica->options.storage, replica->raft.last_applied, most);
+}
+
+/* libraft reads the setting when it starts a snapshot and again when that is stored, so it must not change in between. */
+static void set_trailing(struct replica *replica)
+{
+    struct storage_figures figures;
+    CHECK(replica->snapshots->put == NULL);
+    storage_figures(replica->options.storage, &figures);
+    replica->guards.trailing = trailing_entries(replica, &figures);
+    raft_set_snapshot_trailing(&replica->raft, replica->guards.trailing);
+}
+
 /* Without its reserve the log gets no new segments, so that old ones have to be freed for it: one for each that it fills,
  * or when it has none to go on with. */
 static bool is_due_to_recycle(const struct replica *replica, const struct storage_figures *figures)
 {
     const struct raft *raft = &replica->raft;
-    uint64_t trailing = replica->guards.trailing;
+    if (figures->reserve_ok) {
+        return false;
+    }
+    uint64_t trailing = trailing_entries(replica, figures);
     bool frees = raft->last_applied > trailing && raft->last_applied - trailing >= figures->oldest_last_index;
-    return !figures->reserve_ok && frees &&
-           (figures->log_bytes_since_snapshot >= figures->segment_bytes || !figures->segment_ready);
+    return frees && (figures->log_bytes_since_snapshot >= figures->segment_bytes || !figures->segment_ready);
 }
 
 static bool is_due(const struct replica *replica)
@@ -130,8 +157,11 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
 {
     struct replica *replica = fsm->data;
     struct snapshots *snapshots = replica->snapshots;
-    if (replica->dead || snapshots->put != NULL || guards_snapshot_busy(&replica->guards) != NULL ||
-        backup_view_refuses_snapshot(replica)) {
+    bool is_idle = !replica->dead && snapshots->put == NULL;
+    if (is_idle) {
+        set_trailing(replica); /* guard 12 goes by it */
+    }
+    if (!is_idle || guards_snapshot_busy(&replica->guards) != NULL || backup_view_refuses_snapshot(replica)) {
         note_refused(replica);
         return RAFT_BUSY;
     }
