@@ -43,6 +43,9 @@ info:
     (`--request-timeout`) is closed without an answer. A web page of another site is refused with 403 `forbidden`, and so is
     a browser that reaches the node by a name that is not its own (`--allow-host` adds names).
 
+    **A full node** keeps a reserve of connections for short requests. Waiters, event streams and backups beyond it are 503
+    `overloaded`, and idle or slow connections are closed to make room for new ones.
+
     **Tokens.** A node with `--tokens` wants `Authorization: Bearer SECRET`. The role of a token says which operations it may
     use: `read`, `lock` (these as well) or `admin` (all); the operations below name the role that they need. A `read` or `lock`
     token has prefixes: of what isn't covered by them a name that is asked for is 403 `forbidden`, and lists, events, the
@@ -179,7 +182,8 @@ paths:
         **Waiting**: with `wait_ms` a request waits out `lock_held`, `group_full` and `cooling_down`, in the order of arrival;
         everything else is answered at once, also when it becomes so while it waits. Who closes the connection leaves the
         queue. When the leader goes while a request waits, it is 503 if nothing of it was proposed, else 504. After a wait
-        renew at once, and count from before that renewal.
+        renew at once, and count from before that renewal. When the node has no connection left for waiters, the request is
+        tried once, and is 503 `overloaded` if it would have had to wait. A waiter whose API token is removed gets 401.
 
         **Order of checks**: form of the request, `idempotency_conflict`, `grant_ended`, `ttl_too_short`, `ttl_too_long`,
         `occurrence_done`, the same occurrence runs now (`lock_held`), `attempts_exhausted`, `frozen`, `lock_held`,
@@ -1130,7 +1134,8 @@ paths:
         long. Who asks for an id that is gone, or that is of another generation (the cluster was restored), gets the event
         `reset` first: then read the state again.
 
-        **Slow readers**: one that leaves 256 KiB unread is closed. At most 1,000 read at one node; more are 503 `overloaded`.
+        **Slow readers**: one that leaves 256 KiB unread is closed. At most 1,000 read at one node, fewer when
+        waiters use its connections; more are 503 `overloaded`.
       parameters:
         - name: schedule
           in: query
