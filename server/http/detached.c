@@ -103,11 +103,14 @@ bool connection_leave_idle(struct connection *connection)
     return true;
 }
 
+/* Waiters can arrive faster than LIMIT_HTTP_MOVES a turn. Thousands would then have MHD's buffers at once, and the heap would keep
+ * that size, pinned by the small objects between them; so those beyond LIMIT_HTTP_KEPT leave at once. */
 void server_leave(struct http_server *server, uint64_t now_ms)
 {
-    for (unsigned i = 0; i < LIMIT_HTTP_MOVES; i++) {
-        struct connection *connection = TAILQ_FIRST(&server->queues[CONNECTION_PATIENT]);
-        if (connection == NULL || connection->deadline_ms > now_ms) {
+    struct connection *connection;
+    for (unsigned i = 0; (connection = TAILQ_FIRST(&server->queues[CONNECTION_PATIENT])) != NULL; i++) {
+        bool is_due = i < LIMIT_HTTP_MOVES && connection->deadline_ms <= now_ms;
+        if (!is_due && server->n_queued[CONNECTION_PATIENT] <= LIMIT_HTTP_KEPT) {
             return;
         }
         connection_move(connection, CONNECTION_BUSY);
@@ -159,11 +162,13 @@ static void away_finish(struct exchange *exchange, bool is_sent)
     struct connection *connection = exchange->connection;
     bool goes_on = is_sent && exchange->answer_end != ANSWER_CLOSES && !exchange->server->quiesced;
     exchange_finish(exchange);
-    if (goes_on) {
+    if (!goes_on) {
+        connection_end(connection);
+    } else if (connection->server->n_connections > LIMIT_HTTP_KEPT && watch_silent(connection)) {
+        connection_move(connection, CONNECTION_IDLE); /* of a crowd, it needs no buffer before its next request */
+    } else {
         connection_move(connection, CONNECTION_RESTING);
         connection_give(connection);
-    } else {
-        connection_end(connection);
     }
 }
 
