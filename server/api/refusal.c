@@ -140,6 +140,12 @@ static void write_detail(const struct api_request *request, const struct outcome
         write_no_ttl_will_do(outcome, detail);
     } else if (outcome->code == OUTCOME_INVALID_FIELD) {
         buffer_printf(detail, "%s", field_detail(outcome->field));
+    } else if (outcome->code == OUTCOME_CAPACITY && outcome->field != NULL) {
+        buffer_printf(detail,
+                      "The API token has reached its quota of schedules (max_schedules=%llu), so nothing was changed. "
+                      "Use an existing "
+                      "schedule id, or raise the quota in the --tokens file.",
+                      (unsigned long long)request->command.acquire.max_schedules);
     } else if (outcome->code == OUTCOME_FORBIDDEN && request->route == API_FLEETLOCK_LOCK) {
         buffer_printf(
             detail,

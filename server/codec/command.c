@@ -38,6 +38,10 @@ static void acquire_to_wire(const struct acquire_command *acquire, Wire__Acquire
     wire->is_endless = acquire->is_endless;
     wire->has_needs_policy = acquire->needs_policy;
     wire->needs_policy = acquire->needs_policy;
+    wire->has_quota_prefixes = slice_is_present(acquire->quota_prefixes);
+    wire->quota_prefixes = wire_bytes(acquire->quota_prefixes);
+    wire->has_max_schedules = wire->has_quota_prefixes;
+    wire->max_schedules = acquire->max_schedules;
 }
 
 static void renew_to_wire(const struct renew_command *renew, Wire__Renew *wire)
@@ -281,6 +285,8 @@ static bool acquire_from_wire(const Wire__Acquire *wire, struct acquire_command 
         .estimate_ms = wire->estimate_ms,
         .is_endless = wire->is_endless != 0,
         .needs_policy = wire->needs_policy != 0,
+        .quota_prefixes = wire_optional(wire->has_quota_prefixes, wire->quota_prefixes),
+        .max_schedules = wire->max_schedules,
     };
     return wire_is_known(&wire->base);
 }

@@ -15,6 +15,16 @@ static bool endless_acquire_is_valid(const struct acquire_command *acquire)
     return !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence);
 }
 
+static bool quota_is_valid(const struct acquire_command *acquire)
+{
+    const struct slice prefixes = acquire->quota_prefixes;
+    if (!slice_is_present(prefixes)) {
+        return acquire->max_schedules == 0;
+    }
+    return printable_is_valid(prefixes, (size_t)LIMIT_TOKEN_PREFIXES * (LIMIT_NAME_BYTES + 1)) &&
+           prefixes.base[prefixes.len - 1] == '*';
+}
+
 static bool acquire_is_valid(const struct acquire_command *acquire)
 {
     return name_is_valid(acquire->schedule_id) && printable_is_valid(acquire->holder, LIMIT_NAME_BYTES) &&
@@ -24,7 +34,7 @@ static bool acquire_is_valid(const struct acquire_command *acquire)
            (!slice_is_present(acquire->metadata) || metadata_is_valid(acquire->metadata)) &&
            ttl_is_valid(acquire->has_ttl, acquire->ttl_ms) &&
            (!acquire->has_estimate || acquire->estimate_ms <= LIMIT_NUMBER_MAX) &&
-           (!acquire->is_endless || endless_acquire_is_valid(acquire));
+           (!acquire->is_endless || endless_acquire_is_valid(acquire)) && quota_is_valid(acquire);
 }
 
 static bool release_is_valid(const struct release_command *release)

@@ -126,6 +126,8 @@ void assert_command_equal(const struct command *a, const struct command *b)
         assert_int_equal(a->acquire.estimate_ms, b->acquire.estimate_ms);
         assert_int_equal(a->acquire.is_endless, b->acquire.is_endless);
         assert_int_equal(a->acquire.needs_policy, b->acquire.needs_policy);
+        assert_true(slice_equal(a->acquire.quota_prefixes, b->acquire.quota_prefixes));
+        assert_int_equal(a->acquire.max_schedules, b->acquire.max_schedules);
         break;
     case COMMAND_RENEW:
         assert_renew_equal(&a->renew, &b->renew);

@@ -233,6 +233,10 @@ void sample_command(struct sample_random *random, struct arena *arena, struct co
         acquire->is_endless = !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence) &&
                               sample_coin(random);
         acquire->needs_policy = sample_coin(random);
+        if (sample_coin(random)) {
+            acquire->quota_prefixes = slice_of(sample_coin(random) ? "*" : "db.*web.*");
+            acquire->max_schedules = sample_number(random);
+        }
         break;
     }
     case COMMAND_RENEW:

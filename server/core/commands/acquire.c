@@ -87,6 +87,7 @@ static void acquire_show(struct acquisition *acquisition, struct outcome *outcom
         outcome_set_grant(outcome, table, draft, draft_find_grant(draft, acquisition->run->token));
         break;
     case OUTCOME_INVALID_FIELD:
+    case OUTCOME_CAPACITY:
         outcome->field = acquisition->field;
         break;
     case OUTCOME_TTL_TOO_SHORT:

@@ -8,6 +8,7 @@
 #include "core/store/draft.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
+#include "core/store/index.h"
 
 /* For the end of a check: always true. */
 static bool refuse(struct acquisition *acquisition, enum outcome_code code)
@@ -260,6 +261,31 @@ static bool acquire_refuses_group(struct acquisition *acquisition)
 
 /* ---- capacity ---- */
 
+static bool quota_is_reached(const struct lock_table *table, const struct acquire_command *command)
+{
+    const struct slice all = command->quota_prefixes;
+    uint64_t count = 0;
+    for (size_t begin = 0, end = 0; end < all.len && count < command->max_schedules; end++) {
+        if (all.base[end] == '*') {
+            const struct slice prefix = {.base = all.base + begin, .len = end - begin};
+            count += table_count_prefix(table, prefix, command->max_schedules - count);
+            begin = end + 1;
+        }
+    }
+    return count >= command->max_schedules;
+}
+
+static bool acquire_refuses_quota(struct acquisition *acquisition)
+{
+    const struct acquire_command *command = acquisition->command;
+    if (acquisition->node != NULL || !slice_is_present(command->quota_prefixes) ||
+        !quota_is_reached(acquisition->table, command)) {
+        return false;
+    }
+    acquisition->field = "max_schedules";
+    return refuse(acquisition, OUTCOME_CAPACITY);
+}
+
 static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_growth)
 {
     const struct lock_table *table = acquisition->table;
@@ -305,6 +331,7 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
                       acquire_is_repeat(acquisition) || acquire_refuses_ttl(acquisition) ||
                       acquire_refuses_occurrence(acquisition) || acquire_refuses_freeze(acquisition) ||
                       acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
-                      acquire_refuses_group(acquisition) || acquire_refuses_growth(acquisition, no_growth);
+                      acquire_refuses_group(acquisition) || acquire_refuses_quota(acquisition) ||
+                      acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

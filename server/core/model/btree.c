@@ -157,6 +157,18 @@ bool ordered_next(struct ordered_cursor *cursor, uint64_t *value)
     return true;
 }
 
+uint64_t ordered_count_between(struct ordered_cursor from, struct ordered_cursor to, uint64_t enough)
+{
+    uint64_t count = 0;
+    for (; from.leaf != to.leaf; from = (struct ordered_cursor){.leaf = from.leaf->next}) {
+        count += from.leaf->len - from.position;
+        if (count >= enough) {
+            return count;
+        }
+    }
+    return count + to.position - from.position;
+}
+
 /* ---- entries and nodes ---- */
 
 static struct ordered_node *node_new(bool is_inner)

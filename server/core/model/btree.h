@@ -45,6 +45,8 @@ struct ordered_cursor {
 struct ordered_cursor ordered_first(const struct ordered *set);
 struct ordered_cursor ordered_seek(const struct ordered *set, const void *probe); /* behind all that go before it */
 bool ordered_next(struct ordered_cursor *cursor, uint64_t *value);                /* the value it steps over */
+/* How many values lie between two cursors, `from` not after `to`; counting may stop once there are `enough`. One step per leaf. */
+uint64_t ordered_count_between(struct ordered_cursor from, struct ordered_cursor to, uint64_t enough);
 
 /* Aborts when the set isn't as it must be. O(n); for tests. */
 void ordered_check(const struct ordered *set);

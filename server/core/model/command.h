@@ -67,6 +67,10 @@ struct acquire_command {
      * holder that has such a grant already is given it again, whatever the key. Since rules 3. */
     bool is_endless;
     bool needs_policy; /* FORBIDDEN for a schedule without one; since rules 3 */
+    /* The quota of the client's API token: CAPACITY for a new schedule when max_schedules exist under the prefixes already. These
+     * don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since rules 4. */
+    struct slice quota_prefixes;
+    uint64_t max_schedules;
 };
 
 /* `bound_holder`, here and below: whoever asks may do so for runs of this holder only, another's is FORBIDDEN; absent: for

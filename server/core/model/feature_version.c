@@ -6,7 +6,7 @@
  *
  * Rules 3 add grants without an end.
  *
- * Rules 4 correct one result: a renewal never moves a deadline earlier. */
+ * Rules 4 correct one result: a renewal never moves a deadline earlier. They add quotas of schedules. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -36,6 +36,14 @@ static uint32_t version_needed_by_holder(struct slice bound_holder)
     return slice_is_present(bound_holder) ? RULES_VERSION_GROUPS : RULES_VERSION_FIRST;
 }
 
+static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
+{
+    if (slice_is_present(acquire->quota_prefixes)) {
+        return RULES_VERSION_QUOTAS;
+    }
+    return acquire->is_endless || acquire->needs_policy ? RULES_VERSION_ENDLESS : RULES_VERSION_FIRST;
+}
+
 static uint32_t version_needed_by_release(const struct release_command *release)
 {
     return release->is_endless ? RULES_VERSION_ENDLESS : version_needed_by_holder(release->bound_holder);
@@ -49,8 +57,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_RELEASE:
         return version_needed_by_release(&command->release);
     case COMMAND_ACQUIRE:
-        return command->acquire.is_endless || command->acquire.needs_policy ? RULES_VERSION_ENDLESS
-                                                                            : RULES_VERSION_FIRST;
+        return version_needed_by_acquire(&command->acquire);
     case COMMAND_NOOP:
     case COMMAND_LEADER:
     case COMMAND_DELETE_SCHEDULE:

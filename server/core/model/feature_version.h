@@ -18,6 +18,8 @@
 #define RULES_VERSION_ENDLESS            3u
 /* … and since when no renewal moves a deadline earlier. */
 #define RULES_VERSION_MONOTONIC_DEADLINE 4u
+/* … and since when an acquire may carry a quota of schedules. */
+#define RULES_VERSION_QUOTAS             4u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -121,7 +121,7 @@ struct member_view {
  * decoded from a frame points into its arena. */
 struct outcome {
     enum outcome_code code;
-    const char *field; /* INVALID_FIELD: the field's name, a literal */
+    const char *field; /* a literal. INVALID_FIELD: the field's name; CAPACITY: the quota's, or NULL */
     bool repeated;     /* DONE: this answers a repeat (same key, same release), nothing changed */
 
     bool has_policy; /* DONE of put and delete (the one that was deleted) */

@@ -350,6 +350,19 @@ struct table_node *table_find(const struct lock_table *table, struct slice id)
     return ordered_find(&table->index.by_id, &id, &slot) ? table_node(table, (uint32_t)slot) : NULL;
 }
 
+uint64_t table_count_prefix(const struct lock_table *table, struct slice prefix, uint64_t enough)
+{
+    uint8_t end[LIMIT_NAME_BYTES + 1]; /* sorts after every id with this prefix, since ids are ASCII */
+    if (prefix.len == 0 || prefix.len > LIMIT_NAME_BYTES) {
+        return prefix.len == 0 ? table->index.by_id.count : 0;
+    }
+    memcpy(end, prefix.base, prefix.len);
+    end[prefix.len] = UINT8_MAX;
+    const struct slice after = {.base = end, .len = prefix.len + 1};
+    return ordered_count_between(ordered_seek(&table->index.by_id, &prefix), ordered_seek(&table->index.by_id, &after),
+                                 enough);
+}
+
 struct table_node *table_first(const struct lock_table *table, struct table_cursor *cursor)
 {
     *cursor = (struct table_cursor){.table = table, .at = ordered_first(&table->index.by_id)};

@@ -24,6 +24,8 @@ void index_add_holding(struct lock_table *table, struct slice holder, uint32_t s
 void index_check(const struct lock_table *table);
 
 struct table_node *table_find(const struct lock_table *table, struct slice schedule_id); /* NULL: not remembered */
+/* Schedules whose ids begin with `prefix`; counting may stop once there are `enough`. */
+uint64_t table_count_prefix(const struct lock_table *table, struct slice prefix, uint64_t enough);
 
 /* Walks are in the order of schedule ids, NULL is the end, and a change of the table ends them as well.
  *     struct table_cursor at;

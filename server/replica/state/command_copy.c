@@ -40,7 +40,8 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
                copy_slice(arena, from->acquire.holder, &to->acquire.holder) &&
                copy_slice(arena, from->acquire.occurrence, &to->acquire.occurrence) &&
                copy_slice(arena, from->acquire.idempotency_key, &to->acquire.idempotency_key) &&
-               copy_slice(arena, from->acquire.metadata, &to->acquire.metadata);
+               copy_slice(arena, from->acquire.metadata, &to->acquire.metadata) &&
+               copy_slice(arena, from->acquire.quota_prefixes, &to->acquire.quota_prefixes);
     case COMMAND_RENEW:
         return copy_slice(arena, from->renew.schedule_id, &to->renew.schedule_id) &&
                copy_slice(arena, from->renew.bound_holder, &to->renew.bound_holder);

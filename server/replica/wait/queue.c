@@ -167,11 +167,11 @@ struct waiter *waiter_new_own(struct waiters *waiters, struct operation *operati
 struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_command *command)
 {
     size_t bytes = command->schedule_id.len + command->holder.len + command->occurrence.len +
-                   command->idempotency_key.len + command->metadata.len;
+                   command->idempotency_key.len + command->metadata.len + command->quota_prefixes.len;
     struct waiter *waiter = waiter_new(waiters, command, bytes);
     struct acquire_command *own = &waiter->command;
-    struct slice *const parts[] = {&own->schedule_id, &own->holder, &own->occurrence, &own->idempotency_key,
-                                   &own->metadata};
+    struct slice *const parts[] = {&own->schedule_id,     &own->holder,   &own->occurrence,
+                                   &own->idempotency_key, &own->metadata, &own->quota_prefixes};
     char *at = waiter->bytes;
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (slice_is_present(*parts[i])) {

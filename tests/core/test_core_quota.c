@@ -1,0 +1,85 @@
+/* An acquire's quota of schedules: which schedules count, and what still works once it is reached. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "core/model/feature_version.h"
+#include "fixture.h"
+
+static struct command limited(const char *id, const char *prefixes, uint64_t max_schedules)
+{
+    return (struct command){.kind = COMMAND_ACQUIRE,
+                            .acquire = {.schedule_id = slice_of(id),
+                                        .holder = slice_of("h"),
+                                        .idempotency_key = slice_of("k"),
+                                        .has_ttl = true,
+                                        .ttl_ms = 60000,
+                                        .quota_prefixes = slice_of(prefixes),
+                                        .max_schedules = max_schedules}};
+}
+
+static enum outcome_code acquire(struct fixture *f, const char *id, const char *prefixes, uint64_t max_schedules)
+{
+    const struct command command = limited(id, prefixes, max_schedules);
+    const struct outcome *outcome = fixture_apply(f, &command);
+    if (outcome->code == OUTCOME_CAPACITY) {
+        assert_string_equal(outcome->field, "max_schedules");
+    }
+    return outcome->code;
+}
+
+static void schedules_under_all_its_prefixes_count(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    assert_int_equal(acquire(&f, "a.1", "a.*c.*", 0), OUTCOME_CAPACITY);
+    assert_int_equal(acquire(&f, "a", "*", 9), OUTCOME_DONE);
+    assert_int_equal(acquire(&f, "b.1", "*", 9), OUTCOME_DONE);
+    assert_int_equal(acquire(&f, "a.", "a.*c.*", 2), OUTCOME_DONE);
+    assert_int_equal(acquire(&f, "c.~", "a.*c.*", 2), OUTCOME_DONE);
+    assert_int_equal(acquire(&f, "a.2", "a.*c.*", 2), OUTCOME_CAPACITY);
+    assert_int_equal(acquire(&f, "d", "*", 4), OUTCOME_CAPACITY);
+    assert_int_equal(acquire(&f, "a.", "a.*c.*", 0), OUTCOME_DONE); /* it exists */
+    assert_int_equal(fixture_count(&f).schedules, 4);
+    fixture_close(&f);
+}
+
+/* Over many leaves of the index, and with both ends of the range at every position in one. */
+static void the_count_is_exact(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    for (unsigned n = 0; n < 130; n++) {
+        for (const char *prefix = "abc"; *prefix != 0; prefix++) {
+            char id[16];
+            const char prefixes[] = {*prefix, '*', 0};
+            (void)snprintf(id, sizeof id, "%c%u", *prefix, n * 7919 % 1000);
+            assert_int_equal(acquire(&f, id, prefixes, n), OUTCOME_CAPACITY);
+            assert_int_equal(acquire(&f, id, prefixes, n + 1), OUTCOME_DONE);
+        }
+    }
+    fixture_close(&f);
+}
+
+static void it_needs_rules_4(void **state)
+{
+    (void)state;
+    const struct command command = limited("a", "*", 1);
+    assert_int_equal(rules_version_needed(&command), 4);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(schedules_under_all_its_prefixes_count),
+        cmocka_unit_test(the_count_is_exact),
+        cmocka_unit_test(it_needs_rules_4),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
