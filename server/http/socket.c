@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/socket_port.h"
 #include "http/socket.h"
 
 /* One address. An IPv6 wildcard takes IPv4 as well. Returns the descriptor, or −1 with errno. */
@@ -40,18 +41,6 @@ static int listen_on(const struct addrinfo *address)
         return -1;
     }
     return fd;
-}
-
-static uint16_t socket_port(int fd)
-{
-    union {
-        struct sockaddr any;
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-    } address = {.v6 = {0}};
-    socklen_t len = sizeof address;
-    CHECK(getsockname(fd, &address.any, &len) == 0);
-    return ntohs(address.any.sa_family == AF_INET6 ? address.v6.sin6_port : address.v4.sin_port);
 }
 
 /* The first of `addresses` that has `family` and can be listened on; −1 and errno of the last one tried (0: none had). */

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/socket_port.h"
 #include "peer/network_internal_uv.h"
 
 struct listening_socket {
@@ -152,16 +153,6 @@ static void address_set_port(struct sockaddr *address, uint16_t port)
     } else {
         ((struct sockaddr_in6 *)address)->sin6_port = htons(port);
     }
-}
-
-static uint16_t socket_port(int fd)
-{
-    struct sockaddr_storage address = {0};
-    socklen_t len = sizeof address;
-    char port[NI_MAXSERV] = "0";
-    CHECK(getsockname(fd, (struct sockaddr *)&address, &len) == 0);
-    CHECK(getnameinfo((const struct sockaddr *)&address, len, NULL, 0, port, sizeof port, NI_NUMERICSERV) == 0);
-    return (uint16_t)strtoul(port, NULL, 10);
 }
 
 /* The unspecified IPv6 address takes IPv4, too, if it is alone: beside 0.0.0.0 the two would be in each other's way. Any
