@@ -23,7 +23,8 @@ baton=build/release/client/command/baton
 steps() {
     #    name packages after description command
     step build unit - 'the release preset: programs and tests' build release
-    step includes - - 'includes go in one direction' tests/checks/includes.py
+    step includes - - 'third-party headers stay in their modules' tests/checks/includes.py
+    step modules - build 'includes and calls follow the module table' tests/checks/modules.py build/release
     step limits - - 'each limit is documented and tested' tests/checks/limits.py
     step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE slow
     step e2e-quick e2e build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
@@ -64,11 +65,11 @@ steps() {
 
 # In a tier, the steps that only compute run at a lower priority beside those that mostly wait. The README's tier keeps the
 # priority near normal, so that it also finishes on a busy machine.
-QUICK='build includes limits unit-quick e2e-quick'
+QUICK='build includes modules limits unit-quick e2e-quick'
 DEFAULT='build unit e2e cluster web'
 DEFAULT_BACKGROUND='model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
-EXTRA='format shell spelling includes limits runner lint lint-self-test openapi licenses alerts chart monitoring packages
+EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi licenses alerts chart monitoring packages
     containers pods docs asan-unit asan-e2e'
 EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install 32-bit'
 

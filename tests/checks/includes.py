@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Fails when an include crosses a line of ARCHITECTURE.md's table "Rooms, and who may include whom".
+"""Fails when an include takes a third-party or system header out of its module, or mixes server and client.
+
+The direction of includes between modules is checked by modules.py.
 
 Looks at the includes that a file writes itself: what a header of an allowed room brings along is that room's business.
 Begins with a test of itself, so that a rule that lets everything pass is noticed.
@@ -9,33 +11,12 @@ import pathlib
 import re
 import sys
 
-# Which rooms of the server a room may include, beside itself.
-ROOMS = {
-    "base": set(),
-    "core": {"base"},
-    "codec": {"core", "base"},
-    "storage": {"base"},
-    "peer": {"codec", "base"},
-    "replica": {"storage", "peer", "codec", "core", "base"},
-    "http": {"base"},
-    "api": {"core", "base"},
-    "web": {"base"},
-}
-UPPER = {"sys", "auth", "config", "events", "metrics", "service", "tools", "batond"}
-ROOMS.update(dict.fromkeys(UPPER, UPPER | set(ROOMS)))
-
-# Likewise for the client, which shares nothing with the server. baton.h is for every room but job, which knows no locks.
-CLIENT_ROOMS = {
-    "lib": set(),
-    "job": set(),
-    "common": set(),
-    "command": {"lib", "job", "common"},
-    "agent": {"common", "job"},
-    "baton": {"command", "agent"},
-}
+TOP = pathlib.Path(__file__).resolve().parents[2]
+ROOMS = {folder.name for folder in (TOP / "server").iterdir() if folder.is_dir()}
+CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.is_dir()}
 
 # Single headers of libbaton that are used outside their module, and by whom: each exists once for the whole project.
-SHARED = {"lib/random.h": r"client/agent/", "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$"}
+SHARED = {"lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$"}
 
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
 FOREIGN = [
@@ -103,7 +84,7 @@ def client_complaint(path, quote, header):
     if header == "baton.h":
         return "job knows nothing of locks" if room == "job" else ""
     if target in CLIENT_ROOMS and "/" in header:
-        return "" if target == room or target in CLIENT_ROOMS.get(room, set()) else f"{room} may not include {target}"
+        return "" if room in CLIENT_ROOMS else "an installed header may not include a private one"
     return f'write "{header}" as "room/file.h"'
 
 
@@ -121,11 +102,6 @@ def complain(path, quote, header):
         return client_complaint(path, quote, header)
     target = header.split("/")[0]
     if target in ROOMS and quote == '"':
-        if path.startswith("tests/"):
-            return ""
-        room = path.split("/")[1]
-        if target != room and target not in ROOMS[room]:
-            return f"{room} may not include {target}"
         return ""
     if quote == '"':
         return "" if path.startswith("tests/") else f'write "{header}" as "room/file.h"'
@@ -169,34 +145,25 @@ def self_test():
         ("tests/contract/contract_core.c", '"', "core/lock_table.h"),
     ]
     wrong = [
-        ("server/base/a.c", '"', "core/model/command.h"),
-        ("server/core/a.c", '"', "codec/frame.h"),
         ("server/core/a.c", "<", "time.h"),
         ("server/core/a.c", "<", "sys/socket.h"),
-        ("server/storage/a.c", '"', "core/model/command.h"),
         ("server/storage/a.c", "<", "uv.h"),
         ("server/storage/a_uv.c", "<", "raft.h"),
-        ("server/peer/a.c", '"', "core/model/command.h"),
         ("server/peer/a.c", "<", "gnutls/gnutls.h"),
         ("server/replica/a.c", "<", "uv.h"),
         ("server/http/a.c", "<", "jansson.h"),
-        ("server/api/a.c", '"', "http/http.h"),
         ("server/batond/a.c", "<", "jansson.h"),
         ("server/batond/a.c", "<", "curl/curl.h"),
         ("server/batond/a.c", "<", "cmocka.h"),
         ("server/batond/a.c", '"', "other.h"),
         ("server/batond/a.c", "<", "openssl/ssl.h"),
         ("client/lib/a.c", '"', "base/check.h"),
-        ("client/lib/a.c", '"', "common/duration.h"),
         ("client/lib/a.c", '"', "call.h"),
         ("client/lib/a.c", "<", "functional"),
         ("client/lib/a.c", "<", "gnutls/gnutls.h"),
         ("client/job/a.c", '"', "baton.h"),
-        ("client/job/a.c", '"', "lib/call.h"),
         ("client/job/a.c", "<", "jansson.h"),
-        ("client/command/a.c", '"', "agent/agent.h"),
         ("client/command/a.c", "<", "curl/curl.h"),
-        ("client/agent/a.c", '"', "lib/call.h"),
         ("client/baton.h", '"', "lib/call.h"),
         ("client/baton.hpp", "<", "curl/curl.h"),
         ("server/batond/a.c", '"', "lib/call.h"),
@@ -213,11 +180,10 @@ def self_test():
 
 def main():
     self_test()
-    root = pathlib.Path(__file__).resolve().parents[2]
     count = wrong = 0
     for folder in ("server", "client", "tests"):
-        for file in sorted(file for ending in ENDINGS for file in (root / folder).rglob(ending)):
-            path = file.relative_to(root).as_posix()
+        for file in sorted(file for ending in ENDINGS for file in (TOP / folder).rglob(ending)):
+            path = file.relative_to(TOP).as_posix()
             text = file.read_text(encoding="utf-8")
             for match in INCLUDE.finditer(text):
                 count += 1
