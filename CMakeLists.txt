@@ -37,7 +37,7 @@ pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c>=1.4)
 pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash>=0.8) # XXH3's output is stable from 0.8.0 on
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls>=3.7)
-pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.87) # CURLOPT_QUICK_EXIT
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.76) # client/lib/curl_options.h
 pkg_check_modules(CYAML REQUIRED IMPORTED_TARGET libcyaml>=1.3)
 find_library(AIO_LIBRARY aio REQUIRED)
 find_program(PROTOC_C protoc-c REQUIRED)

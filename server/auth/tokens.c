@@ -2,13 +2,11 @@
  * a client sent with all of them. */
 #include "auth/tokens.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
+#include "base/file.h"
 #include "base/limits.h"
 #include "base/names.h"
 
@@ -221,49 +219,34 @@ enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_
 }
 
 /* Who may write it may do everything. It has no secrets, so that reading it is another matter. */
-static enum error read_whole(int file, struct buffer *text, struct error_text *error)
+enum error tokens_load(const char *path, struct buffer *text, struct error_text *error)
 {
-    struct stat about;
-    if (fstat(file, &about) != 0) {
-        return error_set(error, ERROR_INVALID, "can't look at it: %s", strerror(errno));
+    unsigned mode = 0;
+    enum error failed = file_read(path, LIMIT_TOKENS_FILE_BYTES, text, &mode, error);
+    if (failed == ERROR_NONE && (mode & S_IWOTH) != 0) {
+        return error_set(error, ERROR_INVALID, "%.200s: everybody may write to it: chmod o-w it first", path);
     }
-    if (!S_ISREG(about.st_mode)) {
-        return error_set(error, ERROR_INVALID, "it is not a file");
-    }
-    if ((about.st_mode & S_IWOTH) != 0) {
-        return error_set(error, ERROR_INVALID, "everybody may write to it: chmod o-w it first");
-    }
-    for (ssize_t got = 1; got > 0;) {
-        enum { PORTION = 65536 };
-        got = read(file, buffer_extend(text, PORTION), PORTION);
-        if (got < 0) {
-            return error_set(error, ERROR_INVALID, "can't read it: %s", strerror(errno));
-        }
-        text->len -= PORTION - (size_t)got;
-        if (text->len > LIMIT_TOKENS_FILE_BYTES) {
-            return error_set(error, ERROR_INVALID, "it is longer than %u bytes", LIMIT_TOKENS_FILE_BYTES);
-        }
-    }
-    return ERROR_NONE;
+    return failed;
+}
+
+enum error tokens_parse_file(const char *path, struct slice text, struct tokens **tokens, struct error_text *error)
+{
+    struct error_text why;
+    enum error failed = tokens_parse(text, tokens, &why);
+    return failed == ERROR_NONE ? failed : error_set(error, failed, "%.200s: %.250s", path, why.text);
 }
 
 enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error)
 {
-    struct error_text why;
     struct buffer text;
-    *tokens = NULL;
-    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (file < 0) {
-        return error_set(error, ERROR_INVALID, "can't open %.200s: %s", path, strerror(errno));
-    }
     buffer_init(&text);
-    enum error failed = read_whole(file, &text, &why);
-    (void)close(file);
+    *tokens = NULL;
+    enum error failed = tokens_load(path, &text, error);
     if (failed == ERROR_NONE) {
-        failed = tokens_parse(buffer_slice(&text), tokens, &why);
+        failed = tokens_parse_file(path, buffer_slice(&text), tokens, error);
     }
     buffer_close(&text);
-    return failed == ERROR_NONE ? failed : error_set(error, failed, "%.200s: %.250s", path, why.text);
+    return failed;
 }
 
 /* ---- life ---- */

@@ -37,6 +37,10 @@ struct tokens {
 /* Refused whole, with line and reason, is what has one line that is wrong, a name or a secret twice, or no token at all. */
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error) MUST_CHECK;
 enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error) MUST_CHECK;
+/* The two halves of tokens_read. The first appends the file to `text`, and may be called on any thread. */
+enum error tokens_load(const char *path, struct buffer *text, struct error_text *error) MUST_CHECK;
+enum error tokens_parse_file(const char *path, struct slice text, struct tokens **tokens, struct error_text *error)
+    MUST_CHECK;
 void tokens_close(struct tokens *tokens); /* NULL is allowed */
 /* Takes the place of `*tokens` with what `newer` has. A token whose line is the same stays the same. */
 void tokens_replace(struct tokens **tokens, struct tokens *newer);

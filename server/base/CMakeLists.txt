@@ -3,6 +3,7 @@ baton_room(base
         check.c
         checksum.c
         error.c
+        file.c
         hash_table.c
         histogram.c
         list.c

@@ -1,14 +1,16 @@
 # An object library, so that tests/rules can link the program again with another feature version.
 add_library(batond_program OBJECT
+    certificate_check_tls.c
     daemon.c
     join_curl.c
     main.c
+    reload.c
     startup.c)
 # --join verifies servers as the client does.
 target_sources(batond_program PRIVATE ${PROJECT_SOURCE_DIR}/client/lib/trust.c)
 target_include_directories(batond_program PRIVATE ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(batond_program PUBLIC baton_tools baton_service baton_config baton_http baton_replica baton_peer baton_storage
-                                            baton_codec baton_api baton_core baton_base PkgConfig::CURL)
+                                            baton_codec baton_api baton_core baton_base PkgConfig::CURL PkgConfig::GNUTLS)
 target_compile_definitions(batond_program PRIVATE BATON_LIBRAFT_VERSION="${RAFT_HEADER_VERSION}")
 
 add_executable(batond)

@@ -19,6 +19,7 @@
 
 #include "base/check.h"
 #include "batond/daemon.h"
+#include "batond/reload.h"
 #include "peer/network_uv.h"
 #include "storage/disk_uv.h"
 #include "sys/sd_notify.h"
@@ -227,6 +228,15 @@ static void network_closed(void *arg)
     node_close_next(node);
 }
 
+static void node_close_last(struct node *node)
+{
+    if (reload_is_reading(node->reload)) {
+        loop_timer_start(&node->loop, node->poll_timer, STOP_POLL_MS);
+    } else {
+        loop_uv_stop(node->uv);
+    }
+}
+
 /* Closes what is open, one room at a time, those first that need the others. */
 static void node_close_next(void *arg)
 {
@@ -244,7 +254,7 @@ static void node_close_next(void *arg)
     } else if (node->has_network) {
         network_uv_close(&node->network, network_closed, node);
     } else {
-        loop_uv_stop(node->uv);
+        node_close_last(node);
     }
 }
 
@@ -254,6 +264,7 @@ static void node_begin_close(struct node *node)
         return;
     }
     node->closing = true;
+    reload_stop(node->reload);
     loop_timer_start(&node->loop, node->stop_timer, STOP_MS);
     if (node->service != NULL) {
         service_stop(node->service);
@@ -283,56 +294,11 @@ static void signal_received(void *arg, int number)
     }
 }
 
-/* SIGHUP: what is given as a file is read again. A file that is wrong changes nothing. */
-
-static void reload_tokens(struct node *node)
-{
-    struct error_text error;
-    struct tokens *newer;
-    if (tokens_read(node->options->tokens_file, &newer, &error) != ERROR_NONE) {
-        log_error(&node->log, "the tokens stay as they were: their file can't be used", LOG_TEXT("reason", error.text));
-        return;
-    }
-    tokens_replace(&node->tokens, newer);
-    service_use_tokens(node->service, node->tokens);
-    log_info(&node->log, "tokens read again", LOG_U64("tokens", node->tokens->n));
-}
-
-static void reload_certificates(struct node *node)
-{
-    struct error_text error;
-    const struct options *options = node->options;
-    const struct http_tls_files files = {.certificate = options->tls_cert, .key = options->tls_key};
-    const struct network_tls_files between = {options->tls_cert, options->tls_key, options->tls_ca};
-    enum error failed = ERROR_NONE;
-    if (node->network_tls != NULL) { /* it looks at all that the other looks at */
-        failed = network_tls_reload(node->network_tls, &between, &error);
-    }
-    if (failed == ERROR_NONE) {
-        failed = http_read_certificate(node->http, &files, &error);
-    }
-    if (failed != ERROR_NONE) {
-        log_error(&node->log, "certificates stay as they were: a file can't be used", LOG_TEXT("reason", error.text));
-        return;
-    }
-    log_info(&node->log, "certificates read again", LOG_TEXT("path", options->tls_cert));
-}
-
 static void reload_asked(void *arg)
 {
-    struct node *node = arg;
-    if (node->closing) {
-        return;
-    }
-    if (node->tokens != NULL) {
-        reload_tokens(node);
-    }
-    if (node->options->tls_cert != NULL) {
-        reload_certificates(node);
-    }
-    if (node->tokens == NULL && node->options->tls_cert == NULL) {
-        log_info(&node->log, "nothing to read again: neither tokens nor certificates",
-                 LOG_TEXT("node", node->options->node));
+    const struct node *node = arg;
+    if (!node->closing) {
+        reload_now(node->reload);
     }
 }
 
@@ -413,10 +379,12 @@ int node_run(struct options *options)
     node->log_writer_timer = loop_timer_open(&node->loop, log_writer_timer_fired, node);
     log_writer_watch(&node->log_writer, log_writer_waits, node);
     loop_uv_watch_turns(node->uv, turn_ended, node);
+    node->reload = reload_open(node);
     node->exit_code = node_start(node);
     if (node->exit_code != EXIT_ASKED) {
         node_begin_close(node);
     } else {
+        reload_start(node->reload);
         notify_manager("READY=1"); /* clients are heard, if only to be told what is waited for */
     }
     loop_uv_watch_signals(node->uv, signal_received, node);
@@ -435,6 +403,7 @@ int node_run(struct options *options)
         service_close(node->service);
         node->service = NULL;
     }
+    reload_close(node->reload);
     loop_timer_close(&node->loop, node->stop_timer);
     loop_timer_close(&node->loop, node->poll_timer);
     loop_timer_close(&node->loop, node->log_writer_timer);

@@ -43,6 +43,7 @@ struct node {
     struct service *service;
     struct http_server *http;
     struct replica *replica;
+    struct reload *reload;
     struct post look;         /* something about the replica may have changed */
     struct timer *stop_timer; /* the bound on stopping */
     struct timer *poll_timer; /* looks whether all answers have left */

@@ -254,13 +254,14 @@ static int start_network(struct node *node)
     network_uv_open(&node->network, loop_uv_handle(node->uv));
     node->has_network = true;
     if (options->tls_ca != NULL) {
-        const struct network_tls_files files = {options->tls_cert, options->tls_key, options->tls_ca};
+        const struct network_tls_files files = {
+            .certificate = options->tls_cert, .key = options->tls_key, .authority = options->tls_ca};
         if (network_tls_open(&node->network, &files, &node->guarded, &node->network_tls, &error) != ERROR_NONE) {
             return start_fail(node, EXIT_USAGE, &error);
         }
         /* It starts all the same: a machine's clock may be set a little later than its services begin. */
         if (network_tls_check(node->network_tls, &error) != ERROR_NONE) {
-            log_error(&node->log, "this node will stay alone: replace the files, then send it SIGHUP",
+            log_error(&node->log, "this node will stay alone until its TLS files are replaced",
                       LOG_TEXT("path", options->tls_cert), LOG_TEXT("reason", error.text));
         }
     }

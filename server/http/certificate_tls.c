@@ -40,16 +40,31 @@ int64_t certificate_expiry_s(const struct certificate *certificate)
     return certificate->expiry_s;
 }
 
-static int chain_read(struct certificate *certificate, const char *path)
+/* `text` is to be freed by text_close. */
+static int text_load(const char *path, struct slice given, gnutls_datum_t *text)
 {
-    gnutls_datum_t text = {NULL, 0};
+    if (!slice_is_present(given)) {
+        return gnutls_load_file(path, text);
+    }
+    *text = (gnutls_datum_t){gnutls_calloc(given.len + 1, 1), (unsigned)given.len};
+    CHECK(text->data != NULL);
+    memcpy(text->data, given.base, given.len);
+    return 0;
+}
+
+static void text_close(gnutls_datum_t *text)
+{
+    if (text->data != NULL) {
+        gnutls_memset(text->data, 0, text->size);
+        gnutls_free(text->data);
+    }
+}
+
+static int chain_parse(struct certificate *certificate, const gnutls_datum_t *text)
+{
     gnutls_x509_crt_t *list = NULL;
     unsigned n = 0;
-    int error = gnutls_load_file(path, &text);
-    if (error == 0) {
-        error = gnutls_x509_crt_list_import2(&list, &n, &text, GNUTLS_X509_FMT_PEM, 0);
-        gnutls_free(text.data);
-    }
+    int error = gnutls_x509_crt_list_import2(&list, &n, text, GNUTLS_X509_FMT_PEM, 0);
     if (error < 0 || n == 0) {
         return error < 0 ? error : GNUTLS_E_NO_CERTIFICATE_FOUND;
     }
@@ -66,25 +81,12 @@ static int chain_read(struct certificate *certificate, const char *path)
     return 0;
 }
 
-static int key_read(struct certificate *certificate, const char *path)
-{
-    gnutls_datum_t text = {NULL, 0};
-    int error = gnutls_load_file(path, &text);
-    if (error < 0) {
-        return error;
-    }
-    error = gnutls_x509_privkey_import2(certificate->key, &text, GNUTLS_X509_FMT_PEM, NULL, 0);
-    gnutls_memset(text.data, 0, text.size);
-    gnutls_free(text.data);
-    return error;
-}
-
 /* GnuTLS's own check whether the two belong together. */
-static int pair_check(const struct http_tls_files *files)
+static int pair_check(const gnutls_datum_t *chain, const gnutls_datum_t *key)
 {
     gnutls_certificate_credentials_t credentials;
     CHECK(gnutls_certificate_allocate_credentials(&credentials) == 0);
-    int error = gnutls_certificate_set_x509_key_file(credentials, files->certificate, files->key, GNUTLS_X509_FMT_PEM);
+    int error = gnutls_certificate_set_x509_key_mem(credentials, chain, key, GNUTLS_X509_FMT_PEM);
     gnutls_certificate_free_credentials(credentials);
     return error < 0 ? error : 0;
 }
@@ -94,14 +96,18 @@ enum error certificate_read(const struct http_tls_files *files, struct certifica
     struct certificate *certificate = calloc(1, sizeof *certificate);
     CHECK(certificate != NULL && gnutls_x509_privkey_init(&certificate->key) == 0);
     const char *path = files->certificate;
-    int error = chain_read(certificate, path);
+    gnutls_datum_t chain = {NULL, 0};
+    gnutls_datum_t key = {NULL, 0};
+    int error = text_load(path, files->certificate_pem, &chain);
+    error = error != 0 ? error : chain_parse(certificate, &chain);
     if (error == 0) {
         path = files->key;
-        error = key_read(certificate, path);
+        error = text_load(path, files->key_pem, &key);
     }
-    if (error == 0) {
-        error = pair_check(files);
-    }
+    error = error != 0 ? error : gnutls_x509_privkey_import2(certificate->key, &key, GNUTLS_X509_FMT_PEM, NULL, 0);
+    error = error != 0 ? error : pair_check(&chain, &key);
+    text_close(&chain);
+    text_close(&key);
     if (error != 0) {
         certificate_close(certificate);
         *read = NULL;

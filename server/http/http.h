@@ -36,6 +36,8 @@ struct http_header {
 struct http_tls_files {      /* PEM */
     const char *certificate; /* the server's, and those between it and its authority's */
     const char *key;
+    struct slice certificate_pem; /* their contents, if the caller has read them; else absent */
+    struct slice key_pem;
 };
 
 struct http_options {

@@ -46,7 +46,7 @@ struct link {
     bool has_begun;       /* the first bytes are TLS's */
     bool is_open;         /* the handshake is done */
     bool is_busy;         /* below the top of the loop's call: freed at its end */
-    char reason[160];
+    char reason[400];
 };
 
 struct guarded_listener { /* what those above know as a struct listener */
@@ -76,20 +76,42 @@ static void identity_let_go(struct identity *identity)
     }
 }
 
+static gnutls_datum_t datum_of(struct slice text)
+{
+    return (gnutls_datum_t){(unsigned char *)text.base, (unsigned)text.len};
+}
+
+/* The number of CAs, or an error of GnuTLS. */
+static int authority_load(gnutls_certificate_credentials_t credentials, const struct network_tls_files *files)
+{
+    const gnutls_datum_t pem = datum_of(files->authority_pem);
+    return pem.data != NULL
+               ? gnutls_certificate_set_x509_trust_mem(credentials, &pem, GNUTLS_X509_FMT_PEM)
+               : gnutls_certificate_set_x509_trust_file(credentials, files->authority, GNUTLS_X509_FMT_PEM);
+}
+
+static int pair_load(gnutls_certificate_credentials_t credentials, const struct network_tls_files *files)
+{
+    const gnutls_datum_t chain = datum_of(files->certificate_pem);
+    const gnutls_datum_t key = datum_of(files->key_pem);
+    return chain.data != NULL
+               ? gnutls_certificate_set_x509_key_mem(credentials, &chain, &key, GNUTLS_X509_FMT_PEM)
+               : gnutls_certificate_set_x509_key_file(credentials, files->certificate, files->key, GNUTLS_X509_FMT_PEM);
+}
+
 static enum error identity_read(const struct network_tls_files *files, struct identity **read, struct error_text *text)
 {
     struct identity *identity = calloc(1, sizeof *identity);
     CHECK(identity != NULL && gnutls_certificate_allocate_credentials(&identity->credentials) == 0);
     identity->uses = 1;
     enum error failed = ERROR_NONE;
-    int got = gnutls_certificate_set_x509_trust_file(identity->credentials, files->authority, GNUTLS_X509_FMT_PEM);
+    int got = authority_load(identity->credentials, files);
     if (got <= 0) {
         failed = error_set(text, ERROR_INVALID, "%.200s has no certificate of an authority: %s", files->authority,
                            got == 0 ? "it is empty" : gnutls_strerror(got));
     }
     if (failed == ERROR_NONE) {
-        got = gnutls_certificate_set_x509_key_file(identity->credentials, files->certificate, files->key,
-                                                   GNUTLS_X509_FMT_PEM);
+        got = pair_load(identity->credentials, files);
         if (got < 0) {
             failed = error_set(text, ERROR_INVALID, "%.150s and %.150s aren't a certificate and its key: %s",
                                files->certificate, files->key, gnutls_strerror(got));
@@ -103,6 +125,60 @@ static enum error identity_read(const struct network_tls_files *files, struct id
     return failed;
 }
 
+/* ---- why a certificate is rejected ---- */
+
+/* Unless the chain ends in a root, an unknown root and a missing intermediate look the same: the issuer is absent. */
+static void explain_issuer(gnutls_x509_crt_t last, struct error_text *why)
+{
+    gnutls_datum_t issuer = {NULL, 0};
+    const char *name =
+        last != NULL && gnutls_x509_crt_get_issuer_dn3(last, &issuer, 0) == 0 ? (char *)issuer.data : "?";
+    if (last != NULL && gnutls_x509_crt_check_issuer(last, last) != 0) {
+        (void)error_set(why, ERROR_INVALID,
+                        "unknown CA: the authority %.100s isn't in --tls-ca: give all nodes the same CA file", name);
+    } else {
+        (void)error_set(
+            why, ERROR_INVALID,
+            "unknown CA or incomplete chain: the issuing authority %.100s isn't in --tls-ca: give all nodes "
+            "the same CA file, or add the missing intermediate to --tls-cert",
+            name);
+    }
+    gnutls_free(issuer.data);
+}
+
+/* `status` is GnuTLS's verdict on a chain whose last certificate is `last` (NULL: not known). */
+static void explain_status(unsigned status, gnutls_x509_crt_t last, struct error_text *why)
+{
+    gnutls_datum_t text = {NULL, 0};
+    if ((status & GNUTLS_CERT_SIGNER_NOT_FOUND) != 0) {
+        explain_issuer(last, why);
+    } else if ((status & GNUTLS_CERT_SIGNATURE_FAILURE) != 0) {
+        (void)error_set(why, ERROR_INVALID,
+                        "unknown CA: another authority of the same name signed it: give all nodes the same CA file");
+    } else if ((status & GNUTLS_CERT_EXPIRED) != 0) {
+        (void)error_set(why, ERROR_INVALID,
+                        "it or one of its issuers has expired: renew it, or correct this machine's clock");
+    } else if ((status & GNUTLS_CERT_NOT_ACTIVATED) != 0) {
+        (void)error_set(why, ERROR_INVALID,
+                        "it or one of its issuers is not yet valid: check the clocks here and where it was issued");
+    } else {
+        (void)gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &text, 0);
+        (void)error_set(why, ERROR_INVALID, "%s", text.data == NULL ? "it isn't valid" : (const char *)text.data);
+        gnutls_free(text.data);
+    }
+}
+
+static void explain_peer(gnutls_session_t session, struct error_text *why)
+{
+    unsigned n = 0;
+    const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &n);
+    gnutls_x509_crt_t last;
+    CHECK(gnutls_x509_crt_init(&last) == 0);
+    bool has_last = chain != NULL && n > 0 && gnutls_x509_crt_import(last, &chain[n - 1], GNUTLS_X509_FMT_DER) == 0;
+    explain_status(gnutls_session_get_verify_cert_status(session), has_last ? last : NULL, why);
+    gnutls_x509_crt_deinit(last);
+}
+
 /* What the others will do with it, who have the same authority. */
 static enum error identity_check(const struct identity *identity, struct error_text *text)
 {
@@ -110,23 +186,21 @@ static enum error identity_check(const struct identity *identity, struct error_t
     gnutls_x509_crt_t *chain = NULL;
     unsigned n = 0;
     unsigned status = GNUTLS_CERT_INVALID;
-    gnutls_datum_t why = {NULL, 0};
+    struct error_text why = {"it isn't valid"};
     gnutls_certificate_get_trust_list(identity->credentials, &authority);
     if (gnutls_certificate_get_x509_crt(identity->credentials, 0, &chain, &n) == 0) {
         (void)gnutls_x509_trust_list_verify_crt(authority, chain, n, 0, &status, NULL);
+        if (status != 0) {
+            explain_status(status, chain[n - 1], &why);
+        }
         for (unsigned i = 0; i < n; i++) {
             gnutls_x509_crt_deinit(chain[i]);
         }
         gnutls_free(chain);
     }
-    if (status == 0) {
-        return ERROR_NONE;
-    }
-    (void)gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &why, 0);
-    enum error failed = error_set(text, ERROR_INVALID, "the other nodes won't take this node's certificate: %.300s",
-                                  why.data == NULL ? "it isn't valid" : (const char *)why.data);
-    gnutls_free(why.data);
-    return failed;
+    return status == 0
+               ? ERROR_NONE
+               : error_set(text, ERROR_INVALID, "the other nodes won't take this node's certificate: %.400s", why.text);
 }
 
 /* ---- between GnuTLS and the connection below ---- */
@@ -226,14 +300,13 @@ static void link_refuse(struct link *link)
 
 static void link_distrust(struct link *link, int error)
 {
-    gnutls_datum_t status = {NULL, 0};
-    if (error == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR &&
-        gnutls_certificate_verification_status_print(gnutls_session_get_verify_cert_status(link->session),
-                                                     GNUTLS_CRT_X509, &status, 0) == 0) {
-        (void)snprintf(link->reason, sizeof link->reason, "its certificate isn't taken: %s", (char *)status.data);
-        gnutls_free(status.data);
+    if (error == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR) {
+        struct error_text why;
+        explain_peer(link->session, &why);
+        (void)snprintf(link->reason, sizeof link->reason, "its certificate isn't taken: %.360s", why.text);
     } else if (error == GNUTLS_E_FATAL_ALERT_RECEIVED) {
-        (void)snprintf(link->reason, sizeof link->reason, "it doesn't take this node's certificate, or its TLS: %s",
+        (void)snprintf(link->reason, sizeof link->reason,
+                       "it doesn't take this node's certificate, or its TLS: %s; its log says why",
                        gnutls_alert_get_name(gnutls_alert_get(link->session)));
     } else {
         (void)snprintf(link->reason, sizeof link->reason, "no TLS with a certificate is possible with it: %s",

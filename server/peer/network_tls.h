@@ -4,6 +4,7 @@
 #ifndef BATON_PEER_NETWORK_TLS_H
 #define BATON_PEER_NETWORK_TLS_H
 
+#include "base/slice.h"
 #include "peer/network.h"
 
 struct network_tls;
@@ -12,6 +13,10 @@ struct network_tls_files {   /* PEM */
     const char *certificate; /* this node's, and those between it and the authority's */
     const char *key;
     const char *authority;
+    /* Their contents, if the caller has read all three; else absent. */
+    struct slice certificate_pem;
+    struct slice key_pem;
+    struct slice authority_pem;
 };
 
 /* Fills in `network`; `below` outlives it. ERROR_INVALID: a file can't be used; the sentence names it. */

@@ -69,7 +69,7 @@ def test_thirty_runs_with_a_recent_libcurl():
 
 
 def test_a_node_without_a_leader_is_left():
-    with Cluster() as lonely:
+    with Cluster(flags=["--commit-timeout", "100"]) as lonely:
         outsider = lonely.nodes[0].start()
         wait_for(outsider.health, "it responds", nodes=[outsider])
         with Balancer([outsider.http_port, shared_cluster().leader().http_port]) as balancer:

@@ -7,3 +7,8 @@ target_link_options(disk_faults PRIVATE -fno-sanitize=all)
 add_library(random_faults MODULE random_faults.c)
 target_compile_options(random_faults PRIVATE -fno-sanitize=all)
 target_link_options(random_faults PRIVATE -fno-sanitize=all)
+
+# Preloaded into a real batond by tests/e2e/test_reload.py.
+add_library(open_faults MODULE open_faults.c)
+target_compile_options(open_faults PRIVATE -fno-sanitize=all)
+target_link_options(open_faults PRIVATE -fno-sanitize=all)

@@ -99,7 +99,8 @@ static struct network_tls_files files_of(struct paths *paths, const char *name)
     (void)snprintf(paths->certificate, sizeof paths->certificate, "%s/%s.pem", directory, name);
     (void)snprintf(paths->key, sizeof paths->key, "%s/%s.key", directory, name);
     (void)snprintf(paths->authority, sizeof paths->authority, "%s/ca.pem", directory);
-    return (struct network_tls_files){paths->certificate, paths->key, paths->authority};
+    return (struct network_tls_files){
+        .certificate = paths->certificate, .key = paths->key, .authority = paths->authority};
 }
 
 static void side_open(struct pair *pair, struct side *side, const char *name)
@@ -109,7 +110,8 @@ static void side_open(struct pair *pair, struct side *side, const char *name)
     const struct network_tls_files files = files_of(&paths, name);
     assert_int_equal(network_tls_open(&pair->world.network, &files, &side->network, &side->tls, &text), ERROR_NONE);
     assert_int_equal(network_tls_reload(side->tls, &files, &text), ERROR_NONE);
-    const struct network_tls_files wrong = {paths.certificate, paths.authority, paths.authority};
+    const struct network_tls_files wrong = {
+        .certificate = paths.certificate, .key = paths.authority, .authority = paths.authority};
     assert_int_equal(network_tls_reload(side->tls, &wrong, &text), ERROR_INVALID);
 }
 

@@ -231,7 +231,7 @@ static int token_new(int argc, char **argv)
         .arguments = "NAME",
         .about = "Makes a secret for a client, and the line for the file that batond has by --tokens. The secret is "
                  "printed once\n"
-                 "and kept nowhere. The line counts when each batond has got its file and a SIGHUP.",
+                 "and kept nowhere. The line counts about 2 seconds after each batond has got its file.",
         .example = "baton token new web-1 --prefixes 'web.*' --holder web-1 --file /etc/baton/tokens >web-1.secret",
         .exits = "74   FILE, or the output, can't be written",
         .options = options,

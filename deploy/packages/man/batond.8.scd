@@ -36,7 +36,7 @@ Without flags it is a single durable node. Each flag is also a variable of the e
 	Hands leadership over, answers what is in flight, and ends with 0 within 5 seconds.
 
 *SIGHUP*
-	Reads tokens and certificates again. A file that is wrong changes nothing.
+	Reloads the token, certificate, key and CA files at once. Without it, changes are reloaded within about 2 seconds. A file that is wrong, or a certificate with the wrong name or validity period, changes nothing.
 
 # EXIT CODES
 

@@ -1,0 +1,318 @@
+#include "batond/reload.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/checksum.h"
+#include "base/file.h"
+#include "batond/certificate_check.h"
+#include "batond/daemon.h"
+
+enum {
+    POLL_MS = 1000,
+    RETRY_POLLS = 3, /* refused certificates are judged again: one that is not yet valid becomes valid unchanged */
+    PEM_BYTES_MAX = 8 << 20,
+    GROUP_FILES = 3,
+};
+
+enum group { GROUP_TOKENS, GROUP_TLS, GROUPS };
+enum { TLS_CERTIFICATE, TLS_KEY, TLS_AUTHORITY };
+
+enum trigger {
+    TRIGGER_SIGNAL,
+    TRIGGER_CHANGE,
+    TRIGGER_RETRY, /* its refusal was logged before */
+};
+
+/* One read of the files that change together. */
+struct contents {
+    struct buffer files[GROUP_FILES];
+    enum error failed;
+    struct error_text error;
+    uint64_t fingerprint; /* of the files, or of the error */
+};
+
+struct history {
+    uint64_t seen;    /* fingerprint of the previous read */
+    uint64_t handled; /* of what was last applied or refused */
+    bool was_refused;
+    unsigned polls; /* since then */
+};
+
+struct reload {
+    struct node *node;
+    struct timer *timer;
+    struct work work;
+    struct contents polled[GROUPS]; /* the pool thread's while `is_reading` */
+    struct history history[GROUPS];
+    struct buffer certificate; /* the one in use */
+    bool is_reading;
+    bool is_outdated; /* SIGHUP overtook the read that is under way */
+    bool is_stopped;
+};
+
+/* ---- reading, on any thread ---- */
+
+static bool group_exists(const struct options *options, enum group group)
+{
+    return (group == GROUP_TOKENS ? options->tokens_file : options->tls_cert) != NULL;
+}
+
+static enum error read_tls(const struct options *options, struct contents *contents)
+{
+    const char *const paths[GROUP_FILES] = {options->tls_cert, options->tls_key, options->tls_ca};
+    enum error failed = ERROR_NONE;
+    for (size_t i = 0; i < GROUP_FILES && paths[i] != NULL && failed == ERROR_NONE; i++) {
+        failed = file_read(paths[i], PEM_BYTES_MAX, &contents->files[i], NULL, &contents->error);
+        if (failed == ERROR_NONE && !pem_is_complete(buffer_slice(&contents->files[i]))) {
+            failed = error_set(&contents->error, ERROR_INVALID, "%.200s is empty or cut off", paths[i]);
+        }
+    }
+    return failed;
+}
+
+static void contents_read(const struct options *options, enum group group, struct contents *contents)
+{
+    *contents = (struct contents){0};
+    for (size_t i = 0; i < GROUP_FILES; i++) {
+        buffer_init(&contents->files[i]);
+    }
+    if (!group_exists(options, group)) {
+        return;
+    }
+    contents->failed = group == GROUP_TOKENS ? tokens_load(options->tokens_file, &contents->files[0], &contents->error)
+                                             : read_tls(options, contents);
+    contents->fingerprint = checksum_64(contents->error.text, strlen(contents->error.text));
+    for (size_t i = 0; i < GROUP_FILES; i++) {
+        contents->fingerprint =
+            checksum_64_seeded(contents->files[i].base, contents->files[i].len, contents->fingerprint);
+    }
+}
+
+static void contents_close(struct contents *contents)
+{
+    for (size_t i = 0; i < GROUP_FILES; i++) {
+        if (contents->files[i].len > 0) {
+            explicit_bzero(contents->files[i].base, contents->files[i].len);
+        }
+        buffer_close(&contents->files[i]);
+    }
+}
+
+/* ---- applying ---- */
+
+static enum error replace_tokens(struct node *node, struct contents *contents)
+{
+    struct tokens *newer;
+    enum error failed =
+        tokens_parse_file(node->options->tokens_file, buffer_slice(&contents->files[0]), &newer, &contents->error);
+    if (failed == ERROR_NONE) {
+        tokens_replace(&node->tokens, newer);
+    }
+    return failed;
+}
+
+static enum error apply_tokens(struct node *node, struct contents *contents)
+{
+    enum error failed = replace_tokens(node, contents);
+    if (failed == ERROR_NONE) {
+        service_use_tokens(node->service, node->tokens);
+        log_info(&node->log, "tokens read again", LOG_U64("tokens", node->tokens->n));
+    }
+    return failed;
+}
+
+static enum error check_certificate(const struct reload *reload, struct contents *contents, enum trigger trigger)
+{
+    const struct node *node = reload->node;
+    const struct replica_member *self = spec_find(&node->spec, node->options->node);
+    const struct certificate_change change = {
+        .path = node->options->tls_cert,
+        .current = buffer_slice(&reload->certificate),
+        .next = buffer_slice(&contents->files[TLS_CERTIFICATE]),
+        .node = node->options->node,
+        .http_address = node->endpoints.advertise_http.text,
+        .peer_host = node->network_tls != NULL && self != NULL ? self->host : NULL,
+        .is_confirmed = trigger == TRIGGER_SIGNAL,
+    };
+    return certificate_check_change(&change, &contents->error);
+}
+
+static void keep_certificate(struct reload *reload, const struct contents *contents)
+{
+    buffer_clear(&reload->certificate);
+    buffer_append_slice(&reload->certificate, buffer_slice(&contents->files[TLS_CERTIFICATE]));
+}
+
+static enum error apply_tls(struct reload *reload, struct contents *contents, enum trigger trigger)
+{
+    struct node *node = reload->node;
+    const struct network_tls_files peers = {
+        .certificate = node->options->tls_cert,
+        .key = node->options->tls_key,
+        .authority = node->options->tls_ca,
+        .certificate_pem = buffer_slice(&contents->files[TLS_CERTIFICATE]),
+        .key_pem = buffer_slice(&contents->files[TLS_KEY]),
+        .authority_pem = buffer_slice(&contents->files[TLS_AUTHORITY]),
+    };
+    const struct http_tls_files clients = {.certificate = peers.certificate,
+                                           .key = peers.key,
+                                           .certificate_pem = peers.certificate_pem,
+                                           .key_pem = peers.key_pem};
+    enum error failed = check_certificate(reload, contents, trigger);
+    if (failed == ERROR_NONE && node->network_tls != NULL) { /* first: it refuses whatever HTTP would */
+        failed = network_tls_reload(node->network_tls, &peers, &contents->error);
+    }
+    if (failed == ERROR_NONE) {
+        failed = http_read_certificate(node->http, &clients, &contents->error);
+    }
+    if (failed == ERROR_NONE) {
+        keep_certificate(reload, contents);
+        log_info(&node->log, "certificates read again", LOG_TEXT("path", peers.certificate));
+    }
+    return failed;
+}
+
+static void apply(struct reload *reload, enum group group, struct contents *contents, enum trigger trigger)
+{
+    enum error failed = contents->failed;
+    if (failed == ERROR_NONE) {
+        failed = group == GROUP_TOKENS ? apply_tokens(reload->node, contents) : apply_tls(reload, contents, trigger);
+    }
+    reload->history[group] = (struct history){
+        .seen = contents->fingerprint, .handled = contents->fingerprint, .was_refused = failed != ERROR_NONE};
+    if (failed == ERROR_NONE || trigger == TRIGGER_RETRY) {
+        return;
+    }
+    const struct log *log = &reload->node->log;
+    if (group == GROUP_TOKENS) {
+        log_error(log, "the tokens stay as they were: their file can't be used",
+                  LOG_TEXT("reason", contents->error.text));
+    } else {
+        log_error(log, "certificates stay as they were: a file can't be used",
+                  LOG_TEXT("reason", contents->error.text));
+    }
+}
+
+/* ---- polling ---- */
+
+static void judge(struct reload *reload, enum group group)
+{
+    struct contents *contents = &reload->polled[group];
+    struct history *history = &reload->history[group];
+    if (contents->fingerprint != history->seen) {
+        history->seen = contents->fingerprint; /* it may still be being written */
+    } else if (contents->fingerprint != history->handled) {
+        apply(reload, group, contents, TRIGGER_CHANGE);
+    } else if (group == GROUP_TLS && history->was_refused && ++history->polls >= RETRY_POLLS) {
+        apply(reload, group, contents, TRIGGER_RETRY);
+    }
+}
+
+static void poll_run(struct work *work)
+{
+    struct reload *reload = work->data;
+    for (enum group group = 0; group < GROUPS; group++) {
+        contents_read(reload->node->options, group, &reload->polled[group]);
+    }
+}
+
+static void poll_done(struct work *work)
+{
+    struct reload *reload = work->data;
+    reload->is_reading = false;
+    for (enum group group = 0; group < GROUPS; group++) {
+        if (!reload->is_stopped && !reload->is_outdated) {
+            judge(reload, group);
+        }
+        contents_close(&reload->polled[group]);
+    }
+    if (!reload->is_stopped) {
+        loop_timer_start(&reload->node->loop, reload->timer, POLL_MS);
+    }
+}
+
+static void poll_due(void *arg)
+{
+    struct reload *reload = arg;
+    reload->is_reading = true;
+    reload->is_outdated = false;
+    loop_work(&reload->node->loop, &reload->work);
+}
+
+/* ---- life ---- */
+
+struct reload *reload_open(struct node *node)
+{
+    struct reload *reload = calloc(1, sizeof *reload);
+    CHECK(reload != NULL);
+    reload->node = node;
+    reload->timer = loop_timer_open(&node->loop, poll_due, reload);
+    reload->work = (struct work){.run = poll_run, .done = poll_done, .data = reload};
+    buffer_init(&reload->certificate);
+    for (enum group group = 0; group < GROUPS; group++) {
+        struct contents contents;
+        contents_read(node->options, group, &contents);
+        reload->history[group] = (struct history){.seen = contents.fingerprint, .handled = contents.fingerprint};
+        if (group == GROUP_TLS) {
+            keep_certificate(reload, &contents);
+        } else if (node->tokens != NULL && contents.failed == ERROR_NONE) {
+            (void)replace_tokens(node, &contents); /* the file may have changed since the flags were parsed */
+        }
+        contents_close(&contents);
+    }
+    return reload;
+}
+
+void reload_start(struct reload *reload)
+{
+    const struct node *node = reload->node;
+    const struct options *options = node->options;
+    struct error_text error;
+    /* With --tls-ca, the start has checked more than this. */
+    if (options->tls_cert != NULL && options->tls_ca == NULL &&
+        certificate_check_period(options->tls_cert, buffer_slice(&reload->certificate), &error) != ERROR_NONE) {
+        log_error(&node->log, "clients will reject this node's certificate", LOG_TEXT("reason", error.text));
+    }
+    if (group_exists(options, GROUP_TOKENS) || group_exists(options, GROUP_TLS)) {
+        loop_timer_start(&node->loop, reload->timer, POLL_MS);
+    }
+}
+
+void reload_now(struct reload *reload)
+{
+    const struct options *options = reload->node->options;
+    reload->is_outdated = true;
+    for (enum group group = 0; group < GROUPS; group++) {
+        if (group_exists(options, group)) {
+            struct contents contents;
+            contents_read(options, group, &contents);
+            apply(reload, group, &contents, TRIGGER_SIGNAL);
+            contents_close(&contents);
+        }
+    }
+    if (!group_exists(options, GROUP_TOKENS) && !group_exists(options, GROUP_TLS)) {
+        log_info(&reload->node->log, "nothing to read again: neither tokens nor certificates",
+                 LOG_TEXT("node", options->node));
+    }
+}
+
+void reload_stop(struct reload *reload)
+{
+    reload->is_stopped = true;
+    loop_timer_stop(&reload->node->loop, reload->timer);
+}
+
+bool reload_is_reading(const struct reload *reload)
+{
+    return reload->is_reading;
+}
+
+void reload_close(struct reload *reload)
+{
+    CHECK(!reload->is_reading);
+    loop_timer_close(&reload->node->loop, reload->timer);
+    buffer_close(&reload->certificate);
+    free(reload);
+}

@@ -1,0 +1,24 @@
+/* A file system that hangs, for LD_PRELOAD: opening OPEN_FAULTS_PATH blocks while the file OPEN_FAULTS_GATE exists. The gate
+ * gets a byte when somebody waits at it. */
+#undef _FORTIFY_SOURCE /* it would define open */
+#include <fcntl.h>
+#include <poll.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): libc's names are reserved
+int open(const char *path, int flags, ...)
+{
+    va_list arguments;
+    va_start(arguments, flags);
+    mode_t mode = (flags & O_CREAT) != 0 ? va_arg(arguments, mode_t) : 0;
+    va_end(arguments);
+    const char *hanging = getenv("OPEN_FAULTS_PATH");
+    const char *gate = getenv("OPEN_FAULTS_GATE");
+    while (hanging != NULL && gate != NULL && strcmp(path, hanging) == 0 && truncate(gate, 1) == 0) {
+        (void)poll(NULL, 0, 10);
+    }
+    return openat(AT_FDCWD, path, flags, mode);
+}
