@@ -35,7 +35,7 @@ struct moment moment_now(void)
 /* A timer that never fires, and is cancelled by what it is for. */
 void agent_watch_clock(struct agent *agent)
 {
-    const struct itimerspec never = {.it_value.tv_sec = INT32_MAX * INT64_C(100)};
+    const struct itimerspec never = {.it_value.tv_sec = (time_t)INT32_MAX * (sizeof(time_t) > 4 ? 100 : 1)};
     (void)timerfd_settime(agent->clock, TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET, &never, NULL);
 }
 
