@@ -1,8 +1,8 @@
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1)
 
 # Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and are left out of `tests/run.sh quick`.
-set(SLOW_TESTS contract_fixed replica_snapshot sim_fixed sim_fixed_short test_codec_frame test_core_capacity test_storage_crash
-               test_storage_damage)
+set(SLOW_TESTS contract_fixed replica_snapshot sim_fixed sim_fixed_short test_agent_cron test_base_time test_client_install
+               test_codec_frame test_core_capacity test_core_random test_storage_crash test_storage_damage)
 
 # baton_add_test(NAME COMMAND … [LABELS …]): one ctest test.
 function(baton_add_test name)
@@ -20,8 +20,9 @@ function(baton_test name)
     cmake_parse_arguments(TEST "" "" "SOURCES;LINK;LABELS" ${ARGN})
     add_executable(${name} ${TEST_SOURCES})
     target_link_libraries(${name} PRIVATE ${TEST_LINK})
-    # Test cases take far longer to optimise than to run. Code that runs often belongs in a library.
-    target_compile_options(${name} PRIVATE -O0 -U_FORTIFY_SOURCE)
+    if(NOT name IN_LIST SLOW_TESTS) # a fast test takes longer to optimise than to run
+        target_compile_options(${name} PRIVATE -O0 -U_FORTIFY_SOURCE)
+    endif()
     if(TEST_LINK MATCHES "^baton_([a-z_]+)")
         list(APPEND TEST_LABELS ${CMAKE_MATCH_1})
     endif()

@@ -82,7 +82,7 @@ static void side_open(struct side *side, struct uv_world *world, unsigned number
         .listen_host = "127.0.0.1",
         .http_address = "somewhere:80",
         .cluster_key = slice_of(key),
-        .stall_ms = 600,
+        .stall_ms = 60000, /* not tested here: a busy machine must not look like a stalled link */
         .handlers = &handlers,
         .arg = side,
     };

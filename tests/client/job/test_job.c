@@ -80,6 +80,9 @@ static void signals_are_as_the_caller_had_them(void **state)
     struct job_heritage heritage;
     struct scene scene = {.options.heritage = &heritage};
     sigset_t blocked;
+    for (int number = 1; number < NSIG; number++) {
+        (void)signal(number, SIG_DFL); /* nohup and a shell's & start this program with some ignored */
+    }
     (void)signal(SIGUSR1, SIG_IGN);
     job_heritage_get(&heritage);
     (void)signal(SIGUSR1, SIG_DFL);
@@ -154,7 +157,8 @@ static void a_later_deadline_counts_and_an_earlier_one_too(void **state)
 static void it_may_tidy_up_when_its_time_is_over(void **state)
 {
     (void)state;
-    struct scene scene = {.options = {.max_runtime_ms = 300, .kill_after_ms = FOREVER_MS / 2, .stop_signal = SIGUSR2}};
+    struct scene scene = {
+        .options = {.max_runtime_ms = NOISE_MS, .kill_after_ms = FOREVER_MS / 2, .stop_signal = SIGUSR2}};
     /* the shell runs its trap only when the command it waits for has ended: that one gets the signal, too */
     scene_start(&scene, "trap 'echo 7 >&9; exit 3' USR2; sleep 1000");
     struct job_result result = scene_finish(&scene);

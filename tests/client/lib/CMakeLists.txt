@@ -8,8 +8,7 @@ endforeach()
 
 # Against an installed copy. Its user has no sanitizer, so neither may it.
 if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-    add_test(NAME test_client_install COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install.sh ${PROJECT_BINARY_DIR})
-    set_tests_properties(test_client_install PROPERTIES LABELS client TIMEOUT 600)
+    baton_add_test(test_client_install COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install.sh ${PROJECT_BINARY_DIR})
 endif()
 
 # Run by tests/e2e/test_client_lib.py, with the endpoints of a real cluster.
