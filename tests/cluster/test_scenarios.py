@@ -6,6 +6,7 @@ import os
 import random
 import time
 
+import marks
 from agents import TTL_MS as AGENTS_TTL_MS
 from agents import Agents
 from harness import mount_tmpfs, unmount
@@ -43,6 +44,7 @@ def test_01_partitions():
     return counted(nemesis)
 
 
+@marks.takes(15)
 def test_02_five_nodes_in_two_parts():
     with besieged("02-two-parts", 5) as nemesis:
         for cut in (CUTS[0], *random.Random(SEED).sample(CUTS, 3)):
@@ -71,6 +73,7 @@ def test_05_slow_networks():
     return counted(nemesis)
 
 
+@marks.takes(20)
 def test_06_full_disks():
     with besieged("06-full-disks", disks=("n1", "n2", "n3")) as nemesis:
         leader, others = nemesis.sides()
@@ -104,6 +107,7 @@ def test_09_transfers_and_backups():
     return counted(nemesis)
 
 
+@marks.takes(25)
 def test_10_everything_and_agents():
     with besieged("10-everything", 5) as nemesis:
         with Agents(nemesis) as agents:

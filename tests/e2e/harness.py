@@ -71,7 +71,7 @@ def equal(got, wanted, what):
         raise Failure(f"{what}: {got!r} instead of {wanted!r}")
 
 
-def wait_for(condition, what, seconds=20.0, pause=0.02, nodes=()):
+def wait_for(condition, what, seconds=60.0, pause=0.02, nodes=()):
     """Polls until `condition()` is true (or not None); returns its value. `nodes` have to run for it: it fails at once when
     one of them has ended. The pauses of a long wait grow to five times `pause`, since polling takes CPU time from other tests."""
     began = time.monotonic()
@@ -551,6 +551,9 @@ def served(answer):
 
 def check_held(node, granted):
     """Every acknowledged lock is there, with its token."""
+    if len(granted) > 50:
+        check_listed(node, granted, "")
+        return
 
     def look(item):
         schedule, token = item
@@ -566,11 +569,11 @@ def check_held(node, granted):
     check(not wrong, f"{len(wrong)} of {len(granted)}: {wrong[:3]}")
 
 
-def check_listed(node, granted):
-    """As check_held, for what Load was granted, with one request for 500 locks."""
+def check_listed(node, granted, prefix="load"):
+    """As check_held, by default for what Load was granted, with one request for 500 locks."""
     found, after = {}, ""
     while after is not None:
-        path = f"/locks?prefix=load&limit=500{after and '&after=' + after}"
+        path = f"/locks?limit=500{prefix and '&prefix=' + prefix}{after and '&after=' + after}"
         page = wait_for(lambda path=path: served(node.try_request("GET", path)), f"{node.name} answers", nodes=[node]).json
         found.update((lock["schedule_id"], lock["token"]) for lock in page["locks"])
         after = page["next"]

@@ -57,26 +57,40 @@ def _expect(condition, message):
 # ---- one value ----
 
 
+def _properties(validator, properties, instance, _schema):
+    """The keyword `properties`, with the verdicts of jsonschema's own, which makes a new validator for each member."""
+    for name, schema in properties.items() if isinstance(instance, dict) else ():
+        if name in instance and not _fits(schema, instance[name]):
+            yield from validator.descend(instance[name], schema, path=name, schema_path=name)
+
+
+_Validator = jsonschema.validators.extend(jsonschema.Draft202012Validator, {"properties": _properties})
+
+
 def _validator(schema):
-    """Made once for each schema; they live as long as CONTRACT, so their ids are theirs."""
+    """Made once for each schema; it keeps the schema alive, so that the id stays that one's."""
     found = _validators.get(id(schema))
     if found is None:
-        found = _validators[id(schema)] = jsonschema.Draft202012Validator(schema)
+        found = _validators[id(schema)] = _Validator(schema)
     return found
+
+
+@functools.lru_cache(maxsize=4096, typed=True)
+def _scalar_fits(schema_id, value):
+    """Most headers and members have the same values again and again."""
+    return _validators[schema_id].is_valid(value)
+
+
+def _fits(schema, value):
+    validator = _validator(schema)
+    return validator.is_valid(value) if isinstance(value, (dict, list)) else _scalar_fits(id(schema), value)
 
 
 def _complaint(schema, value):
     """What is wrong with `value`, None when nothing is."""
-    _validator(schema)
-    return _judge(id(schema), json.dumps(value))
-
-
-@functools.lru_cache(maxsize=1024)
-def _judge(schema_id, text):
-    """Headers, and the responses to whoever polls, are the same again and again."""
-    error = jsonschema.exceptions.best_match(_validators[schema_id].iter_errors(json.loads(text)))
-    if error is None:
+    if _fits(schema, value):
         return None
+    error = jsonschema.exceptions.best_match(_validator(schema).iter_errors(value))
     return f"{error.json_path}: {error.message}"[:600]
 
 

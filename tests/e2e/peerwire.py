@@ -139,6 +139,7 @@ class Proxy:
         self.mutate = mutate
         self.mutations = 0
         self.next_at = 0.0
+        self.passed = 0  # frames since `due` was true
         self.chunks = 0
         self.old = []  # frames of this and earlier connections, for replays
         self.server = socket.create_server(("127.0.0.1", port))
@@ -159,9 +160,12 @@ class Proxy:
         self.mutate = count
 
     def due(self, pause=0.25):
-        """True at most once in `pause` seconds, so that the link lives long enough to carry something."""
-        if time.monotonic() < self.next_at:
+        """True at most once in `pause` seconds and in 30 frames, so that the link lives long enough to carry something, however
+        slow the machine is."""
+        self.passed += 1
+        if time.monotonic() < self.next_at or self.passed < 30:
             return False
+        self.passed = 0
         self.next_at = time.monotonic() + pause
         self.mutations += 1
         return True

@@ -9,6 +9,7 @@ import subprocess
 import time
 
 import harness
+import marks
 from disks import HOUR, faulty, memory, single
 from harness import ROOT, Cluster, Node, check, check_held, end_load, equal, free_port, run_load, unique, wait_for
 from test_contract import problem
@@ -226,6 +227,8 @@ def check_stopped_anywhere(node, command, before):
     equal(node.stop(), 0, "stop")
 
 
+@marks.unsanitized
+@marks.takes(30)
 def test_a_restore_and_a_recovery_can_be_stopped_anywhere():
     node = single(os.path.join(memory(), unique("stopped")), "--disk-io", "pool").start()
     node.wait_ready()

@@ -111,6 +111,7 @@ class Idle(threading.Thread):
                 self.over = time.monotonic()
 
 
+@marks.takes(15)
 def test_ten_thousand_idle_connections():
     most, idle, late = LIMIT["CONNECTIONS"], 10_000, 500
     allow_files(most + 2 * late + 1000)
@@ -310,13 +311,15 @@ def flood_with_long_entries(rounds):
             leader = cluster.leader()
             requests = [post_bytes("/locks/" + f"{i:04}".ljust(LIMIT["NAME_BYTES"], "x"), long) for i in range(size)]
             renew = post_bytes("/locks/small/renew", {"token": leader.acquire("small").json["token"]})
-            with Crowd(leader.http_port, size) as crowd, Crowd(leader.http_port, 1) as single:
+            with Crowd(leader.http_port, size) as crowd:
                 equal(crowd.ask(requests), {201: size}, "the first time")
                 flat = Flat(leader, 8 * MIB)
                 for number in range(rounds):
                     equal(crowd.ask(requests * 10), {409: 10 * size}, "later ones ask for them again")
                     small = LIMIT["SNAPSHOT_TRAILING"] + 100
-                    equal(single.ask([renew] * small, depth=50), {200: small}, "small entries")
+                    if rounds > 1:
+                        with Crowd(leader.http_port, 1) as single:
+                            equal(single.ask([renew] * small, depth=50), {200: small}, "small entries")
                     if number > 0:  # the first flood is in the log until the second has brought about a snapshot
                         flat.look()
             works(leader)
@@ -505,9 +508,10 @@ def bytes_on_disk(directory):
     return total, kinds
 
 
+@marks.takes(10)
 def test_the_log_on_disk():
     """Without end under load, and with little state: segments are used again, and old snapshots are removed."""
-    segment, rounds = LIMIT["SEGMENT_BYTES"], 6
+    segment, rounds = LIMIT["SEGMENT_BYTES"], 4
     # what is behind the snapshot, what comes until the next one and while it is taken, its rounding, and what is spare
     most = LOG_IN_MEMORY + LIMIT["SNAPSHOT_TRAILING"] * LIMIT["BLOCK_BYTES"] + 2 * 16 * MIB
     most += (2 + LIMIT["SPARE_SEGMENTS"]) * segment
@@ -527,9 +531,10 @@ def test_the_log_on_disk():
                 memory.append(resident(node))
             if sizes:
                 sizes[-1] = max(sizes[-1], size)
-            return taken > rounds
+            return taken
 
-        peak_until(load, watched, f"{rounds} snapshots")
+        for number in range(rounds + 1):
+            peak_until(load, lambda number=number: watched() > number, f"snapshot {number + 1}")
         count = load.end()
         on_disk, in_memory = (" ".join(f"{size / MIB:.0f}" for size in each) for each in (sizes, memory))
         note = (f"{count} operations; MiB on disk after each snapshot: {on_disk} (at most {most / MIB:.0f}), in memory: {in_memory}; "

@@ -143,6 +143,7 @@ def at_once(schedule, script=FIRED, **fields):
 
 
 @marks.takes(30)
+@marks.unsanitized
 def test_three_agents_whose_clocks_differ_run_each_firing_once():
     """They are 10 s apart, and a firing comes each 5 s: what one agent does now, the others come to later."""
     firings, period, schedules = 64, 5, [fresh() for _ in range(8)]

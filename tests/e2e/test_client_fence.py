@@ -9,10 +9,12 @@ import threading
 import time
 
 import harness
+import marks
 from harness import check, equal, leader_and_follower, mount_tmpfs, unique, unmount
 from program import OK, OUTPUT, REFUSED, Client
 
 
+@marks.unsanitized
 def test_fence_check_between_processes():
     """50 processes at a time with random tokens, and every third is killed somewhere in the middle: once a token was
     accepted, no lower one is by whoever comes later."""

@@ -8,7 +8,7 @@ from harness import Cluster, check, equal, leader_and_follower, unique, wait_for
 from openapi import CONTRACT
 from test_bounds import LIMIT
 from test_contract import both, problem
-from test_freezes import freeze
+from test_freezes import freeze, test_there_are_at_most_a_thousand  # noqa: F401: named below
 from test_groups import put_group
 from test_members import test_leadership_goes_where_it_is_wanted, test_what_cannot_be_done_is_refused  # noqa: F401: named below
 from test_schedules import put, revoke
@@ -109,7 +109,7 @@ ELSEWHERE = {
     (504, "outcome_unknown"): "test_codes_of_a_cluster_that_cannot_decide",
     (503, "not_ready"): "test_not_ready",
     (503, "overloaded"): "test_overloaded_by_readers",
-    (507, "capacity"): "test_no_more_freezes_than_there_may_be",
+    (507, "capacity"): "test_there_are_at_most_a_thousand",
     (409, "change_in_progress"): "test_what_cannot_be_done_is_refused",
     (409, "name_in_use"): "test_what_cannot_be_done_is_refused",
     (409, "last_voter"): "test_what_cannot_be_done_is_refused",
@@ -184,15 +184,3 @@ def test_overloaded_by_readers():
             problem(answer, 503, "overloaded")
             check("retry-after" in answer.headers, "Retry-After")
         wait_for(lambda: node.request("GET", "/events?prefix=never").status == 200, "they are gone")  # noqa: B023: used at once
-
-
-def test_no_more_freezes_than_there_may_be():
-    most, names = LIMIT["FREEZES"], []
-    leader, follower = leader_and_follower()
-    while (answer := leader.request("PUT", f"/freezes/{unique('cap')}", {"actor": "a", "reason": "r", "ttl_ms": 600000})).status == 200:
-        names.append(answer.json["scope"])
-        check(len(names) <= most, "there is a bound")
-    problem(answer, 507, "capacity")
-    problem(follower.request("PUT", f"/freezes/{unique('cap')}", {"actor": "a", "reason": "r", "ttl_ms": 1}), 507, "capacity")
-    for name in names:
-        equal(leader.request("DELETE", f"/freezes/{name}").status, 200, "delete")

@@ -266,15 +266,15 @@ def test_what_a_node_keeps_is_bounded():
         with Reader(node) as reader:
             numbered(node, "first.", 2)
             first = [event for event in reader.wait_kind("granted", "granted") if event.kind == "granted"]
-        token = node.acquire("renewed").json["token"]
-        renewal = post_bytes("/locks/renewed/renew", {"token": token})
-        with Crowd(node.http_port, 64) as crowd:
-            equal(crowd.ask([renewal] * (most - 1000), depth=16), {200: most - 1000}, "renewals")
+        locks = [{"schedule_id": f"renewed.{i}", "token": node.acquire(f"renewed.{i}").json["token"]} for i in range(100)]
+        renewals, batches = post_bytes("/renew", {"locks": locks}), most // len(locks)
+        with Crowd(node.http_port, 4) as crowd:
+            equal(crowd.ask([renewals] * (batches - 10)), {200: batches - 10}, "renewals")
             with Reader(node, "prefix=first.", last_id=first[0].id) as reader:
                 equal([event.id for event in reader.wait_kind("granted")], [first[1].id], "it is kept")
             flat = Flat(node, 24 * MIB)
             flat.look()
-            equal(crowd.ask([renewal] * (most + 1000), depth=16), {200: most + 1000}, "more of them")
+            equal(crowd.ask([renewals] * (batches + 10)), {200: batches + 10}, "more of them")
             flat.look()
         with Reader(node, last_id=first[0].id) as reader:
             reader.wait(lambda events: events, "reset")
@@ -412,6 +412,15 @@ def test_a_node_that_stops_ends_its_streams():
 
 
 def test_there_are_at_most_a_thousand_readers():
+    crowds_of_readers(1)
+
+
+@marks.long
+def test_memory_is_flat_after_crowds_of_readers():
+    crowds_of_readers(8)
+
+
+def crowds_of_readers(rounds):
     most = LIMIT["EVENT_READERS"]
     allow_files(3 * most)
     get = b"GET /events?prefix=e. HTTP/1.1\r\nHost: localhost\r\n\r\n"
@@ -420,7 +429,7 @@ def test_there_are_at_most_a_thousand_readers():
         leader, follower = cluster.leader(), cluster.followers()[0]
         for node, source in ((leader, "127.0.9"), (follower, "127.0.10")):
             flat = Flat(node, 3 * MIB)
-            for number in range(8):  # the allocator has found its size after five
+            for number in range(rounds):  # the allocator has found its size after five
                 with Crowd(node.http_port, most, f"{source}.{number + 1}") as crowd:
                     crowd.send([get] * most)
                     crowd.read_until(lambda: crowd.answers() == most, "all are let in")  # noqa: B023
@@ -467,6 +476,7 @@ def test_an_error_is_no_stream():
 
 
 @marks.takes(15)
+@marks.unsanitized
 def test_a_quiet_stream_has_a_comment_each_15_seconds():
     reader = Reader(shared_cluster().nodes[0], f"schedule={unique('never')}")
     reader.opened = time.monotonic()

@@ -3,7 +3,6 @@ time is waiting."""
 
 import concurrent.futures
 import datetime
-import functools
 import os
 import re
 import shutil
@@ -36,18 +35,17 @@ PROGRAMS = {
 GO = {"GOCACHE": os.path.join(BUILT, "go"), "GO111MODULE": "off"}
 
 
-@functools.lru_cache(maxsize=None)
-def build():
-    """What has to be compiled, both at once; the Go tool keeps what it has compiled."""
-    environment = {**os.environ, **GO}
-    compilers = [
-        subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        for command in (["go", "build", "-o", os.path.join(BUILT, "guard"), os.path.join(HERE, "guard.go")],
-                        ["javac", "-Xlint:all", "-Werror", "-d", BUILT, os.path.join(HERE, "Guard.java")])
-    ]  # fmt: skip
-    for compiler in compilers:
-        said = compiler.communicate(timeout=300)[0]
-        equal((compiler.returncode, said), (0, b""), f"{compiler.args[0]}")
+COMPILERS = {
+    "go": ["go", "build", "-o", os.path.join(BUILT, "guard"), os.path.join(HERE, "guard.go")],
+    "java": ["javac", "-Xlint:all", "-Werror", "-d", BUILT, os.path.join(HERE, "Guard.java")],
+}
+
+
+def build(languages):
+    """What has to be compiled; the Go tool keeps what it has compiled."""
+    for language in COMPILERS.keys() & languages:
+        done = subprocess.run(COMPILERS[language], env={**os.environ, **GO}, capture_output=True, timeout=300)
+        equal((done.returncode, done.stdout + done.stderr), (0, b""), language)
 
 
 class Guard:
@@ -110,12 +108,12 @@ def last_run(node, guard):
 class Scene:
     """A cluster with tokens and certificates, and guards that may use it; its tests run beside one another."""
 
-    def __init__(self, cluster, secret, authority):
-        self.cluster, self.secret, self.authority = cluster, secret, authority
+    def __init__(self, cluster, secret, authority, languages):
+        self.cluster, self.secret, self.authority, self.languages = cluster, secret, authority, languages
         self.node = cluster.nodes[-1]
 
     def guards(self, script):
-        made = [Guard(language, program, self.cluster.nodes, self.secret, self.authority, script) for language, program in PROGRAMS.items()]
+        made = [Guard(language, PROGRAMS[language], self.cluster.nodes, self.secret, self.authority, script) for language in self.languages]
         for guard in made:
             policy = {"safety_margin_ms": 0, "max_attempts": 2}  # so that a TTL may be this short
             equal(self.node.request("PUT", f"/schedules/{guard.schedule}", policy).status, 200, "policy")
@@ -243,12 +241,25 @@ def at_once(*steps):
 
 
 def test_each_example_guards_a_command():
-    build()
+    guard_commands([language for language in PROGRAMS if language != "java"])
+
+
+@marks.long
+def test_the_java_example_guards_a_command():
+    """Its ten starts take more CPU time than those of all others together."""
+    guard_commands(["java"])
+
+
+def guard_commands(languages):
+    build(languages)
     tokens, authority = TokenFile(), Authority()
     secret = tokens.add("jobs", "lock", "example-*")
     with Guarded(tokens) as cluster:
         authority.guard(cluster)
-        scene = Scene(cluster.start(), secret, authority)
+        scene = Scene(cluster.start(), secret, authority, languages)
+        for step, script in ((scene.is_held_by_a_peer, RUN), (scene.fails, "exit 7"), (scene.is_not_there, RUN)):
+            at_once((step, scene.guards(script)))
+        at_once((scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)))
         told, revoked, surviving, stopped = (scene.guards(WAIT) for _ in range(4))
         everybody = [*told, *revoked, *surviving, *stopped]
         for guard in everybody:
@@ -258,8 +269,7 @@ def test_each_example_guards_a_command():
         cluster.nodes[0].kill()
         cluster.wait_ready(cluster.nodes[1:])
         at_once((scene.is_told_to_end, told), (scene.is_revoked, revoked), (scene.survives_a_node, surviving),
-                (scene.is_granted, scene.guards(RUN)), (scene.is_held_by_a_peer, scene.guards(RUN)), (scene.fails, scene.guards("exit 7")),
-                (scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)), (scene.is_not_there, scene.guards(RUN)))  # fmt: skip
+                (scene.is_granted, scene.guards(RUN)))  # fmt: skip
         cluster.nodes[1].kill()
         expiries = [scene.expiry(guard, "?consistency=stale") for guard in stopped]
         cluster.kill()

@@ -128,6 +128,7 @@ def test_a_dead_leader_is_replaced_at_once():
         return told("kill -9 to the next grant: median", times)
 
 
+@marks.unsanitized
 def test_there_is_soon_another_leader():
     with Cluster(default_timing=True) as cluster:
         cluster.start()

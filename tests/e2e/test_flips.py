@@ -155,6 +155,7 @@ def test_what_nobody_reads_may_be_damaged():
     return f"{len(harmless)} places"
 
 
+@marks.unsanitized
 def test_any_flipped_bit_is_refused_or_does_no_harm():
     """Anywhere that isn't empty; BATON_FLIPS says how often."""
     rounds = int(os.environ.get("BATON_FLIPS", "5"))

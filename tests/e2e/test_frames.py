@@ -50,7 +50,7 @@ def reflect(proxy, _forward, frame):
     return [frame, Back(frame)] if proxy.due() else [frame]
 
 
-def disturb(mutate, keyed, seconds=3, flags=(), secret=None):
+def disturb(mutate, keyed, seconds=2, flags=(), secret=None):
     proxies = {name: Proxy(free_port(), keyed) for name in ("n1", "n2", "n3")}
     try:
         with Cluster(proxies=proxies, key=keyed, flags=flags, default_timing=True) as cluster:

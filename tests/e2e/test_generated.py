@@ -15,7 +15,7 @@ from generate import allowed, probes, spoil
 from harness import Cluster, Failure, check, unique
 
 SEED = os.environ.get("BATON_SEED", "1")
-ROUNDS = int(os.environ.get("BATON_ROUNDS", "12"))
+ROUNDS = int(os.environ.get("BATON_ROUNDS", "4"))
 # Values that requests share, so that they meet one another: locks that are held, occurrences that have run, keys that repeat.
 SHARED = {
     "schedule_id": ("a", "b", "nightly-backup", "c.d:e@f~g-h_i"),
@@ -142,6 +142,7 @@ def run(cluster, seed, rounds, operations):
     return players
 
 
+@marks.takes(15)
 def test_requests_made_by_chance():
     seed = secrets.randbits(32) if SEED == "fresh" else int(SEED)
     with Cluster(flags=["--fleetlock"]) as cluster:

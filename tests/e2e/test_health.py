@@ -193,6 +193,7 @@ def test_stopping():
 
 
 @marks.takes(80)
+@marks.unsanitized
 def test_snapshot_busy():
     """A leader's snapshot is due and can't be taken, because a follower's disk is so slow that it still needs the entries that the
     snapshot would drop. That is said after a minute."""

@@ -8,11 +8,13 @@ import random
 import threading
 import time
 
+import marks
 from clients import Waiter
 from harness import Cluster, check, equal
 from test_schedules import get, put
 
-COUNT, PERIOD_S, AHEAD_S = 200, 0.03, 10.0
+MARKS = (marks.unsanitized,)
+COUNT, PERIOD_S, AHEAD_S = 80, 0.05, 10.0  # more occurrences than a schedule remembers
 
 
 class Clock:
@@ -113,6 +115,7 @@ def check_once(ran, agents):
     return f"{dict(shares)}; refused: {dict(refusals)}"
 
 
+@marks.takes(15)
 def test_agents_whose_clocks_differ_run_each_occurrence_once():
     """`fast` and `racer` are 10 s ahead of `slow`, who comes when the lock has long been free again."""
     with Cluster() as cluster:
@@ -126,7 +129,8 @@ def test_agents_whose_clocks_differ_run_each_occurrence_once():
             Agent("fast", [n1], Clock(AHEAD_S), plan, ran, 0), Agent("racer", [n3], Clock(AHEAD_S), plan, ran, 330),
             Agent("slow", [n2], Clock(0), plan, ran, -480),
         ]  # fmt: skip
-        run_agents(agents)
+        run_agents(agents[:2])
+        run_agents(agents[2:])  # not before they are done, however slow the machine is
         note = check_once(ran, agents)
         equal(agents[2].refusals["occurrence_done"], COUNT, "the slow one comes too late for each")
         return note

@@ -13,6 +13,7 @@ import harness
 import marks
 from harness import Cluster, Failure, Node, check, check_held, end_load, equal, run_load, unique, wait_for
 
+MARKS = (marks.unsanitized, marks.takes(15))
 CLONE_NEWNET = 0x40000000
 HTTP_PORT, RAFT_PORT = 7420, 7421
 NETWORK_SECONDS = 1200  # how long a network lasts at most, should nobody end it

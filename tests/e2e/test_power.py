@@ -4,11 +4,13 @@ own on a loop device."""
 import os
 import time
 
+import marks
 from disks import MIB, Ext4, big_entries, single
 from harness import Cluster, Failure, check, check_held, check_listed, end_load, equal, run_load, unique, wait_for
 from test_disk import fill
 from test_rules import common_hashes
 
+MARKS = (marks.unsanitized,)
 ROUNDS = int(os.environ.get("BATON_POWER_ROUNDS", "3"))
 
 

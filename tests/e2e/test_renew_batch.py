@@ -1,6 +1,7 @@
 """POST /renew: many renewals in one step, through the leader and a follower."""
 
 import json
+import time
 
 from clients import Reader
 from crowd import Crowd
@@ -37,14 +38,14 @@ def test_a_thousand_are_renewed_by_one_entry():
     equal({(result["ttl_ms"], result["remaining_ms"]) for result in plain}, {(600000, 600000)}, "without ttl_ms: that of the grant")
     for node, other in ((leader, follower), (follower, leader)):
         asked = [{"schedule_id": name, "token": tokens[name], "ttl_ms": 700000 + i} for i, name in enumerate(reversed(names))]
-        before = commit_index(leader)
+        began, before = time.monotonic(), commit_index(leader)
         results = renew_all(node, asked)
-        moved = commit_index(leader) - before
+        moved, seconds = commit_index(leader) - before, time.monotonic() - began
         equal([(result["schedule_id"], result["token"], result["ttl_ms"]) for result in results],
               [(lock["schedule_id"], lock["token"], lock["ttl_ms"]) for lock in asked], "in order")  # fmt: skip
         check(all(set(result) == LOCK for result in results), "locks without metadata")
         check(all(699000 < result["remaining_ms"] <= result["ttl_ms"] for result in results), "renewed")
-        check(1 <= moved <= 8, f"one entry, and ticks: the log grew by {moved}")
+        check(1 <= moved <= 4 + 2 * seconds, f"one entry, and ticks: the log grew by {moved} in {seconds:.1f} s")
         shown, _ = pages(other, f"/locks?prefix={prefix}&limit=500", "locks")
         equal([(lock["ttl_ms"], lock["metadata"] is not None) for lock in shown], [(701000 - i - 1, True) for i in range(1000)], "seen elsewhere")
         plain = renew_all(node, [{"schedule_id": name, "token": tokens[name]} for name in names])

@@ -86,13 +86,13 @@ def test_the_loop_does_not_stall_while_a_snapshot_is_taken():
         held = 100_000
         with Crowd(node.http_port, 128) as crowd:
             equal(crowd.ask(acquires(held, "held", {"job": "x" * 40}), depth=16), {201: held}, "answers")
-        seen = len(node.log)
+        seen, filled = len(node.log), node.health()["applied_index"]
         renewals = post_bytes("/renew", {"locks": [{"schedule_id": f"{i}".ljust(250, "x"), "token": 1} for i in range(100)]})
 
         def is_taken():
             with Crowd(node.http_port, 2) as crowd:
                 equal(crowd.ask([renewals] * 100), {200: 100}, "answers")
-            return node.log[seen:].count("snapshot taken") >= 2  # the first may have begun before
+            return any(int(index) > filled for index in re.findall(r'"snapshot taken" index=(\d+)', node.log))
 
         wait_for(is_taken, "a snapshot is taken", 240, pause=0, nodes=[node])
         longest = cpu.longest_turn_ms(node.log[seen:])

@@ -5,12 +5,10 @@ import os
 import shutil
 import subprocess
 
-import marks
 import upgrade
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
 from test_rules import rules_of
 
-MARKS = (marks.quick,)
 FIXTURES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../upgrade")
 DAY = 24 * 3600 * 1000
 

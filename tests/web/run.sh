@@ -6,7 +6,8 @@
 #
 # Without root it skips the test of a full disk, and the last line ends with `, 1 skipped`.
 # Wants Debian's chromium and node. The packages that drive the browser and look for what keeps people out are npm's, at the versions,
-# and with the checksums, of package-lock.json; they are installed below build/. Screenshots: build/tests/web.
+# and with the checksums, of package-lock.json; they are installed below build/. build/tests/web gets screenshots of failures,
+# and with BATON_WEB_SCREENSHOTS=1 of every view.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 

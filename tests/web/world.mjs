@@ -61,7 +61,7 @@ let browser = null;
  * `page.asked` the paths that it asked for.
  */
 export async function open(url, { width = 1280, height = 900, scheme = "light" } = {}) {
-    browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
+    browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer"] });
     const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce" });
     const page = await context.newPage();
     page.faults = [];
@@ -88,9 +88,16 @@ export async function live(page) {
     await page.locator("#link", { hasText: /^Live$/ }).waitFor();
 }
 
-export async function shoot(page, name) {
+async function screenshot(page, name) {
     fs.mkdirSync(shots, { recursive: true });
     await page.screenshot({ path: `${shots}/${name}.png`, fullPage: true });
+}
+
+/** For people to look at, so only on request: it takes longer than the checks do. */
+export async function shoot(page, name) {
+    if (process.env.BATON_WEB_SCREENSHOTS) {
+        await screenshot(page, name);
+    }
 }
 
 /**
@@ -98,7 +105,9 @@ export async function shoot(page, name) {
  * parts that are alike, `sample` names some.
  */
 export async function lookForBarriers(page, what, sample = "html") {
-    await page.evaluate(`${axe}; 0`); // by the debugger: the page's policy would refuse a script
+    if (!(await page.evaluate(() => "axe" in window))) {
+        await page.evaluate(`${axe}; 0`); // by the debugger: the page's policy would refuse a script
+    }
     const violations = await page.evaluate(async (parts) => {
         const contrast = "color-contrast";
         const all = await window.axe.run(document, { resultTypes: ["violations"], rules: { [contrast]: { enabled: false } } });
@@ -128,7 +137,7 @@ export async function runAll(tests) {
             verdict = error instanceof Skip ? "skip" : "FAILED";
             why = `: ${error instanceof Failure || error instanceof Skip ? error.message : error.stack}`;
             for (const [number, page] of (browser?.contexts() ?? []).flatMap((context) => context.pages()).entries()) {
-                await shoot(page, `FAILED ${text} ${number}`).catch(() => {});
+                await screenshot(page, `FAILED ${text} ${number}`).catch(() => {});
             }
         }
         await Promise.all((browser?.contexts() ?? []).map((context) => context.close()));
