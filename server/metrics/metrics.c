@@ -464,6 +464,12 @@ static void put_http(struct buffer *text, const struct metrics *metrics, const s
                       "Time from the whole request to its answer.");
     put_http_each(text, metrics, put_http_durations);
     put_gauge(text, "baton_http_connections", facts->connections, "Connections of clients that are open.");
+    put_gauge(text, "baton_http_long_requests", facts->long_requests,
+              "Waiters, event streams and backups that occupy a connection.");
+    put_gauge(text, "baton_http_long_requests_limit", facts->long_requests_limit,
+              "Connections outside the reserve; further long requests get 503.");
+    put_counter(text, "baton_http_evictions_total", facts->evictions,
+                "Idle or slow connections closed to make room for new ones.");
     put_gauge(text, "baton_requests_in_flight", facts->requests_in_flight,
               "Requests that are not answered yet, and grants that are being given back.");
     put_gauge(text, "baton_event_readers", subscribers_count(facts->subscribers),

@@ -56,6 +56,9 @@ struct metrics_facts {
     uint64_t uptime_ms;
     int64_t certificate_expiry_s; /* 0: there is none */
     uint64_t connections;
+    uint64_t long_requests;
+    uint64_t long_requests_limit;
+    uint64_t evictions;
     uint64_t requests_in_flight;
     uint64_t log_lines_dropped;
 };

@@ -78,6 +78,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     struct process_figures process;
     struct lock_table *table = service_table(service);
     uint64_t now_ms = loop_mono_ms(service->options.loop);
+    const struct http_load load = service->http == NULL ? (struct http_load){0} : http_load(service->http);
     struct metrics_facts facts = {
         .uptime_ms = now_ms - service->opened_ms,
         .storage = &storage,
@@ -85,6 +86,9 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
         .subscribers = service->subscribers,
         .schedules = schedules,
         .connections = service->http == NULL ? 0 : http_connections(service->http),
+        .long_requests = load.long_requests,
+        .long_requests_limit = load.long_requests_limit,
+        .evictions = load.evictions,
         .requests_in_flight = service->in_use,
         .certificate_expiry_s = service->http == NULL ? 0 : http_certificate_expiry_s(service->http),
         .log_lines_dropped = service->options.log_writer == NULL ? 0 : service->options.log_writer->dropped_total,

@@ -20,6 +20,7 @@ FAMILIES = {
     "baton_lock_acquire_total", "baton_lock_renewals_total", "baton_lock_releases_total", "baton_lock_expirations_total",
     "baton_lock_revocations_total", "baton_lock_forced_releases_total", "baton_last_backup_timestamp_seconds", "baton_state_bytes",
     "baton_http_requests_total", "baton_http_request_duration_seconds", "baton_http_connections",
+    "baton_http_long_requests", "baton_http_long_requests_limit", "baton_http_evictions_total",
     "baton_requests_in_flight", "baton_operations_queued", "baton_loop_stall_seconds", "baton_rules_version",
     "baton_log_lines_dropped_total", "process_cpu_seconds_total", "process_resident_memory_bytes",
     "process_virtual_memory_bytes", "process_open_fds", "process_max_fds", "process_start_time_seconds",

@@ -329,6 +329,11 @@ const struct storage_identity *storage_identity(const struct storage *storage)
     return &storage->identity;
 }
 
+struct http_load http_load(const struct http_server *server)
+{
+    return server->load;
+}
+
 size_t http_connections(const struct http_server *server)
 {
     return server->connections;

@@ -84,6 +84,7 @@ struct storage {
 
 struct http_server {
     size_t connections;
+    struct http_load load;
     int64_t certificate_expiry_s;
 };
 
