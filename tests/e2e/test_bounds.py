@@ -124,21 +124,18 @@ def test_ten_thousand_idle_connections():
                 for _ in range(20):
                     works(node)
                 while_idle = while_idle or resident(node)
-                room = most - idle
-                with Crowd(node.http_port, room + late, f"127.0.2.{number + 1}") as more:
-                    more.send([LIVE] * (room + late))
-                    more.read_until(lambda: more.answers() >= room, "those that there is room for are served")
-                    equal(crowd.ask([LIVE] * 1000), {200: 1000}, "those that were there are served")
-                    more.read(0.1)
-                    equal(more.answers(), room, f"no more than {most} at once: the others wait")
-                    crowd.close(late)
-                    more.read_until(lambda: more.answers() == room + late, "who waited is served when others go")
+                room = most - LIMIT["HTTP_RESERVE"] // 2 - idle
+                with Crowd(node.http_port, room, f"127.0.2.{number + 1}") as more:
+                    equal(more.ask([LIVE] * room), {200: room}, "those that are kept alive")
+                    with Crowd(node.http_port, late, f"127.0.3.{number + 1}", first=LIVE) as last:
+                        last.read_until(lambda: last.closed == late, "those in the reserve are closed")
+                        equal(dict(last.statuses), {200: late}, "they are served first")
                     for each in (crowd, more):  # the same peak in each round
                         each.ask([LIVE_AND_MORE] * len(each.clients))
             wait_for(lambda: Scrape(node).get("baton_http_connections") <= 2, "the crowd is gone")
             flat.look()
         works(node)
-        return f"{most} at once; {(while_idle - flat.before) / idle / 1024:.1f} KiB for an idle one; {flat}"
+        return f"{idle + room} at once; {(while_idle - flat.before) / idle / 1024:.1f} KiB for an idle one; {flat}"
 
 
 # ---- requests ----
