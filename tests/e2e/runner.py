@@ -136,10 +136,12 @@ class Run:
 
     def check_openapi(self) -> None:
         claim = "everything that openapi/baton.yaml describes was seen"
-        if self.counts[Verdict.SKIPPED] or self.counts[Verdict.FAILED]:
-            self.report(Verdict.SKIPPED, f"end: {claim}: needs every test to pass")
+        sets = [summary.unseen for summary in self.summaries if summary]
+        unseen = sorted(set.intersection(*sets)) if sets else ["no worker reported"]
+        if unseen and (self.counts[Verdict.SKIPPED] or self.counts[Verdict.FAILED]):
+            self.report(Verdict.SKIPPED, f"end: {claim}: {len(unseen)} items may depend on skipped or failed tests")
         else:
-            self.check(claim, sorted(set.intersection(*(summary.unseen for summary in self.summaries if summary))))
+            self.check(claim, unseen)
 
 
 def parse(arguments: list[str], jobs_per_cpu: int) -> tuple[argparse.Namespace, list[str]]:

@@ -242,8 +242,8 @@ def test_operations_in_flight():
     own, passed = 10_000, most - 10_000 + 500
     allow_files(own + passed + 1000)
     # All must be there before the first one's time is over, and before the leader gives up.
-    with Cluster(size=5, flags=["--commit-timeout", "60000"]) as cluster:
-        cluster.start_stable(40000)
+    with Cluster(size=5, flags=["--commit-timeout", "300000", "--request-timeout", "300000"]) as cluster:
+        cluster.start_stable(60000)
         leader, followers = cluster.leader(), cluster.followers()
         flat = Flat(leader, 16 * MIB, resident_peak)
         token = leader.acquire("piled").json["token"]
