@@ -37,6 +37,7 @@ def https_node(pair, *flags):
     return node
 
 
+@marks.takes(15)
 def test_a_ca_file_replaces_the_systems_cas():
     public, ours = Issuer("public CA"), Issuer("cluster CA")
     system = with_system_ca(public.certificate)
@@ -44,7 +45,8 @@ def test_a_ca_file_replaces_the_systems_cas():
     backups = pathlib.Path(ROOT, unique("backups"))
     backups.mkdir()
     path = f"{os.path.dirname(harness.BATOND)}:{os.environ['PATH']}"
-    for command in ([harness.BATON, "health"], [REPOSITORY / "deploy/backup.sh", backups, "1"]):
+    guard = [REPOSITORY / "openapi/examples/guard.sh", "guarded", "--", "true"]
+    for command in ([harness.BATON, "health"], [REPOSITORY / "deploy/backup.sh", backups, "1"], guard):
         for ca_file, is_trusted in (({}, True), ({"BATON_CA_FILE": str(ours.certificate)}, False)):
             environment = {"PATH": path, "BATON_ENDPOINT": impostor.url, **ca_file}
             done = subprocess.run([*system, *command], env=environment, capture_output=True, timeout=60, check=False)
