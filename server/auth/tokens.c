@@ -12,7 +12,7 @@
 
 /* ---- one line ---- */
 
-enum { FIELDS_MIN = 4, FIELDS_MAX = 5 };
+enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 7 };
 
 static bool is_blank(uint8_t c)
 {
@@ -122,23 +122,68 @@ static const char *parse_prefixes(struct token *token, struct slice text)
 }
 _Static_assert(LIMIT_TOKEN_PREFIXES == 16, "as it is said there");
 
+static bool parse_count(struct slice text, uint64_t *count)
+{
+    enum { DIGITS_MAX = 9 };
+    *count = 0;
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.base[i] < '0' || text.base[i] > '9' || i == DIGITS_MAX) {
+            return false;
+        }
+        *count = *count * 10 + (uint64_t)(text.base[i] - '0');
+    }
+    return text.len > 0;
+}
+
+/* Takes NAME=N fields off the end of the line. A holder may contain '=', too, but the SHA-256 follows it. */
+static const char *parse_quotas(struct token *token, const struct slice fields[FIELDS_MAX], size_t *n)
+{
+    token->max_schedules = TOKEN_NO_QUOTA;
+    token->max_waiters = TOKEN_NO_QUOTA;
+    for (; *n > FIELDS_MIN && *n <= FIELDS_MAX; (*n)--) {
+        struct slice field = fields[*n - 1];
+        const uint8_t *equals = memchr(field.base, '=', field.len);
+        if (equals == NULL) {
+            break;
+        }
+        struct slice name = {.base = field.base, .len = (size_t)(equals - field.base)};
+        struct slice value = {.base = equals + 1, .len = field.len - name.len - 1};
+        uint64_t *quota = slice_equal(name, slice_of("max_schedules")) ? &token->max_schedules
+                          : slice_equal(name, slice_of("max_waiters")) ? &token->max_waiters
+                                                                       : NULL;
+        if (quota == NULL || *quota != TOKEN_NO_QUOTA || !parse_count(value, quota)) {
+            return "a quota is max_schedules=N or max_waiters=N, each at most once, with N from 0 to 999999999";
+        }
+    }
+    return NULL;
+}
+
+static bool holder_is_quota(struct slice holder)
+{
+    return slice_begins(holder, slice_of("max_schedules=")) || slice_begins(holder, slice_of("max_waiters="));
+}
+
 static const char *parse_token(struct token *token, struct slice line)
 {
     struct slice fields[FIELDS_MAX];
     size_t n = split_fields(line, fields);
     struct permit *permit = &token->permit;
-    if (n < FIELDS_MIN || n > FIELDS_MAX) {
-        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256, with blanks between";
+    const char *wrong = parse_quotas(token, fields, &n);
+    if (wrong != NULL) {
+        return wrong;
+    }
+    if (n < FIELDS_MIN || n > FIELDS_WITH_HOLDER) {
+        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256 [max_schedules=N] [max_waiters=N], with blanks between";
     }
     permit->name = fields[0];
-    permit->holder = n == FIELDS_MAX ? fields[3] : (struct slice){0};
+    permit->holder = n == FIELDS_WITH_HOLDER ? fields[3] : (struct slice){0};
     if (!node_name_is_valid(permit->name)) {
         return "the name is 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - and begins with a letter or digit";
     }
     if (!permit_role_parse(fields[1], &permit->role)) {
         return "the role is none of read, lock, admin";
     }
-    const char *wrong = parse_prefixes(token, fields[2]);
+    wrong = parse_prefixes(token, fields[2]);
     if (wrong != NULL) {
         return wrong;
     }
@@ -147,6 +192,9 @@ static const char *parse_token(struct token *token, struct slice line)
     }
     if (slice_is_present(permit->holder) && permit->role != PERMIT_LOCK) {
         return "only a token with the role lock can be bound to a holder";
+    }
+    if (holder_is_quota(permit->holder)) {
+        return "quotas go at the end of the line, after the SHA-256";
     }
     if (!holder_is_valid(permit->holder)) {
         return "the holder is 1 to 256 bytes of printable ASCII";
@@ -301,4 +349,14 @@ struct token *tokens_find(const struct tokens *tokens, struct slice secret)
         found = token_digests_equal(tokens->list[i]->digest, digest) ? tokens->list[i] : found;
     }
     return found;
+}
+
+struct token *tokens_find_successor(const struct tokens *tokens, const struct token *older)
+{
+    for (size_t i = 0; i < tokens->n; i++) {
+        if (memcmp(tokens->list[i]->digest, older->digest, sizeof older->digest) == 0) {
+            return tokens->list[i];
+        }
+    }
+    return NULL;
 }

@@ -1,9 +1,9 @@
 /* tokens: who may use this node, from the file of --tokens.
  *
- * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256, where ROLE is read, lock or admin, PREFIXES are
- * beginnings of schedule ids with a '*' behind each and commas between ("*" is all), and the last one is the SHA-256 of the
- * secret in hexadecimal. Empty lines and those that begin with '#' are comments. The secrets themselves are nowhere but with
- * the clients, and nothing of a line that isn't understood is repeated in a complaint: it may be one.
+ * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...]. ROLE is read, lock or admin, PREFIXES
+ * are beginnings of schedule ids with a '*' behind each and commas between ("*" is all), SHA-256 is that of the secret in
+ * hexadecimal, and a QUOTA is max_schedules=N or max_waiters=N. Empty lines and those that begin with '#' are comments. The
+ * secrets themselves are only with the clients, and no error message repeats a line: it may be a secret.
  *
  * A token outlives its file: whoever was let in by it keeps it until it is let go of, and is told whether it still counts. */
 #ifndef BATON_AUTH_TOKENS_H
@@ -19,14 +19,18 @@
 #include "core/model/permit.h"
 
 #define TOKEN_DIGEST_BYTES 32u
+#define TOKEN_NO_QUOTA     UINT64_MAX
 
 struct token {
     struct permit permit; /* its slices are in `text` */
     struct slice prefixes[LIMIT_TOKEN_PREFIXES];
     uint8_t digest[TOKEN_DIGEST_BYTES];
-    size_t uses;     /* the set's own, and one of each token_use */
-    bool is_current; /* it is in the newest file */
-    char text[];     /* its line */
+    uint64_t max_schedules; /* under its prefixes, in the cluster; TOKEN_NO_QUOTA: any number */
+    uint64_t max_waiters;   /* on one node; likewise */
+    uint64_t n_waiters;     /* counted by the service */
+    size_t uses;            /* the set's own, and one of each token_use */
+    bool is_current;        /* it is in the newest file */
+    char text[];            /* its line */
 };
 
 struct tokens {
@@ -47,6 +51,8 @@ void tokens_replace(struct tokens **tokens, struct tokens *newer);
 
 /* The token with this secret; NULL: none. Takes as long for every secret of this length. */
 struct token *tokens_find(const struct tokens *tokens, struct slice secret);
+/* The token with the same secret as one of an earlier file; NULL: it was removed. */
+struct token *tokens_find_successor(const struct tokens *tokens, const struct token *older);
 
 struct token *token_use(struct token *token);                              /* NULL stays NULL */
 void token_let_go(struct token *token);                                    /* of it; NULL is allowed */

@@ -102,6 +102,29 @@ static const char *refuse_read(const struct permit *permit, const struct api_req
     return is_covered ? NULL : not_covered;
 }
 
+/* The state machine counts the schedules, so the quota holds through every node and across restarts. */
+static bool acquire_bind_quota(struct request *request)
+{
+    const struct token *token = request->token;
+    struct acquire_command *acquire = &request->parsed.command.acquire;
+    size_t len = 0;
+    for (size_t i = 0; i < token->permit.n_prefixes; i++) {
+        len += token->prefixes[i].len + 1;
+    }
+    uint8_t *at = arena_alloc(&request->arena, len);
+    if (at == NULL) {
+        return false;
+    }
+    acquire->quota_prefixes = (struct slice){.base = at, .len = len};
+    acquire->max_schedules = token->max_schedules;
+    for (size_t i = 0; i < token->permit.n_prefixes; i++) {
+        memcpy(at, token->prefixes[i].base, token->prefixes[i].len);
+        at += token->prefixes[i].len;
+        *at++ = '*';
+    }
+    return true;
+}
+
 static const char *request_refuse_permit(struct request *request, const struct permit *permit)
 {
     struct api_request *parsed = &request->parsed;
@@ -116,6 +139,10 @@ static const char *request_refuse_permit(struct request *request, const struct p
     command_bind(&parsed->command, permit->holder);
     if (parsed->route == API_RENEW_BATCH && !batch_narrow(request, permit)) {
         return not_covered;
+    }
+    bool has_quota = parsed->command.kind == COMMAND_ACQUIRE && request->token->max_schedules != TOKEN_NO_QUOTA;
+    if (has_quota && !acquire_bind_quota(request)) {
+        return "The request is too large for a token with a quota. Send less.";
     }
     return permit_refuse(permit, &parsed->command);
 }

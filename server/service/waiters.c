@@ -1,6 +1,7 @@
 #include "service/waiters.h"
 
-#include <string.h>
+#include <inttypes.h>
+#include <stdio.h>
 
 #include "service/response.h"
 #include "service/service_private.h"
@@ -9,11 +10,21 @@ static void wait_count_for(struct wait *wait, struct token *token)
 {
     struct token *before = wait->token;
     wait->token = token_use(token);
-    token_let_go(before);
+    if (token != NULL) {
+        token->n_waiters++;
+    }
+    if (before != NULL) {
+        before->n_waiters--;
+        token_let_go(before);
+    }
 }
 
 static enum wait_denial waiter_find_denial(struct request *request)
 {
+    const struct token *token = request->token;
+    if (token != NULL && token->n_waiters >= token->max_waiters) {
+        return WAIT_OVER_QUOTA;
+    }
     return exchange_admit_long(request->exchange) ? WAIT_NOT_DENIED : WAIT_NO_CONNECTION;
 }
 
@@ -48,8 +59,18 @@ bool waiter_is_revoked(const struct request *request)
 
 bool waiter_needed_to_wait(const struct request *request, const struct outcome *outcome)
 {
-    bool is_single_try = request->wait.denial == WAIT_NO_CONNECTION;
+    bool is_single_try = request->wait.denial == WAIT_NO_CONNECTION || request->wait.denial == WAIT_OVER_QUOTA;
     return is_single_try && outcome_may_be_waited_out(outcome->code);
+}
+
+static void waiter_send_over_quota(struct request *request)
+{
+    char detail[LIMIT_NAME_BYTES + 256];
+    (void)snprintf(detail, sizeof detail,
+                   "Token %.*s has reached its quota of waiters on this node (max_waiters=%" PRIu64
+                   "), so nothing was changed. Retry later, or raise the quota in the --tokens file.",
+                   SLICE_PRINT(request->token->permit.name), request->token->max_waiters);
+    request_send_problem(request, API_OVERLOADED, detail);
 }
 
 void waiter_send_denial(struct request *request)
@@ -59,6 +80,9 @@ void waiter_send_denial(struct request *request)
         request_send_problem(request, API_OVERLOADED,
                              "This node has no connection left for another waiter, so nothing was changed. Retry "
                              "later or on another node.");
+        return;
+    case WAIT_OVER_QUOTA:
+        waiter_send_over_quota(request);
         return;
     case WAIT_TOKEN_REMOVED:
         request_send_problem(request, API_UNAUTHENTICATED,
@@ -76,20 +100,10 @@ void waiter_send_denial(struct request *request)
     CHECK(!"a denied waiter");
 }
 
-static struct token *tokens_find_digest(const struct tokens *tokens, const uint8_t *digest)
-{
-    for (size_t i = 0; i < tokens->n; i++) {
-        if (memcmp(tokens->list[i]->digest, digest, TOKEN_DIGEST_BYTES) == 0) {
-            return tokens->list[i];
-        }
-    }
-    return NULL;
-}
-
 static void waiter_check_token(struct request *request)
 {
     struct service *service = request->service;
-    struct token *newer = tokens_find_digest(service->tokens, request->wait.token->digest);
+    struct token *newer = tokens_find_successor(service->tokens, request->wait.token);
     if (newer != NULL && permit_refuse(&newer->permit, &request->parsed.command) == NULL) {
         wait_count_for(&request->wait, newer);
         return;

@@ -1,7 +1,8 @@
 /* waiters: the acquires that wait for a lock through this node, whether they may, and what a reload of the tokens does to them.
  *
- * A waiter occupies a connection of this node wherever the leader is, so the connection reserve is
- * enforced here. An acquire that may not wait is still tried once: the lock may be free, or its key may have a grant already. */
+ * A waiter occupies a connection of this node wherever the leader is, so both the connection reserve and a token's
+ * max_waiters are enforced here. An acquire that may not wait is still tried once: the lock may be free, or its key may have a
+ * grant already. */
 #ifndef BATON_SERVICE_WAITERS_H
 #define BATON_SERVICE_WAITERS_H
 
@@ -17,6 +18,7 @@ struct token;
 enum wait_denial {
     WAIT_NOT_DENIED,
     WAIT_NO_CONNECTION,  /* only the reserve is left */
+    WAIT_OVER_QUOTA,     /* of its token */
     WAIT_TOKEN_REMOVED,  /* while it waited */
     WAIT_TOKEN_NARROWED, /* while it waited: the token's new line doesn't allow the request */
 };

@@ -53,6 +53,22 @@ static void a_line_is_a_token(void **state)
     tokens_close(tokens);
 }
 
+static void quotas_follow_the_digest(void **state)
+{
+    (void)state;
+    struct tokens *tokens;
+    struct error_text error;
+    const char *text = "a lock * cn=h " A " max_waiters=0 max_schedules=999999999\nb lock * cn=h " B;
+    assert_int_equal(tokens_parse(slice_of(text), &tokens, &error), ERROR_NONE);
+    assert_int_equal(tokens->list[0]->max_waiters, 0);
+    assert_int_equal(tokens->list[0]->max_schedules, 999999999);
+    assert_true(tokens->list[1]->max_waiters == TOKEN_NO_QUOTA && tokens->list[1]->max_schedules == TOKEN_NO_QUOTA);
+    for (size_t i = 0; i < 2; i++) {
+        assert_true(slice_equal(tokens->list[i]->permit.holder, slice_of("cn=h")));
+    }
+    tokens_close(tokens);
+}
+
 static void a_wrong_line_is_named_and_not_repeated(void **state)
 {
     (void)state;
@@ -75,6 +91,14 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a lock * SECRET\x80 " A, "line 1: the holder is"},
         {"a lock * SECRET", "line 1: the last field is no SHA-256"},
         {"a read * " A "0", "line 1: the last field is no SHA-256"},
+        {"a lock * " A " max_locks=1", "line 1: a quota is"},
+        {"a lock * " A " max_waiters=", "line 1: a quota is"},
+        {"a lock * " A " max_waiters=SECRET", "line 1: a quota is"},
+        {"a lock * " A " max_waiters=-1", "line 1: a quota is"},
+        {"a lock * " A " max_schedules=1000000000", "line 1: a quota is"},
+        {"a lock * " A " max_waiters=1 max_waiters=1", "line 1: a quota is"},
+        {"a lock * h " A " max_waiters=1 max_schedules=1 max_waiters=1", "line 1: a line is NAME ROLE"},
+        {"a lock * max_waiters=1 " A, "line 1: quotas go at the end"},
         {"a read * g" B, "line 1: the last field is no SHA-256"},
         {"a read * " A "\na read * " B, "line 2: the name stands on an earlier line"},
         {"a read * " A "\nb read * " A, "line 2: the secret is that of an earlier line"},
@@ -232,6 +256,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_line_is_a_token),
+        cmocka_unit_test(quotas_follow_the_digest),
         cmocka_unit_test(a_wrong_line_is_named_and_not_repeated),
         cmocka_unit_test(so_many_tokens_and_prefixes),
         cmocka_unit_test(a_file_is_read_up_to_its_bound),
