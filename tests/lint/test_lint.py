@@ -16,7 +16,7 @@ GOOD = {
     "server/web/assets/good.js": 'import { old } from "./dom.js";\n\ndocument.title = old("baton");\n',
     "tool/good.go": GO.replace("ARGUMENT", '"baton"'),
     # Exempt, and as wrong as the bad ones.
-    "openapi/page.py": "import os\nnumber: int = 'one'\n",
+    "openapi/page.py": "import os\n\nx: int = 'one'\n",
     "server/web/assets/dom.js": "export function old(text) { return undefinedName + text; }\n",
     "openapi/examples/guard.go": "package   main\n",
 }
