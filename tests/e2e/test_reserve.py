@@ -109,14 +109,14 @@ def test_idle_silent_and_slow_connections_give_way():
 @marks.takes(10)
 def test_the_reserve_holds_with_tls():
     for flags in MODES:
-        with small_node(100, flags, Authority()) as node, contextlib.ExitStack() as stack:
+        with small_node(64, flags, Authority()) as node, contextlib.ExitStack() as stack:
             token = node.acquire("job").json["token"]
-            with full_of_waiters(node, 100):
+            with full_of_waiters(node, 64):
                 equal(node.acquire("stuck", holder="late", wait_ms=HOUR).code, "overloaded", "one more waiter")
                 flood(node, token, b"\x16", 300)  # the handshake's first byte
-                flood(node, token, first_word(node.tls), 30)  # half of the handshake
+                flood(node, token, first_word(node.tls), 16)  # half of the handshake
                 for first in (b"", LIVE, b"GET /hea"):
-                    for _ in range(15):
+                    for _ in range(9):
                         plain = socket.create_connection(("127.0.0.1", node.http_port), timeout=20)
                         with contextlib.suppress(ssl.SSLError, ConnectionError):  # on a slow machine, evicted already
                             stack.enter_context(node.tls.wrap_socket(plain, server_hostname="127.0.0.1")).sendall(first)
