@@ -55,7 +55,8 @@ def test_exit_codes():
     ]
     for command, options, code, outcome in cases:
         schedule = fresh()
-        run = Run(node(), schedule, *command, options=["--ttl", "20s", *options])
+        # A directory in PATH that may not be searched would make 126 of 127.
+        run = Run(node(), schedule, *command, options=["--ttl", "20s", *options], env={"PATH": os.defpath})
         equal(run.wait(), code, f"exit code of {command} {options}: {run.err}")
         equal(run.status["outcome"], outcome, f"outcome of {command}")
         if outcome != "unavailable":

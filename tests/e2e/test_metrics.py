@@ -3,10 +3,14 @@
 import re
 import signal
 import socket
+import statistics
 import subprocess
 import time
 
-from harness import RULES, Cluster, blast, check, equal, leader_and_follower, post_bytes, unique, wait_for
+import cpu
+import marks
+from crowd import Crowd
+from harness import RULES, Cluster, check, equal, leader_and_follower, post_bytes, unique, wait_for
 from prometheus import Prometheus, tool
 
 SAMPLE = re.compile(r'^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (-?[0-9.e+]+|\+Inf|NaN)$')
@@ -273,24 +277,30 @@ def test_clients_cannot_make_series():
         check(len(set(after.values) - before) < 150, f"{len(set(after.values) - before)} new series: {new}")
 
 
+@marks.unsanitized
 def test_a_scrape_costs_the_same_with_many_locks():
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]
-        body = {"holder": "h", "ttl_ms": 3600000}
-        equal(blast(node.http_port, (post_bytes(f"/locks/q-{i}", body) for i in range(20000))), {201: 20000}, "answers")
-        get = b"GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"
-        before = Scrape(node)
-        equal(blast(node.http_port, [get] * 500, connections=1), {200: 500}, "scrapes")
-        after = Scrape(node)
-        equal(after.get("baton_locks_held"), 20000, "locks")
 
-        def moved(name):
-            labels = {"method": "GET", "route": "/metrics"}
-            return after.get(f"baton_http_request_duration_seconds_{name}", **labels) - before.get(
-                f"baton_http_request_duration_seconds_{name}", **labels)
+        def scrape_ms():
+            """The usual CPU time of one."""
+            times = []
+            with Crowd(node.http_port, 1) as crowd:
+                for _ in range(30):
+                    before = cpu.used_seconds(node)
+                    equal(crowd.ask([b"GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"] * 5, depth=5), {200: 5}, "scrapes")
+                    times.append((cpu.used_seconds(node) - before) * 1000 / 5)
+            return statistics.median(times)
 
-        each = moved("sum") / moved("count")
-        return f"{each * 1000:.2f} ms for each scrape, {len(after.text)} bytes"
+        empty = scrape_ms()
+        with Crowd(node.http_port, 64) as crowd:
+            grants = (post_bytes(f"/locks/q-{i}", {"holder": "h", "ttl_ms": 3600000}) for i in range(20000))
+            equal(crowd.ask(grants, depth=16), {201: 20000}, "answers")
+        full = scrape_ms()
+        equal(Scrape(node).get("baton_locks_held"), 20000, "locks")
+        note = f"{empty:.2f} ms of CPU time for a scrape without locks, {full:.2f} ms with them"
+        check(full < 3 * empty + 1, note)
+        return note
 
 
 def test_prometheus_scrapes_three_nodes():

@@ -63,7 +63,8 @@ export async function a_node_that_dies_is_missed_and_its_return_seen() {
     await shoot(page, "gone");
     await other.locator("#attention", { hasText: `${follower} can't be reached` }).waitFor();
     const schedule = unique("meanwhile");
-    await request("POST", `${nodes[leader]}/locks/${schedule}`, { holder: "h", ttl_ms: 600000 });
+    const acquire = () => request("POST", `${nodes[leader]}/locks/${schedule}`, { holder: "h", ttl_ms: 600000 }, { "Idempotency-Key": schedule });
+    await until(async () => (await acquire()).status === 201, "the other two grant a lock"); // a stall of either costs the quorum
     await order("start", { cluster, name: follower });
     await live(page);
     await row(page, schedule).waitFor();

@@ -137,19 +137,24 @@ export async function the_keyboard_alone_reaches_everything() {
     await settled(page);
     await until(async () => (await page.locator(".lanes li").count()) >= 7, "all schedules are there");
     const wanted = "a[href], button:enabled, input, select";
-    const total = await page.locator(wanted).evaluateAll((found) => found.filter((one) => one.checkVisibility()).length);
+    // The page is live: elements may come and go meanwhile, so they are known by identity, and those count that stay.
+    const total = await page.locator(wanted).evaluateAll((found) => {
+        window.missed = new Set(found.filter((one) => one.checkVisibility()));
+        return window.missed.size;
+    });
     await page.locator("body").evaluate((body) => body.ownerDocument.activeElement.blur());
-    const seen = new Set();
-    for (let i = 0; i < total; i++) {
+    let missed = [];
+    for (let i = 0; i < 2 * total && (i === 0 || missed.length > 0); i++) {
         await page.keyboard.press("Tab");
-        seen.add(await page.evaluate((selector) => {
-            const one = document.activeElement;
-            const isShown = one.matches(selector) && getComputedStyle(one).outlineStyle !== "none";
-            return isShown ? [...document.querySelectorAll(selector)].indexOf(one) : one.outerHTML.slice(0, 80);
-        }, wanted));
+        missed = await page.evaluate(() => {
+            if (getComputedStyle(document.activeElement).outlineStyle !== "none") {
+                window.missed.delete(document.activeElement);
+            }
+            return [...window.missed].filter((one) => one.checkVisibility()).map((one) => one.outerHTML.slice(0, 80));
+        });
     }
-    equal([...seen].filter((one) => typeof one === "string"), [], "what has the focus without showing it");
-    equal(seen.size, total, "how many were reached");
+    check(total >= 20, `only ${total} elements can have the focus`);
+    equal(missed, [], "what wasn't reached, or doesn't show that it has the focus");
     const name = page.locator(".locks .name").first();
     await name.focus();
     await page.keyboard.press("Enter");
