@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -B
 """Compiles the programs' sources for i386, without linking: finds overflowing constants, and formats or casts of the wrong width.
 
-Takes the commands from build/release, and adds the definitions that CMakeLists.txt adds on such a target.
+Takes the commands from build/release, and adds the flags that CMakeLists.txt adds on such a target.
 """
 
 import json
@@ -15,7 +15,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 # Some libraries have their headers in the folder of the installed architecture.
-FLAGS = ["-m32", "-fsyntax-only", "-D_FILE_OFFSET_BITS=64", "-D_TIME_BITS=64", "-idirafter", "/usr/include/x86_64-linux-gnu"]
+FLAGS = ["-m32", "-fsyntax-only", "-idirafter", "/usr/include/x86_64-linux-gnu"]
+FLAGS += ["-D_FILE_OFFSET_BITS=64", "-D_TIME_BITS=64", "-Wno-psabi"]
 
 
 def errors(entry):
