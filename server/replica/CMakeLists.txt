@@ -1,6 +1,7 @@
 baton_room(replica
     SOURCES
         cluster/bootstrap.c
+        cluster/campaign.c
         cluster/failover.c
         cluster/join.c
         cluster/members.c

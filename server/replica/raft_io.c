@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "codec/entry.h"
-#include "replica/cluster/failover.h"
+#include "replica/cluster/campaign.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/snapshot/install.h"
 #include "replica/snapshot/snapshot.h"
@@ -238,14 +238,17 @@ static int io_recover(struct raft_io *io, const struct raft_configuration *confi
 static int io_set_term(struct raft_io *io, raft_term term)
 {
     struct replica *replica = io->impl;
-    storage_set_term(replica->options.storage, term);
+    const struct raft *raft = &replica->raft;
+    campaign_store(replica, term, term == raft->current_term ? raft->voted_for : 0); /* set_vote then finds it stored */
     return 0;
 }
 
 static int io_set_vote(struct raft_io *io, raft_id id)
 {
     struct replica *replica = io->impl;
-    storage_set_vote(replica->options.storage, id);
+    if (id != 0) { /* only a new term clears the vote, and a vote that was foreseen for it may stay */
+        storage_set_vote(replica->options.storage, id);
+    }
     return 0;
 }
 
@@ -419,6 +422,7 @@ static void send_message(struct replica *replica, struct raft_message *message)
         frame_of_small(message, &frame);
         break;
     }
+    campaign_sent(replica, member, message);
     if (!peer_send(member->peer, &frame)) {
         return; /* no stream, or its queue is full: libraft sends it again */
     }
@@ -601,8 +605,10 @@ void raft_side_receive(struct replica *replica, struct member *member, const str
     default:
         return;
     }
-    failover_foresee(replica, &message);
-    guards_receive(&replica->guards, &message);
+    if (campaign_admits(replica, member, &message)) {
+        guards_receive(&replica->guards, &message);
+        campaign_received(replica);
+    }
     replica_after_step(replica);
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "replica/cluster/bootstrap.h"
+#include "replica/cluster/campaign.h"
 #include "replica/cluster/failover.h"
 #include "replica/cluster/members.h"
 #include "replica/cluster/reconfigure.h"
@@ -334,7 +335,7 @@ static void replica_tick(void *arg)
     loop_timer_start(replica->options.loop, replica->tick_timer, REPLICA_TICK_MS);
     if (replica_running(replica)) {
         snapshots_check_due(replica);
-        replica->side.tick(&replica->io);
+        campaign_tick(replica);
         after_step(replica);
         install_tick(replica);
         note_reserve(replica);
@@ -452,6 +453,7 @@ static struct replica *replica_new(const struct replica_options *options)
     replica->reads = module_state_new(replica, sizeof *replica->reads);
     replica->snapshots = module_state_new(replica, sizeof *replica->snapshots);
     replica->backup_view = module_state_new(replica, sizeof *replica->backup_view);
+    replica->campaign = module_state_new(replica, sizeof *replica->campaign);
     replica->failover = module_state_new(replica, sizeof *replica->failover);
     replica->reconfigure = module_state_new(replica, sizeof *replica->reconfigure);
     copy_options(replica, options);

@@ -48,6 +48,12 @@ static bool is_running(void *arg)
     return node->replica != NULL && replica_running(node->replica);
 }
 
+static bool has_stored_all(void *arg)
+{
+    struct raft *raft = &((struct node *)arg)->replica->raft;
+    return raft->last_stored == raft_last_index(raft);
+}
+
 static bool has_taken(void *arg)
 {
     return watch_of(arg)->taken > 0 && !watch_of(arg)->putting;
@@ -139,7 +145,7 @@ static void contract_load_gives_each_entry_its_own_memory(void **state)
     struct cluster cluster;
     struct node *leader = open_members(&cluster, 3, 410, true);
     watch_propose(&cluster, leader, 5);
-    cluster_run(&cluster, 500); /* on its own disk, too */
+    cluster_wait(&cluster, 5000, has_stored_all, leader, "the leader's own disk");
     node_kill(leader, SIM_POWER_LOSS);
     node_start(leader);
     cluster_wait(&cluster, 1000, is_running, leader, "the restart");

@@ -64,6 +64,7 @@ struct member {
     bool wants_space;       /* it ended itself for want of it */
     uint64_t told_ns;       /* when its disk reported a failure to it, 0: not */
     uint64_t full_until_ns; /* other tenants fill its disk until then, 0: not */
+    uint64_t slow_until_ns; /* its disk is slow until then */
     uint64_t last_snapshot; /* its index; UINT64_MAX: not looked at yet */
     uint64_t last_applied;
     uint64_t stored; /* the index up to which its disk had the log when its last process died; 0: not known */
@@ -175,7 +176,8 @@ struct cluster {
     bool reborn;         /* it is another cluster by now, which the audit knows nothing of */
     bool quiet;          /* clients start nothing new */
     bool calm;
-    bool lagging; /* the nemesis likes to leave one member behind */
+    bool disks_are_slow; /* in an otherwise calm stretch */
+    bool lagging;        /* the nemesis likes to leave one member behind */
     bool has_cluster_key;
     uint8_t cluster_key[32];
     uint64_t segment_bytes;

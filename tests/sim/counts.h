@@ -88,6 +88,7 @@
     X(lost_names, 3800)                                                                                                \
     X(failed_writes, 4800)                                                                                             \
     X(full_disks, 2600)                                                                                                \
+    X(slow_disks, 1000)                                                                                                \
     X(full_writes, 81)                                                                                                 \
     X(flips_refused, 3000)                                                                                             \
     X(flips_repaired, 1600)                                                                                            \
@@ -106,6 +107,7 @@
     X(clock_jumps, 9500)                                                                                               \
     X(fail_overs, 560)                                                                                                 \
     X(fail_overs_quick, 460)                                                                                           \
+    X(fail_overs_slow, 100) /* with slow disks */                                                                      \
     X(leader_changes, 8600)                                                                                            \
     X(snapshots, 100000)                                                                                               \
     X(installs, 1800)                                                                                                  \

@@ -98,6 +98,26 @@ static void fill_disk(struct cluster *cluster, struct member *member)
     (void)sim_schedule(&cluster->world, NULL, lasts, SIM_SCENARIO, disk_is_emptied, member);
 }
 
+/* ---- slow disks ---- */
+
+static void disk_recovers(void *arg)
+{
+    struct member *member = arg;
+    if (member->cluster->world.now_ns >= member->slow_until_ns && !member->cluster->disks_are_slow) {
+        sim_disk_set_sync_delay(member->node->disk, 0);
+    }
+}
+
+static void slow_disk(struct cluster *cluster, struct member *member)
+{
+    uint64_t lasts = rng_between(&cluster->rng, 500, 8000) * SIM_MS;
+    member->slow_until_ns = cluster->world.now_ns + lasts;
+    sim_disk_set_sync_delay(member->node->disk, rng_between(&cluster->rng, 50, 1000) * SIM_MS);
+    say(cluster, "slows the disk of", member);
+    cluster->counts.slow_disks++;
+    (void)sim_schedule(&cluster->world, NULL, lasts, SIM_SCENARIO, disk_recovers, member);
+}
+
 /* ---- the network ---- */
 
 static void mend_network(void *arg)
@@ -322,6 +342,8 @@ static void strike_once(struct cluster *cluster)
         partition(cluster);
     } else if (die < 600) {
         split(cluster);
+    } else if (die < 630) {
+        slow_disk(cluster, member);
     } else if (die < 720) {
         cut(cluster);
     } else if (die < 770) {
@@ -382,6 +404,7 @@ void nemesis_end(struct cluster *cluster)
         sim_disk_fail_at(member->node->disk, 0);
         sim_disk_crash_at(member->node->disk, 0);
         disk_is_emptied(member);
+        sim_disk_set_sync_delay(member->node->disk, 0);
         sim_node_resume(member->node);
         if (member->state == MEMBER_DOWN) {
             sim_cancel(&cluster->world, member->restart);

@@ -272,7 +272,7 @@ void requests_check(struct member *member)
 {
     struct cluster *cluster = member->cluster;
     struct sim_world *world = &cluster->world;
-    bool is_calm = cluster->calm && !cluster->reborn;
+    bool is_calm = cluster->calm && !cluster->reborn && !cluster->disks_are_slow;
     audit_watch(cluster->audit, is_calm && cluster->mend == NULL && cluster_leader(cluster) != NULL);
     for (struct request *request = member->requests; request != NULL; request = request->next) {
         uint64_t wait_ns = request->sending == NULL ? 0 : request->sending->wait_ms * SIM_MS;

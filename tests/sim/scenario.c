@@ -6,12 +6,15 @@
 
 #include "cluster.h"
 
-#define RECOVERY_NS  (15 * SIM_S) /* a leader, and an answer from everybody, after the faults have ended */
-#define FAIL_OVER_NS (3 * SIM_S)
-#define QUICK_MS     150u /* without waiting for an election time-out */
-#define PROBE_NS     (20 * SIM_MS)
-#define ASKED_NS     (5 * SIM_S) /* by then whoever asks for it has found it */
-#define CHECK_EVERY  512u        /* steps between two looks at old requests */
+#define RECOVERY_NS      (15 * SIM_S) /* a leader, and an answer from everybody, after the faults have ended */
+#define FAIL_OVER_NS     (3 * SIM_S)
+/* The promise is 10 s (tests/replica/slow_disk_test.c). Segments here hold a few entries, and a member doesn't campaign while
+ * an entry waits for the syncs of a new one. */
+#define SLOW_ELECTION_NS (20 * SIM_S)
+#define QUICK_MS         150u /* without waiting for an election time-out */
+#define PROBE_NS         (20 * SIM_MS)
+#define ASKED_NS         (5 * SIM_S) /* by then whoever asks for it has found it */
+#define CHECK_EVERY      512u        /* steps between two looks at old requests */
 
 void cluster_step(struct cluster *cluster)
 {
@@ -72,17 +75,23 @@ static void wait_for_answers(struct cluster *cluster, const struct member *witho
     requests_forget_probes(cluster);
 }
 
-/* kill -9 of the leader of a healthy cluster: the others find a new one soon. */
-static void fail_over(struct cluster *cluster, uint64_t *slowest_ms)
+/* The leader of a healthy cluster that can do without it; else NULL. */
+static struct member *dispensable_leader(struct cluster *cluster)
 {
-    struct member *leader = cluster_leader(cluster);
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *member = &cluster->members[i];
         if (cluster->world.failed || member->wiped || (member->state != MEMBER_UP && member->state != MEMBER_SPARE)) {
-            return;
+            return NULL;
         }
     }
-    if (leader != NULL && members_are_settled(cluster) && roster_size(cluster) >= 3) {
+    return members_are_settled(cluster) && roster_size(cluster) >= 3 ? cluster_leader(cluster) : NULL;
+}
+
+/* kill -9 of the leader of a healthy cluster: the others find a new one soon. */
+static void fail_over(struct cluster *cluster, uint64_t *slowest_ms)
+{
+    struct member *leader = dispensable_leader(cluster);
+    if (leader != NULL) {
         member_kill(leader, SIM_KILLED);
         member_restart_in(leader, rng_between(&cluster->rng, 1, 5) * SIM_S);
         uint64_t took_ms = 0;
@@ -91,6 +100,33 @@ static void fail_over(struct cluster *cluster, uint64_t *slowest_ms)
         cluster->counts.fail_overs++;
         cluster->counts.fail_overs_quick += took_ms <= QUICK_MS;
     }
+}
+
+/* Any of the disks turn slow as the leader dies or falls silent: the others still elect one. */
+static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
+{
+    struct member *leader = dispensable_leader(cluster);
+    if (leader == NULL) {
+        return;
+    }
+    cluster->disks_are_slow = true;
+    for (unsigned i = 0; i < MEMBERS; i++) {
+        uint64_t ms = rng_chance(&cluster->rng, 600) ? rng_between(&cluster->rng, 150, 1000) : 0;
+        sim_disk_set_sync_delay(cluster->members[i].node->disk, ms * SIM_MS);
+    }
+    member_kill(leader, rng_chance(&cluster->rng, 500) ? SIM_KILLED : SIM_POWER_LOSS);
+    uint64_t until = cluster->world.now_ns + SLOW_ELECTION_NS;
+    while (cluster_leader(cluster) == NULL && !cluster->world.failed) {
+        cluster_step(cluster);
+        if (cluster->world.now_ns > until) {
+            sim_fail(&cluster->world, "members with slow disks elect no leader within %llu s",
+                     SLOW_ELECTION_NS / SIM_S);
+        }
+    }
+    cluster->counts.fail_overs_slow++;
+    nemesis_end(cluster); /* the disks recover, and the old leader returns */
+    wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
+    cluster->disks_are_slow = false;
 }
 
 /* Whoever has an empty disk asks the founders that it was told of, and waits for them when all have left the cluster. */
@@ -266,6 +302,8 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
         cluster_run_for(&cluster, rng_between(&cluster.plan, 1, 5) * SIM_S);
         if (rng_chance(&cluster.plan, 300)) {
             fail_over(&cluster, &result->slowest_failover_ms);
+        } else if (rng_chance(&cluster.plan, 200)) {
+            fail_over_slowly(&cluster, &result->slowest_recovery_ms);
         }
         cluster_run_for(&cluster, rng_between(&cluster.plan, 1, 10) * SIM_S);
         check_refused(&cluster);

@@ -123,7 +123,11 @@ static void take_picture(struct sim_disk *disk)
 static void spend(struct sim_disk *disk, uint64_t least_us, uint64_t most_us)
 {
     unsigned slowness = disk->node->in_work ? disk->slowness : 1;
-    sim_loop_spend(disk->node, rng_between(&disk->rng, least_us, most_us) * SIM_US * slowness + disk->sync_delay_ns);
+    uint64_t ns = rng_between(&disk->rng, least_us, most_us) * SIM_US * slowness + disk->sync_delay_ns;
+    if (disk->sync_delay_ns != 0 && !disk->node->in_work && disk->node->busy_until > disk->world->now_ns) {
+        ns += disk->node->busy_until - disk->world->now_ns; /* the delays of one event add up */
+    }
+    sim_loop_spend(disk->node, ns);
 }
 
 static enum error failed(struct sim_disk *disk, int *os_error)

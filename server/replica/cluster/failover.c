@@ -6,10 +6,11 @@
  * So usually the first one wins before the second begins. Living leaders are safe, for a pre-vote deposes nobody.
  *
  * A term and a vote take two durable writes each, one after the other, on two members: most of the time without a leader.
- * But who will win is known before, so both are written as one, and earlier: while the silent candidate waits, or before
+ * But who will win is known before, so both are written as one, and earlier: while the silent candidate waits, or while
  * leadership is handed over. */
 #include "replica/cluster/failover.h"
 
+#include "replica/cluster/campaign.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
@@ -89,21 +90,7 @@ static unsigned rank(const struct replica *replica, raft_id *first)
 
 static void foresee(struct replica *replica, raft_id winner)
 {
-    storage_foresee_vote(replica->options.storage, replica->raft.current_term + 1, winner);
-}
-
-void failover_foresee(struct replica *replica, const struct raft_message *message)
-{
-    const struct raft *raft = &replica->raft;
-    bool follows = raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id != 0;
-    const struct raft_request_vote *asked = &message->request_vote;
-    if (message->type == RAFT_TIMEOUT_NOW && follows && message->timeout_now.term == raft->current_term &&
-        raft->follower_state.current_leader.id == message->server_id && is_voter(raft)) {
-        foresee(replica, raft->id);
-    } else if (message->type == RAFT_REQUEST_VOTE && !asked->pre_vote && asked->term == raft->current_term + 1 &&
-               (asked->disrupt_leader || (!follows && raft->state != RAFT_LEADER))) {
-        foresee(replica, asked->candidate_id);
-    }
+    campaign_store(replica, replica->raft.current_term + 1, winner);
 }
 
 /* One tick with a time-out that is over. */
@@ -134,6 +121,7 @@ static void force_silently(struct replica *replica)
         raft_id first;
         unsigned before = rank(replica, &first);
         failover->stage = ELECTION_SILENT;
+        failover->silent_since_ns = replica_now_ns(replica);
         loop_timer_start(replica->options.loop, failover->timer, SILENT_MS + before * RANK_MS);
         foresee(replica, first);
     } else if (raft->state == RAFT_FOLLOWER) {
@@ -162,6 +150,14 @@ void failover_dial_failed(struct replica *replica, struct member *member, bool r
     replica_after_step(replica);
 }
 
+/* A slow write of the foreseen vote has blocked this node, and the request of an earlier voter may be waiting to be read. */
+static bool missed_its_turn(const struct replica *replica)
+{
+    raft_id first;
+    uint64_t silent_ms = (replica_now_ns(replica) - replica->failover->silent_since_ns) / NS_PER_MS;
+    return rank(replica, &first) > 0 && silent_ms >= replica->options.election_timeout_ms;
+}
+
 void failover_timer(void *arg)
 {
     struct replica *replica = arg;
@@ -180,7 +176,8 @@ void failover_timer(void *arg)
         break;
     case ELECTION_SILENT:
         quiet(replica);
-        if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote) {
+        if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote && !missed_its_turn(replica)) {
+            replica->raft.election_timer_start = 0; /* the foreseen vote may just have restarted it */
             force(replica, false);
         }
         break;
@@ -229,11 +226,13 @@ bool failover_leave(struct replica *replica)
     struct member *member = replica->failover->transferring ? NULL : up_to_date_voter(replica);
     if (member != NULL && raft->transfer == NULL) {
         replica->failover->transferring = true;
-        foresee(replica, member->id);
         log_info(replica->options.log, "handing leadership over", LOG_TEXT("peer", member->address.name));
         int rv = raft_transfer(raft, &replica->failover->transfer, member->id, NULL);
         if (rv != 0) {
             log_warning(replica->options.log, "leadership not handed over", LOG_TEXT("reason", raft_strerror(rv)));
+        } else {
+            peer_set_flush(replica->peers); /* the heir writes its vote while this node does */
+            foresee(replica, member->id);
         }
     }
     return false;

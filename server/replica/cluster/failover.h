@@ -10,6 +10,7 @@ struct failover {
     enum election_stage stage;
     uint64_t leader_id; /* the one that is gone */
     unsigned attempts;
+    uint64_t silent_since_ns;
     struct timer *timer;
     bool transferring; /* leaving: raft_transfer was called */
     bool resigning;    /* leadership goes to another, and this node stays */
@@ -22,7 +23,6 @@ void failover_dial_failed(struct replica *replica, struct member *member, bool r
 void failover_stream_up(struct replica *replica, struct member *member);
 void failover_timer(void *arg);
 void failover_set_timeout(struct raft *raft, unsigned timeout_ms);
-void failover_foresee(struct replica *replica, const struct raft_message *message); /* before libraft hears of it */
 /* One step of handing leadership over; true when there is nothing (more) to hand over. */
 bool failover_leave(struct replica *replica);
 /* Lets another voter lead, if one can within an election time-out; nothing is proposed meanwhile. */

@@ -10,6 +10,9 @@
 struct outbox;  /* cluster/outbox.h */
 struct sending; /* snapshot/install.c */
 
+/* How a member stands to this node's newest election (cluster/campaign.c). */
+enum ballot { BALLOT_NONE, BALLOT_EXPECTED, BALLOT_GRANTED, BALLOT_REFUSED };
+
 struct member {
     uint64_t id; /* 0 while the founders are not known */
     bool is_self;
@@ -25,6 +28,7 @@ struct member {
     uint8_t run_id[16];                     /* of the process at the other end of the inbound stream */
     uint8_t taken_run_id[16];               /* operations: the run that taken_sequence belongs to */
     uint64_t taken_sequence;
+    enum ballot ballot;
     struct outbox *outbox;
     struct sending *sending; /* NULL: no snapshot ever went there */
 };

@@ -89,6 +89,7 @@ struct replica {
     struct reads *reads;             /* requests/read_index.h */
     struct snapshots *snapshots;     /* snapshot/snapshot.h */
     struct backup_view *backup_view; /* snapshot/backup_view.h */
+    struct campaign *campaign;       /* cluster/campaign.h */
     struct failover *failover;       /* cluster/failover.h */
     struct reconfigure *reconfigure; /* cluster/reconfigure.h */
     struct receiving *receiving;     /* snapshot/install.c */

@@ -1,0 +1,183 @@
+/* Elections with slow disks: whichever members are slow and however the leader goes, another one is elected within 10 s,
+ * stays, and commits. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "cluster.h"
+
+#define ELECTION_LIMIT_MS 10000u
+#define SEEDS             12u /* for each size and each way to go; SLOW_DISK_SEEDS overrides it */
+
+enum leader_end { KILLED, STOPPED, SILENT, COLD_START };
+
+static struct node *leader_other_than(struct cluster *cluster, const struct node *gone)
+{
+    for (unsigned i = 0; i < cluster->n; i++) {
+        struct node *node = &cluster->nodes[i];
+        if (node != gone && node->up && replica_running(node->replica) && node->replica->raft.state == RAFT_LEADER) {
+            return node;
+        }
+    }
+    return NULL;
+}
+
+/* Each subset is as likely as any other; half of the slow disks take the full second. */
+static void slow_down(struct cluster *cluster, struct rng *rng)
+{
+    uint64_t subset = rng_between(rng, 1, (1u << cluster->n) - 1);
+    bool all = rng_chance(rng, 250);
+    for (unsigned i = 0; i < cluster->n; i++) {
+        uint64_t ms = rng_chance(rng, 500) ? 1000 : rng_between(rng, 100, 1000);
+        sim_disk_set_sync_delay(cluster->nodes[i].sim->disk, all || (subset >> i & 1) != 0 ? ms * SIM_MS : 0);
+    }
+}
+
+static void end_leader(struct cluster *cluster, struct node *leader, enum leader_end end)
+{
+    switch (end) {
+    case KILLED:
+        node_kill(leader, SIM_KILLED);
+        break;
+    case STOPPED:
+        node_stop(leader);
+        break;
+    case SILENT:
+        sim_node_pause(leader->sim, 1000 * SIM_S);
+        break;
+    case COLD_START:
+        for (unsigned i = 0; i < cluster->n; i++) {
+            node_kill(&cluster->nodes[i], SIM_POWER_LOSS);
+        }
+        cluster_start_all(cluster);
+        break;
+    }
+}
+
+static void assert_grants(struct cluster *cluster, struct node *leader, const char *schedule)
+{
+    struct ask ask;
+    ask_acquire(leader, &ask, schedule, "agent", 60000);
+    ask_wait(cluster, &ask);
+    assert_int_equal(ask.status, OPERATION_APPLIED);
+}
+
+/* Returns the milliseconds without a leader. */
+static uint64_t fail_over(unsigned size, enum leader_end end, uint64_t seed)
+{
+    struct cluster cluster;
+    struct rng rng;
+    struct ask in_flight;
+    rng_seed(&rng, seed, 99);
+    cluster_open(&cluster, size, seed);
+    cluster_start_all(&cluster);
+    (void)cluster_wait_leader(&cluster);
+    cluster_run(&cluster, 1000);
+    struct node *old = cluster_wait_leader(&cluster);
+    if (size == 5 && end != COLD_START && rng_chance(&rng, 300)) {
+        node_kill(cluster_other(&cluster, old), SIM_KILLED); /* a bare majority is left */
+    }
+    if (end != COLD_START) {
+        slow_down(&cluster, &rng);
+    }
+    if (rng_chance(&rng, 500)) { /* the logs differ, and some are being written */
+        ask_acquire(old, &in_flight, "before", "agent", 60000);
+        cluster_run(&cluster, rng_below(&rng, 1500));
+    }
+    end_leader(&cluster, old, end);
+    if (end == COLD_START) {
+        slow_down(&cluster, &rng); /* the time that a start takes to sync its files is no part of the election */
+        old = NULL;
+    }
+    uint64_t begin_ms = cluster_now_ms(&cluster);
+    struct node *leader;
+    while ((leader = leader_other_than(&cluster, old)) == NULL) {
+        if (cluster_now_ms(&cluster) - begin_ms > ELECTION_LIMIT_MS) {
+            fail_msg("seed %llu: %u members have no leader", (unsigned long long)seed, size);
+        }
+        cluster_run(&cluster, 10);
+    }
+    uint64_t took_ms = cluster_now_ms(&cluster) - begin_ms;
+    raft_term term = leader->replica->raft.current_term;
+    cluster_run(&cluster, 5000);
+    if (leader_other_than(&cluster, old) != leader || leader->replica->raft.current_term != term) {
+        fail_msg("seed %llu: %u members lost their new leader", (unsigned long long)seed, size);
+    }
+    assert_grants(&cluster, leader, "after");
+    cluster_close(&cluster);
+    return took_ms;
+}
+
+static void fail_over_many(enum leader_end end)
+{
+    const char *wanted = getenv("SLOW_DISK_SEEDS");
+    uint64_t seeds = wanted == NULL ? SEEDS : strtoull(wanted, NULL, 10);
+    for (unsigned size = 3; size <= 5; size += 2) {
+        uint64_t sum_ms = 0;
+        uint64_t most_ms = 0;
+        for (uint64_t seed = 1; seed <= seeds; seed++) {
+            uint64_t took_ms = fail_over(size, end, seed);
+            sum_ms += took_ms;
+            most_ms = took_ms > most_ms ? took_ms : most_ms;
+        }
+        print_message("%u members: mean %llu ms, most %llu ms\n", size,
+                      (unsigned long long)(seeds == 0 ? 0 : sum_ms / seeds), (unsigned long long)most_ms);
+    }
+}
+
+static void slow_disks_replace_a_killed_leader(void **state)
+{
+    (void)state;
+    fail_over_many(KILLED);
+}
+
+static void slow_disks_replace_a_stopped_leader(void **state)
+{
+    (void)state;
+    fail_over_many(STOPPED);
+}
+
+static void slow_disks_replace_a_silent_leader(void **state)
+{
+    (void)state;
+    fail_over_many(SILENT);
+}
+
+static void slow_disks_elect_at_a_cold_start(void **state)
+{
+    (void)state;
+    fail_over_many(COLD_START);
+}
+
+static void a_still_slower_voter_is_waited_for_longer(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    cluster_open(&cluster, 3, 1);
+    cluster_start_all(&cluster);
+    (void)cluster_wait_leader(&cluster);
+    cluster_run(&cluster, 1000);
+    struct node *old = cluster_wait_leader(&cluster);
+    struct node *slow = &cluster.nodes[old == &cluster.nodes[2] ? 1 : 2];
+    sim_disk_set_sync_delay(slow->sim->disk, 4 * SIM_S);
+    sim_node_pause(old->sim, 1000 * SIM_S);
+    cluster_run(&cluster, 40000);
+    assert_non_null(leader_other_than(&cluster, old));
+    cluster_close(&cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(slow_disks_replace_a_killed_leader),
+        cmocka_unit_test(slow_disks_replace_a_stopped_leader),
+        cmocka_unit_test(slow_disks_replace_a_silent_leader),
+        cmocka_unit_test(slow_disks_elect_at_a_cold_start),
+        cmocka_unit_test(a_still_slower_voter_is_waited_for_longer),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
