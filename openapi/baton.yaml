@@ -3662,6 +3662,12 @@ components:
         reachable:
           description: Whether this node is connected with it, both ways.
           type: boolean
+        rolled_back:
+          description: |
+            Present if this node knows that the member restarted with less data than it had stored, as from an old copy of its
+            data directory. The member needs its current directory back, or has to be replaced.
+          type: boolean
+          enum: [true]
         match_index:
           description: Up to which entry of the log it has what the leader has; null where this isn't the leader.
           type: [integer, "null"]
@@ -3821,14 +3827,16 @@ components:
             - `disk_low`: there is little free space, and soon there may be too little;
             - `leader_disk`: the leader has too little free space, so no new lock is granted, whichever node is asked;
             - `disk_reserve`: this node has too little free space, so it would grant no new lock if it led;
+            - `disk_slow`: writes to this node's disk have taken more than 100 ms each for at least 2 s;
             - `snapshot_busy`: a snapshot has been due for long and couldn't be taken;
             - `stalled_loop`: the process stood still for too long;
+            - `member_rolled_back`: a member restarted with less data than it had stored, as from an old copy of its directory;
             - `member_unreachable`: another member can't be reached from here.
           type: array
           maxItems: 64
           items:
             type: string
-            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|snapshot_busy|stalled_loop|member_unreachable): ."
+            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|member_rolled_back|member_unreachable): ."
     HealthUnavailable:
       description: What a node that can't serve says of itself.
       type: object

@@ -44,6 +44,15 @@ groups:
           summary: "Only {{ $value }} voters of cluster {{ $labels.cluster }} are up: when one more fails, no lock is granted"
           runbook_url: docs/monitoring.md#batonquorumatrisk
 
+      - alert: BatonMemberRolledBack
+        expr: max by (cluster) (baton_raft_members_rolled_back) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A member of cluster {{ $labels.cluster }} restarted from an old copy of its data directory"
+          runbook_url: docs/monitoring.md#batonmemberrolledback
+
       # What the leader says counts: a node that is cut off has lost everybody.
       - alert: BatonMemberUnreachable
         expr: |
@@ -99,6 +108,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} for the slowest hundredth of its writes to the log"
           runbook_url: docs/monitoring.md#batondiskslow
+
+      - alert: BatonDiskVerySlow
+        expr: max by (cluster, instance) (baton_disk_slow) == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Every write to the log of {{ $labels.instance }} is slow: a failover may take up to 10 s"
+          runbook_url: docs/monitoring.md#batondiskveryslow
 
       - alert: BatonDiskFilling
         expr: max by (cluster, instance) (baton_disk_low) == 1

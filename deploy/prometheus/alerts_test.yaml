@@ -243,6 +243,44 @@ tests:
               summary: "n1 needs 235ms for the slowest hundredth of its writes to the log"
               runbook_url: docs/monitoring.md#batondiskslow
 
+  - name: every write of n2 is slow
+    interval: 1m
+    input_series:
+      - series: baton_disk_slow{cluster="c", instance="n1"}
+        values: "0x10"
+      - series: baton_disk_slow{cluster="c", instance="n2"}
+        values: "0 1x9"
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BatonDiskVerySlow
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: BatonDiskVerySlow
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, instance: n2}
+            exp_annotations:
+              summary: "Every write to the log of n2 is slow: a failover may take up to 10 s"
+              runbook_url: docs/monitoring.md#batondiskveryslow
+
+  - name: n2 knows of a member that was rolled back
+    interval: 1m
+    input_series:
+      - series: baton_raft_members_rolled_back{cluster="c", instance="n1"}
+        values: "0x10"
+      - series: baton_raft_members_rolled_back{cluster="c", instance="n2"}
+        values: "0 1x9"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonMemberRolledBack
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: BatonMemberRolledBack
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c}
+            exp_annotations:
+              summary: "A member of cluster c restarted from an old copy of its data directory"
+              runbook_url: docs/monitoring.md#batonmemberrolledback
+
   - name: n2 warns of its disk
     interval: 1m
     input_series:

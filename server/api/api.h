@@ -243,6 +243,7 @@ struct api_node {
     const char *http;
     const char *raft;
     bool reachable;
+    bool rolled_back;
     bool has_match_index; /* only the leader knows */
     uint64_t match_index;
     const char *version; /* NULL: null */

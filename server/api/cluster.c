@@ -24,6 +24,9 @@ static void put_node(struct json_writer *json, const struct api_node *node)
     json_put_word(json, "http", node->http);
     json_put_word(json, "raft", node->raft);
     json_put_flag(json, "reachable", node->reachable);
+    if (node->rolled_back) {
+        json_put_flag(json, "rolled_back", true);
+    }
     if (node->has_match_index) {
         json_put_number(json, "match_index", node->match_index);
     } else {

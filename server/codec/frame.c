@@ -250,6 +250,7 @@ static const struct frame_rules frame_rules[FRAME_KINDS] = {
     KIND(FRAME_SNAPSHOT_CHUNK, snapshot_chunk, LIMIT_FRAME_CHUNK_BYTES),
     KIND(FRAME_SNAPSHOT_ACK, snapshot_ack, LIMIT_FRAME_SMALL_BYTES),
     KIND(FRAME_CANCEL, cancel, LIMIT_FRAME_CANCEL_BYTES),
+    KIND(FRAME_WATERMARK, watermark, LIMIT_FRAME_SMALL_BYTES),
 #undef KIND
 };
 

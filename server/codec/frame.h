@@ -36,7 +36,8 @@ enum frame_kind {
     FRAME_SNAPSHOT_CHUNK,
     FRAME_SNAPSHOT_ACK,
     FRAME_CANCEL,
-    FRAME_KINDS, /* one past the last */
+    FRAME_WATERMARK, /* only to a member whose hello says that it knows feature version 4 */
+    FRAME_KINDS,     /* one past the last */
 };
 
 /* The first frame of each side. */
@@ -148,6 +149,19 @@ struct frame_timeout_now {
     uint64_t last_log_term;
 };
 
+struct frame_position {
+    uint64_t term;
+    uint64_t index;
+};
+
+/* A watermark is a member's stored term and the highest committed index that it has stored. */
+struct frame_watermark {
+    struct frame_position start; /* the stored term and the end of the log when the sender's process started */
+    struct frame_position own;   /* the sender's watermark */
+    struct frame_position yours; /* the receiver's, as far as the sender knows it … */
+    uint8_t your_run_id[16];     /* … and the newest of the receiver's processes that it covers; zero: none */
+};
+
 struct frame_operation {
     uint64_t number; /* the sender's; the outcome comes back by it */
     struct command command;
@@ -238,6 +252,7 @@ struct frame {
         struct frame_append_entries_result append_entries_result;
         struct frame_install_snapshot install_snapshot;
         struct frame_timeout_now timeout_now;
+        struct frame_watermark watermark;
         struct frame_operations operations;
         struct frame_outcomes outcomes;
         struct frame_cancel cancel;

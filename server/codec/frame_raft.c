@@ -99,6 +99,36 @@ bool frame_decode_timeout_now(struct slice body, struct arena *arena, struct fra
     return true;
 }
 
+void frame_encode_watermark(const struct frame *frame, struct buffer *body)
+{
+    const struct frame_watermark *watermark = &frame->watermark;
+    Wire__Watermark wire;
+    wire__watermark__init(&wire);
+    wire.start_term = watermark->start.term;
+    wire.start_index = watermark->start.index;
+    wire.own_term = watermark->own.term;
+    wire.own_index = watermark->own.index;
+    wire.your_term = watermark->yours.term;
+    wire.your_index = watermark->yours.index;
+    wire.your_run_id = wire_fixed(watermark->your_run_id, sizeof watermark->your_run_id);
+    wire_append(&wire.base, body);
+}
+
+bool frame_decode_watermark(struct slice body, struct arena *arena, struct frame *frame)
+{
+    ProtobufCAllocator allocator = wire_allocator(arena);
+    const Wire__Watermark *wire = wire__watermark__unpack(&allocator, body.len, body.base);
+    if (wire == NULL || !wire_is_known(&wire->base)) {
+        return false;
+    }
+    frame->watermark = (struct frame_watermark){
+        .start = {.term = wire->start_term, .index = wire->start_index},
+        .own = {.term = wire->own_term, .index = wire->own_index},
+        .yours = {.term = wire->your_term, .index = wire->your_index},
+    };
+    return wire_take_fixed(wire->your_run_id, frame->watermark.your_run_id, sizeof frame->watermark.your_run_id);
+}
+
 /* ---- a message and raw bytes behind it ---- */
 
 static void append_with_length(const ProtobufCMessage *message, struct buffer *body)

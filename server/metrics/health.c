@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-enum { REASONS = LIMIT_MEMBERS + 8, REASON_BYTES = LIMIT_NAME_BYTES + 256 };
+enum { REASONS = LIMIT_MEMBERS + 10, REASON_BYTES = LIMIT_NAME_BYTES + 256 };
 
 struct reasons {
     struct arena *arena;
@@ -78,6 +78,12 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct r
                    " MiB left: free some space, for without a reserve nothing that grows is accepted.",
                    status->free_bytes / (1024u * 1024u));
     }
+    if (status->slow_write_ms > 0) {
+        reason_add(reasons, "disk_slow",
+                   "A write to this node's disk takes %" PRIu64
+                   " ms, which delays elections and grants: relieve the disk, or move the data directory.",
+                   status->slow_write_ms);
+    }
     if (status->snapshot_busy) {
         reason_add(reasons, "snapshot_busy",
                    "A snapshot has been due for %" PRIu32
@@ -90,8 +96,13 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct r
                    " s ago: look for a slow disk, swapping, or too little CPU time.",
                    facts->stall_ms, facts->stall_ago_ms / 1000u);
     }
-    for (size_t i = 0; i < status->n_members && status->leader != NULL; i++) {
-        if (!status->members[i].reachable) {
+    for (size_t i = 0; i < status->n_members; i++) {
+        if (status->members[i].rolled_back) {
+            reason_add(
+                reasons, "member_rolled_back",
+                "%s restarted with less data than it had stored, as from an old copy: " REPLICA_ROLLED_BACK_ADVICE ".",
+                status->members[i].name);
+        } else if (status->leader != NULL && !status->members[i].reachable) {
             reason_add(reasons, "member_unreachable", "%s can't be reached from here: look whether it runs.",
                        status->members[i].name);
         }

@@ -245,6 +245,16 @@ static void put_peers(struct buffer *text, const struct metrics_facts *facts)
     }
 }
 
+static void put_rolled_back(struct buffer *text, const struct replica_status *status)
+{
+    uint64_t n = 0;
+    for (size_t i = 0; i < status->n_members; i++) {
+        n += status->members[i].rolled_back;
+    }
+    put_gauge(text, "baton_raft_members_rolled_back", n,
+              "Members that this node knows to have restarted with less data than they had stored.");
+}
+
 static void put_raft(struct buffer *text, const struct metrics_facts *facts)
 {
     const struct replica_status *status = facts->status;
@@ -256,6 +266,7 @@ static void put_raft(struct buffer *text, const struct metrics_facts *facts)
     put_gauge(text, "baton_raft_applied_index", status->applied_index, "Index of the last entry that was applied.");
     put_counter(text, "baton_raft_leader_changes_total", status->leader_changes,
                 "How often this node saw the leader change.");
+    put_rolled_back(text, status);
     put_gauge(text, "baton_rules_version", status->rules_version, "Version of the rules that are in force.");
     put_gauge(text, "baton_operations_queued", status->operations_queued,
               "Operations of this node that are not decided yet.");
@@ -291,6 +302,8 @@ static void put_disk(struct buffer *text, const struct storage_figures *storage)
               "Whether so little space is left that the node warns of it: new locks are refused when it is used up.");
     put_gauge(text, "baton_disk_full", !storage->reserve_ok,
               "Whether the disk has no reserve left: as the leader, this node refuses new locks.");
+    put_gauge(text, "baton_disk_slow", storage->slow_write_ms > 0,
+              "Whether writes to the log have taken more than 100 ms each for at least 2 s.");
     put_gauge(text, "baton_disk_log_bytes", storage->log_bytes_since_snapshot,
               "Bytes of the log written since the newest snapshot.");
     exposition_family(text, durations, "histogram", "Time of a write to the log, from submission to durable.");

@@ -36,6 +36,7 @@ enum queue_class queue_class_of(enum frame_kind kind)
     case FRAME_APPEND_ENTRIES_RESULT:
     case FRAME_INSTALL_SNAPSHOT:
     case FRAME_TIMEOUT_NOW:
+    case FRAME_WATERMARK: /* must not be overtaken by them */
         return QUEUE_RAFT;
     case FRAME_OPERATIONS:
     case FRAME_OUTCOMES:

@@ -7,6 +7,7 @@ baton_room(replica
         cluster/members.c
         cluster/outbox.c
         cluster/reconfigure.c
+        cluster/rollback.c
         cluster/unknown_peers.c
         dispatch.c
         libraft/deferred_free.c

@@ -6,6 +6,7 @@
 
 #include "replica/cluster/bootstrap.h"
 #include "replica/cluster/failover.h"
+#include "replica/cluster/rollback.h"
 #include "replica/cluster/unknown_peers.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/raft_io.h"
@@ -36,7 +37,11 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
     struct replica *replica = arg;
     struct member *member = peer_data(peer);
     note_contact(replica, member);
-    if (replica->dead || member->id == 0 || replica->stage != STAGE_RUNNING ||
+    if (frame->kind == FRAME_WATERMARK && !replica->dead) { /* also while the snapshot is being loaded */
+        rollback_take_watermark(replica, member, &frame->watermark);
+        return;
+    }
+    if (!replica_running(replica) || member->id == 0 || rollback_is_fenced(replica) ||
         (member->is_guest && is_for_members(frame))) {
         return;
     }
@@ -64,6 +69,11 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
         return;
     case FRAME_READ_INDEX_RESULT:
         reads_take_result(replica, member, &frame->read_index_result);
+        return;
+    case FRAME_APPEND_ENTRIES_RESULT:
+        if (rollback_admits_result(replica, member, &frame->append_entries_result)) {
+            raft_side_receive(replica, member, frame);
+        }
         return;
     default:
         raft_side_receive(replica, member, frame);
@@ -144,6 +154,7 @@ static void on_outbound_up(void *arg, struct peer *peer, const struct frame_hell
     }
     take_hello(replica, member, hello);
     log_stream(replica, member, "peer connected");
+    rollback_stream_up(replica, member);
     install_stream_up(replica, member);
     replica_want_turn(replica);
 }

@@ -8,6 +8,7 @@
 #include "replica/cluster/failover.h"
 #include "replica/cluster/members.h"
 #include "replica/cluster/reconfigure.h"
+#include "replica/cluster/rollback.h"
 #include "replica/cluster/unknown_peers.h"
 #include "replica/dispatch.h"
 #include "replica/libraft/deferred_free.h"
@@ -289,6 +290,7 @@ void replica_close(struct replica *replica, uint64_t within_ms, void (*closed)(v
     if (replica->leave_deadline_ns > replica->close_deadline_ns) {
         replica->leave_deadline_ns = replica->close_deadline_ns;
     }
+    rollback_report(replica);
     replica->leaving = replica_running(replica) && failover_can_leave(replica);
     if (replica->leaving) {
         forward_refuse_foreign(replica, OPERATION_NO_LEADER);
@@ -333,7 +335,8 @@ static void replica_tick(void *arg)
         return;
     }
     loop_timer_start(replica->options.loop, replica->tick_timer, REPLICA_TICK_MS);
-    if (replica_running(replica)) {
+    rollback_tick(replica);
+    if (replica_running(replica) && !rollback_is_fenced(replica)) {
         snapshots_check_due(replica);
         campaign_tick(replica);
         after_step(replica);
@@ -455,6 +458,7 @@ static struct replica *replica_new(const struct replica_options *options)
     replica->backup_view = module_state_new(replica, sizeof *replica->backup_view);
     replica->campaign = module_state_new(replica, sizeof *replica->campaign);
     replica->failover = module_state_new(replica, sizeof *replica->failover);
+    replica->rollback = module_state_new(replica, sizeof *replica->rollback);
     replica->reconfigure = module_state_new(replica, sizeof *replica->reconfigure);
     copy_options(replica, options);
     founding_render_spec(replica->options.members, replica->options.n_members, &replica->spec);
@@ -476,6 +480,7 @@ enum error replica_open(const struct replica_options *options, struct replica **
     struct replica *replica = replica_new(options);
     error = startup_settle_identity(replica, text);
     if (error == ERROR_NONE) {
+        rollback_open(replica);
         error = dispatch_open(replica, text);
     }
     if (error != ERROR_NONE) {

@@ -42,6 +42,8 @@ enum replica_exit { REPLICA_EXIT_FAILURE = 1, REPLICA_EXIT_DATA = 65 };
     "this node was removed from the cluster, which went on without it: its data directory is of no more use; to let "  \
     "it join again as a new member, give it an empty one and --join URL"
 
+#define REPLICA_ROLLED_BACK_ADVICE "put its current data directory back, or start it with an empty one and --join URL"
+
 struct replica_options {
     const struct loop *loop;
     const struct log *log;
@@ -194,6 +196,7 @@ struct replica_member_status {
     const char *role;     /* "voter", "standby", "spare" */
     bool reachable;       /* both streams are up, and to the leader it has spoken lately; or it is this node */
     uint64_t match_index; /* on the leader; 0 elsewhere */
+    bool rolled_back;     /* it restarted with less than it had stored, as far as this node knows */
     bool is_self;
     bool has_contact;         /* a frame of it arrived since this process started; always so for this node */
     uint64_t last_contact_ms; /* since then; 0 for this node */
@@ -215,7 +218,8 @@ struct replica_status {
     bool reserve_ok;     /* the disk reserve is there */
     bool space_low;      /* but maybe not for long */
     bool no_growth;      /* the leader has none, so that nothing that grows is accepted: as its newest entry says */
-    uint64_t free_bytes; /* of the disk */
+    uint64_t free_bytes;    /* of the disk */
+    uint64_t slow_write_ms; /* how long a write takes while the disk counts as slow; otherwise 0 */
     const struct replica_member_status *members;
     size_t n_members;
     uint64_t leader_changes; /* seen by this process */

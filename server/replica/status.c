@@ -3,6 +3,7 @@
 
 #include "core/model/feature_version.h"
 #include "replica/cluster/bootstrap.h"
+#include "replica/cluster/rollback.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/requests/operations.h"
 #include "replica/requests/wait_ops.h"
@@ -101,6 +102,7 @@ static void fill_members(struct replica *replica, struct replica_status *status)
             .raft_address = member->address.raft,
             .role = member_role(replica, member),
             .reachable = seems_reachable(replica, member),
+            .rolled_back = rollback_is_known(replica, member),
             .match_index = match,
             .version = member->is_self           ? replica->options.version
                        : member->version[0] != 0 ? member->version
@@ -166,6 +168,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->space_low = figures.space_low;
     status->no_growth = replica->no_growth;
     status->free_bytes = figures.free_bytes;
+    status->slow_write_ms = figures.slow_write_ms;
     status->leader_changes = replica->leader_changes;
     status->last_snapshot_index = newest.index;
     status->operations_queued = operations_queued(replica);

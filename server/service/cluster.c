@@ -52,6 +52,7 @@ static void fill(struct cluster_facts *facts, const struct service *service)
             .http = member->http_address,
             .raft = member->raft_address,
             .reachable = member->reachable,
+            .rolled_back = member->rolled_back,
             .has_match_index = status.role == REPLICA_LEADER,
             .match_index = member->match_index,
             .version = member->version,

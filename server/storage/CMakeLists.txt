@@ -5,6 +5,7 @@ baton_room(storage
         file.c
         filesystem.c
         identity.c
+        latency.c
         load.c
         publish.c
         record.c

@@ -416,6 +416,19 @@ static bool space_is_low(const struct storage *storage, uint64_t need)
            look->free_bytes / LIMIT_DISK_LOW_PERCENT < look->total_bytes / 100u || look->free_bytes / 2 < need;
 }
 
+static uint64_t oldest_write_ns(const struct storage *storage)
+{
+    uint64_t now_ns = loop_mono_ns(storage->loop);
+    uint64_t oldest_ns = 0;
+    for (size_t i = 0; i < LIMIT_LOG_WRITES; i++) {
+        const struct storage_log_write *write = &storage->writes[i];
+        if (write->busy && now_ns - write->started_ns > oldest_ns) {
+            oldest_ns = now_ns - write->started_ns;
+        }
+    }
+    return oldest_ns;
+}
+
 void storage_figures(struct storage *storage, struct storage_figures *figures)
 {
     look_again(storage);
@@ -434,5 +447,6 @@ void storage_figures(struct storage *storage, struct storage_figures *figures)
                                                      storage_log_in_flight(storage),
                                         .writes = storage->n_writes,
                                         .write_durations = &storage->write_durations,
+                                        .slow_write_ms = latency_slow_ms(&storage->latency, oldest_write_ns(storage)),
                                         .log_mode = storage->disk->log_mode(storage->disk->impl)};
 }

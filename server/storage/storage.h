@@ -236,6 +236,7 @@ struct storage_figures {
     bool appending;                          /* an append is in flight or queued */
     uint64_t writes;                         /* records written since start */
     const struct histogram *write_durations; /* of these, from submission to durable; storage's, always current */
+    uint64_t slow_write_ms;                  /* how long a write takes while the disk is slow (latency.h); else 0 */
     const char *log_mode;                    /* "aio" or "pool" */
 };
 void storage_figures(struct storage *storage, struct storage_figures *figures);

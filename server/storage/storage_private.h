@@ -11,6 +11,7 @@
 #include "base/limits.h"
 #include "storage/dual_copy.h"
 #include "storage/file.h"
+#include "storage/latency.h"
 #include "storage/publish.h"
 #include "storage/record.h"
 #include "storage/segment.h"
@@ -75,6 +76,7 @@ struct storage {
     struct storage_spans spans;
     uint64_t n_writes;
     struct histogram write_durations;
+    struct latency latency;
 
     /* found at start */
     bool torn; /* the log's end was cut off, and what was is still there */

@@ -297,7 +297,9 @@ static void log_written(struct disk_write *write, enum error error, int os_error
     }
     if (!storage->dead) {
         storage->n_writes++;
-        histogram_add(&storage->write_durations, loop_mono_ns(storage->loop) - slot->started_ns);
+        uint64_t now_ns = loop_mono_ns(storage->loop);
+        histogram_add(&storage->write_durations, now_ns - slot->started_ns);
+        latency_add(&storage->latency, now_ns, now_ns - slot->started_ns);
         log_deliver(storage);
     }
     if (!storage->dead && !storage->closing) {

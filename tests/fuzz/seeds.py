@@ -10,7 +10,8 @@ import struct
 HERE = pathlib.Path(__file__).resolve().parent
 GOLDEN = HERE.parent / "golden/codec"
 KINDS = """hello proof founding_question founding_answer request_vote request_vote_result append_entries append_entries_result
-    install_snapshot timeout_now operations outcomes read_index read_index_result snapshot_chunk snapshot_ack cancel""".split()
+    install_snapshot timeout_now operations outcomes read_index read_index_result snapshot_chunk snapshot_ack cancel
+    watermark""".split()
 
 
 def golden(name):

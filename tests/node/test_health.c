@@ -101,6 +101,12 @@ static void what_should_be_looked_at_is_degraded(void **state)
     status->snapshot_busy_ms = 75000;
     assert_health(&rig, (struct wanted){200, "degraded", "[\"snapshot_busy: A snapshot has been due for 75 s "});
     status->snapshot_busy = false;
+    status->slow_write_ms = 400;
+    assert_health(&rig, (struct wanted){200, "degraded", "[\"disk_slow: A write to this node's disk takes 400 ms"});
+    status->slow_write_ms = 0;
+    members[1].rolled_back = true;
+    assert_health(&rig, (struct wanted){200, "degraded", "[\"member_rolled_back: n2 restarted with less data"});
+    members[1].rolled_back = false;
     members[1].reachable = false;
     assert_health(&rig, (struct wanted){200, "degraded", "[\"member_unreachable: n2 can't be reached from here"});
     status->reserve_ok = false; /* all are named, */

@@ -170,6 +170,27 @@ static void a_still_slower_voter_is_waited_for_longer(void **state)
     cluster_close(&cluster);
 }
 
+static void the_status_names_a_slow_disk_until_it_recovers(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    cluster_open(&cluster, 3, 1);
+    cluster_start_all(&cluster);
+    struct node *leader = cluster_wait_leader(&cluster);
+    struct node *slow = cluster_other(&cluster, leader);
+    sim_disk_set_sync_delay(slow->sim->disk, 500 * SIM_MS);
+    assert_grants(&cluster, leader, "job"); /* while it is held, there is an entry each second */
+    cluster_run(&cluster, 4000);
+    assert_true(node_status(slow).slow_write_ms >= 500);
+    assert_int_equal(node_status(leader).slow_write_ms, 0);
+    sim_disk_set_sync_delay(slow->sim->disk, 0);
+    cluster_run(&cluster, 5000);
+    assert_true(node_status(slow).slow_write_ms >= 500);
+    cluster_run(&cluster, 20000);
+    assert_int_equal(node_status(slow).slow_write_ms, 0);
+    cluster_close(&cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -178,6 +199,7 @@ int main(void)
         cmocka_unit_test(slow_disks_replace_a_silent_leader),
         cmocka_unit_test(slow_disks_elect_at_a_cold_start),
         cmocka_unit_test(a_still_slower_voter_is_waited_for_longer),
+        cmocka_unit_test(the_status_names_a_slow_disk_until_it_recovers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -22,18 +22,26 @@ static int64_t log_wall_ms(void *data)
     return (int64_t)(member->cluster->world.now_ns / SIM_MS);
 }
 
+/* No directory is ever replaced by an old copy here, so each such finding is false. */
+static void check_accusation(const struct member *member, const char *line, size_t len)
+{
+    static const char accusation[] = "rolled back";
+    if (memmem(line, len, accusation, sizeof accusation - 1) != NULL) {
+        sim_fail(&member->cluster->world, "%s makes a false accusation: %.*s", member->node->name, (int)len, line);
+    }
+}
+
 static void log_print(void *data, const char *line, size_t len)
 {
     const struct member *member = data;
     (void)fprintf(stderr, "%12.6f %s %.*s", (double)member->cluster->world.now_ns / 1e9, member->node->name, (int)len,
                   line);
+    check_accusation(member, line, len);
 }
 
 static void log_drop(void *data, const char *line, size_t len)
 {
-    (void)data;
-    (void)line;
-    (void)len;
+    check_accusation(data, line, len);
 }
 
 static void say(const struct member *member, const char *what, const char *detail)

@@ -13,6 +13,15 @@ struct sending; /* snapshot/install.c */
 /* How a member stands to this node's newest election (cluster/campaign.c). */
 enum ballot { BALLOT_NONE, BALLOT_EXPECTED, BALLOT_GRANTED, BALLOT_REFUSED };
 
+/* What a member is known to have stored (cluster/rollback.c). */
+struct member_watermark {
+    struct frame_position position;
+    uint8_t run_id[16];  /* the newest of its processes that started at or above it; zero: none yet */
+    bool is_violated;    /* its newest process started below it */
+    bool is_understood;  /* the process at the other end of the outbound stream takes FRAME_WATERMARK */
+    raft_term lost_term; /* in which it rejected entries that it had acknowledged to this leader; 0: none */
+};
+
 struct member {
     uint64_t id; /* 0 while the founders are not known */
     bool is_self;
@@ -28,6 +37,7 @@ struct member {
     uint8_t run_id[16];                     /* of the process at the other end of the inbound stream */
     uint8_t taken_run_id[16];               /* operations: the run that taken_sequence belongs to */
     uint64_t taken_sequence;
+    struct member_watermark watermark;
     enum ballot ballot;
     struct outbox *outbox;
     struct sending *sending; /* NULL: no snapshot ever went there */

@@ -92,6 +92,7 @@ struct replica {
     struct campaign *campaign;       /* cluster/campaign.h */
     struct failover *failover;       /* cluster/failover.h */
     struct reconfigure *reconfigure; /* cluster/reconfigure.h */
+    struct rollback *rollback;       /* cluster/rollback.h */
     struct receiving *receiving;     /* snapshot/install.c */
 
     /* what replica_after_step saw last */

@@ -1,0 +1,29 @@
+/* rollback: detects a member that restarted with less than it had stored, such as an old copy of its data directory. */
+#ifndef BATON_REPLICA_CLUSTER_ROLLBACK_H
+#define BATON_REPLICA_CLUSTER_ROLLBACK_H
+
+#include "replica/state/state.h"
+
+struct rollback {
+    struct frame_position start;    /* the stored term and the end of the log when this process started */
+    struct frame_position reported; /* this node's watermark, as last sent to all */
+    uint64_t reported_ns;
+    uint64_t exit_ns;                   /* when this node exits because it was rolled back; 0: it wasn't */
+    char witness[LIMIT_NAME_BYTES + 1]; /* the member that proved it … */
+    struct frame_position expected;     /* … with this watermark */
+};
+
+void rollback_open(struct replica *replica); /* before the first stream is up */
+/* This node was rolled back. It must not take part in Raft, and exits soon. */
+bool rollback_is_fenced(const struct replica *replica);
+void rollback_stream_up(struct replica *replica, struct member *member); /* before anything else is sent on it */
+void rollback_take_watermark(struct replica *replica, struct member *member, const struct frame_watermark *frame);
+/* False: the result is dropped. */
+bool rollback_admits_result(struct replica *replica, struct member *member,
+                            const struct frame_append_entries_result *result);
+void rollback_tick(struct replica *replica);
+void rollback_report(struct replica *replica); /* sends this node's watermark to all members at once */
+/* Whether the member's newest process is known to lack what an earlier one had stored. */
+bool rollback_is_known(const struct replica *replica, const struct member *member);
+
+#endif
