@@ -182,8 +182,9 @@ paths:
         **Waiting**: with `wait_ms` a request waits out `lock_held`, `group_full` and `cooling_down`, in the order of arrival;
         everything else is answered at once, also when it becomes so while it waits. Who closes the connection leaves the
         queue. When the leader goes while a request waits, it is 503 if nothing of it was proposed, else 504. After a wait
-        renew at once, and count from before that renewal. When the node has no connection left for waiters, the request is
-        tried once, and is 503 `overloaded` if it would have had to wait. A waiter whose API token is removed gets 401.
+        renew at once, and count from before that renewal. When the node has no connection left for waiters, or the API token
+        has reached its quota `max_waiters` there, the request is tried once, and is 503 `overloaded` if it would have had to
+        wait. A waiter whose API token is removed gets 401.
 
         **Order of checks**: form of the request, `idempotency_conflict`, `grant_ended`, `ttl_too_short`, `ttl_too_long`,
         `occurrence_done`, the same occurrence runs now (`lock_held`), `attempts_exhausted`, `frozen`, `lock_held`,
@@ -2238,8 +2239,8 @@ components:
             outcome_unknown: {$ref: "#/components/examples/outcome_unknown"}
     Capacity:
       description: >-
-        A limit of the cluster is reached (1,000,000 schedules, 10,000 groups, 1,000 freezes, 1 GiB of state), or its disk has no
-        reserve left. Nothing was changed. Releasing, renewing, revoking and deleting always work.
+        A limit of the cluster is reached (1,000,000 schedules, 10,000 groups, 1,000 freezes, 1 GiB of state), the API token's
+        quota `max_schedules` is, or the disk has no reserve left. Nothing was changed. Releasing, renewing, revoking and deleting always work.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
