@@ -2149,7 +2149,7 @@ components:
             last_voter: {$ref: "#/components/examples/last_voter"}
             would_lose_quorum: {$ref: "#/components/examples/would_lose_quorum"}
     NobodyElse:
-      description: No other voter, or not this one, can be reached. Nothing was changed.
+      description: No other voter, or not this one, is reachable and has disk space. Nothing was changed.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -2544,7 +2544,7 @@ components:
         status: 409
         code: would_lose_quorum
         detail: 'Too few voters would be left that can be reached, or fewer than three where there were three: add a node,
-          or bring those back that are away, and try again.'
+          or bring those back that are away, and try again. Leadership only goes to a voter that is reachable and has disk space.'
     lock_lost:
       summary: The deadline has passed, and another peer has the lock
       value:
@@ -3826,7 +3826,7 @@ components:
 
             Those that leave it `degraded`:
             - `disk_low`: there is little free space, and soon there may be too little;
-            - `leader_disk`: the leader has too little free space, so no new lock is granted, whichever node is asked;
+            - `leader_disk`: the leader has too little free space and no other voter could take over yet, so no new lock is granted, whichever node is asked;
             - `disk_reserve`: this node has too little free space, so it would grant no new lock if it led;
             - `disk_slow`: writes to this node's disk have taken more than 100 ms each for at least 2 s;
             - `snapshot_busy`: a snapshot has been due for long and couldn't be taken;

@@ -58,8 +58,8 @@ static const struct refusal_row refusals[] = {
      "This is the only voter, and without it there is no cluster. Add another node first."},
     {OUTCOME_WOULD_LOSE_QUORUM, "too few voters would be left",
      "Too few voters would be left that can be reached, or fewer than three where there were three: add a node, or "
-     "bring "
-     "those back that are away, and try again."},
+     "bring those back that are away, and try again. Leadership only goes to a voter that is reachable and has disk "
+     "space."},
 };
 
 static const struct refusal_row *refusal_row(enum outcome_code code)

@@ -3,6 +3,7 @@ baton_room(replica
         cluster/bootstrap.c
         cluster/campaign.c
         cluster/failover.c
+        cluster/full_disk.c
         cluster/join.c
         cluster/members.c
         cluster/outbox.c
@@ -27,6 +28,7 @@ baton_room(replica
         snapshot/backup_view.c
         snapshot/install.c
         snapshot/snapshot.c
+        snapshot/space.c
         startup.c
         state/address.c
         state/cluster_time.c

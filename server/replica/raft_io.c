@@ -11,6 +11,7 @@
 
 #include "codec/entry.h"
 #include "replica/cluster/campaign.h"
+#include "replica/cluster/full_disk.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/snapshot/install.h"
 #include "replica/snapshot/snapshot.h"
@@ -380,7 +381,6 @@ static void frame_of_small(const struct raft_message *message, struct frame *fra
             .rejected = append_result->rejected,
             .last_log_index = append_result->last_log_index,
             .features = append_result->features,
-            .capacity = append_result->capacity,
         };
         return;
     case RAFT_TIMEOUT_NOW:
@@ -413,10 +413,14 @@ static void send_message(struct replica *replica, struct raft_message *message)
         frame_of_append(&message->append_entries, entries, &frame);
         break;
     case RAFT_REQUEST_VOTE:
-        if (replica->side.silent) {
+        if (replica->side.silent || (message->request_vote.pre_vote && full_disk_defers_campaign(replica))) {
             return;
         }
         frame_of_small(message, &frame);
+        break;
+    case RAFT_APPEND_ENTRIES_RESULT:
+        frame_of_small(message, &frame);
+        frame.append_entries_result.capacity = full_disk_encode_fitness(replica);
         break;
     default:
         frame_of_small(message, &frame);
@@ -583,6 +587,7 @@ void raft_side_receive(struct replica *replica, struct member *member, const str
         receive_append_entries(&frame->append_entries, &message.append_entries);
         break;
     case FRAME_APPEND_ENTRIES_RESULT:
+        member->fitness = full_disk_decode_fitness(frame->append_entries_result.capacity);
         message.type = RAFT_APPEND_ENTRIES_RESULT;
         message.append_entries_result = (struct raft_append_entries_result){
             .version = VERSION_APPEND_ENTRIES_RESULT,

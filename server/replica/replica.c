@@ -6,6 +6,7 @@
 #include "replica/cluster/bootstrap.h"
 #include "replica/cluster/campaign.h"
 #include "replica/cluster/failover.h"
+#include "replica/cluster/full_disk.h"
 #include "replica/cluster/members.h"
 #include "replica/cluster/reconfigure.h"
 #include "replica/cluster/rollback.h"
@@ -342,6 +343,7 @@ static void replica_tick(void *arg)
         after_step(replica);
         install_tick(replica);
         note_reserve(replica);
+        full_disk_tick(replica);
         backup_view_tick(replica);
         unknown_peers_tick(replica);
         failover_tick(replica);
@@ -458,6 +460,7 @@ static struct replica *replica_new(const struct replica_options *options)
     replica->backup_view = module_state_new(replica, sizeof *replica->backup_view);
     replica->campaign = module_state_new(replica, sizeof *replica->campaign);
     replica->failover = module_state_new(replica, sizeof *replica->failover);
+    replica->full_disk = module_state_new(replica, sizeof *replica->full_disk);
     replica->rollback = module_state_new(replica, sizeof *replica->rollback);
     replica->reconfigure = module_state_new(replica, sizeof *replica->reconfigure);
     copy_options(replica, options);

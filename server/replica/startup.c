@@ -94,7 +94,7 @@ static bool guards_install_recent(void *arg, raft_id id)
     struct replica *replica = arg;
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];
-        if ((id == 0 || member->id == id) && install_recent(replica, member)) {
+        if ((id == 0 ? !install_lacks_space(member) : member->id == id) && install_recent(replica, member)) {
             return true;
         }
     }

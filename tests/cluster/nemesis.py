@@ -143,9 +143,9 @@ class Nemesis:
         filler = fill(os.path.dirname(node.directory), 0)
         try:
             wait_for(lambda: not node.running or "disk_reserve" in str(node.health()), f"{node.name} has no reserve left", 30)
+            wait_for(lambda: self.cluster.leader(60) is not node, f"{node.name} doesn't lead", 60)
             self.fill_log(next(other for other in self.cluster.nodes if other is not node))
-            if self.cluster.leader(60) is not node:  # which wouldn't grant anything
-                self.workload.wait_grants()
+            self.workload.wait_grants()
         finally:
             os.unlink(filler)
         if not node.running:

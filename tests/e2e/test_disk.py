@@ -22,15 +22,16 @@ def fill(path, leave, name="filler"):
 
 
 class LedFromSmallDisk(Cluster):
-    """n1 leads, and has a small disk to itself."""
+    """n1 leads, and the nodes in `small` have a small disk each. If all do, n1 still leads when they are full."""
 
-    def __init__(self, **named):
-        self.disk = mount_tmpfs("160m")
-        super().__init__(directories={"n1": os.path.join(self.disk, "n1")}, **named)
+    def __init__(self, small=("n1", "n2", "n3"), **named):
+        self.disks = {name: mount_tmpfs("120m") for name in sorted(small, reverse=True)}  # n1 last
+        super().__init__(directories={name: os.path.join(disk, name) for name, disk in self.disks.items()}, **named)
 
     def __exit__(self, *_):
         super().__exit__()
-        unmount(self.disk)
+        for disk in self.disks.values():
+            unmount(disk)
 
     def start(self, **named):
         super().start(**named)
@@ -42,10 +43,17 @@ class LedFromSmallDisk(Cluster):
         return self
 
     def fill(self):
-        fill(self.disk, 4096 * 100)
+        for name, disk in self.disks.items():
+            fill(disk, 4096 * 100)
+            self.wait_reserve(name, False)
 
     def free(self):
-        os.unlink(os.path.join(self.disk, "filler"))
+        for name, disk in self.disks.items():
+            os.unlink(os.path.join(disk, "filler"))
+            self.wait_reserve(name, True)
+
+    def wait_reserve(self, name, has_it):
+        wait_for(lambda: ("disk_reserve" not in str(self[name].health())) == has_it, f"{name} has looked at its disk")
 
 
 def test_a_leader_without_reserve_refuses_what_grows_and_keeps_what_it_has():

@@ -297,6 +297,12 @@ static void every_member_soon_knows_that_the_leaders_disk_is_full(void **state)
     struct node *leader = begin(&cluster, 435);
     struct sim_disk *disk = leader->sim->disk;
     assert_true(all_say(&cluster, false));
+    for (unsigned i = 0; i < cluster.n; i++) { /* so that no other node takes over */
+        if (&cluster.nodes[i] != leader) {
+            sim_disk_set_capacity(cluster.nodes[i].sim->disk, sim_disk_used(cluster.nodes[i].sim->disk));
+        }
+    }
+    cluster_run(&cluster, 2000);
     sim_disk_set_capacity(disk, sim_disk_used(disk));
     cluster_wait(&cluster, 5000, all_know_that_nothing_grows, &cluster, "all to know of the full disk");
     uint64_t applied = leader->applied;

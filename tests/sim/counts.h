@@ -89,6 +89,7 @@
     X(failed_writes, 4800)                                                                                             \
     X(full_disks, 2600)                                                                                                \
     X(slow_disks, 1000)                                                                                                \
+    X(full_leaders, 100) /* that handed over */                                                                        \
     X(full_writes, 81)                                                                                                 \
     X(flips_refused, 3000)                                                                                             \
     X(flips_repaired, 1600)                                                                                            \

@@ -11,7 +11,9 @@
 /* The promise is 10 s (tests/replica/slow_disk_test.c). Segments here hold a few entries, and a member doesn't campaign while
  * an entry waits for the syncs of a new one. */
 #define SLOW_ELECTION_NS (20 * SIM_S)
-#define QUICK_MS         150u /* without waiting for an election time-out */
+#define QUICK_MS         150u          /* without waiting for an election time-out */
+#define HANDOVER_NS      (15 * SIM_S)  /* a full leader may still pause after handovers that failed during the faults */
+#define FULL_FREE_BYTES  (16u * 1024u) /* less than the reserve */
 #define PROBE_NS         (20 * SIM_MS)
 #define ASKED_NS         (5 * SIM_S) /* by then whoever asks for it has found it */
 #define CHECK_EVERY      512u        /* steps between two looks at old requests */
@@ -127,6 +129,28 @@ static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
     nemesis_end(cluster); /* the disks recover, and the old leader returns */
     wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
     cluster->disks_are_slow = false;
+}
+
+/* The disk of a healthy cluster's leader fills up: it hands over by itself. */
+static void fill_leader(struct cluster *cluster)
+{
+    struct member *leader = dispensable_leader(cluster);
+    if (leader == NULL) {
+        return;
+    }
+    uint64_t until = cluster->world.now_ns + HANDOVER_NS;
+    while (!cluster->world.failed && leader->state == MEMBER_UP && leader->leads) {
+        struct sim_disk *disk = leader->node->disk;
+        sim_disk_set_capacity(disk, sim_disk_used(disk) + FULL_FREE_BYTES); /* each time, for compaction frees some */
+        audit_watch(cluster->audit, false);
+        audit_allow_capacity(cluster->audit);
+        cluster_step(cluster);
+        if (cluster->world.now_ns > until) {
+            sim_fail(&cluster->world, "%s still leads with a full disk, and the others have space", leader->node->name);
+        }
+    }
+    cluster->counts.full_leaders += leader->state == MEMBER_UP;
+    sim_disk_set_capacity(leader->node->disk, cluster->disk_bytes);
 }
 
 /* Whoever has an empty disk asks the founders that it was told of, and waits for them when all have left the cluster. */
@@ -304,6 +328,8 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
             fail_over(&cluster, &result->slowest_failover_ms);
         } else if (rng_chance(&cluster.plan, 200)) {
             fail_over_slowly(&cluster, &result->slowest_recovery_ms);
+        } else if (rng_chance(&cluster.plan, 200)) {
+            fill_leader(&cluster);
         }
         cluster_run_for(&cluster, rng_between(&cluster.plan, 1, 10) * SIM_S);
         check_refused(&cluster);

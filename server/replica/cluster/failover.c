@@ -200,21 +200,31 @@ bool failover_can_leave(struct replica *replica)
     return false;
 }
 
-/* Never to a member that lags: it ignores the call, and proposals are refused for an election time-out. */
-static struct member *up_to_date_voter(struct replica *replica)
+/* The fittest voter that has the whole log: one that lags ignores the call, and proposals are refused for an election
+ * timeout. An unfit one is chosen only when the others have had half of that time to catch up. */
+static struct member *choose_successor(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
+    struct member *best = NULL;
+    bool has_alternative = false;
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         const struct raft_server *server = &raft->configuration.servers[i];
         struct member *member = member_by_id(replica, server->id);
         raft_index match;
         bool may_inherit = replica->failover->heir_id == 0 || replica->failover->heir_id == server->id;
-        if (server->role == RAFT_VOTER && server->id != raft->id && member != NULL && member_answers(replica, member) &&
-            may_inherit && raft_match_index(raft, server->id, &match) == 0 && match == raft_last_index(raft)) {
-            return member;
+        if (server->role != RAFT_VOTER || server->id == raft->id || member == NULL || !may_inherit ||
+            !member_answers(replica, member)) {
+            continue;
+        }
+        has_alternative = has_alternative || member->fitness != MEMBER_UNFIT;
+        if (raft_match_index(raft, server->id, &match) == 0 && match == raft_last_index(raft) &&
+            (best == NULL || member->fitness > best->fitness)) {
+            best = member;
         }
     }
-    return NULL;
+    uint64_t half_ns = replica->options.election_timeout_ms * NS_PER_MS / 2;
+    bool can_wait = has_alternative && replica_now_ns(replica) + half_ns < replica->leave_deadline_ns;
+    return best != NULL && best->fitness == MEMBER_UNFIT && can_wait ? NULL : best;
 }
 
 bool failover_leave(struct replica *replica)
@@ -223,7 +233,7 @@ bool failover_leave(struct replica *replica)
     if (raft->state != RAFT_LEADER) {
         return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id != 0;
     }
-    struct member *member = replica->failover->transferring ? NULL : up_to_date_voter(replica);
+    struct member *member = replica->failover->transferring ? NULL : choose_successor(replica);
     if (member != NULL && raft->transfer == NULL) {
         replica->failover->transferring = true;
         log_info(replica->options.log, "handing leadership over", LOG_TEXT("peer", member->address.name));

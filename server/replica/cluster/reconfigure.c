@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "replica/cluster/failover.h"
+#include "replica/cluster/full_disk.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/state/address.h"
 #include "replica/state/feature_version.h"
@@ -124,15 +125,32 @@ static void complete_remove(struct replica *replica, struct remove_member_comman
     };
 }
 
+static bool can_take_over(const struct replica *replica, const struct member *member)
+{
+    const struct raft_server *server = guards_server(&replica->raft, member->id);
+    return server != NULL && server->role == RAFT_VOTER && member_answers(replica, member) &&
+           !full_disk_rejects_successor(replica, member);
+}
+
+static bool another_can_take_over(const struct replica *replica)
+{
+    for (size_t i = 0; i < replica->members.n; i++) {
+        if (!replica->members.list[i]->is_self && can_take_over(replica, replica->members.list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void complete_transfer(struct replica *replica, struct transfer_command *transfer)
 {
     struct member_facts *facts = &transfer->facts;
     *facts = (struct member_facts){0};
     if (!slice_is_present(transfer->to)) {
         struct voters others = count_voters_without(replica, replica->raft.id);
-        facts->objection = others.n == 0           ? OBJECTION_LAST_VOTER
-                           : others.reachable == 0 ? OBJECTION_QUORUM
-                                                   : OBJECTION_NONE;
+        facts->objection = others.n == 0                    ? OBJECTION_LAST_VOTER
+                           : another_can_take_over(replica) ? OBJECTION_NONE
+                                                            : OBJECTION_QUORUM;
         return;
     }
     const struct member *member = member_named(replica, transfer->to);
@@ -141,8 +159,7 @@ static void complete_transfer(struct replica *replica, struct transfer_command *
         return;
     }
     facts->id = member->id;
-    bool is_fit = guards_server(&replica->raft, member->id)->role == RAFT_VOTER && member_answers(replica, member);
-    facts->objection = is_fit ? OBJECTION_NONE : OBJECTION_QUORUM;
+    facts->objection = can_take_over(replica, member) ? OBJECTION_NONE : OBJECTION_QUORUM;
 }
 
 void reconfigure_complete(struct replica *replica, struct command *command)

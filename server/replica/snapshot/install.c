@@ -255,6 +255,11 @@ bool install_recent(struct replica *replica, const struct member *member)
     return sending->active || (sending->ended_ns != 0 && since_ns < GUARD_AFTER_TRANSFER_MS * NS_PER_MS);
 }
 
+bool install_lacks_space(const struct member *member)
+{
+    return member->fitness == MEMBER_UNFIT && member->sending != NULL && !member->sending->answered;
+}
+
 void install_member_removed(struct replica *replica, struct member *member)
 {
     struct sending *sending = member->sending;
@@ -487,7 +492,12 @@ static bool receiving_check(struct receiving *receiving)
         receiving_drop(replica);
         return false;
     }
-    if (receiving->error == ERROR_IO || receiving->error == ERROR_NO_SPACE || receiving->writer == NULL) {
+    if (receiving->error == ERROR_NO_SPACE) {
+        snapshot_space_exhausted(replica, &replica->snapshots->space, &receiving->info);
+        receiving_drop(replica);
+        return false;
+    }
+    if (receiving->error == ERROR_IO || receiving->writer == NULL) {
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "a received snapshot can't be written: %s", receiving->text.text);
         return false;
     }
@@ -567,19 +577,25 @@ static void receiving_begun(struct work *work)
 
 static void receiving_start(struct replica *replica, struct member *member, const struct frame_install_snapshot *frame)
 {
+    const struct storage_snapshot_info offered = {
+        .index = frame->last_index,
+        .term = frame->last_term,
+        .configuration_index = frame->configuration_index,
+        .configuration = frame->configuration,
+        .size = frame->size,
+        .chunks = frame->chunks,
+        .checksum = frame->checksum,
+    };
+    if (!snapshot_space_admit(replica, &replica->snapshots->space, &offered)) {
+        return; /* the offer is repeated */
+    }
     struct receiving *receiving = calloc(1, sizeof *receiving);
     CHECK(receiving != NULL);
     receiving->replica = replica;
     receiving->from = member->id;
     receiving->term = frame->term;
-    receiving->info = (struct storage_snapshot_info){
-        .index = frame->last_index,
-        .term = frame->last_term,
-        .configuration_index = frame->configuration_index,
-        .size = frame->size,
-        .chunks = frame->chunks,
-        .checksum = frame->checksum,
-    };
+    receiving->info = offered;
+    receiving->info.configuration = (struct slice){0}; /* the frame's; the copy is ours */
     buffer_append_slice(&receiving->configuration, frame->configuration);
     replica->receiving = receiving;
     log_info(replica->options.log, "snapshot announced", LOG_TEXT("peer", member->address.name),

@@ -15,6 +15,8 @@ void install_stream_up(struct replica *replica, struct member *member);
 void install_stream_lost(struct replica *replica, struct member *member);
 void install_tick(struct replica *replica);
 bool install_recent(struct replica *replica, const struct member *member);
+/* The member's disk is full and it hasn't accepted the offer, so the transfer is no reason to put snapshots off. */
+bool install_lacks_space(const struct member *member);
 /* The snapshot that was received and verified under this handle: its table goes to the caller. NULL: there is none. */
 struct lock_table *install_take_table(struct replica *replica, struct snapshot_handle handle);
 /* … and its file. */

@@ -41,6 +41,11 @@ struct put {
 
 /* ---- when one is due ---- */
 
+static bool is_space_wanted(const struct replica *replica)
+{
+    return snapshot_space_wanted(replica, &replica->snapshots->space);
+}
+
 /* How many entries a snapshot that is taken now keeps. Without its reserve the log may have only two segments, and can
  * recycle one only if the trailing entries fit into the other. */
 static unsigned trailing_entries(const struct replica *replica, const struct storage_figures *figures)
@@ -50,7 +55,9 @@ static unsigned trailing_entries(const struct replica *replica, const struct sto
     if (most.entries == 0) {
         most.entries = LIMIT_SNAPSHOT_TRAILING;
     }
-    if (!figures->reserve_ok) {
+    if (is_space_wanted(replica)) {
+        most.entries = 1;
+    } else if (!figures->reserve_ok) {
         most.bytes = figures->segment_bytes / 2;
     }
     return storage_snapshot_trailing(replica->options.storage, replica->raft.last_applied, most);
@@ -67,16 +74,17 @@ static void set_trailing(struct replica *replica)
 }
 
 /* Without its reserve the log gets no new segments, so that old ones have to be freed for it: one for each that it fills,
- * or when it has none to go on with. */
+ * or when it has none to go on with, or when the leader's snapshot needs their space. */
 static bool is_due_to_recycle(const struct replica *replica, const struct storage_figures *figures)
 {
     const struct raft *raft = &replica->raft;
-    if (figures->reserve_ok) {
+    if (figures->reserve_ok && !is_space_wanted(replica)) {
         return false;
     }
     uint64_t trailing = trailing_entries(replica, figures);
     bool frees = raft->last_applied > trailing && raft->last_applied - trailing >= figures->oldest_last_index;
-    return frees && (figures->log_bytes_since_snapshot >= figures->segment_bytes || !figures->segment_ready);
+    return frees && (figures->log_bytes_since_snapshot >= figures->segment_bytes || !figures->segment_ready ||
+                     is_space_wanted(replica));
 }
 
 static bool is_due(const struct replica *replica)
@@ -101,7 +109,7 @@ static bool is_due(const struct replica *replica)
 void snapshots_check_due(struct replica *replica)
 {
     struct snapshots *snapshots = replica->snapshots;
-    if (snapshots->put != NULL || !replica->seen_ready) {
+    if (snapshots->put != NULL || (!replica->seen_ready && !is_space_wanted(replica))) {
         return; /* just started: of a long log only the beginning is known to be committed */
     }
     if (is_due(replica)) {

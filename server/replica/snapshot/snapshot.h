@@ -2,6 +2,7 @@
 #ifndef BATON_REPLICA_SNAPSHOT_SNAPSHOT_H
 #define BATON_REPLICA_SNAPSHOT_SNAPSHOT_H
 
+#include "replica/snapshot/space.h"
 #include "replica/state/state.h"
 
 /* libraft carries this in place of a snapshot's bytes. */
@@ -29,6 +30,7 @@ struct snapshots {
     uint64_t busy_since_ns;           /* a snapshot is due and guards say no; 0: not */
     bool busy_reported;
     uint64_t full_ns; /* when the last one found no room on the disk; 0: never */
+    struct snapshot_space space;
     struct loading loading;
     struct discarded *discarded; /* old tables, being freed on the pool */
 };

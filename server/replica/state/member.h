@@ -22,6 +22,14 @@ struct member_watermark {
     raft_term lost_term; /* in which it rejected entries that it had acknowledged to this leader; 0: none */
 };
 
+/* How suitable a member is as leader, worst first. See cluster/full_disk.h. */
+enum member_fitness {
+    MEMBER_UNFIT = -2,          /* it has no disk reserve, or is stopping */
+    MEMBER_RECOVERING = -1,     /* its reserve has only just come back */
+    MEMBER_FITNESS_UNKNOWN = 0, /* it hasn't said, or its release doesn't */
+    MEMBER_FIT = 1,
+};
+
 struct member {
     uint64_t id; /* 0 while the founders are not known */
     bool is_self;
@@ -33,6 +41,7 @@ struct member {
     uint32_t rules_newest;                  /* that its build can apply, by its newest hello; 0: none yet */
     bool heard;                             /* a frame of it arrived … */
     uint64_t heard_ns;                      /* … the last one then */
+    enum member_fitness fitness;            /* by its newest AppendEntries result */
     bool is_left;                           /* silent, and what it passed on waits no longer */
     uint8_t run_id[16];                     /* of the process at the other end of the inbound stream */
     uint8_t taken_run_id[16];               /* operations: the run that taken_sequence belongs to */

@@ -91,6 +91,7 @@ struct replica {
     struct backup_view *backup_view; /* snapshot/backup_view.h */
     struct campaign *campaign;       /* cluster/campaign.h */
     struct failover *failover;       /* cluster/failover.h */
+    struct full_disk *full_disk;     /* cluster/full_disk.h */
     struct reconfigure *reconfigure; /* cluster/reconfigure.h */
     struct rollback *rollback;       /* cluster/rollback.h */
     struct receiving *receiving;     /* snapshot/install.c */

@@ -1,0 +1,146 @@
+#include "replica/cluster/full_disk.h"
+
+#include "replica/cluster/failover.h"
+#include "replica/state/member.h"
+
+/* Releases up to 0.3.0 always send 0xffff, and ignore what they receive. */
+enum { CAPACITY_UNFIT = 0, CAPACITY_RECOVERING = 1, CAPACITY_FIT = 2 };
+
+/* How long the reserve must be back before leadership is moved here unasked. Free space near the threshold comes and goes
+ * with each snapshot, and leadership must not follow it. */
+#define RECOVERY_NS       (5000ull * NS_PER_MS)
+/* The pause after a handover doubles from 1 s to 32 s: the successor may be unable to win, and each try delays requests. */
+#define BACKOFF_NS        (1000ull * NS_PER_MS)
+#define BACKOFF_DOUBLINGS 5u
+/* Election timeouts that a full node leaves to the others. They time out within two, and may split one vote. */
+#define DEFERRED_TIMEOUTS 3u
+
+static uint64_t election_timeout_ns(const struct replica *replica)
+{
+    return replica->options.election_timeout_ms * NS_PER_MS;
+}
+
+/* ---- fitness ---- */
+
+uint32_t full_disk_encode_fitness(const struct replica *replica)
+{
+    /* A leader that is stopping may have handed over to a full node, which must not hand back. */
+    if (!replica->seen_reserve || replica->closing != CLOSING_NOT) {
+        return CAPACITY_UNFIT;
+    }
+    return replica_now_ns(replica) < replica->full_disk->recovered_ns ? CAPACITY_RECOVERING : CAPACITY_FIT;
+}
+
+enum member_fitness full_disk_decode_fitness(uint32_t capacity)
+{
+    switch (capacity) {
+    case CAPACITY_UNFIT:
+        return MEMBER_UNFIT;
+    case CAPACITY_RECOVERING:
+        return MEMBER_RECOVERING;
+    case CAPACITY_FIT:
+        return MEMBER_FIT;
+    default:
+        return MEMBER_FITNESS_UNKNOWN;
+    }
+}
+
+bool full_disk_rejects_successor(const struct replica *replica, const struct member *member)
+{
+    return replica->seen_reserve && !member->is_self && member->fitness == MEMBER_UNFIT;
+}
+
+/* ---- campaigning ---- */
+
+bool full_disk_defers_campaign(const struct replica *replica)
+{
+    if (replica->seen_reserve) {
+        return false;
+    }
+    if (replica->seen_leader != 0) {
+        return true; /* the leader was lost in this very step */
+    }
+    uint64_t term_since_ns = replica->full_disk->term_since_ns; /* a new term is another node's election */
+    uint64_t since_ns = term_since_ns > replica->leader_since_ns ? term_since_ns : replica->leader_since_ns;
+    return replica_now_ns(replica) - since_ns < DEFERRED_TIMEOUTS * election_timeout_ns(replica);
+}
+
+/* ---- handing over ---- */
+
+/* It would hand leadership back in order to be removed. */
+static bool is_being_removed(const struct replica *replica, uint64_t id)
+{
+    const struct member_change *change = lock_table_member_change(replica->table);
+    return (change->kind == MEMBER_CHANGE_REMOVE && change->id == id) ||
+           (change->kind == MEMBER_CHANGE_ADD && change->replaced_id == id);
+}
+
+/* Each attempt starts at another server, so that one that can't win doesn't hide the rest. NULL: there is none. */
+static const struct member *find_successor(struct replica *replica, enum member_fitness least)
+{
+    const struct raft *raft = &replica->raft;
+    const struct full_disk *full_disk = replica->full_disk;
+    for (unsigned i = 0; i < raft->configuration.n; i++) {
+        const struct raft_server *server =
+            &raft->configuration.servers[(i + full_disk->attempts) % raft->configuration.n];
+        const struct member *member = member_by_id(replica, server->id);
+        raft_index match;
+        if (server->role == RAFT_VOTER && member != NULL && !member->is_self && member->fitness >= least &&
+            member_answers(replica, member) && !is_being_removed(replica, server->id) &&
+            raft_match_index(raft, server->id, &match) == 0 && match >= full_disk->mark) {
+            return member;
+        }
+    }
+    return NULL;
+}
+
+static void back_off(struct full_disk *full_disk, uint64_t now_ns)
+{
+    if (now_ns - full_disk->next_attempt_ns > BACKOFF_NS << BACKOFF_DOUBLINGS) {
+        full_disk->attempts = 0;
+    }
+    unsigned doublings = full_disk->attempts < BACKOFF_DOUBLINGS ? full_disk->attempts : BACKOFF_DOUBLINGS;
+    full_disk->next_attempt_ns = now_ns + (BACKOFF_NS << doublings);
+    full_disk->attempts++;
+}
+
+/* A handover stops proposals until the successor has the whole log, for an election timeout at most. So it starts only for
+ * a voter that has just stored the end of the log within that time. */
+static void hand_over(struct replica *replica, uint64_t now_ns)
+{
+    struct full_disk *full_disk = replica->full_disk;
+    if (full_disk->mark == 0 || now_ns - full_disk->mark_since_ns >= election_timeout_ns(replica)) {
+        full_disk->mark = raft_last_index(&replica->raft);
+        full_disk->mark_since_ns = now_ns;
+    }
+    const struct member *successor = find_successor(replica, MEMBER_FIT);
+    if (successor == NULL && now_ns - full_disk->mark_since_ns >= election_timeout_ns(replica) / 2) {
+        successor = find_successor(replica, MEMBER_FITNESS_UNKNOWN);
+    }
+    if (successor != NULL) {
+        log_warning(replica->options.log, "stepping down because the disk reserve is gone",
+                    LOG_TEXT("successor", successor->address.name));
+        back_off(full_disk, now_ns);
+        failover_resign(replica, successor->id);
+    }
+}
+
+void full_disk_tick(struct replica *replica)
+{
+    struct full_disk *full_disk = replica->full_disk;
+    uint64_t now_ns = replica_now_ns(replica);
+    if (full_disk->term != replica->raft.current_term) {
+        full_disk->term = replica->raft.current_term;
+        full_disk->term_since_ns = now_ns;
+    }
+    if (!replica->seen_reserve) {
+        full_disk->recovered_ns = now_ns + RECOVERY_NS;
+    }
+    bool may_hand_over = replica_leads(replica) && replica->clock.ready && replica->closing == CLOSING_NOT &&
+                         now_ns >= full_disk->next_attempt_ns;
+    if (!replica->seen_reserve && may_hand_over) {
+        hand_over(replica, now_ns);
+    } else {
+        full_disk->mark = 0;
+    }
+}

@@ -1,0 +1,31 @@
+/* full_disk: moves leadership away from nodes without a disk reserve, because such a leader refuses every new lock.
+ *
+ * Followers report their fitness in each AppendEntries result. A leader without its reserve hands over to a fit voter that
+ * keeps up, and a node without its reserve campaigns late. Both are only preferences: when no fit voter can lead, a full
+ * one does, so that renewals and releases continue. */
+#ifndef BATON_REPLICA_CLUSTER_FULL_DISK_H
+#define BATON_REPLICA_CLUSTER_FULL_DISK_H
+
+#include "replica/state/state.h"
+
+struct full_disk {
+    uint64_t recovered_ns;    /* when the reserve will have been back for long enough */
+    raft_term term;           /* the current term ... */
+    uint64_t term_since_ns;   /* ... and when it began */
+    raft_index mark;          /* a successor must have stored this entry; 0: none is wanted */
+    uint64_t mark_since_ns;   /* when `mark` was the last entry */
+    uint64_t next_attempt_ns; /* no handover starts before this */
+    unsigned attempts;        /* recent handovers, successful or not */
+};
+
+void full_disk_tick(struct replica *replica);
+/* True when this node must not ask for pre-votes yet, so that a node with disk space can win. */
+bool full_disk_defers_campaign(const struct replica *replica);
+/* True when a transfer to `member` would be undone at once, because it is unfit and this leader is not. */
+bool full_disk_rejects_successor(const struct replica *replica, const struct member *member);
+
+/* The `capacity` field of an AppendEntries result: what this node sends, and what a received one means. */
+uint32_t full_disk_encode_fitness(const struct replica *replica);
+enum member_fitness full_disk_decode_fitness(uint32_t capacity);
+
+#endif

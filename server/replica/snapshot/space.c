@@ -1,0 +1,45 @@
+#include "replica/snapshot/space.h"
+
+/* Longer than the leader ever pauses between two offers. */
+#define WANTED_NS (2ull * REPLICA_INSTALL_TIMEOUT_MS * NS_PER_MS)
+/* Longer than the free space that storage reports can be out of date. */
+#define RETRY_NS  (2000ull * NS_PER_MS)
+
+bool snapshot_space_wanted(const struct replica *replica, const struct snapshot_space *space)
+{
+    return replica_now_ns(replica) < space->wanted_until_ns;
+}
+
+static void make_room(struct replica *replica, struct snapshot_space *space,
+                      const struct storage_snapshot_info *offered)
+{
+    if (!snapshot_space_wanted(replica, space)) {
+        log_warning(replica->options.log,
+                    "no disk space for the leader's snapshot: free some if this node stays behind",
+                    LOG_U64("index", offered->index), LOG_U64("bytes", offered->size));
+    }
+    space->wanted_until_ns = replica_now_ns(replica) + WANTED_NS;
+    storage_release_spares(replica->options.storage);
+    /* Reads would time out here, so /health sends clients elsewhere. */
+    if (replica->ready_index < offered->index) {
+        replica->ready_index = offered->index;
+    }
+}
+
+bool snapshot_space_admit(struct replica *replica, struct snapshot_space *space,
+                          const struct storage_snapshot_info *offered)
+{
+    if (replica_now_ns(replica) < space->retry_ns || !storage_snapshot_fits(replica->options.storage, offered)) {
+        make_room(replica, space, offered);
+        return false;
+    }
+    space->wanted_until_ns = 0;
+    return true;
+}
+
+void snapshot_space_exhausted(struct replica *replica, struct snapshot_space *space,
+                              const struct storage_snapshot_info *offered)
+{
+    space->retry_ns = replica_now_ns(replica) + RETRY_NS;
+    make_room(replica, space, offered);
+}
