@@ -227,7 +227,7 @@ static void note_grant(struct replica *replica, const struct member *to, const s
     struct campaign *campaign = replica->campaign;
     if (!result->pre_vote) {
         campaign->voted_term = result->term;
-        if (replica_leader_id(replica) != to->id) {
+        if (replica->raft.state == RAFT_FOLLOWER && replica_leader_id(replica) != to->id) {
             /* After a transfer libraft still names the old leader, whose exit would start another election. */
             replica->raft.follower_state.current_leader.id = 0;
         }
