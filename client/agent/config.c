@@ -11,6 +11,7 @@
 #include "agent/config_reader.h"
 #include "agent/web.h"
 #include "baton.h"
+#include "lib/secret.h"
 
 enum { ZONE_AGE_S = 86400 };
 
@@ -76,9 +77,10 @@ static bool read_client(struct reader *reader)
         .token_file = raw->token_file != NULL ? raw->token_file : variable("BATON_TOKEN_FILE"),
         .ca_file = raw->ca_file != NULL ? raw->ca_file : variable("BATON_CA_FILE"),
     };
-    struct baton *client;
+    struct baton *client = NULL;
     struct baton_result result;
-    if (baton_open(&options, &client, &result) != BATON_OK) {
+    if (baton_open(&options, &client, &result) != BATON_OK || !secret_require(options.token_file, &result)) {
+        baton_close(client);
         const char *key = key_of(result.text);
         int root = outline_root(&reader->outline);
         bool is_ours = outline_get(&reader->outline, root, key) != 0; /* else it came from the environment */

@@ -6,6 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/errors.h"
+
 #define OUTCOME_NAME(name_, text_) text_,
 const char *const outcome_run_names[RUN_KINDS] = {OUTCOME_RUNS(OUTCOME_NAME)};
 const char *const outcome_skip_names[SKIP_KINDS] = {OUTCOME_SKIPS(OUTCOME_NAME)};
@@ -48,6 +50,9 @@ void outcome_read(const char *status_file, int wait_status, struct outcome *outc
     *outcome = (struct outcome){.has_run = true, .run = RUN_UNKNOWN, .exit_code = -1};
     if (json_is_object(status)) {
         take_status(status, outcome);
+    } else if (WIFEXITED(wait_status) && WEXITSTATUS(wait_status) == EXIT_USAGE) {
+        *outcome = (struct outcome){.skip = SKIP_INVALID, .exit_code = -1};
+        (void)snprintf(outcome->text, sizeof outcome->text, "baton run refused a setting: see its error message");
     } else if (WIFSIGNALED(wait_status)) {
         (void)snprintf(outcome->text, sizeof outcome->text, "baton run was ended by signal %d", WTERMSIG(wait_status));
     } else {

@@ -8,6 +8,7 @@
 
 #include "agent/command.h"
 #include "command/cmd/command.h"
+#include "common/environment.h"
 
 /* In the order of --help. */
 static const struct command commands[] = {
@@ -48,6 +49,7 @@ static void open_standard_files(void)
 int main(int argc, char **argv)
 {
     open_standard_files();
+    environment_trim();
     /* For the widths of characters. Texts are UTF-8 whatever the user's locale is: so the service sends them. */
     (void)setlocale(LC_CTYPE, "C.UTF-8");
     int code = command_dispatch("baton", commands, argc, argv);

@@ -1,6 +1,7 @@
 # What the subcommands and `baton agent` share.
 add_library(baton_common STATIC
     duration.c
+    environment.c
     errors.c
     global_options.c
     options.c

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/errors.h"
+#include "lib/secret.h"
 
 void common_options(struct common *common, struct option_entry table[COMMON_OPTIONS])
 {
@@ -74,9 +75,11 @@ int common_open(const struct common *common, struct baton **client)
         .log = common_log,
         .log_context = (void *)common,
     };
-    if (baton_open(&options, client, &result) == BATON_OK) {
+    if (baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, &result)) {
         return OPTIONS_GO_ON;
     }
+    baton_close(*client);
+    *client = NULL;
     command_complain("%s", result.text);
     return common_exit(&result);
 }

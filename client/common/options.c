@@ -9,6 +9,7 @@
 #include "common/duration.h"
 #include "common/errors.h"
 #include "common/global_options.h"
+#include "lib/result.h"
 
 enum { TABLES = 2, GIVEN_MAX = 64 };
 
@@ -61,7 +62,8 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
     const char *wanted = NULL;
     if (entry->text != NULL) {
         *entry->text = value;
-        wanted = value[0] == 0 ? "a value that isn't empty" : NULL;
+        bool is_bad_path = strcmp(entry->value, "FILE") == 0 && name_has_control(value);
+        wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : NULL;
     } else if (entry->duration_ms != NULL) {
         wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as 90s, 10m or 1h30m";
     } else if (entry->number != NULL) {

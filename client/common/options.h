@@ -37,7 +37,7 @@ struct option_entry {
     const char *value; /* what --help calls the value; NULL for a flag */
     const char *help;  /* one line or several */
 
-    const char **text;     /* not empty */
+    const char **text;     /* not empty; a "FILE" has no control characters */
     uint64_t *duration_ms; /* as duration.h has it */
     uint64_t *number;      /* decimal, below 2^53 */
     bool *flag;

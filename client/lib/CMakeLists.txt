@@ -23,6 +23,7 @@ add_library(baton_objects OBJECT
     result.c
     retry.c
     revocation_watch.c
+    secret.c
     show.c
     trust.c)
 set_target_properties(baton_objects PROPERTIES C_VISIBILITY_PRESET hidden)

@@ -11,14 +11,27 @@
 
 enum { OCCURRENCE_MAX = 128, WAIT_MOST_MS = 3600000 };
 
+/* An instant may have spaces ("2026-12-25 03:00:00Z"). The service parses it, so whatever begins with a year is passed on. */
+static bool is_occurrence(const char *text)
+{
+    if (strspn(text, "0123456789") < 4) {
+        return name_is_printable(text, OCCURRENCE_MAX);
+    }
+    size_t len = 0;
+    while (text[len] >= ' ' && text[len] <= '~') {
+        len++;
+    }
+    return text[len] == 0 && len <= OCCURRENCE_MAX;
+}
+
 /* NULL, or what is wrong with the request. */
 static const char *complaint(const struct baton_request *request)
 {
     if (request->schedule == NULL || !name_is_schedule(request->schedule)) {
         return "schedule: 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - and a letter or digit first";
     }
-    if (request->occurrence != NULL && !name_is_printable(request->occurrence, OCCURRENCE_MAX)) {
-        return "occurrence: 1 to 128 characters of printable ASCII without spaces";
+    if (request->occurrence != NULL && !is_occurrence(request->occurrence)) {
+        return "occurrence: 1 to 128 characters of printable ASCII, without spaces unless it is an instant";
     }
     if (request->idempotency_key != NULL && !name_is_printable(request->idempotency_key, OCCURRENCE_MAX)) {
         return "idempotency_key: 1 to 128 characters of printable ASCII without spaces";

@@ -10,6 +10,7 @@
 #include "lib/response.h"
 #include "lib/result.h"
 #include "lib/retry.h"
+#include "lib/secret.h"
 
 /* Nobody decided: why, and what the last one said, as far as it is the contract's. */
 static enum baton_status unavailable(const struct retry_plan *plan, const json_t *answer, struct baton_result *result)
@@ -49,7 +50,8 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     if (answer != NULL) {
         *answer = NULL;
     }
-    if (client_check(client, result) != BATON_OK) {
+    if (client_check(client, result) != BATON_OK ||
+        (!call->is_for_held_lock && !secret_require(client->token_file, result))) {
         return BATON_INVALID;
     }
     retry_begin(&plan, client,
@@ -91,7 +93,7 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
     struct retry_plan plan;
     struct exchange exchange;
     json_t *answer = NULL;
-    if (client_check(client, result) != BATON_OK) {
+    if (client_check(client, result) != BATON_OK || !secret_require(client->token_file, result)) {
         return BATON_INVALID;
     }
     retry_begin(&plan, client, (struct retry_times){.timeout_ms = client->timeout_ms});

@@ -19,6 +19,9 @@ struct baton_call {
      * endpoint, while there is time. Without it only what surely changed nothing is: no connection, a 503, or a GET that
      * got no response. */
     bool may_repeat;
+    /* Renews or releases a held lock: a bad token file counts as a failed attempt and is read again, since the lock is at
+     * stake. Other calls fail with BATON_INVALID. */
+    bool is_for_held_lock;
     bool is_one_round; /* no endpoint responds twice: for questions about the nodes themselves */
     uint64_t
         first_sent_ns; /* out: CLOCK_BOOTTIME before the first attempt that may have taken effect; 0: there was none */

@@ -13,6 +13,7 @@
 #include "lib/deadline.h"
 #include "lib/lock.h"
 #include "lib/result.h"
+#include "lib/secret.h"
 
 /* Longer waits are several turns. poll doesn't count while the machine sleeps, so the clock is looked at each second. */
 enum { TURN_MOST_MS = 1000 };
@@ -50,6 +51,11 @@ static bool set_holder(struct baton *client, const char *holder, struct baton_re
 /* A path that can't be read is better told now than by the first job. */
 static bool file_is_readable(const char *what, const char *path, struct baton_result *result)
 {
+    if (path != NULL && name_has_control(path)) {
+        (void)result_set(result, BATON_INVALID, "%s: the path \"%.500s\" has a control character, such as a line end",
+                         what, path);
+        return false;
+    }
     if (path == NULL || access(path, R_OK) == 0) {
         return true;
     }
@@ -93,7 +99,8 @@ static void client_free(struct baton *client)
     free(client);
 }
 
-enum baton_status baton_open(const struct baton_options *options, struct baton **client, struct baton_result *result)
+static enum baton_status client_open(const struct baton_options *options, struct baton **client,
+                                     struct baton_result *result)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     static const struct baton_options defaults;
@@ -108,6 +115,20 @@ enum baton_status baton_open(const struct baton_options *options, struct baton *
         return BATON_INVALID;
     }
     *client = opened;
+    return BATON_OK;
+}
+
+enum baton_status baton_open(const struct baton_options *options, struct baton **client, struct baton_result *result)
+{
+    if (client_open(options, client, result) != BATON_OK) {
+        return BATON_INVALID;
+    }
+    /* An empty token file may still be filled before the first call. */
+    if (secret_check((*client)->token_file, result) == SECRET_INVALID) {
+        client_free(*client);
+        *client = NULL;
+        return BATON_INVALID;
+    }
     return result_set(result, BATON_OK, "%s", "");
 }
 
@@ -141,7 +162,7 @@ struct baton *client_copy(const struct baton *client)
         .log_context = client->log_context,
     };
     struct baton *copy = NULL;
-    if (baton_open(&options, &copy, NULL) != BATON_OK) {
+    if (client_open(&options, &copy, NULL) != BATON_OK) {
         return NULL;
     }
     for (size_t i = 0; i < client->n_endpoints; i++) {

@@ -13,8 +13,7 @@
 
 enum {
     CLIENT_ENDPOINTS_MAX = 32,
-    CLIENT_URL_MAX = 1024,    /* bytes of an endpoint */
-    CLIENT_SECRET_MAX = 4096, /* bytes of a token file */
+    CLIENT_URL_MAX = 1024, /* bytes of an endpoint */
     CLIENT_TIMEOUT_MS = 10000,
 };
 

@@ -117,8 +117,9 @@ static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct b
 
 bool endpoints_parse(struct baton *client, const char *list, struct baton_result *result)
 {
+    static const char blanks[] = " \t\r\n";
     for (const char *next = list;; next++) {
-        next += strspn(next, " ");
+        next += strspn(next, blanks);
         size_t len = strcspn(next, ",");
         char text[CLIENT_URL_MAX + 1];
         if (client->n_endpoints == CLIENT_ENDPOINTS_MAX || len >= sizeof text) {
@@ -127,7 +128,7 @@ bool endpoints_parse(struct baton *client, const char *list, struct baton_result
             return false;
         }
         memcpy(text, next, len);
-        while (len > 0 && text[len - 1] == ' ') {
+        while (len > 0 && strchr(blanks, text[len - 1]) != NULL) {
             len--;
         }
         text[len] = 0;

@@ -2,7 +2,6 @@
 #include "lib/exchange.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +13,7 @@
 #include "lib/curl_options.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
+#include "lib/secret.h"
 #include "lib/trust.h"
 
 enum { RETRY_DNS_CACHE_S = 5 }; /* a retry doesn't rely on older addresses: the node may have moved */
@@ -136,30 +136,9 @@ static bool add_header(struct exchange *exchange, const char *line)
 /* Read each time, since secrets are exchanged while programs run. */
 static bool add_secret(struct exchange *exchange, const char *path)
 {
-    char line[sizeof "Authorization: Bearer " + CLIENT_SECRET_MAX + 2] = "Authorization: Bearer ";
-    const size_t begin = strlen(line);
-    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    ssize_t got = file >= 0 ? read(file, line + begin, CLIENT_SECRET_MAX + 1) : -1;
-    int failed = errno;
-    if (file >= 0) {
-        (void)close(file);
-    }
-    if (got < 0) {
-        (void)snprintf(exchange->why, sizeof exchange->why, "can't read the token file %.150s: %s", path,
-                       strerror(failed));
-        return false;
-    }
-    while (got > 0 && strchr("\r\n", line[begin + (size_t)got - 1]) != NULL) {
-        got--;
-    }
-    line[begin + (size_t)got] = 0;
-    bool is_right = name_is_printable(line + begin, CLIENT_SECRET_MAX) && strlen(line + begin) == (size_t)got;
-    if (!is_right) {
-        (void)snprintf(exchange->why, sizeof exchange->why,
-                       "the token file %.150s must hold one line of at most %d printable characters", path,
-                       CLIENT_SECRET_MAX);
-    }
-    bool added = is_right && add_header(exchange, line);
+    char line[sizeof "Authorization: Bearer " + SECRET_BYTES_MAX] = "Authorization: Bearer ";
+    bool added = secret_read(path, line + strlen(line), exchange->why, sizeof exchange->why) == SECRET_OK &&
+                 add_header(exchange, line);
     explicit_bzero(line, sizeof line);
     return added;
 }

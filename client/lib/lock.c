@@ -47,8 +47,12 @@ enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint
     (void)snprintf(path, sizeof path, "/locks/%s/renew", lock->schedule);
     ttl_ms = ttl_ms != 0 ? ttl_ms : lock->ttl_ms;
     json_t *body = json_pack("{s:I,s:I}", "token", (json_int_t)lock->token, "ttl_ms", (json_int_t)ttl_ms);
-    struct baton_call call = {
-        .method = "POST", .path = path, .body = body, .timeout_ms = timeout_ms, .may_repeat = true};
+    struct baton_call call = {.method = "POST",
+                              .path = path,
+                              .body = body,
+                              .timeout_ms = timeout_ms,
+                              .may_repeat = true,
+                              .is_for_held_lock = true};
     json_t *got = NULL;
     enum baton_status status = body != NULL ? baton_call(client, &call, &got, result)
                                             : result_set(result, BATON_INVALID, "no memory for a renewal");
@@ -91,7 +95,7 @@ enum baton_status baton_release(struct baton_lock *lock, enum baton_outcome outc
                    (unsigned long long)lock->token, name);
     keeper_close(lock->keeper); /* so that no renewal comes after the release */
     lock->keeper = NULL;
-    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
+    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
     enum baton_status status = baton_call(lock->client, &call, NULL, result);
     baton_forget(lock);
     return status;

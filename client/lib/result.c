@@ -131,6 +131,16 @@ bool name_is_printable(const char *name, size_t most)
     return len > 0 && len <= most;
 }
 
+bool name_has_control(const char *name)
+{
+    for (; *name != 0; name++) {
+        if ((unsigned char)*name < ' ' || *name == 0x7f) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool name_is_schedule(const char *name)
 {
     static const char first[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

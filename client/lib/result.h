@@ -27,4 +27,7 @@ void result_clean(char *to, size_t size, const char *text);
 bool name_is_printable(const char *name, size_t most);
 bool name_is_schedule(const char *name);
 
+/* In a path, a control character is a stray line end or escape sequence rather than part of a name. */
+bool name_has_control(const char *name);
+
 #endif

@@ -5,6 +5,7 @@
 #include "command/cmd/command.h"
 #include "command/cmd/fence_file.h"
 #include "common/options.h"
+#include "lib/result.h"
 
 int command_fence_check(int argc, char **argv)
 {
@@ -30,6 +31,10 @@ int command_fence_check(int argc, char **argv)
     int code = options_parse(&usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
         return code;
+    }
+    if (name_has_control(arguments.list[0])) {
+        command_complain("FILE wants a path without control characters, not \"%.200s\"", arguments.list[0]);
+        return EXIT_USAGE;
     }
     const char *text = arguments.list[1];
     char *end = NULL;

@@ -286,6 +286,9 @@ static void test_the_secret_is_read_at_each_request(void **state)
     assert_int_equal(pwrite(file, "a\nb\n", 4, 0), 4); /* no second header by way of a secret */
     struct baton_result result;
     struct baton_call call = {.method = "GET", .path = "/", .timeout_ms = 100};
+    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_INVALID);
+    assert_non_null(strstr(result.text, "one line"));
+    call.is_for_held_lock = true;
     assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
     assert_non_null(strstr(result.text, "one line"));
     assert_int_equal(server_count(server), 2);

@@ -1,0 +1,128 @@
+#include "lib/secret.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lib/result.h"
+
+enum { FILE_BYTES_MAX = 2 * SECRET_BYTES_MAX + 256 }; /* the longest secret in UTF-16, and blanks around it */
+
+/* Returns the length, or -1 with errno set. */
+static ssize_t file_read(const char *path, char *bytes, size_t size)
+{
+    int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0) {
+        return -1;
+    }
+    ssize_t len = read(file, bytes, size);
+    int error = errno;
+    (void)close(file);
+    errno = error;
+    return len;
+}
+
+/* Removes a BOM and narrows UTF-16, in place. What isn't ASCII stays invalid. Returns the new length. */
+static size_t decode(char *bytes, size_t len)
+{
+    if (len >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0) {
+        memmove(bytes, bytes + 3, len - 3);
+        return len - 3;
+    }
+    if (len < 2 || len % 2 != 0 || (memcmp(bytes, "\xff\xfe", 2) != 0 && memcmp(bytes, "\xfe\xff", 2) != 0)) {
+        return len;
+    }
+    size_t low = bytes[0] == '\xff' ? 0 : 1;
+    size_t count = len / 2 - 1;
+    for (size_t i = 0; i < count; i++) {
+        const char *unit = bytes + 2 * (i + 1);
+        bytes[i] = (char)(unit[1 - low] == 0 ? unit[low] : '\xff');
+    }
+    return count;
+}
+
+static bool is_blank(char byte)
+{
+    return byte == ' ' || byte == '\t' || byte == '\r' || byte == '\n';
+}
+
+/* NULL, or why `word` can't be a secret. */
+static const char *word_fault(const char *word, size_t len)
+{
+    if (len > SECRET_BYTES_MAX) {
+        return "is too long: a secret has at most 4096 characters";
+    }
+    if (memchr(word, '\n', len) != NULL) {
+        return "has several lines: it must hold one line with only the secret";
+    }
+    for (size_t i = 0; i < len; i++) {
+        if (is_blank(word[i])) {
+            return "has a blank between two words: it must hold only the secret";
+        }
+        if (word[i] < ' ' || word[i] > '~') {
+            return "has a character that isn't printable ASCII: copy the secret again as plain text";
+        }
+    }
+    return len == 0 ? "is empty: write the secret into it" : NULL;
+}
+
+enum secret_status secret_read(const char *path, char secret[SECRET_BYTES_MAX + 1], char *why, size_t why_size)
+{
+    char bytes[FILE_BYTES_MAX + 1];
+    ssize_t got = file_read(path, bytes, sizeof bytes);
+    if (got < 0) {
+        (void)snprintf(why, why_size, "token file: can't read %.150s: %s", path, strerror(errno));
+        return SECRET_INVALID;
+    }
+    size_t begin = 0;
+    size_t end = (size_t)got;
+    if (end <= FILE_BYTES_MAX) {
+        end = decode(bytes, end);
+        while (begin < end && is_blank(bytes[begin])) {
+            begin++;
+        }
+        while (end > begin && is_blank(bytes[end - 1])) {
+            end--;
+        }
+    }
+    const char *fault = word_fault(bytes + begin, end - begin);
+    if (fault == NULL) {
+        memcpy(secret, bytes + begin, end - begin);
+        secret[end - begin] = 0;
+    } else {
+        (void)snprintf(why, why_size, "token file %.150s %s", path, fault);
+    }
+    explicit_bzero(bytes, sizeof bytes);
+    return fault == NULL ? SECRET_OK : begin == end ? SECRET_EMPTY : SECRET_INVALID;
+}
+
+enum secret_status secret_check(const char *path, struct baton_result *result)
+{
+    struct stat file;
+    if (path == NULL || (stat(path, &file) == 0 && S_ISFIFO(file.st_mode))) {
+        return SECRET_OK;
+    }
+    char secret[SECRET_BYTES_MAX + 1];
+    char why[256];
+    enum secret_status status = secret_read(path, secret, why, sizeof why);
+    explicit_bzero(secret, sizeof secret);
+    if (status != SECRET_OK) {
+        (void)result_set(result, BATON_INVALID, "%s", why);
+    }
+    return status;
+}
+
+bool secret_require(const char *path, struct baton_result *result)
+{
+    enum { PAUSES = 5, PAUSE_NS = 50000000 };
+    enum secret_status status = secret_check(path, result);
+    for (int i = 0; status == SECRET_EMPTY && i < PAUSES; i++) {
+        (void)nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
+        status = secret_check(path, result);
+    }
+    return status == SECRET_OK;
+}
