@@ -25,6 +25,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "job/user.h"
+
 enum {
     JOB_REAP_MS =
         500, /* the least for killing: it takes some milliseconds, and on a machine that is overloaded longer */
@@ -43,6 +45,7 @@ struct job_options {
     char *const *command;                /* NULL-terminated; run directly, without a shell; looked for in PATH */
     char *const *environment;            /* NULL-terminated "NAME=value": all that it gets */
     const struct job_heritage *heritage; /* as job_heritage_get found it, before the caller changed it */
+    const struct user *user;             /* who the command runs as; NULL: the caller */
     uint64_t deadline_ns;                /* CLOCK_BOOTTIME: by then nothing of it is left */
     uint64_t max_runtime_ms;             /* 0: none */
     uint64_t kill_after_ms;              /* from the stop signal to SIGKILL */

@@ -28,15 +28,27 @@ static void close_on_exec_unless_inherited(void *context, int file)
     }
 }
 
-void process_become(const struct guard_setup *setup, pid_t guard)
+static void die_with(pid_t guard)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != guard) {
         _exit(127); /* it died before it could be watched */
     }
+}
+
+void process_become(const struct guard_setup *setup, pid_t guard)
+{
+    die_with(guard);
     cgroup_join(&setup->cgroup);
     restore_signals(setup->options.heritage);
     (void)tree_each_number("/proc/self/fd", close_on_exec_unless_inherited, (void *)setup->options.heritage);
+    if (setup->options.user != NULL) {
+        if (!user_become(setup->options.user)) {
+            atomic_store(&setup->shared->exec_error, errno);
+            _exit(126);
+        }
+        die_with(guard); /* a change of user clears the parent-death signal */
+    }
     (void)execvpe(setup->options.command[0], setup->options.command, setup->options.environment);
     atomic_store(&setup->shared->exec_error, errno);
     _exit(errno == ENOENT ? 127 : 126);

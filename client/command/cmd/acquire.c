@@ -1,10 +1,12 @@
 /* baton acquire: a lock for a shell script. The token goes to standard output, and nothing else. */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "command/api/request.h"
 #include "command/cmd/command.h"
+#include "command/cmd/run.h"
 #include "lib/random.h"
 
 struct wanted {
@@ -19,7 +21,15 @@ struct wanted {
 /* NULL: it was said what is wrong. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
-    json_t *body = json_pack("{s:s, s:s*}", "holder", baton_holder(request->client), "occurrence", wanted->occurrence);
+    char instant[RUN_TIME_BYTES];
+    const char *occurrence = wanted->occurrence;
+    /* A mistyped word would name one firing for ever. Other text after an @, such as a Unix time, is a name like any. */
+    if (occurrence != NULL && occurrence[0] == '@' && isalpha((unsigned char)occurrence[1]) &&
+        (occurrence = run_occurrence(occurrence, instant)) == NULL) {
+        command_complain("--occurrence %.100s: it is an instant, or @minute, @hour or @day", wanted->occurrence);
+        return NULL;
+    }
+    json_t *body = json_pack("{s:s, s:s*}", "holder", baton_holder(request->client), "occurrence", occurrence);
     if (body == NULL) {
         command_complain("--holder and --occurrence are printable ASCII without blanks");
         return NULL;
@@ -126,7 +136,8 @@ int command_acquire(int argc, char **argv)
         {"estimate", 0, "DUR", "how long the job is expected to run; the TTL has to be longer",
          .duration_ms = &wanted.estimate_ms},
         {"occurrence", 0, "TEXT",
-         "which firing this is, best its planned instant:\none that has succeeded is never granted again",
+         "which firing this is, best its planned instant, or @minute,\n@hour, @day in UTC: one that has succeeded is "
+         "never granted again",
          .text = &wanted.occurrence},
         {"wait", 0, "DUR", "wait for the lock, at most so long", .duration_ms = &wanted.wait_ms},
         {"metadata", 0, "JSON", "an object that is shown with the lock", .text = &wanted.metadata},

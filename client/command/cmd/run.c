@@ -64,15 +64,46 @@ static bool settle_kill_after(struct run_options *options, uint64_t ttl_ms)
     return true;
 }
 
+/* SHELL, which cron would run the line with, if it has the syntax of sh. That of a service account is often nologin. */
+static const char *shell_path(void)
+{
+    static const char *const names[] = {"/sh", "/bash", "/dash", "/ksh", "/zsh"};
+    const char *shell = getenv("SHELL");
+    for (size_t i = 0; shell != NULL && shell[0] == '/' && i < sizeof names / sizeof names[0]; i++) {
+        if (strcmp(strrchr(shell, '/'), names[i]) == 0 && access(shell, X_OK) == 0) {
+            return shell;
+        }
+    }
+    return "/bin/sh";
+}
+
+static bool settle_command(struct run_options *options)
+{
+    if (options->line != NULL && options->command[0] != NULL) {
+        command_complain("\"%.100s\" follows the line of -c: put the whole line in quotes, as in -c 'job --all >log'",
+                         options->command[0]);
+        return false;
+    }
+    if (options->line != NULL) {
+        options->shell[0] = (char *)shell_path();
+        options->shell[1] = (char *)"-c";
+        options->shell[2] = (char *)options->line;
+        options->command = options->shell;
+    } else if (options->command[0] == NULL) {
+        command_complain("which command? baton run %s -- COMMAND, or -c 'LINE' (see baton run --help)",
+                         options->schedule);
+        return false;
+    }
+    return true;
+}
+
 /* What the table of options can't check. */
 static bool options_check(struct run_options *options, const char *signal_text, const char *occurrence,
                           char occurrence_text[RUN_TIME_BYTES])
 {
     options->stop_signal = signal_text == NULL ? SIGTERM : signal_parse(signal_text);
     options->occurrence = run_occurrence(occurrence, occurrence_text);
-    if (options->command[0] == NULL) {
-        command_complain("which command? baton run %s -- COMMAND (see baton run --help)", options->schedule);
-    } else if (options->stop_signal == 0) {
+    if (options->stop_signal == 0) {
         command_complain("there is no signal \"%.100s\": say TERM, INT, …, or its number", signal_text);
     } else if (occurrence != NULL && options->occurrence == NULL) {
         command_complain("--occurrence %.100s: it is an instant, or @minute, @hour or @day", occurrence);
@@ -87,6 +118,9 @@ static bool options_check(struct run_options *options, const char *signal_text, 
 static const char about[] =
     "Runs COMMAND, without a shell, while it holds the lock of SCHEDULE: on one node at a time. When somebody else\n"
     "has the lock, it does nothing, says nothing, and exits with 0: on all nodes but one that is what should happen.\n"
+    "\n"
+    "Pass a line with &&, ;, | or > as -c 'LINE' in place of COMMAND. Otherwise the calling shell runs those parts\n"
+    "itself, on every node and without the lock.\n"
     "\n"
     "The lock is renewed while COMMAND runs, and given back when it ends. When it can't be renewed, or is revoked, or\n"
     "when this process dies, COMMAND and all that it started end before somebody else gets the lock: they get the "
@@ -115,6 +149,8 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     /* Within a command of `baton run` these tell about that one. */
     const char *occurrence_variable = getenv("BATON_TOKEN") == NULL ? "BATON_OCCURRENCE" : NULL;
     const struct option_entry entries[] = {
+        {"command", 'c', "LINE", "run LINE in a shell: SHELL if it is sh, bash, dash, ksh\nor zsh, else /bin/sh",
+         .text = &options->line},
         {"ttl", 0, "DUR", "how long the lock lasts without renewal\n(default: the estimate and its margin)",
          .duration_ms = &options->ttl_ms, .variable = "BATON_TTL"},
         {"estimate", 0, "DUR", "how long COMMAND takes (default: the policy's)", .duration_ms = &options->estimate_ms,
@@ -139,13 +175,18 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .number = &options->retries, .variable = "BATON_RETRY"},
         {"status-file", 0, "FILE", "write there what became of it, as JSON", .text = &options->status_file,
          .variable = "BATON_STATUS_FILE"},
+        {"user", 'u', "USER", "run COMMAND as USER, with its groups, HOME, USER and\nLOGNAME (needs root)",
+         .text = &options->user},
+        {"preserve-environment", 0, NULL, "with --user: leave HOME, USER and LOGNAME as they are",
+         .flag = &options->preserves_environment},
         {0},
     };
     const struct usage usage = {
         .name = "run",
         .arguments = "SCHEDULE [--] COMMAND [ARGUMENT…]",
         .about = about,
-        .example = "baton run nightly --ttl 10m -- /usr/local/bin/nightly-job --all",
+        .example = "baton run nightly --ttl 10m -- /usr/local/bin/nightly-job --all\n"
+                   "baton run dump --ttl 10m -c 'pg_dumpall | gzip >/srv/dump.gz'",
         .exits = exits,
         .options = entries,
         .common = common,
@@ -164,7 +205,8 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     }
     options->schedule = arguments.list[0];
     options->command = arguments.command;
-    return options_check(options, signal_text, occurrence, occurrence_text) ? OPTIONS_GO_ON : EXIT_USAGE;
+    bool is_valid = settle_command(options) && options_check(options, signal_text, occurrence, occurrence_text);
+    return is_valid ? OPTIONS_GO_ON : EXIT_USAGE;
 }
 
 /* ---- the lock ---- */
@@ -305,6 +347,16 @@ static void open_standard_streams(void)
     }
 }
 
+static bool open_user(struct run *run)
+{
+    char why[256];
+    if (run->options.user != NULL && (run->user = user_open(run->options.user, why, sizeof why)) == NULL) {
+        command_complain("--user: %s", why);
+        return false;
+    }
+    return true;
+}
+
 int command_run(int argc, char **argv)
 {
     struct run run = {.options = {.kill_after_ms = OPTION_ABSENT}, .report = {.command_exit_code = -1}};
@@ -319,8 +371,9 @@ int command_run(int argc, char **argv)
     if (run.options.status_file != NULL && !run_status_prepare(run.options.status_file)) {
         return EXIT_OUTPUT;
     }
-    code = common_open(&common, &run.client);
+    code = open_user(&run) ? common_open(&common, &run.client) : EXIT_USAGE;
     if (code != OPTIONS_GO_ON) {
+        user_close(run.user);
         return code;
     }
     (void)signal(SIGPIPE, SIG_IGN); /* a log that nobody reads is no reason to stop a job */
@@ -329,6 +382,7 @@ int command_run(int argc, char **argv)
         (void)run_status_write(&run);
     }
     baton_close(run.client);
+    user_close(run.user);
     if (run.dies_of != 0) {
         sigset_t blocked;
         (void)sigemptyset(&blocked);

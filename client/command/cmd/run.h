@@ -1,7 +1,7 @@
 /* run: `baton run [options] SCHEDULE [--] COMMAND [ARGUMENT…]`, one command under its lock.
  *
  * `baton agent` starts one such process for each firing, and reads what became of it from the exit code and from the
- * status file. Each option may also come from the environment; what is given on the command line wins.
+ * status file. Most options may also come from the environment; what is given on the command line wins.
  *
  *   --ttl DUR             BATON_TTL             how long the lock lasts without renewal; default: estimate + margin
  *   --estimate DUR        BATON_ESTIMATE        how long the command takes; default: the policy's
@@ -19,6 +19,9 @@
  *   --status-file FILE    BATON_STATUS_FILE     what became of it, as JSON, put there at the end by a rename; an old one is
  *                                               removed at the start, so none there means: killed, still running,
  *                                               or wrong usage
+ *   -c, --command LINE                          the command is a shell with this line
+ *   -u, --user NAME                             the command runs as this user, with its groups, HOME, USER and LOGNAME
+ *   --preserve-environment                      with --user: HOME, USER and LOGNAME stay as they are
  *   and the options of every subcommand: --endpoint, --holder, --token-file, -v …
  *
  * The command gets BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE (unless there is none), BATON_DEADLINE
@@ -60,6 +63,10 @@ enum {
 struct run_options {
     const char *schedule;
     char **command;
+    const char *line; /* of -c; `command` then points to `shell` */
+    char *shell[4];
+    const char *user; /* NULL: the caller */
+    bool preserves_environment;
     const char *occurrence; /* NULL: none */
     uint64_t ttl_ms;        /* 0: not given; likewise below */
     uint64_t estimate_ms;
@@ -94,6 +101,7 @@ struct run {
     struct run_options options;
     struct run_report report;
     struct job_heritage heritage; /* as `baton run` was started */
+    struct user *user;            /* owned; NULL without --user */
     struct baton *client;
     struct baton_lock *lock;
     uint64_t granted_ns; /* CLOCK_BOOTTIME */

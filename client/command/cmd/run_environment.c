@@ -43,6 +43,12 @@ const char *run_occurrence(const char *wanted, char text[RUN_TIME_BYTES])
     return NULL;
 }
 
+static bool is_named(const char *variable, const char *name)
+{
+    size_t length = strlen(name);
+    return strncmp(variable, name, length) == 0 && variable[length] == '=';
+}
+
 /* Options of this run, which a `baton run` within the command would take for its own, and what is told anew. */
 static bool is_dropped(const char *variable)
 {
@@ -53,46 +59,85 @@ static bool is_dropped(const char *variable)
         return false;
     }
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        size_t length = strlen(names[i]);
-        if (strncmp(variable + 6, names[i], length) == 0 && variable[6 + length] == '=') {
+        if (is_named(variable + 6, names[i])) {
             return true;
         }
     }
     return false;
 }
 
-char **run_environment(const struct run *run)
+static bool sets_account(const struct run *run)
 {
-    enum { ADDED = 6, ADDED_BYTES = 320 }; /* a holder or schedule has at most BATON_NAME_MAX */
-    const struct run_options *options = &run->options;
+    return run->user != NULL && !run->options.preserves_environment;
+}
+
+/* Another user's command isn't told where the caller's secret is. */
+static bool is_callers(const struct run *run, const char *variable)
+{
+    if (is_named(variable, "BATON_TOKEN_FILE")) {
+        return run->user != NULL && !run->user->is_caller;
+    }
+    return sets_account(run) &&
+           (is_named(variable, "HOME") || is_named(variable, "USER") || is_named(variable, "LOGNAME"));
+}
+
+struct variable {
+    const char *name;
+    const char *value; /* NULL: not set */
+};
+
+/* The inherited variables, then `added`, whose texts lie behind the pointers. */
+static char **environment_make(const struct run *run, const struct variable *added, size_t added_count)
+{
     size_t count = 0;
     while (environ[count] != NULL) {
         count++;
     }
-    size_t pointers = (count + ADDED + 1) * sizeof(char *);
-    char **environment = malloc(pointers + (size_t)ADDED * ADDED_BYTES);
+    size_t pointer_bytes = (count + added_count + 1) * sizeof(char *);
+    size_t text_bytes = 0;
+    for (size_t i = 0; i < added_count; i++) {
+        text_bytes += added[i].value != NULL ? strlen(added[i].name) + strlen(added[i].value) + sizeof "=" : 0;
+    }
+    char **environment = malloc(pointer_bytes + text_bytes);
     if (environment == NULL) {
         return NULL;
     }
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
-        if (!is_dropped(environ[i])) {
+        if (!is_dropped(environ[i]) && !is_callers(run, environ[i])) {
             environment[kept++] = environ[i];
         }
     }
-    char(*added)[ADDED_BYTES] = (char(*)[ADDED_BYTES])((char *)environment + pointers);
-    char deadline[RUN_TIME_BYTES];
-    run_time_format(run_wall_ms() + baton_lock_left_ms(run->lock), deadline);
-    (void)snprintf(added[0], ADDED_BYTES, "BATON_SCHEDULE=%s", options->schedule);
-    (void)snprintf(added[1], ADDED_BYTES, "BATON_HOLDER=%s", baton_holder(run->client));
-    (void)snprintf(added[2], ADDED_BYTES, "BATON_TOKEN=%" PRIu64, baton_lock_token(run->lock));
-    (void)snprintf(added[3], ADDED_BYTES, "BATON_DEADLINE=%s", deadline);
-    (void)snprintf(added[4], ADDED_BYTES, "BATON_ATTEMPT=%u", run->report.attempts);
-    (void)snprintf(added[5], ADDED_BYTES, "BATON_OCCURRENCE=%s",
-                   options->occurrence != NULL ? options->occurrence : "");
-    for (int i = 0; i < ADDED - (options->occurrence == NULL); i++) {
-        environment[kept++] = added[i];
+    char *text = (char *)environment + pointer_bytes;
+    for (size_t i = 0; i < added_count; i++) {
+        if (added[i].value != NULL) {
+            environment[kept++] = text;
+            text = stpcpy(stpcpy(stpcpy(text, added[i].name), "="), added[i].value) + 1;
+        }
     }
     environment[kept] = NULL;
     return environment;
+}
+
+char **run_environment(const struct run *run)
+{
+    char token[24];
+    char attempt[16];
+    char deadline[RUN_TIME_BYTES];
+    (void)snprintf(token, sizeof token, "%" PRIu64, baton_lock_token(run->lock));
+    (void)snprintf(attempt, sizeof attempt, "%u", run->report.attempts);
+    run_time_format(run_wall_ms() + baton_lock_left_ms(run->lock), deadline);
+    const struct user *account = sets_account(run) ? run->user : &(const struct user){0};
+    const struct variable added[] = {
+        {"BATON_SCHEDULE", run->options.schedule},
+        {"BATON_HOLDER", baton_holder(run->client)},
+        {"BATON_TOKEN", token},
+        {"BATON_DEADLINE", deadline},
+        {"BATON_ATTEMPT", attempt},
+        {"BATON_OCCURRENCE", run->options.occurrence},
+        {"HOME", account->home},
+        {"USER", account->name},
+        {"LOGNAME", account->name},
+    };
+    return environment_make(run, added, sizeof added / sizeof added[0]);
 }

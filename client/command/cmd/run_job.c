@@ -115,6 +115,7 @@ static bool start(struct shift *shift, struct job_result *result)
         .command = options->command,
         .environment = environment,
         .heritage = &run->heritage,
+        .user = run->user,
         .deadline_ns = baton_lock_deadline_ns(run->lock),
         .max_runtime_ms = options->max_runtime_ms > 0 ? options->max_runtime_ms - run->report.duration_ms : 0,
         .kill_after_ms = options->kill_after_ms,

@@ -1,0 +1,106 @@
+#include "job/user.h"
+
+#include <grp.h>
+#include <linux/capability.h>
+#include <pwd.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static const struct passwd *account_find(const char *name)
+{
+    const struct passwd *account = getpwnam(name);
+    if (account != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
+        return account;
+    }
+    unsigned long long id = strtoull(name, NULL, 10);
+    return id < UINT32_MAX ? getpwuid((uid_t)id) : NULL;
+}
+
+/* Without CAP_KILL the guards couldn't stop the command when its lock ends. */
+static bool may_switch_user(void)
+{
+    const uint32_t needed = 1u << CAP_SETUID | 1u << CAP_SETGID | 1u << CAP_KILL;
+    struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{0}};
+    return geteuid() == 0 && syscall(SYS_capget, &header, sets) == 0 && (sets[0].effective & needed) == needed;
+}
+
+static bool groups_load(struct user *user)
+{
+    gid_t first;
+    user->group_count = 1;
+    (void)getgrouplist(user->name, user->gid, &first, &user->group_count); /* sets the count */
+    user->groups = calloc((size_t)user->group_count, sizeof *user->groups);
+    return user->groups != NULL && getgrouplist(user->name, user->gid, user->groups, &user->group_count) >= 0;
+}
+
+struct user *user_open(const char *name, char *why, size_t why_size)
+{
+    const struct passwd *account = account_find(name);
+    if (account == NULL) {
+        (void)snprintf(why, why_size, "there is no user \"%.60s\" on this host", name);
+        return NULL;
+    }
+    bool is_caller = account->pw_uid == geteuid();
+    if (!is_caller && !may_switch_user()) {
+        (void)snprintf(why, why_size,
+                       "not permitted to run commands as \"%.60s\": baton must run as root, with CAP_SETUID, "
+                       "CAP_SETGID and CAP_KILL",
+                       name);
+        return NULL;
+    }
+    struct user *user = malloc(sizeof *user);
+    if (user != NULL) {
+        *user = (struct user){.uid = account->pw_uid,
+                              .gid = account->pw_gid,
+                              .is_caller = is_caller,
+                              .name = strdup(account->pw_name),
+                              .home = strdup(account->pw_dir)};
+    }
+    if (user == NULL || user->name == NULL || user->home == NULL || !groups_load(user)) {
+        (void)snprintf(why, why_size, "the account of \"%.60s\" can't be loaded", name);
+        user_close(user);
+        return NULL;
+    }
+    return user;
+}
+
+void user_close(struct user *user)
+{
+    if (user != NULL) {
+        free(user->groups);
+        free(user->name);
+        free(user->home);
+        free(user);
+    }
+}
+
+bool user_become(const struct user *user)
+{
+    if (user->is_caller) {
+        return true;
+    }
+    (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); /* secure bits can make setresuid keep them */
+    return setgroups((size_t)user->group_count, user->groups) == 0 && setresgid(user->gid, user->gid, user->gid) == 0 &&
+           setresuid(user->uid, user->uid, user->uid) == 0;
+}
+
+bool user_may_access(const struct user *user, const char *path, int access)
+{
+    struct stat file;
+    if (stat(path, &file) != 0) {
+        return false;
+    }
+    bool is_member = false;
+    for (int i = 0; i < user->group_count; i++) {
+        is_member = is_member || user->groups[i] == file.st_gid;
+    }
+    unsigned shift = file.st_uid == user->uid ? 6 : is_member ? 3 : 0;
+    return user->uid == 0 || (file.st_mode >> shift & (unsigned)access) != 0;
+}

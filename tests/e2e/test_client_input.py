@@ -1,0 +1,98 @@
+"""Input as people write it: shell lines, other users, environment files from Windows, and words for occurrences."""
+
+import datetime
+import os
+import pathlib
+import pwd
+import shutil
+import subprocess
+import tempfile
+
+import harness
+import marks
+from harness import check, equal, shared_cluster, unique
+from program import USAGE, Client
+from runs import Run, is_alive
+
+
+def client(**variables):
+    return Client(*shared_cluster().nodes, **variables)
+
+
+def test_a_shell_line_runs_whole_or_not_at_all():
+    baton, schedule, dump = client(), unique("line"), pathlib.Path(harness.ROOT, unique("dump"))
+    dump.write_text("last\n", encoding="ascii")
+    line = f'test -x /bin/sh && echo "$BATON_SCHEDULE" | tr a-z A-Z >{dump}; echo ran'
+    token = baton.done("acquire", schedule, "--ttl", "1m", "--holder", "other").strip()
+    equal(baton.done("run", schedule, "--ttl", "1m", "-c", line), "", "the output while another host has the lock")
+    equal(dump.read_text(encoding="ascii"), "last\n", "the dump")
+    baton.done("release", schedule, token, "--holder", "other")
+    equal(baton.done("run", "-c", line, "--ttl", "1m", schedule), "ran\n", "the output under the lock")
+    equal(dump.read_text(encoding="ascii"), f"{schedule.upper()}\n", "the dump")
+    equal(baton.run("run", schedule, "--ttl", "1m", "-c", "true && exit 3")[0], 3, "the exit code")
+    check("in quotes" in baton.refused("run", schedule, "--ttl", "1m", "-c", "echo", "more", code=USAGE), "an unquoted line")
+    for shell, used in (("/bin/bash", "/bin/bash"), ("/usr/sbin/nologin", "/bin/sh")):
+        equal(client(SHELL=shell).done("run", schedule, "--ttl", "1m", "-c", "echo $0"), f"{used}\n", f"SHELL={shell}")
+
+
+def test_acquire_expands_words_for_occurrences():
+    def today():
+        return datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT00:00:00")
+
+    baton, before = client(), today()
+    occurrence = baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@day")["occurrence"]
+    check(occurrence.startswith((before, today())), f"@day became {occurrence}")
+    check("@day" in baton.refused("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@daily", code=USAGE), "an unknown word")
+
+
+def test_variables_from_a_windows_file():
+    baton = Client(BATON_TTL="1m\r", BATON_HOLDER=" web-1 \r", BATON_CA_FILE="\r", BATON_LOG_LEVEL="\ufefferror\t", OTHER="x ")
+    baton.environment["\ufeffBATON_ENDPOINT"] = f"http://127.0.0.1:{shared_cluster().nodes[0].http_port}\r"
+    equal(baton.done("run", unique("crlf"), "-c", 'echo "[$BATON_HOLDER] [$OTHER]"'), "[web-1] [x ]\n", "the job's variables")
+
+
+def test_bad_secrets_and_paths_are_usage_errors():
+    baton, secret = Client(BATON_ENDPOINT="http://127.0.0.1:1"), pathlib.Path(harness.ROOT, unique("secret"))
+    for content in ("", "two words\n"):
+        secret.write_text(content, encoding="ascii")
+        for command in (["list"], ["watch"], ["health"], ["cluster"], ["run", "x", "--ttl", "1m", "-c", "true"]):
+            said = baton.refused(*command, "--token-file", secret, code=USAGE)
+            check(f"token file {secret}" in said, f"{command}: {said}")
+    path = f"{secret}\r"
+    for command in (["run", "x", "--status-file", path, "true"], ["fence-check", path, "1"], ["agent", "--config", path]):
+        check("control characters" in baton.refused(*command, code=USAGE), f"{command}")
+    check(not os.path.exists(path), "a file was made")
+
+
+@marks.root
+def test_a_command_runs_as_another_user():
+    nobody, secret = pwd.getpwnam("nobody"), pathlib.Path(harness.ROOT, unique("secret"))
+    secret.touch(0o600)
+    secret.write_text("secret\n", encoding="ascii")
+    line = f"""id -u; id -G; echo "$HOME $USER $LOGNAME [$BATON_TOKEN_FILE]"; grep CapEff /proc/self/status
+        for file in {secret} /proc/$PPID/environ; do cat $file 2>/dev/null; done; true"""
+    groups = " ".join(map(str, os.getgrouplist("nobody", nobody.pw_gid)))
+    wanted = [str(nobody.pw_uid), groups, f"{nobody.pw_dir} nobody nobody []", "CapEff:\t0000000000000000"]
+    for name in ("nobody", nobody.pw_uid):
+        out = client(BATON_TOKEN_FILE=str(secret)).done("run", unique("user"), "--ttl", "1m", "--user", name, "-c", line)
+        equal(out.splitlines(), wanted, f"--user {name}")
+
+
+@marks.root
+def test_another_users_command_is_stopped():
+    options = ["--ttl", "1m", "--user", "nobody"]
+    run = Run(shared_cluster().nodes[0], unique("user"), "sh", "-c", "echo up; exec sleep 600", options=options).wait_out("up")
+    command = run.family()[-1]
+    run.process.kill()
+    harness.wait_for(lambda: not is_alive(command), "the command has ended", 30)
+
+
+@marks.root
+def test_an_unknown_or_forbidden_user_is_a_usage_error():
+    baton = Client(BATON_ENDPOINT="http://127.0.0.1:1")
+    check("no user" in baton.refused("run", "x", "--user", "no-such-user", "true", code=USAGE), "an unknown user")
+    with tempfile.TemporaryDirectory() as folder:  # the build directory may be closed to other users
+        os.chmod(folder, 0o755)
+        command = [shutil.copy(harness.BATON, folder), "run", "x", "--user", "root", "true"]
+        done = subprocess.run(command, user="nobody", env=baton.environment, capture_output=True, text=True, timeout=60, check=False)
+    equal((done.returncode, "not permitted" in done.stderr), (USAGE, True), done.stderr)
