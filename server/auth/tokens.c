@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/limits.h"
 #include "base/names.h"
+#include "base/text.h"
 
 /* ---- one line ---- */
 
@@ -106,7 +107,7 @@ static const char *parse_prefixes(struct token *token, struct slice text)
         text.base += prefix.len + more;
         text.len -= prefix.len + more;
         if (prefix.len == 0 || prefix.base[prefix.len - 1] != '*') {
-            return "each prefix ends with a *, as in backup.*,db.*";
+            return "each prefix ends with a *, and commas without blanks separate them, as in backup.*,db.*";
         }
         prefix.len--;
         if (prefix.len > 0 && !node_name_is_valid(prefix)) {
@@ -163,12 +164,47 @@ static bool holder_is_quota(struct slice holder)
     return slice_begins(holder, slice_of("max_schedules=")) || slice_begins(holder, slice_of("max_waiters="));
 }
 
+/* A field after the digest would be taken for the digest, and the digest for a holder. */
+static const char *check_after_digest(const struct slice fields[FIELDS_MAX], size_t n)
+{
+    uint8_t digest[TOKEN_DIGEST_BYTES];
+    if (n <= FIELDS_MIN || n > FIELDS_MAX || !parse_digest(fields[n - 2], digest)) {
+        return NULL;
+    }
+    if (slice_equal(fields[n - 1], slice_of("-")) || slice_equal(fields[n - 1], slice_of("*-"))) {
+        return "remove the \"-\" that sha256sum prints after the SHA-256";
+    }
+    return n == FIELDS_WITH_HOLDER && fields[n - 1].len != 2 * sizeof digest
+               ? "only quotas may follow the SHA-256; a comment needs a line of its own"
+               : NULL;
+}
+
+static const char *check_holder(const struct permit *permit)
+{
+    struct slice holder = permit->holder;
+    if (!slice_is_present(holder)) {
+        return NULL;
+    }
+    if (holder.base[holder.len - 1] == '*') {
+        return "the holder ends in *: separate prefixes by commas without blanks, as in web.*,cache.*; a holder is an "
+               "exact name";
+    }
+    if (permit->role != PERMIT_LOCK) {
+        return "only a token with the role lock can be bound to a holder";
+    }
+    if (holder_is_quota(holder)) {
+        return "quotas go at the end of the line, after the SHA-256";
+    }
+    return holder_is_valid(holder) ? NULL : "the holder is 1 to 256 bytes of printable ASCII";
+}
+
 static const char *parse_token(struct token *token, struct slice line)
 {
     struct slice fields[FIELDS_MAX];
     size_t n = split_fields(line, fields);
     struct permit *permit = &token->permit;
     const char *wrong = parse_quotas(token, fields, &n);
+    wrong = wrong != NULL ? wrong : check_after_digest(fields, n);
     if (wrong != NULL) {
         return wrong;
     }
@@ -190,14 +226,9 @@ static const char *parse_token(struct token *token, struct slice line)
     if (permit->role == PERMIT_ADMIN && !permit_covers_all(permit)) {
         return "an admin may do everything: its prefixes must be *";
     }
-    if (slice_is_present(permit->holder) && permit->role != PERMIT_LOCK) {
-        return "only a token with the role lock can be bound to a holder";
-    }
-    if (holder_is_quota(permit->holder)) {
-        return "quotas go at the end of the line, after the SHA-256";
-    }
-    if (!holder_is_valid(permit->holder)) {
-        return "the holder is 1 to 256 bytes of printable ASCII";
+    wrong = check_holder(permit);
+    if (wrong != NULL) {
+        return wrong;
     }
     return parse_digest(fields[n - 1], token->digest)
                ? NULL
@@ -236,15 +267,15 @@ static struct slice take_line(struct slice *text)
     size_t taken = line.len + (end != NULL);
     text->base += taken;
     text->len -= taken;
-    while (line.len > 0 && is_blank(line.base[0])) {
-        line.base++;
-        line.len--;
-    }
-    return line;
+    return text_trim(text_skip_bom(line)); /* a file may be several, joined by cat */
 }
 
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error)
 {
+    if (text_is_utf16(text)) {
+        *tokens = NULL;
+        return error_set(error, ERROR_INVALID, "it is UTF-16: save it as UTF-8");
+    }
     struct tokens *parsed = calloc(1, sizeof *parsed);
     CHECK(parsed != NULL);
     enum error failed = ERROR_NONE;

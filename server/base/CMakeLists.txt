@@ -2,6 +2,7 @@ baton_room(base
     SOURCES
         check.c
         checksum.c
+        edit_cost.c
         error.c
         file.c
         hash_table.c
@@ -12,4 +13,5 @@ baton_room(base
         min_heap.c
         names.c
         slice.c
+        text.c
     LINK PkgConfig::XXHASH)

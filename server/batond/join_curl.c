@@ -10,6 +10,7 @@
 
 #include "api/api.h"
 #include "base/check.h"
+#include "base/text.h"
 #include "batond/daemon.h"
 #include "lib/trust.h"
 #include "sys/sd_notify.h"
@@ -54,17 +55,20 @@ static enum error credentials_read(const char *path, struct credentials *credent
     if (got < 0) {
         return error_set(error, ERROR_INVALID, "--join-token-file: can't read %s: %s", path, strerror(failed));
     }
-    while (got > 0 && (secret[got - 1] == '\n' || secret[got - 1] == '\r')) {
-        got--;
+    const struct slice text = {.base = (const uint8_t *)secret, .len = (size_t)got};
+    if (text_is_utf16(text)) {
+        return error_set(error, ERROR_INVALID, "--join-token-file: %s is UTF-16: save it as UTF-8", path);
     }
-    if (got > JOIN_SECRET_BYTES || !is_printable(secret, (size_t)got)) {
+    const struct slice trimmed = text_trim(text_skip_bom(text));
+    if (trimmed.len > JOIN_SECRET_BYTES || !is_printable((const char *)trimmed.base, trimmed.len)) {
         return error_set(
             error, ERROR_INVALID,
             "--join-token-file: %s must hold one line of at most %d printable characters, the secret of an "
             "admin's token",
             path, JOIN_SECRET_BYTES);
     }
-    (void)snprintf(credentials->authorization, sizeof credentials->authorization, "%s%.*s", bearer, (int)got, secret);
+    (void)snprintf(credentials->authorization, sizeof credentials->authorization, "%s%.*s", bearer,
+                   SLICE_PRINT(trimmed));
     explicit_bzero(secret, sizeof secret);
     return ERROR_NONE;
 }

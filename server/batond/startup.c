@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/text.h"
 #include "batond/daemon.h"
 #include "peer/network_uv.h"
 #include "replica/cluster/bootstrap.h"
@@ -193,7 +194,7 @@ static void start_hosts(struct node *node)
     while (rest.len > 0) {
         const uint8_t *comma = memchr(rest.base, ',', rest.len);
         size_t len = comma == NULL ? rest.len : (size_t)(comma - rest.base);
-        hosts_add(node, (struct slice){.base = rest.base, .len = len});
+        hosts_add(node, text_trim((struct slice){.base = rest.base, .len = len}));
         size_t skip = comma == NULL ? rest.len : len + 1;
         rest = (struct slice){.base = rest.base + skip, .len = rest.len - skip};
     }

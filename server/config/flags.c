@@ -1,5 +1,6 @@
 /* One setter a flag, and the table of them. */
 #include "config/flags.h"
+#include "base/edit_cost.h"
 #include "base/names.h"
 
 #include <ctype.h>
@@ -400,29 +401,6 @@ void flag_variable(const char *flag, char name[FLAG_NAME_BYTES])
     for (char *at = name; *at != 0; at++) {
         *at = *at == '-' ? '_' : (char)toupper((unsigned char)*at);
     }
-}
-
-/* What it costs to make `name` of `text`: 1 for each byte that is put in, 2 for one that is left out or exchanged, since
- * people shorten names more often than they make longer ones. */
-static size_t edit_cost(struct slice text, const char *name)
-{
-    size_t row[FLAG_NAME_BYTES]; /* of the table of Levenshtein's algorithm */
-    size_t columns = strlen(name);
-    CHECK(columns < FLAG_NAME_BYTES);
-    for (size_t j = 0; j <= columns; j++) {
-        row[j] = j;
-    }
-    for (size_t i = 0; i < text.len; i++) {
-        size_t diagonal = row[0];
-        row[0] = 2 * (i + 1);
-        for (size_t j = 0; j < columns; j++) {
-            size_t least = diagonal + (text.base[i] == (uint8_t)name[j] ? 0 : 2);
-            least = row[j] + 1 < least ? row[j] + 1 : least;
-            diagonal = row[j + 1];
-            row[j + 1] = row[j + 1] + 2 < least ? row[j + 1] + 2 : least;
-        }
-    }
-    return row[columns];
 }
 
 const char *flag_nearest(struct slice text)

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/names.h"
+#include "base/text.h"
 #include "config/flags.h"
 
 enum { FLAGS_MAX = 40 }; /* room for the table */
@@ -94,6 +95,38 @@ static struct argument argument_split(const char *text)
     return argument;
 }
 
+static bool flag_takes_path(const struct flag *flag)
+{
+    return flag->argument != NULL && (strcmp(flag->argument, "FILE") == 0 || strcmp(flag->argument, "DIR") == 0);
+}
+
+/* A path is never repaired: the other one may be another, empty data directory. */
+static enum error check_path(const char *path, const char *from, struct error_text *error)
+{
+    for (size_t i = 0; path[i] != 0; i++) {
+        unsigned char byte = (unsigned char)path[i];
+        if (byte == '\r') {
+            return error_set(error, ERROR_INVALID,
+                             "%s: the path has a control character, a carriage return (\\r), after \"%.*s\": save the "
+                             "file that sets it with LF line endings, not CRLF",
+                             from, (int)i, path);
+        }
+        if (byte < ' ' || byte == 0x7f) {
+            return error_set(error, ERROR_INVALID,
+                             "%s: the path has the control character \\x%02x after \"%.*s\": remove it", from, byte,
+                             (int)i, path);
+        }
+    }
+    return ERROR_NONE;
+}
+
+static enum error set_value(struct options *options, const struct flag *flag, const char *value, const char *from,
+                            struct error_text *error)
+{
+    enum error failed = flag_takes_path(flag) ? check_path(value, from, error) : ERROR_NONE;
+    return failed != ERROR_NONE ? failed : flag->set(options, value, from, error);
+}
+
 static enum options_verdict set_flag(struct options *options, const struct flag *flag, const char *value,
                                      struct error_text *error)
 {
@@ -103,7 +136,7 @@ static enum options_verdict set_flag(struct options *options, const struct flag 
         (void)error_set(error, ERROR_INVALID, "%s needs a value: %s %s", from, from, flag->argument);
         return OPTIONS_WRONG;
     }
-    return flag->set(options, value, from, error) == ERROR_NONE ? OPTIONS_RUN : OPTIONS_WRONG;
+    return set_value(options, flag, value, from, error) == ERROR_NONE ? OPTIONS_RUN : OPTIONS_WRONG;
 }
 
 static enum options_verdict read_arguments(struct options *options, int argc, char *const argv[], bool given[FLAGS_MAX],
@@ -139,14 +172,38 @@ static enum options_verdict read_arguments(struct options *options, int argc, ch
     return OPTIONS_RUN;
 }
 
+/* NULL: not set. A byte order mark in an environment file ends up in the name of its first variable. */
+static const char *variable_find(char *(*environment)(const char *name), const char *name)
+{
+    char marked[sizeof TEXT_BOM + FLAG_NAME_BYTES];
+    (void)snprintf(marked, sizeof marked, TEXT_BOM "%s", name);
+    const char *value = environment(marked);
+    return value != NULL ? value : environment(name);
+}
+
+/* Without a byte order mark and surrounding blanks. A path stays as it is when it exists, or is to be refused. */
+static const char *variable_trim(struct options *options, const struct flag *flag, const char *value)
+{
+    struct slice trimmed = text_trim(text_skip_bom(slice_of(value)));
+    bool is_kept =
+        flag_takes_path(flag) && trimmed.len > 0 && (strpbrk(value, "\t\r\n") != NULL || access(value, F_OK) == 0);
+    if (is_kept) {
+        return value;
+    }
+    struct slice copy = arena_copy(&options->strings, trimmed);
+    CHECK(slice_is_present(copy));
+    return (const char *)copy.base;
+}
+
 static enum options_verdict read_environment(struct options *options, char *(*environment)(const char *name),
                                              const bool given[FLAGS_MAX], struct error_text *error)
 {
     for (int i = 0; i < flag_count; i++) {
         char name[FLAG_NAME_BYTES];
         flag_variable(flag_table[i].name, name);
-        const char *value = given[i] ? NULL : environment(name);
-        if (value != NULL && value[0] != 0 && flag_table[i].set(options, value, name, error) != ERROR_NONE) {
+        const char *value = given[i] ? NULL : variable_find(environment, name);
+        value = value == NULL ? "" : variable_trim(options, &flag_table[i], value);
+        if (value[0] != 0 && set_value(options, &flag_table[i], value, name, error) != ERROR_NONE) {
             return OPTIONS_WRONG;
         }
     }
@@ -198,6 +255,7 @@ enum options_verdict options_parse(struct options *options, int argc, char *cons
         .log_level = LOG_LEVEL_INFO,
         .log_format = LOG_WRITER_TEXT,
     };
+    arena_init(&options->strings, 0);
     bool given[FLAGS_MAX] = {false};
     CHECK(flag_count <= FLAGS_MAX);
     enum options_verdict verdict = read_arguments(options, argc, argv, given, error);
@@ -211,6 +269,7 @@ void options_close(struct options *options)
 {
     spec_close(&options->cluster);
     tokens_close(options->tokens);
+    arena_close(&options->strings);
     explicit_bzero(options->cluster_key, sizeof options->cluster_key);
     explicit_bzero(options->cluster_key_also, sizeof options->cluster_key_also);
 }

@@ -58,6 +58,7 @@ struct options {
     uint64_t state_hash_every; /* 0: never */
     enum log_level log_level;
     enum log_writer_format log_format;
+    struct arena strings; /* trimmed copies of variables */
 };
 
 enum options_verdict {

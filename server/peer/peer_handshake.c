@@ -401,7 +401,9 @@ void handshake_take_proof(struct stream *stream, struct slice body)
         is_right = handshake_proves(stream, frame.proof.mac);
     }
     if (!is_right) {
-        stream_refuse(stream, NOTE_REFUSED, "its proof is wrong: it has another cluster key, or its hello was altered");
+        stream_refuse(stream, NOTE_REFUSED,
+                      "its proof is wrong: it has another cluster key (every byte of the key file counts, a final "
+                      "newline too: compare the files with sha256sum), or its hello was altered");
         return;
     }
     if (!stream->dialled && handshake_is_outdated(stream)) { /* two of them were under way */

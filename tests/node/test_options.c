@@ -136,6 +136,75 @@ static void the_environment_counts_where_no_flag_stands(void **state)
     environment_rows = NULL;
 }
 
+static enum options_verdict parse_environment(struct options *options, const char *const *rows,
+                                              struct error_text *error)
+{
+    environment_rows = rows;
+    enum options_verdict verdict = parse(options, "", error);
+    environment_rows = NULL;
+    return verdict;
+}
+
+static void variables_are_trimmed(void **state)
+{
+    (void)state;
+    static const char *const rows[] = {"\xef\xbb\xbf"
+                                       "BATON_NODE",
+                                       "n1\r",
+                                       "BATON_HEARTBEAT",
+                                       " 20\t\r\n",
+                                       "BATON_INSECURE",
+                                       "1 ",
+                                       "BATON_DATA_DIR",
+                                       "/nowhere/my data ",
+                                       "BATON_TOKENS",
+                                       "\r",
+                                       NULL};
+    struct options options;
+    struct error_text error;
+    assert_int_equal(parse_environment(&options, rows, &error), OPTIONS_RUN);
+    assert_string_equal(options.node, "n1");
+    assert_true(options.heartbeat_ms == 20 && options.insecure && options.tokens_file == NULL);
+    assert_string_equal(options.data_dir, "/nowhere/my data");
+    options_close(&options);
+}
+
+static void a_directory_that_ends_in_a_space_is_kept(void **state)
+{
+    (void)state;
+    char path[] = "/tmp/baton-options-XXXXXX";
+    assert_non_null(mkdtemp(path));
+    char spaced[sizeof path + 1];
+    (void)snprintf(spaced, sizeof spaced, "%s ", path);
+    assert_int_equal(rename(path, spaced), 0);
+    struct options options;
+    struct error_text error;
+    enum options_verdict verdict =
+        parse_environment(&options, (const char *const[]){"BATON_DATA_DIR", spaced, NULL}, &error);
+    assert_int_equal(rmdir(spaced), 0);
+    assert_int_equal(verdict, OPTIONS_RUN);
+    assert_string_equal(options.data_dir, spaced);
+    options_close(&options);
+}
+
+static void a_control_character_in_a_path_is_named(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"BATON_DATA_DIR", "BATON_TOKENS", "BATON_TLS_CA", "BATON_CLUSTER_KEY_FILE"};
+    struct options options;
+    struct error_text error;
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        assert_int_equal(parse_environment(&options, (const char *const[]){names[i], "data\r", NULL}, &error),
+                         OPTIONS_WRONG);
+        assert_non_null(strstr(error.text, names[i]));
+        assert_non_null(strstr(error.text, "carriage return (\\r), after \"data\""));
+        options_close(&options);
+    }
+    assert_int_equal(parse(&options, "--data-dir da\x1bta", &error), OPTIONS_WRONG);
+    assert_non_null(strstr(error.text, "--data-dir: the path has the control character \\x1b after \"da\""));
+    options_close(&options);
+}
+
 static void what_is_not_understood_is_refused_by_name(void **state)
 {
     (void)state;
@@ -415,6 +484,9 @@ int main(void)
         cmocka_unit_test(without_a_flag_it_is_a_single_node_on_loopback),
         cmocka_unit_test(every_flag_is_understood_in_both_forms),
         cmocka_unit_test(the_environment_counts_where_no_flag_stands),
+        cmocka_unit_test(variables_are_trimmed),
+        cmocka_unit_test(a_directory_that_ends_in_a_space_is_kept),
+        cmocka_unit_test(a_control_character_in_a_path_is_named),
         cmocka_unit_test(what_is_not_understood_is_refused_by_name),
         cmocka_unit_test(help_and_version_go_before_the_rest),
         cmocka_unit_test(addresses_come_from_spec_unless_a_flag_says_otherwise),

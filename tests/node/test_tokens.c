@@ -53,6 +53,16 @@ static void a_line_is_a_token(void **state)
     tokens_close(tokens);
 }
 
+static void what_editors_add_is_ignored(void **state)
+{
+    (void)state;
+    struct tokens *tokens = parse("\xef\xbb\xbf# comment\r\n \t\r\nops admin * " A " \t\r\n\xef\xbb\xbf"
+                                  "ro read * " B "\r");
+    assert_int_equal(tokens->n, 2);
+    assert_true(slice_equal(tokens_find(tokens, slice_of("b"))->permit.name, slice_of("ro")));
+    tokens_close(tokens);
+}
+
 static void quotas_follow_the_digest(void **state)
 {
     (void)state;
@@ -87,6 +97,12 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a read SECRET/* " A, "line 1: a prefix is no beginning"},
         {"a read a*b* " A, "line 1: a prefix is no beginning"},
         {"a admin a* " A, "line 1: an admin may do everything"},
+        {"\xff\xfe#", "it is UTF-16"},
+        {"a lock web.* cache.* " A, "line 1: the holder ends in *"},
+        {"a read web.* cache.* " A, "line 1: the holder ends in *"},
+        {"a admin * " A "  -", "line 1: remove the \"-\""},
+        {"a lock * h " A " *- max_waiters=1", "line 1: remove the \"-\""},
+        {"a admin * " A " SECRET", "line 1: only quotas may follow"},
         {"a read * h " A, "line 1: only a token with the role lock"},
         {"a lock * SECRET\x80 " A, "line 1: the holder is"},
         {"a lock * SECRET", "line 1: the last field is no SHA-256"},
@@ -256,6 +272,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_line_is_a_token),
+        cmocka_unit_test(what_editors_add_is_ignored),
         cmocka_unit_test(quotas_follow_the_digest),
         cmocka_unit_test(a_wrong_line_is_named_and_not_repeated),
         cmocka_unit_test(so_many_tokens_and_prefixes),
