@@ -42,6 +42,8 @@ static void acquire_to_wire(const struct acquire_command *acquire, Wire__Acquire
     wire->quota_prefixes = wire_bytes(acquire->quota_prefixes);
     wire->has_max_schedules = wire->has_quota_prefixes;
     wire->max_schedules = acquire->max_schedules;
+    wire->has_occurrence_period_s = acquire->occurrence_period_s != 0;
+    wire->occurrence_period_s = acquire->occurrence_period_s;
 }
 
 static void renew_to_wire(const struct renew_command *renew, Wire__Renew *wire)
@@ -287,6 +289,7 @@ static bool acquire_from_wire(const Wire__Acquire *wire, struct acquire_command 
         .needs_policy = wire->needs_policy != 0,
         .quota_prefixes = wire_optional(wire->has_quota_prefixes, wire->quota_prefixes),
         .max_schedules = wire->max_schedules,
+        .occurrence_period_s = wire->occurrence_period_s,
     };
     return wire_is_known(&wire->base);
 }

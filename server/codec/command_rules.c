@@ -31,6 +31,7 @@ static bool acquire_is_valid(const struct acquire_command *acquire)
            printable_is_valid(acquire->idempotency_key, LIMIT_OCCURRENCE_BYTES) &&
            (!slice_is_present(acquire->occurrence) ||
             printable_is_valid(acquire->occurrence, LIMIT_OCCURRENCE_BYTES)) &&
+           (acquire->occurrence_period_s == 0 || slice_is_present(acquire->occurrence)) &&
            (!slice_is_present(acquire->metadata) || metadata_is_valid(acquire->metadata)) &&
            ttl_is_valid(acquire->has_ttl, acquire->ttl_ms) &&
            (!acquire->has_estimate || acquire->estimate_ms <= LIMIT_NUMBER_MAX) &&

@@ -16,9 +16,9 @@ baton_room(core
         lock_table.c
         model/btree.c
         model/feature_version.c
+        model/instant.c
         model/outcome.c
         model/permit.c
-        model/rfc3339.c
         model/schedule.c
         model/schedule_pack.c
         restore.c

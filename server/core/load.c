@@ -155,9 +155,11 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
         occurrence->run_token >= numbers->next_token || occurrence->attempts >= numbers->next_token) {
         return false;
     }
-    struct instant instant = {0};
-    if (instant_parse(occurrence->name, &instant) != occurrence->is_instant ||
-        occurrence->instant_s != instant.seconds || occurrence->instant_ns != instant.nanoseconds) {
+    /* A string may have been stored under any earlier rules. */
+    struct occurrence_key key =
+        occurrence_key_of(occurrence->name, occurrence->is_instant ? numbers->rules_version : RULES_VERSION_FIRST);
+    if (key.is_instant != occurrence->is_instant || occurrence->instant_s != key.instant.seconds ||
+        occurrence->instant_ns != key.instant.nanoseconds) {
         return false;
     }
     const struct run_image *newest = schedule_image_find_run(image, occurrence->run_token);
@@ -177,9 +179,9 @@ static bool occurrences_are_sound(const struct schedule_image *image, const stru
         if (!occurrence_is_sound(image, occurrence, numbers) || (i > 0 && occurrence->order <= occurrence[-1].order)) {
             return false;
         }
-        struct occurrence_key key = occurrence_key_of_image(occurrence);
+        struct occurrence_key key = occurrence_key_of_image(occurrence, RULES_VERSION_FIRST); /* as stored */
         for (size_t j = 0; j < i; j++) {
-            struct occurrence_key other = occurrence_key_of_image(&image->occurrences[j]);
+            struct occurrence_key other = occurrence_key_of_image(&image->occurrences[j], RULES_VERSION_FIRST);
             if (occurrence_key_equal(&key, &other)) {
                 return false;
             }
@@ -189,17 +191,18 @@ static bool occurrences_are_sound(const struct schedule_image *image, const stru
 }
 
 /* The occurrence of a live grant is remembered, open, and knows its run. */
-static bool live_occurrence_is_sound(const struct schedule_image *image, const struct grant_image *grant)
+static bool live_occurrence_is_sound(const struct schedule_image *image, const struct grant_image *grant,
+                                     uint32_t rules_version)
 {
     const struct run_image *run = schedule_image_find_run(image, grant->token);
     if (!slice_is_present(run->occurrence)) {
         return true;
     }
-    struct occurrence_key wanted = occurrence_key_of(run->occurrence);
+    struct occurrence_key wanted = occurrence_key_of(run->occurrence, rules_version);
     for (size_t i = 0; i < image->n_occurrences; i++) {
-        struct occurrence_key key = occurrence_key_of_image(&image->occurrences[i]);
-        if (occurrence_key_equal(&key, &wanted)) {
-            return image->occurrences[i].run_token == grant->token && !image->occurrences[i].succeeded;
+        if (image->occurrences[i].run_token == grant->token) {
+            struct occurrence_key key = occurrence_key_of_image(&image->occurrences[i], rules_version);
+            return occurrence_key_equal(&key, &wanted) && !image->occurrences[i].succeeded;
         }
     }
     return false;
@@ -225,7 +228,7 @@ static bool grants_are_sound(const struct schedule_image *image, const struct ta
     for (size_t i = 0; i < image->n_grants; i++) {
         const struct grant_image *grant = &image->grants[i];
         if (!grant_is_sound(image, grant, numbers) || (i > 0 && grant->token <= grant[-1].token) ||
-            !live_occurrence_is_sound(image, grant) || holder_is_twice(image, i)) {
+            !live_occurrence_is_sound(image, grant, numbers->rules_version) || holder_is_twice(image, i)) {
             return false;
         }
     }
@@ -277,7 +280,7 @@ static bool floor_is_sound(const struct schedule_image *image)
     if (!image->has_floor) {
         return image->floor_s == 0 && image->floor_ns == 0;
     }
-    /* From the first to the last instant that RFC 3339 can write: year 0 and year 9999, with offsets of up to a day. */
+    /* From the first to the last instant that an occurrence can name: year 0 and year 9999, with offsets of up to a day. */
     return image->floor_s >= -62167219200 - 86400 && image->floor_s < 253402300800 + 86400 &&
            image->floor_ns < 1000000000u;
 }

@@ -128,6 +128,7 @@ void assert_command_equal(const struct command *a, const struct command *b)
         assert_int_equal(a->acquire.needs_policy, b->acquire.needs_policy);
         assert_true(slice_equal(a->acquire.quota_prefixes, b->acquire.quota_prefixes));
         assert_int_equal(a->acquire.max_schedules, b->acquire.max_schedules);
+        assert_int_equal(a->acquire.occurrence_period_s, b->acquire.occurrence_period_s);
         break;
     case COMMAND_RENEW:
         assert_renew_equal(&a->renew, &b->renew);

@@ -222,6 +222,7 @@ void sample_command(struct sample_random *random, struct arena *arena, struct co
         acquire->idempotency_key = sample_printable(random, arena, LIMIT_OCCURRENCE_BYTES);
         if (sample_coin(random)) {
             acquire->occurrence = sample_printable(random, arena, LIMIT_OCCURRENCE_BYTES);
+            acquire->occurrence_period_s = sample_coin(random) ? 3600 : 0;
         }
         if (sample_coin(random)) {
             acquire->metadata = sample_metadata(random, arena);

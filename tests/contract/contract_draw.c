@@ -120,15 +120,23 @@ static void write_instant(struct contract_draw *draw, int64_t s, char text[CONTR
         {0, "%Y-%m-%dT%H:%M:%S", ".5Z"},
         {60, "%Y-%m-%dT%H:%M:%S", ".500000000+01:00"},
         {0, "%Y-%m-%dT%H:%M:%S", ".000000001Z"},
-        {0, "%Y-%m-%dT%H:%M:%S", ".0000000000Z"}, /* from here on: no instants */
-        {0, "%Y-%m-%dT%H:%M:%S", ""},
+        {0, "%Y-%m-%dT%H:%M:%S", ",0000000000Z"},
+        {60, "%Y-%m-%dT%H:%M:%S", "+0100"},
+        {60, "%Y-%m-%dT%H:%M", "+01[Europe/Berlin]"},
+        {0, "%Y%m%dT%H%M%S", "Z"},
+        {330, "%Y-%jT%H", ".5+05:30"},
+        {-300, "%G-W%V-%uT%H", "-05"},
+        {0, "%Y-%m-%dT24:%M:%S", "Z"},
+        {0, "%Y-%m-%dT%H:%M:%S", ""}, /* from here on: no instants */
+        {0, "%Y-%m-%dT%H:%M", "[UTC]"},
+        {0, "%G-W54-%uT%H", "Z"},
         {0, "%Y-%m-%dT%H:%M:%S", ".Z"},
         {0, "%Y-%m-%dT%H:%M:%S", "+24:00"},
-        {0, "%Y-%m-%dT24:%M:%S", "Z"},
+        {0, "%Y-%m-%dT24:01:%S", "Z"},
         {0, "%Y-%m-00T%H:%M:%S", "Z"},
         {0, "2026-02-29T%H:%M:%S", "Z"},
     };
-    const struct form *form = &forms[below(draw, percent(draw, 90) ? 13 : COUNT(forms))];
+    const struct form *form = &forms[below(draw, percent(draw, 90) ? 20 : COUNT(forms))];
     time_t seconds = (time_t)(s + form->ahead_minutes * 60);
     struct tm tm;
     (void)gmtime_r(&seconds, &tm);

@@ -293,7 +293,8 @@ uint64_t contract_model_free_slots(const struct contract_model *model, const cha
 
 /* ---- instants ---- */
 
-/* A valid RFC 3339 instant, in seconds since 1970 and nanoseconds. */
+/* An ISO 8601 instant with an offset, in seconds since 1970 and nanoseconds. Earlier rules than 4 know only RFC 3339, so
+ * whoever runs the model under those writes no other spelling. */
 struct contract_instant {
     bool is_valid;
     int64_t s;

@@ -3,18 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Reads `n` digits; false when there aren't so many. */
-static bool digits(const char **at, int n, int64_t *number)
-{
-    *number = 0;
-    for (int i = 0; i < n; i++, (*at)++) {
-        if (!isdigit((unsigned char)**at)) {
-            return false;
-        }
-        *number = *number * 10 + (**at - '0');
-    }
-    return true;
-}
+enum { DAY_S = 24 * 3600 };
 
 static bool character(const char **at, const char *any_of)
 {
@@ -52,33 +41,85 @@ static int64_t days_since_1970(int64_t year, int64_t month, int64_t day)
     return days;
 }
 
-static bool read_date(const char **at, int64_t *s)
+/* True when the text goes on in this form. 'a', 'b' and 'c' stand for the digits of three numbers; other letters match
+ * either case. */
+static bool shape(const char **at, const char *form, int64_t numbers[3])
 {
-    int64_t year;
-    int64_t month;
-    int64_t day;
-    if (!digits(at, 4, &year) || !character(at, "-") || !digits(at, 2, &month) || !character(at, "-") ||
-        !digits(at, 2, &day) || month < 1 || month > 12 || day < 1 || day > days_of_month(year, month)) {
-        return false;
+    const char *next = *at;
+    int64_t found[3] = {0};
+    for (; *form != '\0'; form++, next++) {
+        bool is_digit = *form >= 'a' && *form <= 'c';
+        if (is_digit ? !isdigit((unsigned char)*next) : toupper((unsigned char)*next) != *form) {
+            return false;
+        }
+        if (is_digit) {
+            found[*form - 'a'] = found[*form - 'a'] * 10 + (*next - '0');
+        }
     }
-    *s = days_since_1970(year, month, day) * 24 * 3600;
+    memcpy(numbers, found, sizeof found);
+    *at = next;
     return true;
 }
 
-static bool read_fraction(const char **at, uint32_t *ns)
+/* Week 1 has the year's first Thursday, and every week belongs to the year of its Thursday. 1970 began with one. */
+static bool week_date(const int64_t n[3], int64_t *day)
 {
-    *ns = 0;
-    if (!character(at, ".")) {
+    int64_t thursday = days_since_1970(n[0], 1, 1);
+    while (thursday % 7 != 0) {
+        thursday++;
+    }
+    thursday += (n[1] - 1) * 7;
+    *day = thursday + n[2] - 4;
+    return n[1] >= 1 && n[2] >= 1 && n[2] <= 7 && thursday < days_since_1970(n[0] + 1, 1, 1);
+}
+
+static bool read_date(const char **at, int64_t *day)
+{
+    int64_t n[3];
+    if (shape(at, "aaaa-Wbb-cT", n) || shape(at, "aaaaWbbcT", n)) {
+        return week_date(n, day);
+    }
+    if (shape(at, "aaaa-bbbT", n) || shape(at, "aaaabbbT", n)) {
+        *day = days_since_1970(n[0], 1, n[1]);
+        return n[1] >= 1 && n[1] <= (is_leap(n[0]) ? 366 : 365);
+    }
+    if (!(shape(at, "aaaa-bb-ccT", n) || shape(at, "aaaabbccT", n)) || n[1] < 1 || n[1] > 12) {
+        return false;
+    }
+    *day = days_since_1970(n[0], n[1], n[2]);
+    return n[2] >= 1 && n[2] <= days_of_month(n[0], n[1]);
+}
+
+/* A time or an offset. `unit_s` is that of its last number. */
+static bool read_clock(const char **at, int64_t *s, int64_t *unit_s)
+{
+    static const struct {
+        const char *form;
+        int64_t unit_s;
+    } forms[] = {{"aa:bb:cc", 1}, {"aabbcc", 1}, {"aa:bb", 60}, {"aabb", 60}, {"aa", 3600}};
+    int64_t n[3];
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        if (shape(at, forms[i].form, n)) {
+            *s = n[0] * 3600 + n[1] * 60 + n[2];
+            *unit_s = forms[i].unit_s;
+            return n[1] <= 59 && n[2] <= 59;
+        }
+    }
+    return false;
+}
+
+/* In billionths; no test writes a digit beyond them that matters. */
+static bool read_fraction(const char **at, int64_t *billionths)
+{
+    *billionths = 0;
+    if (!character(at, ".,")) {
         return true;
     }
-    int n = 0;
-    for (; isdigit((unsigned char)**at) && n < 9; n++, (*at)++) {
-        *ns = *ns * 10 + (uint32_t)(**at - '0');
+    const char *first = *at;
+    for (int64_t worth = 100000000; isdigit((unsigned char)**at); worth /= 10, (*at)++) {
+        *billionths += (**at - '0') * worth;
     }
-    for (int i = n; i < 9; i++) {
-        *ns *= 10;
-    }
-    return n > 0;
+    return *at > first;
 }
 
 static bool read_offset(const char **at, int64_t *s)
@@ -88,34 +129,41 @@ static bool read_offset(const char **at, int64_t *s)
         return true;
     }
     int64_t sign = **at == '-' ? -1 : 1;
-    int64_t hours;
-    int64_t minutes;
-    if (!character(at, "+-") || !digits(at, 2, &hours) || !character(at, ":") || !digits(at, 2, &minutes) ||
-        hours > 23 || minutes > 59) {
+    int64_t unit_s;
+    if (!character(at, "+-") || !read_clock(at, s, &unit_s) || *s >= DAY_S) {
         return false;
     }
-    *s = sign * (hours * 3600 + minutes * 60);
+    *s *= sign;
     return true;
+}
+
+static bool is_only_suffixes(const char *at)
+{
+    while (character(&at, "[")) {
+        size_t len = strcspn(at, "[]");
+        at += len;
+        if (len == 0 || !character(&at, "]")) {
+            return false;
+        }
+    }
+    return *at == '\0';
 }
 
 struct contract_instant contract_instant_read(const char *text)
 {
-    struct contract_instant instant = {.is_valid = false};
     const char *at = text;
-    int64_t date_s;
-    int64_t hour;
-    int64_t minute;
-    int64_t second;
+    int64_t day;
+    int64_t time_s;
+    int64_t unit_s;
+    int64_t billionths;
     int64_t offset_s;
-    uint32_t ns;
-    if (read_date(&at, &date_s) && character(&at, "Tt") && digits(&at, 2, &hour) && character(&at, ":") &&
-        digits(&at, 2, &minute) && character(&at, ":") && digits(&at, 2, &second) && hour <= 23 && minute <= 59 &&
-        second <= 59 && read_fraction(&at, &ns) && read_offset(&at, &offset_s) && *at == '\0') {
-        instant.is_valid = true;
-        instant.s = date_s + hour * 3600 + minute * 60 + second - offset_s;
-        instant.ns = ns;
+    if (!read_date(&at, &day) || !read_clock(&at, &time_s, &unit_s) || !read_fraction(&at, &billionths) ||
+        !read_offset(&at, &offset_s) || !is_only_suffixes(at) || time_s + (billionths > 0) > DAY_S) {
+        return (struct contract_instant){.is_valid = false};
     }
-    return instant;
+    int64_t ns = billionths * unit_s;
+    return (struct contract_instant){
+        .is_valid = true, .s = day * DAY_S + time_s + ns / 1000000000 - offset_s, .ns = (uint32_t)(ns % 1000000000)};
 }
 
 int contract_instant_compare(struct contract_instant a, struct contract_instant b)

@@ -1,7 +1,7 @@
 /* The room core works with nothing but base beside it: this program links no other library of ours, no Raft, no JSON,
  * no loop. That it links is the proof; that it grants a lock shows that something was linked. */
 #include "core/lock_table.h"
-#include "core/model/rfc3339.h"
+#include "core/model/instant.h"
 
 int main(void)
 {

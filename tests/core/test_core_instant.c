@@ -1,4 +1,4 @@
-/* Which occurrences are instants, and which instant each is. */
+/* The RFC 3339 grammar, by which rules 1 to 3 read occurrences. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "core/model/rfc3339.h"
+#include "core/model/instant.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 static void expect_instant(const char *text, int64_t seconds, uint32_t nanoseconds)
 {
     struct instant instant;
-    if (!instant_parse(slice_of(text), &instant)) {
+    if (!instant_parse_rfc3339(slice_of(text), &instant)) {
         fail_msg("\"%s\" is an instant", text);
     }
     if (instant.seconds != seconds || instant.nanoseconds != nanoseconds) {
@@ -25,7 +25,7 @@ static void expect_instant(const char *text, int64_t seconds, uint32_t nanosecon
 static void expect_no_instant(const char *text)
 {
     struct instant instant;
-    if (instant_parse(slice_of(text), &instant)) {
+    if (instant_parse_rfc3339(slice_of(text), &instant)) {
         fail_msg("\"%s\" isn't an instant", text);
     }
 }
@@ -105,7 +105,7 @@ static void other_forms_are_strings(void **state)
     expect_no_instant("2026-01-01T-1:00:00Z");
     expect_no_instant(" 2026-01-01T00:00:00Z");
     struct instant instant;
-    assert_false(instant_parse((struct slice){0}, &instant));
+    assert_false(instant_parse_rfc3339((struct slice){0}, &instant));
 }
 
 static void no_truncation_is_an_instant(void **state)
@@ -115,9 +115,9 @@ static void no_truncation_is_an_instant(void **state)
     struct instant instant;
     for (size_t len = 0; len < strlen(text); len++) {
         struct slice slice = {.base = (const uint8_t *)text, .len = len};
-        assert_false(instant_parse(slice, &instant));
+        assert_false(instant_parse_rfc3339(slice, &instant));
     }
-    assert_true(instant_parse(slice_of(text), &instant));
+    assert_true(instant_parse_rfc3339(slice_of(text), &instant));
 }
 
 /* Every day of 400 years and some, counted one by one. */

@@ -53,7 +53,7 @@ static struct model_ask draw_ask(struct random_test *test)
             ask.holder++;
             break;
         case 1:
-            ask.spelling = (ask.spelling + 1) % 5;
+            ask.spelling = (ask.spelling + 1) % MODEL_SPELLINGS;
             break;
         case 2:
             ask.metadata++;
@@ -69,7 +69,7 @@ static struct model_ask draw_ask(struct random_test *test)
     ask.holder = (int)draw_below(test, 40);
     ask.key = test->next_key++;
     ask.occurrence = draw_occurrence(test, ask.schedule);
-    ask.spelling = (int)draw_below(test, 5);
+    ask.spelling = (int)draw_below(test, MODEL_SPELLINGS);
     ask.metadata = (int)draw_below(test, 3);
     ask.is_endless = draw_percent(test, 5);
     if (ask.is_endless) {

@@ -18,11 +18,13 @@ static uint32_t count_attempt(struct acquisition *acquisition, uint64_t token)
     if (!slice_is_present(acquisition->command->occurrence)) {
         return 0;
     }
-    if (acquisition->occurrence == NULL) {
-        acquisition->occurrence = draft_add_occurrence(acquisition->draft, &acquisition->key);
+    struct occurrence_image *record = acquisition->history.newest;
+    if (record == NULL) {
+        record = draft_add_occurrence(acquisition->draft, &acquisition->key);
     }
-    acquisition->occurrence->run_token = token;
-    return ++acquisition->occurrence->attempts;
+    record->run_token = token;
+    record->attempts++;
+    return acquisition->history.attempts + 1;
 }
 
 static void acquire_grant(struct acquisition *acquisition, struct outcome *outcome)

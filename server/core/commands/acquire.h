@@ -26,7 +26,7 @@ struct acquisition {
     uint64_t estimate_ms;
     uint64_t ttl_ms;
     struct occurrence_key key;
-    struct occurrence_image *occurrence; /* in the draft; NULL: the request has none, or it isn't remembered */
+    struct occurrence_history history; /* points into the draft */
 };
 
 /* Unpacks the schedule into the table's draft, and changes nothing else. */

@@ -78,7 +78,7 @@ static void fingerprint_slice(struct fingerprint_bytes *fingerprint, struct slic
 }
 
 /* Of the body as it was sent, before defaults. */
-static struct digest128 fingerprint_of(const struct acquire_command *command)
+static struct digest128 fingerprint_of(const struct acquire_command *command, struct slice occurrence)
 {
     struct fingerprint_bytes fingerprint;
     fingerprint.len = 0;
@@ -87,20 +87,40 @@ static struct digest128 fingerprint_of(const struct acquire_command *command)
     fingerprint_number(&fingerprint, command->has_ttl ? command->ttl_ms : 0);
     fingerprint_number(&fingerprint, command->has_estimate ? command->estimate_ms : 0);
     fingerprint_slice(&fingerprint, command->holder);
-    fingerprint_slice(&fingerprint, command->occurrence);
+    fingerprint_slice(&fingerprint, occurrence);
     fingerprint_slice(&fingerprint, command->metadata);
     return checksum_128(fingerprint.bytes, fingerprint.len);
+}
+
+/* True when `occurrence` can have come from the same @minute, @hour or @day: it is the start of such a period, or the word
+ * itself, which 0.3.0 stored. */
+static bool is_of_period(struct slice occurrence, uint32_t period_s)
+{
+    struct instant instant;
+    if (instant_parse_rfc3339(occurrence, &instant)) {
+        return instant.seconds % period_s == 0 && instant.nanoseconds == 0;
+    }
+    return occurrence_period_s(occurrence) == period_s;
+}
+
+static bool is_same_request(const struct acquire_command *command, const struct run_image *run)
+{
+    bool takes_that_of_run =
+        command->occurrence_period_s != 0 && is_of_period(run->occurrence, command->occurrence_period_s);
+    struct digest128 fingerprint = fingerprint_of(command, takes_that_of_run ? run->occurrence : command->occurrence);
+    return digest128_equal(&run->fingerprint, &fingerprint);
 }
 
 /* True when a kept run has the key, and so the request is answered. */
 static bool acquire_is_repeat(struct acquisition *acquisition)
 {
-    acquisition->fingerprint = fingerprint_of(acquisition->command);
-    const struct run_image *run = draft_find_run_by_key(acquisition->draft, acquisition->command->idempotency_key);
+    const struct acquire_command *command = acquisition->command;
+    const struct run_image *run = draft_find_run_by_key(acquisition->draft, command->idempotency_key);
     if (run == NULL) {
+        acquisition->fingerprint = fingerprint_of(command, command->occurrence);
         return false;
     }
-    if (!digest128_equal(&run->fingerprint, &acquisition->fingerprint)) {
+    if (!is_same_request(command, run)) {
         return refuse(acquisition, OUTCOME_IDEMPOTENCY_CONFLICT);
     }
     acquisition->run = run;
@@ -187,25 +207,26 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition)
     if (!slice_is_present(acquisition->command->occurrence)) {
         return false;
     }
-    acquisition->key = occurrence_key_of(acquisition->command->occurrence);
-    acquisition->occurrence = draft_find_occurrence(draft, &acquisition->key);
-    const struct occurrence_image *occurrence = acquisition->occurrence;
-    if (occurrence == NULL) {
-        if (!is_below_floor(&draft->image, &acquisition->key)) {
-            return false;
-        }
-        acquisition->run = draft_find_run_by_occurrence(draft, &acquisition->key);
+    uint32_t rules_version = acquisition->table->numbers.rules_version;
+    acquisition->key = occurrence_key_of(acquisition->command->occurrence, rules_version);
+    acquisition->history = draft_find_history(draft, &acquisition->key, rules_version);
+    const struct occurrence_history *history = &acquisition->history;
+    if (history->success != NULL) {
+        acquisition->run = draft_find_run(draft, history->success->run_token);
         return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
     }
-    acquisition->run = draft_find_run(draft, occurrence->run_token);
-    if (occurrence->succeeded) {
-        return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
-    }
-    if (schedule_image_has_grant(&draft->image, occurrence->run_token)) {
+    if (history->is_running) {
         return refuse(acquisition, OUTCOME_LOCK_HELD);
     }
-    return refuse_if(occurrence->attempts >= acquisition->policy->max_attempts, acquisition,
-                     OUTCOME_ATTEMPTS_EXHAUSTED);
+    if (!history->has_instant_record && is_below_floor(&draft->image, &acquisition->key)) {
+        acquisition->run = draft_find_run_by_occurrence(draft, &acquisition->key, rules_version);
+        return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
+    }
+    if (history->newest == NULL) {
+        return false;
+    }
+    acquisition->run = draft_find_run(draft, history->newest->run_token);
+    return refuse_if(history->attempts >= acquisition->policy->max_attempts, acquisition, OUTCOME_ATTEMPTS_EXHAUSTED);
 }
 
 /* ---- lock_held ---- */
@@ -294,8 +315,8 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
     const struct grant_growth grant = {.command = command,
                                        .group = acquisition->policy->group,
                                        .has_new_schedule = is_new,
-                                       .has_new_occurrence =
-                                           slice_is_present(command->occurrence) && acquisition->occurrence == NULL};
+                                       .has_new_occurrence = slice_is_present(command->occurrence) &&
+                                                             acquisition->history.newest == NULL};
     const struct table_growth growth = {.bytes = grant_growth_count_bytes(&grant),
                                         .is_new = is_new,
                                         .has_policy = acquisition->draft->image.has_policy};

@@ -67,6 +67,9 @@ struct acquire_command {
      * holder that has such a grant already is given it again, whatever the key. Since rules 3. */
     bool is_endless;
     bool needs_policy; /* FORBIDDEN for a schedule without one; since rules 3 */
+    /* Not 0: the node expanded @minute, @hour or @day, of this many seconds, to `occurrence`. A run with the same key is
+     * then the same request in whichever period it was granted. Since rules 4. */
+    uint32_t occurrence_period_s;
     /* The quota of the client's API token: CAPACITY for a new schedule when max_schedules exist under the prefixes already. These
      * don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since rules 4. */
     struct slice quota_prefixes;
@@ -224,6 +227,9 @@ struct apply_context {
     int64_t wall_ms; /* the proposer's wall clock: remembered for people, read by no decision */
     bool no_growth;  /* the leader has no disk reserve: what would grow the state is refused as capacity */
 };
+
+/* 60, 3600 and 86400 for "@minute", "@hour" and "@day"; 0 for any other occurrence. */
+uint32_t occurrence_period_s(struct slice occurrence);
 
 /* The first field, by its name in the contract, that is out of its range; NULL: none is. */
 const char *policy_field_out_of_range(const struct policy *policy);

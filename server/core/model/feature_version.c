@@ -6,7 +6,8 @@
  *
  * Rules 3 add grants without an end.
  *
- * Rules 4 correct one result: a renewal never moves a deadline earlier. They add quotas of schedules. */
+ * Rules 4 correct one result: a renewal never moves a deadline earlier. They add quotas of schedules, and
+ * read every ISO 8601 instant with an offset as that instant, where earlier rules read only RFC 3339. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -40,6 +41,9 @@ static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
     if (slice_is_present(acquire->quota_prefixes)) {
         return RULES_VERSION_QUOTAS;
+    }
+    if (acquire->occurrence_period_s != 0) {
+        return RULES_VERSION_ISO_8601;
     }
     return acquire->is_endless || acquire->needs_policy ? RULES_VERSION_ENDLESS : RULES_VERSION_FIRST;
 }

@@ -30,17 +30,32 @@ void schedule_draft_copy(struct schedule_draft *draft, const struct schedule_ima
     draft->image.occurrences = draft->occurrences;
 }
 
-struct occurrence_key occurrence_key_of(struct slice name)
+uint32_t occurrence_period_s(struct slice occurrence)
+{
+    static const struct {
+        const char *name;
+        uint32_t seconds;
+    } periods[] = {{"@minute", 60}, {"@hour", 3600}, {"@day", 86400}};
+    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+        if (slice_equal(occurrence, slice_of(periods[i].name))) {
+            return periods[i].seconds;
+        }
+    }
+    return 0;
+}
+
+struct occurrence_key occurrence_key_of(struct slice name, uint32_t rules_version)
 {
     struct occurrence_key key = {.name = name};
-    key.is_instant = instant_parse(name, &key.instant);
+    key.is_instant = rules_version >= RULES_VERSION_ISO_8601 ? instant_parse(name, &key.instant)
+                                                             : instant_parse_rfc3339(name, &key.instant);
     return key;
 }
 
 bool occurrence_is_same(struct slice a, struct slice b)
 {
-    struct occurrence_key key_a = occurrence_key_of(a);
-    struct occurrence_key key_b = occurrence_key_of(b);
+    struct occurrence_key key_a = occurrence_key_of(a, RULES_VERSION_ISO_8601);
+    struct occurrence_key key_b = occurrence_key_of(b, RULES_VERSION_ISO_8601);
     return occurrence_key_equal(&key_a, &key_b);
 }
 
@@ -52,8 +67,11 @@ bool occurrence_key_equal(const struct occurrence_key *a, const struct occurrenc
     return a->is_instant ? instant_compare(a->instant, b->instant) == 0 : slice_equal(a->name, b->name);
 }
 
-struct occurrence_key occurrence_key_of_image(const struct occurrence_image *occurrence)
+struct occurrence_key occurrence_key_of_image(const struct occurrence_image *occurrence, uint32_t rules_version)
 {
+    if (!occurrence->is_instant && rules_version >= RULES_VERSION_ISO_8601) {
+        return occurrence_key_of(occurrence->name, rules_version);
+    }
     struct occurrence_key key = {.name = occurrence->name,
                                  .is_instant = occurrence->is_instant,
                                  .instant = {occurrence->instant_s, occurrence->instant_ns}};
@@ -130,10 +148,11 @@ struct run_image *draft_find_run_by_key(struct schedule_draft *draft, struct sli
     return NULL;
 }
 
-struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft, const struct occurrence_key *key)
+struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft, const struct occurrence_key *key,
+                                               uint32_t rules_version)
 {
     for (size_t i = draft->image.n_runs; i-- > 0;) {
-        struct occurrence_key of_run = occurrence_key_of(draft->runs[i].occurrence);
+        struct occurrence_key of_run = occurrence_key_of(draft->runs[i].occurrence, rules_version);
         if (occurrence_key_equal(&of_run, key)) {
             return &draft->runs[i];
         }
@@ -141,15 +160,35 @@ struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft, con
     return NULL;
 }
 
-struct occurrence_image *draft_find_occurrence(struct schedule_draft *draft, const struct occurrence_key *key)
+struct occurrence_image *draft_find_occurrence(struct schedule_draft *draft, uint64_t token)
 {
-    for (size_t i = draft->image.n_occurrences; i-- > 0;) {
-        struct occurrence_key remembered = occurrence_key_of_image(&draft->occurrences[i]);
-        if (occurrence_key_equal(&remembered, key)) {
+    for (size_t i = 0; i < draft->image.n_occurrences; i++) {
+        if (draft->occurrences[i].run_token == token) {
             return &draft->occurrences[i];
         }
     }
     return NULL;
+}
+
+struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,
+                                             uint32_t rules_version)
+{
+    struct occurrence_history history = {0};
+    for (size_t i = 0; i < draft->image.n_occurrences; i++) {
+        struct occurrence_image *record = &draft->occurrences[i];
+        struct occurrence_key remembered = occurrence_key_of_image(record, rules_version);
+        if (!occurrence_key_equal(&remembered, key)) {
+            continue;
+        }
+        if (history.newest == NULL || record->run_token > history.newest->run_token) {
+            history.newest = record;
+        }
+        history.success = record->succeeded ? record : history.success;
+        history.attempts += record->attempts;
+        history.is_running |= schedule_image_has_grant(&draft->image, record->run_token);
+        history.has_instant_record |= record->is_instant;
+    }
+    return history;
 }
 
 void draft_add_grant(struct schedule_draft *draft, const struct grant_image *grant)
@@ -194,24 +233,43 @@ static void draft_trim_runs(struct schedule_draft *draft, uint64_t token)
     }
 }
 
-/* True when `a` is to be forgotten before `b`. */
-static bool forgotten_before(const struct occurrence_image *a, const struct occurrence_image *b)
+struct candidate {
+    struct occurrence_image *record;
+    struct occurrence_key key;
+};
+
+/* True when `a` is to be forgotten before `b`. Of two records of one instant, the one that is stored as an instant goes
+ * first: the floor then closes the other one too. */
+static bool forgotten_before(const struct candidate *a, const struct candidate *b)
 {
-    if (a->is_instant != b->is_instant) {
-        return a->is_instant;
+    if (a->key.is_instant != b->key.is_instant) {
+        return a->key.is_instant;
     }
-    if (!a->is_instant) {
-        return a->order < b->order;
+    if (!a->key.is_instant) {
+        return a->record->order < b->record->order;
     }
-    struct occurrence_key key_a = occurrence_key_of_image(a);
-    struct occurrence_key key_b = occurrence_key_of_image(b);
-    return instant_compare(key_a.instant, key_b.instant) < 0;
+    int order = instant_compare(a->key.instant, b->key.instant);
+    return order != 0 ? order < 0 : a->record->is_instant;
 }
 
-static void raise_floor(struct schedule_image *image, const struct occurrence_image *forgotten)
+static struct candidate first_to_forget(struct schedule_draft *draft, uint32_t rules_version)
+{
+    struct candidate first = {0};
+    for (size_t i = 0; i < draft->image.n_occurrences; i++) {
+        struct occurrence_image *record = &draft->occurrences[i];
+        struct candidate candidate = {.record = record, .key = occurrence_key_of_image(record, rules_version)};
+        if ((first.record == NULL || forgotten_before(&candidate, &first)) &&
+            !schedule_image_has_grant(&draft->image, record->run_token)) {
+            first = candidate;
+        }
+    }
+    CHECK(first.record != NULL);
+    return first;
+}
+
+static void raise_floor(struct schedule_image *image, struct instant instant)
 {
     struct instant floor = {image->floor_s, image->floor_ns};
-    struct instant instant = {forgotten->instant_s, forgotten->instant_ns};
     if (!image->has_floor || instant_compare(instant, floor) > 0) {
         image->has_floor = true;
         image->floor_s = instant.seconds;
@@ -237,20 +295,12 @@ static void draft_trim_occurrences(struct schedule_draft *draft, uint32_t rules_
     struct schedule_image *image = &draft->image;
     while (image->n_occurrences > LIMIT_OCCURRENCES_PER_SCHEDULE &&
            image->n_occurrences - count_beyond(image, rules_version) > LIMIT_OCCURRENCES_PER_SCHEDULE) {
-        struct occurrence_image *first = NULL;
-        for (size_t i = 0; i < image->n_occurrences; i++) {
-            struct occurrence_image *candidate = &draft->occurrences[i];
-            if ((first == NULL || forgotten_before(candidate, first)) &&
-                !schedule_image_has_grant(image, candidate->run_token)) {
-                first = candidate;
-            }
+        struct candidate first = first_to_forget(draft, rules_version);
+        if (first.key.is_instant) {
+            raise_floor(image, first.key.instant);
         }
-        CHECK(first != NULL);
-        if (first->is_instant) {
-            raise_floor(image, first);
-        }
-        size_t after = image->n_occurrences - (size_t)(first - draft->occurrences) - 1;
-        memmove(first, first + 1, after * sizeof *first);
+        size_t after = image->n_occurrences - (size_t)(first.record - draft->occurrences) - 1;
+        memmove(first.record, first.record + 1, after * sizeof *first.record);
         image->n_occurrences--;
     }
 }

@@ -11,7 +11,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 #include "core/model/image.h"
-#include "core/model/rfc3339.h"
+#include "core/model/instant.h"
 
 /* ---- packed ---- */
 
@@ -78,8 +78,10 @@ struct occurrence_key {
     bool is_instant;
     struct instant instant;
 };
-struct occurrence_key occurrence_key_of(struct slice name);
-struct occurrence_key occurrence_key_of_image(const struct occurrence_image *occurrence); /* without parsing its name */
+struct occurrence_key occurrence_key_of(struct slice name, uint32_t rules_version);
+/* Records are never rewritten. One that earlier rules stored as a string may be an instant under `rules_version`, and then
+ * several records may have the same key. */
+struct occurrence_key occurrence_key_of_image(const struct occurrence_image *occurrence, uint32_t rules_version);
 bool occurrence_key_equal(const struct occurrence_key *a, const struct occurrence_key *b);
 
 /* NULL when there is none. */
@@ -87,9 +89,20 @@ struct grant_image *draft_find_grant(struct schedule_draft *draft, uint64_t toke
 struct grant_image *draft_find_endless(struct schedule_draft *draft, struct slice holder); /* without an end */
 struct run_image *draft_find_run(struct schedule_draft *draft, uint64_t token);
 struct run_image *draft_find_run_by_key(struct schedule_draft *draft, struct slice idempotency_key);
-struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft,
-                                               const struct occurrence_key *key); /* newest */
-struct occurrence_image *draft_find_occurrence(struct schedule_draft *draft, const struct occurrence_key *key);
+struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft, const struct occurrence_key *key,
+                                               uint32_t rules_version);                       /* newest */
+struct occurrence_image *draft_find_occurrence(struct schedule_draft *draft, uint64_t token); /* of its newest run */
+
+/* What all the records of one occurrence say together. */
+struct occurrence_history {
+    struct occurrence_image *newest;        /* NULL: it isn't remembered */
+    const struct occurrence_image *success; /* NULL: none */
+    uint32_t attempts;
+    bool is_running;
+    bool has_instant_record; /* one was stored as an instant, and so was checked against the floor */
+};
+struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,
+                                             uint32_t rules_version);
 
 /* Adds at the end what a new grant brings. There must be room: grants are within the slots, and the other two are
  * brought back within their limits after each addition. */

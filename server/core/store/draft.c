@@ -27,21 +27,17 @@ void table_date_success(const struct lock_table *table, struct schedule_draft *d
 void table_record_success(struct lock_table *table, struct schedule_draft *draft, const struct run_image *run)
 {
     table_date_success(table, draft);
-    if (slice_is_present(run->occurrence)) {
-        struct occurrence_key key = occurrence_key_of(run->occurrence);
-        struct occurrence_image *occurrence = draft_find_occurrence(draft, &key);
-        if (occurrence != NULL && occurrence->run_token == run->token) {
-            occurrence->succeeded = true;
-        }
+    struct occurrence_image *occurrence = draft_find_occurrence(draft, run->token);
+    if (occurrence != NULL) {
+        occurrence->succeeded = true;
     }
 }
 
 static void give_attempt_back(struct schedule_draft *draft, const struct run_image *run)
 {
     if (slice_is_present(run->occurrence)) {
-        struct occurrence_key key = occurrence_key_of(run->occurrence);
-        struct occurrence_image *occurrence = draft_find_occurrence(draft, &key);
-        CHECK(occurrence != NULL && occurrence->run_token == run->token && occurrence->attempts > 0);
+        struct occurrence_image *occurrence = draft_find_occurrence(draft, run->token);
+        CHECK(occurrence != NULL && occurrence->attempts > 0);
         occurrence->attempts--;
     }
 }

@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
-#include "core/model/rfc3339.h"
+#include "core/model/instant.h"
 #include "replica/wait/queue.h"
 
 static uint64_t kin_hash(const struct waiters *waiters, const struct wait_queue *queue, enum duplicate_kind kind,

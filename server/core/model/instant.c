@@ -1,0 +1,273 @@
+/* One left-to-right reader for ISO 8601. It notes when it leaves the RFC 3339 subset, so the two grammars can't disagree
+ * about a text that both accept. */
+#include "core/model/instant.h"
+
+#include <stddef.h>
+
+enum { MINUTE_S = 60, HOUR_S = 3600, DAY_S = 86400, SECOND_NS = 1000000000, LAST_YEAR = 9999, RFC3339_DECIMALS = 9 };
+
+/* ---- the proleptic Gregorian calendar; a day is its number since 1970-01-01 ---- */
+
+static int month_days(int year, int month)
+{
+    static const int days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+    bool leap = (year % 4 == 0 && year % 100 != 0) || year % 400 == 0;
+    return days[month - 1] + (month == 2 && leap ? 1 : 0);
+}
+
+/* The year may be -1, when an offset reaches back over year 0. */
+static int64_t days_of(int year, int month, int day)
+{
+    int64_t days = 0;
+    for (int m = 1; m < month; m++) {
+        days += month_days(year, m);
+    }
+    /* Leap days before this year, counted from a year (-400) that no offset reaches, so that division rounds down. */
+    int64_t before = (int64_t)year + 400 - 1;
+    int64_t leaps = before / 4 - before / 100 + before / 400;
+    const int64_t epoch_before = 1970 + 400 - 1;
+    const int64_t epoch_leaps = epoch_before / 4 - epoch_before / 100 + epoch_before / 400;
+    return ((int64_t)year - 1970) * 365 + (leaps - epoch_leaps) + days + day - 1;
+}
+
+/* The Monday of week 1, which is the week of 4 January. Day 4 was a Monday. */
+static int64_t first_monday(int year)
+{
+    int64_t fourth = days_of(year, 1, 4);
+    return fourth - ((fourth - 4) % 7 + 7) % 7;
+}
+
+/* RFC 3339, 5.7: second 60 exists at the end of June and of December, UTC. */
+static bool follows_leap_second(int year, int64_t seconds)
+{
+    for (int candidate = year - 1; candidate <= year + 1; candidate++) {
+        if (seconds == days_of(candidate, 1, 1) * DAY_S || seconds == days_of(candidate, 7, 1) * DAY_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- bytes ---- */
+
+struct reader {
+    const uint8_t *at;
+    const uint8_t *end;
+    bool is_valid;   /* once false, the values read mean nothing */
+    bool is_rfc3339; /* so far */
+};
+
+static bool require(struct reader *reader, bool condition)
+{
+    reader->is_valid = reader->is_valid && condition;
+    return reader->is_valid;
+}
+
+static void rfc3339_requires(struct reader *reader, bool condition)
+{
+    reader->is_rfc3339 = reader->is_rfc3339 && condition;
+}
+
+static bool skip(struct reader *reader, char byte)
+{
+    bool is_next = reader->at != reader->end && *reader->at == (uint8_t)byte;
+    reader->at += is_next ? 1 : 0;
+    return is_next;
+}
+
+static bool skip_either(struct reader *reader, char a, char b)
+{
+    return skip(reader, a) || skip(reader, b);
+}
+
+static size_t count_digits(const struct reader *reader)
+{
+    const uint8_t *at = reader->at;
+    while (at != reader->end && *at >= '0' && *at <= '9') {
+        at++;
+    }
+    return (size_t)(at - reader->at);
+}
+
+static int read_number(struct reader *reader, size_t digits)
+{
+    int value = 0;
+    if (require(reader, count_digits(reader) >= digits)) {
+        for (size_t i = 0; i < digits; i++) {
+            value = value * 10 + (*reader->at++ - '0');
+        }
+    }
+    return value;
+}
+
+/* ---- the date ---- */
+
+static int read_year(struct reader *reader)
+{
+    if (!skip(reader, '+')) {
+        return read_number(reader, 4);
+    }
+    rfc3339_requires(reader, false);
+    size_t digits = count_digits(reader);
+    int year = require(reader, digits >= 4 && digits <= 6) ? read_number(reader, digits) : 0;
+    return require(reader, year <= LAST_YEAR) ? year : 0;
+}
+
+static int64_t read_week_date(struct reader *reader, int year, bool is_extended)
+{
+    int week = read_number(reader, 2);
+    require(reader, !is_extended || skip(reader, '-'));
+    int weekday = read_number(reader, 1);
+    int64_t day = first_monday(year) + (int64_t)(week - 1) * 7 + weekday - 1;
+    require(reader, week >= 1 && weekday >= 1 && weekday <= 7 && day < first_monday(year + 1));
+    require(reader, day < days_of(LAST_YEAR + 1, 1, 1));
+    rfc3339_requires(reader, false);
+    return day;
+}
+
+static int64_t read_ordinal_date(struct reader *reader, int year)
+{
+    int ordinal = read_number(reader, 3);
+    int64_t day = days_of(year, 1, ordinal);
+    require(reader, ordinal >= 1 && day < days_of(year + 1, 1, 1));
+    rfc3339_requires(reader, false);
+    return day;
+}
+
+static int64_t read_calendar_date(struct reader *reader, int year, bool is_extended)
+{
+    int month = read_number(reader, 2);
+    require(reader, !is_extended || skip(reader, '-'));
+    int day = read_number(reader, 2);
+    rfc3339_requires(reader, is_extended);
+    bool exists = month >= 1 && month <= 12 && day >= 1 && day <= month_days(year, month);
+    return require(reader, exists) ? days_of(year, month, day) : 0;
+}
+
+static int64_t read_day(struct reader *reader, int year)
+{
+    bool is_extended = skip(reader, '-');
+    if (skip_either(reader, 'W', 'w')) {
+        return read_week_date(reader, year, is_extended);
+    }
+    return count_digits(reader) == 3 ? read_ordinal_date(reader, year) : read_calendar_date(reader, year, is_extended);
+}
+
+/* ---- the time and the offset ---- */
+
+/* Hours, and optionally minutes and then seconds. */
+struct clock_reading {
+    int seconds; /* all of them together */
+    int unit_s;  /* of the last one that is written */
+    bool is_extended;
+    bool is_leap_second;
+};
+
+static struct clock_reading read_clock(struct reader *reader)
+{
+    struct clock_reading clock = {.seconds = read_number(reader, 2) * HOUR_S, .unit_s = HOUR_S};
+    clock.is_extended = reader->at != reader->end && *reader->at == ':';
+    while (clock.unit_s > 1 && (clock.is_extended ? skip(reader, ':') : count_digits(reader) > 0)) {
+        int value = read_number(reader, 2);
+        clock.unit_s /= 60;
+        clock.seconds += value * clock.unit_s;
+        clock.is_leap_second = value == 60 && clock.unit_s == 1;
+        require(reader, value < 60 || clock.is_leap_second);
+    }
+    return clock;
+}
+
+/* Multiplies from the last digit to the first, which is exact for any number of digits. */
+static int64_t read_fraction_ns(struct reader *reader, int unit_s)
+{
+    if (!skip_either(reader, '.', ',')) {
+        return 0;
+    }
+    size_t digits = count_digits(reader);
+    require(reader, digits > 0);
+    rfc3339_requires(reader, reader->at[-1] == '.' && digits <= RFC3339_DECIMALS);
+    int64_t ns = 0;
+    for (size_t i = digits; i-- > 0;) {
+        ns = (ns + (int64_t)(reader->at[i] - '0') * unit_s * SECOND_NS) / 10;
+    }
+    reader->at += digits;
+    return ns;
+}
+
+/* Seconds east of UTC. */
+static int read_offset(struct reader *reader)
+{
+    if (skip_either(reader, 'Z', 'z')) {
+        return 0;
+    }
+    bool is_west = skip(reader, '-');
+    require(reader, is_west || skip(reader, '+'));
+    struct clock_reading offset = read_clock(reader);
+    require(reader, offset.seconds < DAY_S && !offset.is_leap_second);
+    rfc3339_requires(reader, offset.is_extended && offset.unit_s == MINUTE_S);
+    return is_west ? -offset.seconds : offset.seconds;
+}
+
+static void skip_suffixes(struct reader *reader)
+{
+    while (skip(reader, '[')) {
+        const uint8_t *begin = reader->at;
+        while (reader->at != reader->end && *reader->at != '[' && *reader->at != ']') {
+            reader->at++;
+        }
+        require(reader, reader->at != begin && skip(reader, ']'));
+        rfc3339_requires(reader, false);
+    }
+}
+
+/* ---- the whole ---- */
+
+static struct instant read_instant(struct reader *reader)
+{
+    int year = read_year(reader);
+    int64_t day = reader->is_valid ? read_day(reader, year) : 0;
+    if (!require(reader, skip_either(reader, 'T', 't'))) {
+        return (struct instant){0};
+    }
+    struct clock_reading clock = read_clock(reader);
+    int64_t ns = read_fraction_ns(reader, clock.unit_s);
+    bool is_within_day = clock.seconds - (clock.is_leap_second ? 1 : 0) < DAY_S;
+    require(reader, is_within_day || (clock.seconds == DAY_S && ns == 0));
+    rfc3339_requires(reader, is_within_day && clock.is_extended && clock.unit_s == 1);
+    int64_t seconds = day * DAY_S + clock.seconds + ns / SECOND_NS - read_offset(reader);
+    require(reader, !clock.is_leap_second || follows_leap_second(year, seconds));
+    skip_suffixes(reader);
+    return (struct instant){.seconds = seconds, .nanoseconds = (uint32_t)(ns % SECOND_NS)};
+}
+
+static bool parse(struct slice text, bool only_rfc3339, struct instant *instant)
+{
+    if (text.len == 0) {
+        return false;
+    }
+    struct reader reader = {.at = text.base, .end = text.base + text.len, .is_valid = true, .is_rfc3339 = true};
+    struct instant found = read_instant(&reader);
+    if (!reader.is_valid || reader.at != reader.end || (only_rfc3339 && !reader.is_rfc3339)) {
+        return false;
+    }
+    *instant = found;
+    return true;
+}
+
+bool instant_parse(struct slice text, struct instant *instant)
+{
+    return parse(text, false, instant);
+}
+
+bool instant_parse_rfc3339(struct slice text, struct instant *instant)
+{
+    return parse(text, true, instant);
+}
+
+int instant_compare(struct instant a, struct instant b)
+{
+    if (a.seconds != b.seconds) {
+        return a.seconds < b.seconds ? -1 : 1;
+    }
+    return (a.nanoseconds > b.nanoseconds) - (a.nanoseconds < b.nanoseconds);
+}

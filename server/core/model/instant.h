@@ -1,0 +1,34 @@
+/* instant: parses the instants in occurrences. Pure: no locale, no time zone database, no clock.
+ *
+ * Apply depends on both grammars, so neither may change once a release has it. */
+#ifndef BATON_CORE_MODEL_INSTANT_H
+#define BATON_CORE_MODEL_INSTANT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/slice.h"
+
+struct instant {
+    int64_t seconds; /* Unix time, UTC */
+    uint32_t nanoseconds;
+};
+
+/* True when all of `text` is an ISO 8601 date and time with an offset, in a year from 0 to 9999:
+ *
+ *   date    2026-12-25   2026-359   2026-W52-5   20261225   2026359   2026W525   +002026-12-25
+ *   time    T03:00:00    T03:00     T03          T030000    T0300     T24:00, the end of the day
+ *           The last part may have a fraction after '.' or ','. It is truncated to nanoseconds.
+ *   offset  Z   +01:00   +0100   +01   +01:00:00   +010000
+ *   suffix  [Europe/Berlin], any number of them (RFC 9557). They are ignored: the offset decides.
+ *
+ * Letters have either case, and each of date, time and offset is in basic or extended format. A leap second (:60) is
+ * valid where RFC 3339 allows one and is the instant that follows it. */
+bool instant_parse(struct slice text, struct instant *instant);
+
+/* The same for the subset that is an RFC 3339 date-time with at most nine decimals. */
+bool instant_parse_rfc3339(struct slice text, struct instant *instant);
+
+int instant_compare(struct instant a, struct instant b);
+
+#endif
