@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/text.h"
 #include "tools/common.h"
 #include "tools/tools.h"
 
@@ -51,7 +52,7 @@ static const char *const asked[] = {"BATON_HTTP", "BATON_CLUSTER", "BATON_NODE",
 static char *environment(const char *name)
 {
     for (size_t i = 0; i < sizeof asked / sizeof asked[0]; i++) {
-        if (strcmp(name, asked[i]) == 0) {
+        if (slice_equal(text_skip_bom(slice_of(name)), slice_of(asked[i]))) {
             return getenv(name);
         }
     }
