@@ -15,6 +15,11 @@ void event_stream_reset(struct event_stream *stream)
     stream->id[0] = 0;
 }
 
+bool event_stream_is_between_events(const struct event_stream *stream)
+{
+    return stream->line == NULL;
+}
+
 /* An empty line: the event is complete. */
 static bool dispatch(struct event_stream *stream)
 {

@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 enum { EVENT_STREAM_LINE_MAX = 65536, EVENT_STREAM_WORD_MAX = 256 };
+enum { EVENT_STREAM_OVERDUE_MS = 17000 }; /* the server sends a comment every 15 s */
 
 /* An event of the service has one line of data; of several the last one counts. */
 struct event_stream {
@@ -21,6 +22,9 @@ struct event_stream {
 
 /* False: `take` wants no more, a line is too long for what the service sends, or memory ran out. */
 bool event_stream_feed(struct event_stream *stream, const char *bytes, size_t len);
+
+/* True if the bytes so far end with a complete event or comment. A proxy that passes on only full buffers cuts anywhere. */
+bool event_stream_is_between_events(const struct event_stream *stream);
 
 /* Drops and frees a partly read event. Call it when a connection ends. */
 void event_stream_reset(struct event_stream *stream);

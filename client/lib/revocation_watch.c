@@ -15,6 +15,7 @@
 enum {
     FIRST_MS = 200,        /* a job that is over by then has cost no stream */
     LOOK_MS = 500,         /* with the renewal that follows, and a node that doesn't answer, still within a second */
+    PROBATION_MS = 1000,   /* between polls until a stream has delivered twice, at least this far apart */
     RETRY_FIRST_MS = 1000, /* doubled each time */
     RETRY_MOST_MS = 64000,
     LASTING_MS = 30000,       /* a stream that lived so long was a good one */
@@ -37,9 +38,22 @@ void revocation_watch_begin(struct revocation_watch *watch, struct baton *client
 
 /* ---- the stream ---- */
 
-static bool is_reliable(const struct revocation_watch *watch)
+/* When to poll next, after a poll that succeeded. */
+static uint64_t next_look_ns(const struct revocation_watch *watch)
 {
-    return watch->is_open && watch->is_heard && watch->has_leader;
+    if (!watch->is_open || !watch->is_heard || !watch->has_leader) {
+        return in_ms(LOOK_MS);
+    }
+    if (watch->trusted_until_ns == 0) {
+        return in_ms(PROBATION_MS);
+    }
+    return watch->trusted_until_ns > deadline_now_ns() ? NEVER : in_ms(LOOK_MS);
+}
+
+/* A trusted stream replaces polling only until its next comment is overdue. */
+static uint64_t look_due_ns(const struct revocation_watch *watch)
+{
+    return watch->look_ns != NEVER ? watch->look_ns : watch->trusted_until_ns;
 }
 
 static bool take_event(void *context, const char *kind, const char *id, const char *text)
@@ -67,11 +81,17 @@ static bool take(void *context, const char *bytes, size_t len)
     struct revocation_watch *watch = context;
     if (!watch->is_heard) {
         watch->is_heard = true;
+        watch->first_heard_ns = deadline_now_ns();
         watch->has_leader = watch->stream.leader[0] != 0;
         watch->open_ns = watch->has_leader ? NEVER : in_ms(WITHOUT_LEADER_MS);
         watch->look_ns = 0; /* what happened before the stream began isn't told by it */
     }
-    return event_stream_feed(&watch->parser, bytes, len);
+    bool goes_on = event_stream_feed(&watch->parser, bytes, len);
+    bool is_later = deadline_now_ns() - watch->first_heard_ns >= PROBATION_MS * NS_PER_MS;
+    if (is_later && event_stream_is_between_events(&watch->parser)) {
+        watch->trusted_until_ns = in_ms(EVENT_STREAM_OVERDUE_MS);
+    }
+    return goes_on;
 }
 
 static void stream_close(struct revocation_watch *watch)
@@ -83,6 +103,7 @@ static void stream_close(struct revocation_watch *watch)
     }
     watch->is_open = false;
     watch->is_heard = false;
+    watch->trusted_until_ns = 0;
 }
 
 /* Where the last one wasn't. The first is anywhere, so that the streams of many spread over the nodes. */
@@ -149,14 +170,14 @@ enum revocation_watch_sight revocation_watch_look(struct revocation_watch *watch
     enum baton_status status = baton_call(watch->client, &call, &answer, NULL);
     enum revocation_watch_sight sight = status == BATON_OK ? find(watch, answer) : REVOCATION_WATCH_UNKNOWN;
     json_decref(answer);
-    watch->look_ns = is_reliable(watch) && sight != REVOCATION_WATCH_UNKNOWN ? NEVER : in_ms(LOOK_MS);
+    watch->look_ns = sight != REVOCATION_WATCH_UNKNOWN ? next_look_ns(watch) : in_ms(LOOK_MS);
     return sight;
 }
 
 void revocation_watch_work(struct revocation_watch *watch, uint64_t timeout_ms)
 {
     stream_tend(watch);
-    if (deadline_now_ns() >= watch->look_ns) {
+    if (deadline_now_ns() >= look_due_ns(watch)) {
         enum revocation_watch_sight sight = revocation_watch_look(watch, timeout_ms);
         watch->is_alarmed = watch->is_alarmed || sight == REVOCATION_WATCH_REVOKED || sight == REVOCATION_WATCH_GONE;
     }
@@ -167,7 +188,7 @@ uint64_t revocation_watch_due_ns(const struct revocation_watch *watch)
     if (watch->is_alarmed || (watch->is_open && watch->stream.end != EXCHANGE_RUNS)) {
         return 0;
     }
-    return watch->open_ns < watch->look_ns ? watch->open_ns : watch->look_ns;
+    return watch->open_ns < look_due_ns(watch) ? watch->open_ns : look_due_ns(watch);
 }
 
 void revocation_watch_end(struct revocation_watch *watch)

@@ -3,7 +3,10 @@
  * The service tells who listens to the events of a schedule at once, and that costs both sides next to nothing: a connection
  * and a comment each 15 s, where asking each second would be thousands of requests a second for thousands of locks. A node has
  * room for 1,000 listeners, though, and one that lost its leader hears of nothing; so while no stream can be relied on, the
- * lock is looked at instead, often enough. What is noticed is a hint only: the renewal that follows it decides. */
+ * lock is looked at instead, often enough. What is noticed is a hint only: the renewal that follows it decides.
+ *
+ * A proxy may pass on the start of a stream and hold back the rest. So polling only slows down with the first bytes, stops when
+ * the stream has delivered again later, and resumes when a keep-alive comment is overdue. */
 #ifndef BATON_LIB_REVOCATION_WATCH_H
 #define BATON_LIB_REVOCATION_WATCH_H
 
@@ -22,15 +25,17 @@ struct revocation_watch {
     char path[sizeof "/events?schedule=" + BATON_NAME_MAX];
     struct exchange stream;
     struct event_stream parser;
-    bool is_open;       /* the stream runs */
-    bool is_heard;      /* and has said something */
-    bool has_leader;    /* and comes from a node that hears of what happens */
-    unsigned failures;  /* streams that ended soon, in a row */
-    uint64_t opened_ns; /* when the last one began */
-    size_t at;          /* endpoint of the stream */
-    uint64_t open_ns;   /* when to open the next one, or to leave a node without a leader */
-    uint64_t look_ns;   /* when to look at the lock, while no stream can be relied on */
-    bool is_alarmed;    /* the lock seems to have ended */
+    bool is_open;    /* the stream runs */
+    bool is_heard;   /* and has said something */
+    bool has_leader; /* and comes from a node that hears of what happens */
+    uint64_t first_heard_ns;
+    uint64_t trusted_until_ns; /* when its next comment is overdue; 0: it has not shown that it delivers */
+    unsigned failures;         /* streams that ended soon, in a row */
+    uint64_t opened_ns;        /* when the last one began */
+    size_t at;                 /* endpoint of the stream */
+    uint64_t open_ns;          /* when to open the next one, or to leave a node without a leader */
+    uint64_t look_ns;          /* when to look at the lock, while no stream can be relied on */
+    bool is_alarmed;           /* the lock seems to have ended */
 };
 
 enum revocation_watch_sight {

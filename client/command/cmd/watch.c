@@ -8,7 +8,10 @@
 #include "command/api/request.h"
 #include "command/cmd/command.h"
 #include "command/format/event_line.h"
+#include "lib/deadline.h"
 #include "lib/event_stream.h"
+
+enum { PROBE_MS = 3000 };
 
 struct watch {
     struct request *request;
@@ -17,6 +20,8 @@ struct watch {
     char header[EVENT_STREAM_WORD_MAX + 32]; /* "Last-Event-ID: …", or "" */
     bool is_connected;                       /* something came since the last attempt began */
     bool has_lost;                           /* it was said that the connection is gone */
+    bool was_held_back;                      /* it was said that a proxy may buffer the stream */
+    uint64_t heard_ns;                       /* when bytes last came */
     bool is_over;                            /* nobody reads, or what comes is no stream of events */
 };
 
@@ -83,6 +88,7 @@ static bool take_bytes(void *context, const char *bytes, size_t len)
         watch->has_lost = false;
     }
     watch->is_connected = true;
+    watch->heard_ns = deadline_now_ns();
     if (!event_stream_feed(&watch->stream, bytes, len) && !watch->is_over) {
         command_complain("what answered isn't baton: check --endpoint");
         request_fail(watch->request, EXIT_UNAVAILABLE);
@@ -91,6 +97,15 @@ static bool take_bytes(void *context, const char *bytes, size_t len)
     /* Comments come when nothing happens, too: so `| head` doesn't stay until the next event. */
     watch->is_over |= !output_is_read(&watch->request->output);
     return !watch->is_over;
+}
+
+/* True if the stream was neither refused nor delivering, although the same endpoints respond to other requests. */
+static bool is_held_back(const struct watch *watch, const struct baton_result *result)
+{
+    bool was_silent = !watch->is_connected || deadline_now_ns() - watch->heard_ns > EVENT_STREAM_OVERDUE_MS * NS_PER_MS;
+    bool was_refused = result->http_status != 0 && result->http_status / 100 != 2;
+    struct baton_call call = {.method = "GET", .path = "/health/live", .is_one_round = true, .timeout_ms = PROBE_MS};
+    return was_silent && !was_refused && baton_call(watch->request->client, &call, NULL, NULL) == BATON_OK;
 }
 
 /* One connection. False: there is to be no other. */
@@ -103,6 +118,11 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
     enum baton_status status = baton_call_stream(watch->request->client, path, headers, take_bytes, watch, &result);
     if (watch->is_over) {
         return false;
+    }
+    if (status == BATON_UNAVAILABLE && !watch->was_held_back && is_held_back(watch, &result)) {
+        watch->was_held_back = true;
+        command_complain("the server responds, but its event stream delivers nothing: if a proxy is in between, turn "
+                         "off its buffering of /events (nginx: proxy_buffering off)");
     }
     if (status != BATON_OK && (status != BATON_UNAVAILABLE || !(was_connected || watch->is_connected))) {
         request_report_error(watch->request, &result, NULL);
