@@ -10,7 +10,7 @@ info:
     baton lets exactly one node of a cluster run each firing of a scheduled job. Every machine may have the same timer: each
     asks for the lock first, and only the one that gets it runs the job.
 
-    **Any node takes any request** and answers it in full; there are no redirects. Every answer names the node that gave it
+    **Any node takes any request** and answers it in full; no API call is redirected. Every answer names the node that gave it
     (`Baton-Node`) and, when it is known, the address of the node that leads (`Baton-Leader`).
 
     **Requests.** A body is JSON in UTF-8, whatever its `Content-Type` says, of at most 64 KiB (`POST /renew`: 512 KiB). What
@@ -36,12 +36,15 @@ info:
 
     **HEAD** is taken wherever GET is, and answered like it (RFC 9110), without the body. It isn't described again.
 
-    **Outside this description**: a path that isn't in it is 404 `not_found`, another method of one that is 405
+    **OPTIONS** on `/health`, `/health/live` and `/health/ready` gets the same response as GET, for haproxy's default check.
+
+    **Outside this description**: `/docs/` redirects to `/docs` (308). Any other path that isn't in it is 404 `not_found`, another method of one that is 405
     `method_not_allowed` with `Allow`. A broken request line, malformed lengths, and headers and query parameters that take
     more than 32 KiB of memory (100 of them with 16 KiB of text always fit) are refused before baton sees them, with a short
     text or none, and without `Baton-Node`. A request that isn't complete after 10 s
     (`--request-timeout`) is closed without an answer. A web page of another site is refused with 403 `forbidden`, and so is
-    a browser that reaches the node by a name that is not its own (`--allow-host` adds names).
+    a browser that reaches the node by a name that is not its own (`--allow-host` adds names). A page behind a proxy that
+    replaces `Host` sends its own origin as `Baton-Origin`; its `Origin` must then equal that, and have an allowed name.
 
     **A full node** keeps a reserve of connections for short requests. Waiters, event streams and backups beyond it are 503
     `overloaded`, and idle or slow connections are closed to make room for new ones.
@@ -1100,6 +1103,7 @@ paths:
                 type: string
                 const: no-store
               example: no-store
+            X-Accel-Buffering: {$ref: "#/components/headers/X-Accel-Buffering"}
           content:
             application/octet-stream:
               schema:
@@ -1186,6 +1190,7 @@ paths:
                 type: string
                 const: no-store
               example: no-store
+            X-Accel-Buffering: {$ref: "#/components/headers/X-Accel-Buffering"}
           content:
             text/event-stream:
               schema:
@@ -1707,7 +1712,7 @@ x-outside:
         description: The methods that this path takes.
         schema:
           type: string
-          pattern: "^(DELETE|GET, HEAD|POST|PUT)(, (DELETE|GET, HEAD|POST|PUT))*$"
+          pattern: "^(DELETE|GET, HEAD|POST|PUT)(, (DELETE|GET, HEAD|OPTIONS|POST|PUT))*$"
         example: POST, GET, HEAD, DELETE
     content:
       application/problem+json:
@@ -1838,6 +1843,10 @@ components:
         pattern: "^default-src 'none'; "
         maxLength: 512
       example: default-src 'none'; script-src 'self'
+    X-Accel-Buffering:
+      description: Tells nginx to pass the body on as it arrives. nginx removes the header.
+      schema: {type: string, const: "no"}
+      example: "no"
     X-Content-Type-Options:
       required: true
       description: The file is what its `Content-Type` says.

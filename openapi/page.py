@@ -166,15 +166,15 @@ def page(contract):
 <meta name="viewport" content="width=device-width">
 <title>baton {escape(contract.version)}: the API</title>
 <meta name="description" content="{escape(info['summary'])}">
-<link rel="icon" href="/assets/icon.svg">
-<link rel="stylesheet" href="/assets/docs.css">
+<link rel="icon" href="assets/icon.svg">
+<link rel="stylesheet" href="assets/docs.css">
 </head>
 <body>
 <a class="skip" href="#about">Skip the contents</a>
 <header>
 <h1>baton {escape(contract.version)}: the API</h1>
-<p>{words(info['summary'])} The same for machines: <a href="/openapi.yaml">openapi.yaml</a>. What it looks like at this node:
-<a href="/">the dashboard</a>.</p>
+<p>{words(info['summary'])} The same for machines: <a href="openapi.yaml">openapi.yaml</a>. What it looks like at this node:
+<a href="./">the dashboard</a>.</p>
 </header>
 <details class="menu">
 <summary>Contents</summary>

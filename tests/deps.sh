@@ -20,11 +20,11 @@ packages() {
     node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
     harness) echo python3-jsonschema openssl ca-certificates ;;
     e2e) # prometheus: promtool. git: earlier releases. Go, Java and Node.js: openapi/examples.
-        echo strace faketime git prometheus golang-go "$(packages harness)" "$(packages node)"
+        echo strace faketime git prometheus golang-go nginx haproxy "$(packages harness)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables
         ;;
-    web) echo chromium fonts-dejavu-core "$(packages harness)" "$(packages node)" ;;
+    web) echo chromium fonts-dejavu-core nginx haproxy "$(packages harness)" "$(packages node)" ;;
     analysis) echo clang-format clang-tidy cppcheck shellcheck codespell ;;
     lint) echo mypy golang-go "$(packages node)" ;;
     fuzz) echo clang libclang-rt-dev ;;
@@ -57,10 +57,11 @@ for group in "$@"; do
     wanted="$wanted $(packages "$group")"
 done
 
-# Debian's packages of Prometheus and etcd start a service when they are installed. The tests run their own, so a service that
+# Debian's packages of Prometheus, etcd, nginx and haproxy start a service when they are installed. The tests run their own, so a service that
 # this script brought is disabled.
+PATH=$PATH:/usr/sbin
 absent=
-for service in prometheus etcd; do
+for service in prometheus etcd nginx haproxy; do
     command -v "$service" >/dev/null || absent="$absent $service"
 done
 

@@ -109,18 +109,27 @@ const char *api_route_path(struct slice path)
     return NULL;
 }
 
+/* OPTIONS is the default method of haproxy's health check, so the health routes treat it as GET. */
+static bool takes_options(const struct api_route_row *row)
+{
+    return row->route == API_HEALTH || row->route == API_HEALTH_LIVE || row->route == API_HEALTH_READY;
+}
+
 /* RFC 9110: HEAD is GET without the body, which http leaves out. */
 static bool takes_method(const struct api_route_row *row, struct slice method)
 {
     return slice_equal(method, slice_of(row->method)) ||
-           (slice_equal(method, slice_of("HEAD")) && strcmp(row->method, "GET") == 0);
+           (slice_equal(method, slice_of("HEAD")) && strcmp(row->method, "GET") == 0) ||
+           (slice_equal(method, slice_of("OPTIONS")) && takes_options(row));
 }
 
 /* The row of method and path; NULL when there is none. */
 static const struct api_route_row *find_row(const struct api_input *input, struct slice *name)
 {
+    /* The service redirects "/docs/" to "/docs". */
+    struct slice path = slice_equal(input->path, slice_of("/docs/")) ? slice_of("/docs") : input->path;
     for (size_t i = 0; i < N_ROWS; i++) {
-        if (takes_method(&rows[i], input->method) && path_matches(input->path, rows[i].path, name)) {
+        if (takes_method(&rows[i], input->method) && path_matches(path, rows[i].path, name)) {
             return &rows[i];
         }
     }
@@ -133,10 +142,16 @@ static bool refuse_route(struct slice path, struct api_answer *answer)
     for (size_t i = 0; i < N_ROWS; i++) {
         struct slice name;
         if (path_matches(path, rows[i].path, &name)) {
-            len += (size_t)snprintf(answer->allow + len, API_ALLOW_BYTES - len, "%s%s%s", len == 0 ? "" : ", ",
-                                    rows[i].method, strcmp(rows[i].method, "GET") == 0 ? ", HEAD" : "");
+            len += (size_t)snprintf(answer->allow + len, API_ALLOW_BYTES - len, "%s%s%s%s", len == 0 ? "" : ", ",
+                                    rows[i].method, strcmp(rows[i].method, "GET") == 0 ? ", HEAD" : "",
+                                    takes_options(&rows[i]) ? ", OPTIONS" : "");
             CHECK(len < API_ALLOW_BYTES);
         }
+    }
+    if (path.len >= 2 && memcmp(path.base, "//", 2) == 0) {
+        return refuse(answer, API_NOT_FOUND, (struct slice){0},
+                      "The path starts with two slashes. Remove one. Behind nginx, end both the location and the "
+                      "proxy_pass URL with a slash.");
     }
     if (len == 0) {
         return refuse(answer, API_NOT_FOUND, (struct slice){0},

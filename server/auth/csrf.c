@@ -1,6 +1,9 @@
 /* Two attacks are meant. A foreign page posts across sites: its Origin isn't where the request went, or Sec-Fetch-Site
  * says so. Or the page's own name is made to resolve to this node (DNS rebinding): then Origin and Host agree, and only
- * the name itself tells; while there are no tokens, a browser may use no name that isn't ours. */
+ * the name itself tells; while there are no tokens, a browser may use no name that isn't ours.
+ *
+ * Browsers send Sec-Fetch-Site, -Mode and -Dest together to secure origins, and none of them over plain HTTP. There they are
+ * recognised by Origin (every write) or User-Agent. Sec-Fetch-Mode alone is therefore never the sign of a browser. */
 #include "auth/csrf.h"
 
 #include <string.h>
@@ -52,15 +55,25 @@ static bool is_default_port(struct slice port, bool https)
     return port.len == 0 || slice_equal(port, slice_of(https ? ":443" : ":80"));
 }
 
+/* HOST[:PORT] of an HTTP origin; empty for any other: "null", an extension, a file. */
+static struct slice origin_authority(struct slice origin)
+{
+    if (slice_begins_nocase(origin, "https://")) {
+        return slice_skip(origin, strlen("https://"));
+    }
+    return slice_begins_nocase(origin, "http://") ? slice_skip(origin, strlen("http://")) : slice_of("");
+}
+
 static bool origin_is_own(struct slice origin, struct slice host)
 {
     bool https = slice_begins_nocase(origin, "https://");
-    if (!https && !slice_begins_nocase(origin, "http://")) {
-        return false; /* "null", an extension, a file */
+    struct slice authority = origin_authority(origin);
+    if (authority.len == 0) {
+        return false;
     }
     struct slice origin_port;
     struct slice host_port;
-    struct slice origin_name = authority_cut(slice_skip(origin, https ? 8 : 7), &origin_port);
+    struct slice origin_name = authority_cut(authority, &origin_port);
     struct slice host_name = authority_cut(host, &host_port);
     bool same_port = slice_equal(origin_port, host_port) ||
                      (is_default_port(origin_port, https) && is_default_port(host_port, https));
@@ -88,6 +101,12 @@ static bool host_is_known(struct slice host, const struct slice *hosts, size_t n
     return false;
 }
 
+static bool is_same_origin(const struct csrf_headers *headers, struct slice host)
+{
+    return origin_is_own(headers->origin, host) ||
+           (origin_authority(headers->origin).len > 0 && slice_equal(headers->origin, headers->page_origin));
+}
+
 const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *hosts, size_t n_hosts)
 {
     bool has_origin = slice_is_present(headers->origin);
@@ -100,14 +119,22 @@ const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *
         return "A web browser sends Host, Origin and Sec-Fetch-Site once each. Send the request from a program "
                "instead.";
     }
-    if ((slice_equal(headers->sec_fetch_site, slice_of("cross-site")) && !headers->opens_page) ||
-        (has_origin && !origin_is_own(headers->origin, host))) {
+    if (slice_equal(headers->sec_fetch_site, slice_of("cross-site")) && !headers->opens_page) {
         return "The request comes from a web page of another site, which may not use this lock service. Send it from a "
                "program, or from a page of this node.";
+    }
+    if (has_origin && !headers->loads_asset && !is_same_origin(headers, host)) {
+        return "Origin does not match Host, so the request may come from a web page of another site. Behind a proxy, "
+               "pass on the browser's Host header (nginx: proxy_set_header Host $http_host).";
     }
     if (hosts != NULL && !host_is_known(host, hosts, n_hosts)) {
         return "A web browser may reach this node only by an IP address, as localhost, or by a node's name. Start "
                "batond with --allow-host NAME to add this name.";
+    }
+    if (hosts != NULL && slice_is_present(headers->page_origin) &&
+        !host_is_known(origin_authority(headers->page_origin), hosts, n_hosts)) {
+        return "The page's host name does not match the Host header that the proxy sends, and is not an allowed name. "
+               "Start batond with --allow-host and the page's host name, or with --tokens.";
     }
     return NULL;
 }

@@ -12,13 +12,17 @@
 struct csrf_headers {
     struct slice host;
     struct slice origin;
+    /* Baton-Origin: the dashboard's own origin, for proxies that replace Host. A page of another origin cannot send this
+     * header, because that takes a CORS preflight, which is never granted. */
+    struct slice page_origin;
     struct slice sec_fetch_site;
     struct slice user_agent;
-    bool has_sec_fetch; /* any Sec-Fetch-* */
+    bool has_sec_fetch; /* any Sec-Fetch-* other than Sec-Fetch-Mode, which Node's fetch sends too */
     bool ambiguous;     /* Host, Origin or Sec-Fetch-Site stood there more than once */
     /* Somebody opens one of our pages, perhaps by a link in a page of another site: that page sees nothing of the answer,
      * and nothing is done. */
     bool opens_page;
+    bool loads_asset; /* a public script, style sheet or image: its Origin need not match Host */
 };
 
 /* NULL when the request may pass, else a sentence that says what to do. `hosts` are the names, besides IP addresses and

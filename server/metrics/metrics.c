@@ -109,6 +109,7 @@ struct metrics *metrics_open(void)
     metrics_add_status(metrics, 200);
     metrics_add_status(metrics, 201);
     metrics_add_status(metrics, 202);
+    metrics_add_status(metrics, 308);
     size_t n;
     const struct api_code_row *rows = api_code_rows(&n);
     for (size_t i = 0; i < n; i++) {

@@ -133,6 +133,7 @@ static void headers_fill(struct answer_headers *headers, struct service *service
     answer->content_type = "application/octet-stream";
     answer_headers_fill(headers, service, answer);
     answer_headers_add(headers, "Cache-Control", "no-store");
+    answer_headers_add(headers, "X-Accel-Buffering", "no"); /* nginx would spool the backup to its own disk */
 }
 
 static void stream_begin(struct backup *backup)

@@ -48,6 +48,7 @@ static void request_begin_stream(struct request *request, uint64_t generation)
     }
     answer_headers_fill(&headers, service, &answer);
     answer_headers_add(&headers, "Cache-Control", "no-store");
+    answer_headers_add(&headers, "X-Accel-Buffering", "no"); /* nginx would hold events back until its buffer is full */
     struct subscriber_begin begin = {
         .exchange = request->exchange,
         .status = answer.status,

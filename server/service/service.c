@@ -5,6 +5,7 @@
  * decide is answered 503 (nothing was changed) or 504 (unknown, with the key that makes a repeat safe). */
 #include "service/service.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -56,14 +57,17 @@ static const char *request_refuse_browser(const struct request *request)
     size_t hosts;
     size_t origins;
     size_t sites;
-    struct slice mode = exchange_header(exchange, "Sec-Fetch-Mode", NULL);
+    size_t modes;
+    struct slice mode = exchange_header(exchange, "Sec-Fetch-Mode", &modes);
     struct csrf_headers headers = {
         .host = exchange_header(exchange, "Host", &hosts),
         .origin = exchange_header(exchange, "Origin", &origins),
+        .page_origin = exchange_header(exchange, "Baton-Origin", NULL),
         .sec_fetch_site = exchange_header(exchange, "Sec-Fetch-Site", &sites),
         .user_agent = exchange_header(exchange, "User-Agent", NULL),
-        .has_sec_fetch = exchange_count_headers(exchange, "Sec-Fetch-") > 0,
+        .has_sec_fetch = exchange_count_headers(exchange, "Sec-Fetch-") > modes,
         .opens_page = api_route_kind(request->parsed.route) == API_KIND_FILE && slice_equal(mode, slice_of("navigate")),
+        .loads_asset = request->parsed.route == API_ASSET,
     };
     headers.ambiguous = hosts > 1 || origins > 1 || sites > 1;
     const struct service *service = request->service;
@@ -80,6 +84,24 @@ static const char *request_refuse_browser(const struct request *request)
         members[i] = slice_of(status.members[i].name);
     }
     return csrf_refuse(&headers, members, n);
+}
+
+/* Names the Host that arrived: behind a proxy it is not the one that the user typed. */
+static void request_forbid(struct request *request, const char *reason)
+{
+    enum { SHOWN_HOST_BYTES = 128 };
+    char detail[512];
+    struct slice host = exchange_header(request->exchange, "Host", NULL);
+    size_t shown = 0;
+    while (shown < host.len && shown < SHOWN_HOST_BYTES && isgraph(host.base[shown])) {
+        shown++;
+    }
+    if (shown > 0) {
+        (void)snprintf(detail, sizeof detail, "%s This node received Host: %.*s", reason, (int)shown,
+                       (const char *)host.base);
+        reason = detail;
+    }
+    request_refuse(request, API_FORBIDDEN, reason);
 }
 
 /* Nothing can be proposed or looked up now. */
@@ -141,7 +163,7 @@ void service_request(void *arg, struct exchange *exchange)
     api_answer_close(&problem);
     const char *refused = request_refuse_browser(request);
     if (refused != NULL) {
-        request_refuse(request, API_FORBIDDEN, refused);
+        request_forbid(request, refused);
         return;
     }
     if (request_authorize(request)) {

@@ -7,21 +7,45 @@
 #include "service/service_private.h"
 #include "web/web.h"
 
+/* Of the inline script in web/index.html. */
+#define INLINE_SCRIPT_HASH "'sha256-ATGihXx+lD4/qb5fJYHvHND9TpKQC9kgHcMoKsDTytM='"
 #define PAGE_POLICY                                                                                                    \
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "   \
+    "default-src 'none'; script-src 'self' " INLINE_SCRIPT_HASH                                                        \
+    "; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "                                        \
     "form-action 'none'; frame-ancestors 'none'"
 
 enum {
     SHORT_HEADER_BYTES = 64,
+    PERMANENT_REDIRECT = 308,
 };
 _Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + sizeof PAGE_POLICY + ANSWER_HEADERS * SHORT_HEADER_BYTES <=
                    LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
                "http keeps room for the longest headers");
 
+/* The page's relative URLs do not resolve from "/docs/". The target is relative too, so that a proxy's sub-path is kept. */
+static void request_redirect_to_docs(struct request *request)
+{
+    struct api_answer answer;
+    struct answer_headers headers;
+    api_answer_init(&answer);
+    answer.status = PERMANENT_REDIRECT;
+    answer_headers_fill(&headers, request->service, &answer);
+    answer_headers_add(&headers, "Location", "../docs");
+    request_count_answer(request, answer.status);
+    exchange_answer(request->exchange, answer.status, headers.list, headers.n, slice_of(""));
+    api_answer_close(&answer);
+    request_release(request);
+}
+
 void request_hand_out(struct request *request)
 {
     struct web_file file;
-    if (!web_find(exchange_path(request->exchange), &file)) {
+    struct slice path = exchange_path(request->exchange);
+    if (slice_equal(path, slice_of("/docs/"))) {
+        request_redirect_to_docs(request);
+        return;
+    }
+    if (!web_find(path, &file)) {
         request_refuse(request, API_NOT_FOUND, "This version has no such file. Load the page again.");
         return;
     }

@@ -71,7 +71,7 @@ static void unknown_paths_are_not_found(void **state)
         "GET /metrics/",
         "GET /openapi.yml",
         "GET /openapi",
-        "GET /docs/",
+        "GET /docs/a",
         "GET /assets",
         "GET /assets/",
         "GET /assets/a/b",
@@ -122,9 +122,9 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         {"/cluster/members", "POST"},
         {"/cluster/members/a", "DELETE"},
         {"/cluster/transfer", "POST"},
-        {"/health", "GET, HEAD"},
-        {"/health/live", "GET, HEAD"},
-        {"/health/ready", "GET, HEAD"},
+        {"/health", "GET, HEAD, OPTIONS"},
+        {"/health/live", "GET, HEAD, OPTIONS"},
+        {"/health/ready", "GET, HEAD, OPTIONS"},
         {"/metrics", "GET, HEAD"},
         {"/openapi.yaml", "GET, HEAD"},
         {"/cluster/backup", "GET, HEAD"},
@@ -160,7 +160,7 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         gets += strcmp(rows[i].method, "GET") == 0;
         others += row_is_fleetlock(&rows[i]);
     }
-    assert_int_equal(working, n - others + gets); /* HEAD works where GET does */
+    assert_int_equal(working, n - others + gets + 3); /* HEAD works where GET does, OPTIONS on three health routes */
 }
 
 /* RFC 9110: HEAD is answered like GET; that the body stays away is up to who sends it. */

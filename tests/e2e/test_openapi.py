@@ -207,6 +207,7 @@ def test_every_field_and_parameter_and_example_is_taken():
 def test_other_methods_are_not_allowed():
     for path in dict.fromkeys(operation.path for operation in OPERATIONS):
         taken = {operation.method for operation in OPERATIONS if operation.path == path}
+        taken |= {"OPTIONS"} if path.startswith("/health") else set()
         for method in {"GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS"} - taken:
             answer = shared_cluster().nodes[0].request(method, re.sub("{[^}]*}", "a", path))
             problem(answer, 405, "method_not_allowed")

@@ -1,5 +1,7 @@
 """The files that a node hands out to browsers: with which headers, and to whom. tests/web uses them in a real browser."""
 
+import base64
+import hashlib
 import re
 
 import marks
@@ -20,19 +22,22 @@ def test_pages_come_with_all_that_they_name():
         for page in PAGES:
             answer = node.request("GET", page)
             equal((answer.status, answer.headers["content-type"]), (200, "text/html; charset=utf-8"), page)
-            names = re.findall(r'(?:src|href)="(/assets/[^"]*)"', answer.body.decode())
+            names = re.findall(r'(?:src|href)="(assets/[^"]*)"', answer.body.decode())
             check(names, f"{page} names files")
             for name in names:
-                equal(node.request("GET", name).status, 200, name)
+                equal(node.request("GET", f"/{name}").status, 200, name)
 
 
 def test_pages_are_kept_to_themselves():
     node = shared_cluster().nodes[0]
+    (script,) = re.findall(rb"<script>(.*?)</script>", node.request("GET", "/").body)
+    digest = base64.b64encode(hashlib.sha256(script).digest()).decode()
     for path in (*PAGES, "/assets/style.css", "/openapi.yaml"):
         headers = node.request("GET", path).headers
         equal({name: headers[name] for name in HEADERS}, HEADERS, path)
         rules = dict(rule.split(" ", 1) for rule in headers["content-security-policy"].split("; "))
         equal(rules.pop("default-src"), "'none'", "what isn't named")
+        equal(rules.pop("script-src"), f"'self' 'sha256-{digest}'", "scripts")
         equal(set(rules.values()), {"'self'", "'none'"}, "what is")
         equal(rules["frame-ancestors"], "'none'", "frames")
 

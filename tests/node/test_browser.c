@@ -167,12 +167,49 @@ static void a_link_of_another_site_may_open_a_page(void **state)
     assert_non_null(csrf_refuse(&headers, no_hosts, 0));
 }
 
+/* The proxy sends its upstream's address as Host. */
+static void the_dashboard_passes_behind_a_proxy_by_an_allowed_name(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *host;
+        const char *origin;
+        const char *page_origin;
+        bool passes;
+        bool passes_with_tokens;
+    } rows[] = {
+        {"127.0.0.1:7420", "http://10.0.0.5", "http://10.0.0.5", true, true},
+        {"127.0.0.1:7420", "https://baton.example", "https://baton.example", true, true},
+        {"127.0.0.1:7420", "http://10.0.0.5", NULL, false, false},
+        {"127.0.0.1:7420", "http://evil.example", "http://10.0.0.5", false, false},
+        {"127.0.0.1:7420", "null", "null", false, false},
+        {"127.0.0.1:7420", "", "", false, false},
+        {"127.0.0.1:7420", "http://evil.example", "http://evil.example", false, true}, /* DNS rebinding of the proxy */
+        {"127.0.0.1:7420", NULL, "http://evil.example", false, true},
+        {"evil.example", NULL, "http://localhost", false, true}, /* DNS rebinding of the node */
+    };
+    const struct slice names[] = {slice_of("baton.example")};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct csrf_headers headers = {
+            .host = slice_of(rows[i].host),
+            .origin = slice_of(rows[i].origin),
+            .page_origin = slice_of(rows[i].page_origin),
+            .user_agent = slice_of("Mozilla/5.0"),
+        };
+        if ((csrf_refuse(&headers, names, 1) == NULL) != rows[i].passes ||
+            (csrf_refuse(&headers, NULL, 0) == NULL) != rows[i].passes_with_tokens) {
+            fail_msg("row %zu", i);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(programs_pass_whatever_host_they_name),
         cmocka_unit_test(pages_of_this_node_pass),
         cmocka_unit_test(foreign_pages_are_refused),
+        cmocka_unit_test(the_dashboard_passes_behind_a_proxy_by_an_allowed_name),
         cmocka_unit_test(browsers_may_use_no_name_that_is_not_ours),
         cmocka_unit_test(headers_that_stand_twice_are_refused_for_browsers_only),
         cmocka_unit_test(any_name_will_do_when_tokens_are_on),

@@ -433,7 +433,7 @@ static void a_request_has_a_bound_of_memory(void **state)
     rig_close(&f);
 }
 
-static void any_header_of_fetch_metadata_tells_a_browser(void **state)
+static void fetch_metadata_other_than_the_mode_tells_a_browser(void **state)
 {
     (void)state;
     static const char *const names[] = {"Sec-Fetch-Site", "Sec-Fetch-Mode", "sec-fetch-dest", "Sec-Fetch-Tomorrow"};
@@ -441,11 +441,11 @@ static void any_header_of_fetch_metadata_tells_a_browser(void **state)
     rig_open(&f, LIMIT_REQUESTS);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         struct exchange exchange;
-        exchange_open(&exchange, "GET", "/health", "");
+        exchange_open(&exchange, "GET", "/health/live", "");
         exchange.headers[0].value = "evil.example";
         exchange_add_header(&exchange, names[i], "same-origin");
         service_request(f.service, &exchange);
-        assert_int_equal(exchange.status, 403);
+        assert_int_equal(exchange.status, strcmp(names[i], "Sec-Fetch-Mode") == 0 ? 200 : 403);
         exchange_close(&exchange);
     }
     rig_close(&f);
@@ -552,7 +552,7 @@ int main(void)
         cmocka_unit_test(past_the_bound_of_give_backs_a_grant_stays),
         cmocka_unit_test(wrong_and_foreign_requests_are_answered_at_once),
         cmocka_unit_test(a_request_has_a_bound_of_memory),
-        cmocka_unit_test(any_header_of_fetch_metadata_tells_a_browser),
+        cmocka_unit_test(fetch_metadata_other_than_the_mode_tells_a_browser),
         cmocka_unit_test(past_the_bound_of_requests_it_is_overloaded),
         cmocka_unit_test(a_stopping_service_refuses_and_gives_nothing_back),
         cmocka_unit_test(the_leaders_address_is_looked_up_again_when_told_and_after_a_second),

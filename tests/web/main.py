@@ -16,6 +16,7 @@ sys.path.insert(0, str(HERE.parent / "e2e"))
 
 import harness  # noqa: E402
 import marks  # noqa: E402
+import reverse_proxy  # noqa: E402
 import scene  # noqa: E402
 import worker  # noqa: E402
 from test_disk import LedFromSmallDisk  # noqa: E402
@@ -47,6 +48,18 @@ class Orders:
 
     def small_disk(self):
         return self._begin(LedFromSmallDisk())
+
+    def proxied(self):
+        """One node behind nginx and haproxy. Returns the port of each configuration."""
+        cluster = harness.Cluster(1)
+        begun = self._begin(cluster)
+        node = cluster.nodes[0]
+        proxies = {
+            "bare": reverse_proxy.Nginx(node),
+            "buffering": reverse_proxy.Nginx(node, reverse_proxy.BUFFERING),
+            "subPath": reverse_proxy.Haproxy(node, reverse_proxy.HAPROXY_SUB_PATH),
+        }
+        return {"at": begun["nodes"]["n1"], **{name: proxy.http_port for name, proxy in proxies.items()}}
 
     def fill_disk(self, cluster):
         self.clusters[cluster].fill()

@@ -99,8 +99,8 @@ static void all_that_a_page_names_is_there(void **state)
 {
     (void)state;
     struct web_file file;
-    assert_true(check_names(find("/").bytes, "\"/assets/", "/assets/") >= 2);
-    assert_true(check_names(find("/docs").bytes, "\"/assets/", "/assets/") >= 1);
+    assert_true(check_names(find("/").bytes, "\"assets/", "/assets/") >= 2);
+    assert_true(check_names(find("/docs").bytes, "\"assets/", "/assets/") >= 1);
     for (size_t i = 0; web_file(i, &file); i++) {
         if (ends_with(file.path, ".js")) {
             check_names(file.bytes, "from \"./", "/assets/");

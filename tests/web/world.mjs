@@ -54,6 +54,7 @@ export async function request(method, url, body, headers = {}) {
     return { status: response.status, json: await response.json() };
 }
 
+const FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer", "--no-proxy-server", "--host-resolver-rules=MAP baton.test 127.0.0.1"];
 let browser = null;
 
 /**
@@ -61,7 +62,7 @@ let browser = null;
  * `page.asked` the paths that it asked for.
  */
 export async function open(url, { width = 1280, height = 900, scheme = "light" } = {}) {
-    browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer"] });
+    browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: FLAGS });
     const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce" });
     const page = await context.newPage();
     page.faults = [];

@@ -3,6 +3,12 @@ import { noteDate } from "./clock.js";
 
 const TIMEOUT_MS = 12000;
 
+/** Where the API is, without a trailing slash. Behind a proxy it may have a path. */
+export const ROOT = location.origin + new URL("..", import.meta.url).pathname.slice(0, -1);
+
+/** Shows batond that a request is the page's own, even if a proxy replaces the Host header. */
+export const OWN_ORIGIN = { "Baton-Origin": location.origin };
+
 let secret = "";
 let tell = () => {};
 
@@ -49,13 +55,13 @@ export async function refusal(response) {
 }
 
 /** The answer's body; `began` is when it was asked for, by this machine's monotonic clock. */
-export async function ask(method, path, body = null) {
+export async function ask(method, path, body = null, more = method === "GET" ? {} : OWN_ORIGIN) {
     const began = performance.now();
     let response;
     try {
-        response = await fetch(path, {
+        response = await fetch(ROOT + path, {
             method,
-            headers: headers(body === null ? {} : { "Content-Type": "application/json" }),
+            headers: headers(body === null ? more : { ...more, "Content-Type": "application/json" }),
             body: body === null ? null : JSON.stringify(body),
             signal: AbortSignal.timeout(TIMEOUT_MS),
         });

@@ -17,7 +17,8 @@ const says = (ids, one, many = one) => (ids.length === 1 ? `One schedule ${one}:
 export class Attention {
     constructor(place, { open }) {
         Object.assign(this, { place, open, shown: "" });
-        this.facts = { link: null, others: [], problem: null, reasons: null, roomless: [], overdue: null, failed: [], freezes: null };
+        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, roomless: [], overdue: null, failed: [], freezes: null };
+        this.draw();
     }
 
     /** What has become known; the rest stays. */
@@ -31,13 +32,14 @@ export class Attention {
     }
 
     draw() {
-        const { link, others, problem, roomless, failed } = this.facts;
+        const { link, readOnly, others, problem, roomless, failed } = this.facts;
         const isKnown = ["reasons", "overdue", "freezes"].every((name) => this.facts[name] !== null);
         const [reasons, overdue, freezes] = [this.facts.reasons ?? [], this.facts.overdue ?? [], this.facts.freezes ?? []];
         const all = freezes.find((freeze) => freeze.scope === "*");
         const items = [
             link !== null && ["bad", link, ...others.flatMap((node) => [" ", pageOf(node)])],
             problem !== null && ["bad", problem],
+            readOnly !== null && ["warn", readOnly],
             ...reasons.map(({ code, text }) => [NO_LOCKS.includes(code) ? "bad" : "warn", text]),
             roomless.length > 0 && ["bad", says(roomless, "got no lock for want of room"), names(roomless, this.open)],
             overdue.length > 0 && ["bad", says(overdue, "is overdue", "are overdue"), names(overdue, this.open)],

@@ -1,20 +1,33 @@
 // Whether the node is there, and lets this page in.
-import { ask, hasToken, onToken } from "./api.js";
+import { ask, hasToken, onToken, OWN_ORIGIN } from "./api.js";
 import { Stream } from "./stream.js";
 import { askToken } from "./token.js";
 
 const AGAIN_MS = 2000;
 const REST_MS = 30000;
+const POLL_MS = 5000;
+const BUFFERED = "The event stream delivers nothing, so this page polls every 5 s. A proxy is probably buffering /events: "
+    + "turn that off (nginx: proxy_buffering off).";
+
+const unreachable = () => `${location.host} doesn’t answer: what you see is old. Trying again…`;
 
 export class Connection {
-    /** `heard(kind, data)` for each event. `changed(why)`: why nothing is heard, or null when it is from now on. */
-    constructor({ heard, changed }) {
+    /**
+     * `heard(kind, data)` for each event. `changed(why)`: why nothing is heard, or null when it is from now on.
+     * `readOnly(why)`: the node will refuse this page's actions.
+     */
+    constructor({ heard, changed, readOnly }) {
         this.isIn = false; // the node answers, and wants no other token: it may be asked for things
         this.hasTokens = false; // the node wanted one
         this.isResting = false;
+        this.poller = null; // identifies the polling loop that runs while the stream is stalled
         this.changed = changed;
-        this.stream = new Stream({ heard, changed: (isLive, problem) => this.note(isLive, problem) });
+        this.readOnly = readOnly;
+        this.stream = new Stream({
+            heard, changed: (isLive, problem) => this.note(isLive, problem), stalled: () => this.poll(),
+        });
         onToken((problem) => {
+            this.poller = null;
             this.isIn = false;
             this.hasTokens = true;
             changed("A token is wanted.");
@@ -30,11 +43,41 @@ export class Connection {
             await ask("GET", "/cluster");
             this.isIn = true;
             this.stream.start();
+            this.checkOrigin();
         } catch (problem) {
             if (!problem.wantsToken) {
                 this.changed(`${problem.message} Trying again…`);
                 setTimeout(() => this.enter(), AGAIN_MS);
             }
+        }
+    }
+
+    /** Behind a proxy that replaces Host, reads may pass while actions are refused. Says so before one is tried. */
+    async checkOrigin() {
+        try {
+            await ask("GET", "/health/live", null, OWN_ORIGIN);
+        } catch (problem) {
+            if (problem.code === "forbidden") {
+                this.readOnly(`Freezing and revoking are refused from ${location.hostname}. ${problem.message}`);
+            }
+        }
+    }
+
+    get isPolling() {
+        return this.poller !== null && this.isIn;
+    }
+
+    /** Has the views reload until the stream delivers or fails. A node that has stopped also stalls its stream. */
+    async poll() {
+        const poller = Symbol();
+        this.poller = poller;
+        while (this.poller === poller) {
+            const responds = await ask("GET", "/health/live").then(() => true, () => false);
+            if (this.poller === poller) {
+                this.isIn = responds;
+                this.changed(responds ? BUFFERED : unreachable());
+            }
+            await new Promise((resolve) => setTimeout(resolve, POLL_MS));
         }
     }
 
@@ -44,13 +87,14 @@ export class Connection {
     }
 
     note(isLive, problem) {
+        this.poller = null;
         if (problem?.wantsToken) {
             return; // it is asked for
         }
         this.isIn = isLive || problem?.status === 503; // then the node answers, and what it knows may be asked for
         this.changed(isLive ? null
             : this.isIn ? "This node can’t tell yet what happens. Trying again…"
-                : `${location.host} doesn’t answer: what you see is old. Trying again…`);
+                : unreachable());
     }
 
     /** A browser has six connections for a node, over all its tabs: one that nobody looks at gives its own back. */
@@ -59,6 +103,7 @@ export class Connection {
         if (document.hidden) {
             this.resting = setTimeout(() => {
                 this.isResting = this.stream.isOn;
+                this.poller = null;
                 this.stream.stop();
             }, REST_MS);
         } else if (this.isResting) {

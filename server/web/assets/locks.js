@@ -1,6 +1,6 @@
 // Who holds a lock now, and how long it lasts if nobody renews it.
 import { askRevoke } from "./actions.js";
-import { hasToken, read } from "./api.js";
+import { hasToken, read, ROOT } from "./api.js";
 import { countdown, endOf, moment } from "./clock.js";
 import { el, put, Rows, setText } from "./dom.js";
 import { holderName } from "./holders.js";
@@ -44,7 +44,7 @@ export class Locks {
     nothing() {
         const token = hasToken() ? " -H \"Authorization: Bearer $TOKEN\"" : "";
         return ["No job runs under a lock now. This takes one for a minute:",
-            el("code", { class: "block" }, `curl${token} -d '{"holder": "host-a", "ttl_ms": 60000}' ${location.origin}/locks/first`)];
+            el("code", { class: "block" }, `curl${token} -d '{"holder": "host-a", "ttl_ms": 60000}' ${ROOT}/locks/first`)];
     }
 
     makeRow(first) {

@@ -107,8 +107,8 @@ function heard(kind, data) {
 /** `why` nothing is heard; null: it is. */
 function linkChanged(why) {
     place("link").className = why === null ? "link good" : "link bad";
-    setText(place("link"), why === null ? "Live" : "Not live");
-    document.body.classList.toggle("gone", why !== null);
+    setText(place("link"), why === null ? "Live" : connection.isPolling ? "Polling" : "Not live");
+    document.body.classList.toggle("gone", why !== null && !connection.isPolling);
     attention.know({ link: why });
     place("token").hidden = !connection.hasTokens;
     if (connection.isIn) {
@@ -117,7 +117,7 @@ function linkChanged(why) {
     }
 }
 
-const connection = new Connection({ heard, changed: linkChanged });
+const connection = new Connection({ heard, changed: linkChanged, readOnly: (readOnly) => attention.know({ readOnly }) });
 place("token").addEventListener("click", () => connection.askToken());
 place("freeze").addEventListener("click", () => {
     askFreeze(schedules.prefix === "" ? "" : `${schedules.prefix}*`, () => refreshers.freezes.soon());

@@ -1,11 +1,14 @@
 // GET /events, read with fetch: an EventSource can't send a token. It comes back by itself, later and later, and goes on
 // behind the last event that it has seen.
-import { headers, refusal, where } from "./api.js";
+import { headers, refusal, ROOT, where } from "./api.js";
 
 const RECENT = 2000; // events of the past, so that a page that was just opened knows what happened
 const SILENCE_MS = 40000; // the node says something each 15 s
+const FIRST_DELIVERY_MS = 3000; // the node starts every stream with a comment
+const NEXT_DELIVERY_MS = 20000;
 const FIRST_PAUSE_MS = 400;
 const LONGEST_PAUSE_MS = 5000;
+const SILENT = "silent"; // why a connection was aborted
 
 /** Cuts text/event-stream into events, whatever pieces it arrives in. */
 class Parser {
@@ -13,6 +16,11 @@ class Parser {
         this.tell = tell;
         this.rest = "";
         this.event = {};
+    }
+
+    /** False if the text so far stops inside an event, as it does when a proxy passes on only full buffers. */
+    get isBetweenEvents() {
+        return this.rest === "" && Object.keys(this.event).length === 0;
     }
 
     feed(text) {
@@ -33,11 +41,12 @@ class Parser {
 }
 
 /**
- * `heard(kind, data)` for each event, `changed(isLive, problem)` when the connection is there or gone.
+ * `heard(kind, data)` for each event, `changed(isLive, problem)` when the connection is there or gone, `stalled()`
+ * when an open connection does not deliver in time.
  */
 export class Stream {
-    constructor({ heard, changed }) {
-        Object.assign(this, { heard, changed, last: null, attempt: 0, cut: null, timer: null });
+    constructor({ heard, changed, stalled }) {
+        Object.assign(this, { heard, changed, stalled, isLive: false, last: null, attempt: 0, cut: null, timer: null });
     }
 
     /** At once, also when it runs or waits: the token is another one. */
@@ -71,7 +80,9 @@ export class Stream {
         if (this.cut !== cut) {
             return; // it was stopped, and perhaps started again
         }
-        this.changed(false, problem);
+        if (cut.signal.reason !== SILENT) { // silence was reported as a stall
+            this.changed(false, problem);
+        }
         if (!problem?.wantsToken) {
             const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.attempt++);
             this.timer = setTimeout(() => this.run(), pause * (0.5 + Math.random() / 2));
@@ -79,9 +90,15 @@ export class Stream {
     }
 
     async follow(cut) {
-        let watch = setTimeout(() => cut.abort(), SILENCE_MS);
+        const stall = () => {
+            this.isLive = false;
+            this.stalled();
+        };
+        this.isLive = false;
+        let watch = setTimeout(() => cut.abort(SILENT), SILENCE_MS);
+        let overdue = setTimeout(stall, FIRST_DELIVERY_MS);
         try {
-            const response = await fetch(where("/events", { recent: RECENT }), {
+            const response = await fetch(ROOT + where("/events", { recent: RECENT }), {
                 headers: headers(this.last === null ? {} : { "Last-Event-ID": this.last }),
                 signal: cut.signal,
             });
@@ -89,16 +106,28 @@ export class Stream {
                 throw await refusal(response);
             }
             this.attempt = 0;
-            this.changed(true, null);
             const parser = new Parser((event) => this.take(event));
             const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
             for (let part = await reader.read(); !part.done; part = await reader.read()) {
                 clearTimeout(watch);
-                watch = setTimeout(() => cut.abort(), SILENCE_MS);
+                watch = setTimeout(() => cut.abort(SILENT), SILENCE_MS);
                 parser.feed(part.value);
+                if (parser.isBetweenEvents) {
+                    clearTimeout(overdue);
+                    overdue = setTimeout(stall, NEXT_DELIVERY_MS);
+                    this.noteDelivery();
+                }
             }
         } finally {
             clearTimeout(watch);
+            clearTimeout(overdue);
+        }
+    }
+
+    noteDelivery() {
+        if (!this.isLive) {
+            this.isLive = true;
+            this.changed(true, null);
         }
     }
 

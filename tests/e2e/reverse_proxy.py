@@ -1,0 +1,107 @@
+"""Debian's nginx and haproxy in front of a node, on loopback and without root."""
+
+import http.client
+import json
+import os
+import shutil
+import socket
+import subprocess
+
+import harness
+from harness import Answer, check, unique, wait_for
+
+BARE = "location / { proxy_pass UPSTREAM; }"
+BUFFERING = "location / { proxy_pass UPSTREAM; proxy_ignore_headers X-Accel-Buffering; }"
+NGINX_SUB_PATH = "location /baton/ { proxy_pass UPSTREAM/; }"
+HAPROXY_SUB_PATH = "http-request deny unless { path_reg ^/baton(/|$) }\n  http-request replace-path ^/baton/?(.*) /\\1"
+
+
+class ReverseProxy:
+    """Has `http_port`, so that it can stand in for a node as a client's endpoint."""
+
+    def __init__(self):
+        self.http_port = harness.free_port()
+        self.home = os.path.join(harness.ROOT, unique("proxy"))
+        os.makedirs(self.home)
+        self.process = None
+
+    def _start(self, program, arguments, configuration):
+        path = shutil.which(program, path=f"{os.environ['PATH']}:/usr/sbin")
+        check(path, f"{program} is not installed: run tests/deps.sh")
+        with open(f"{self.home}/config", "w", encoding="utf-8") as file:
+            file.write(configuration)
+        with open(f"{self.home}/log", "wb") as log:
+            self.process = subprocess.Popen(
+                [path, *arguments, f"{self.home}/config"], stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+            )
+        harness.PROCESSES.append(self.process)
+        wait_for(self._listens, f"{program} listens")
+
+    def _listens(self):
+        check(self.process.poll() is None, f"the proxy exited: {self.log}")
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.http_port)) == 0
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.process.kill()
+        self.process.wait(20)
+
+    @property
+    def log(self):
+        with open(f"{self.home}/log", encoding="utf-8", errors="replace") as file:
+            return file.read()
+
+    def open(self, method, path, body=None, headers=None):
+        """The response, with its body unread."""
+        connection = http.client.HTTPConnection("127.0.0.1", self.http_port, timeout=30)
+        connection.request(method, path, None if body is None else json.dumps(body), {"Connection": "close", **(headers or {})})
+        return connection.getresponse()
+
+    def request(self, *arguments, **named):
+        with self.open(*arguments, **named) as response:
+            return Answer(response.status, response.getheaders(), response.read())
+
+
+class Nginx(ReverseProxy):
+    """`server` is the body of the server block. Everything else is nginx's default, apart from the paths."""
+
+    def __init__(self, node, server=BARE):
+        super().__init__()
+        paths = " ".join(f"{kind}_temp_path {self.home}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+        self._start("nginx", ["-e", "stderr", "-c"], f"""
+daemon off; master_process off; pid {self.home}/pid; error_log stderr;
+events {{}}
+http {{
+  access_log {self.home}/access; {paths}
+  server {{ listen 127.0.0.1:{self.http_port}; {server.replace("UPSTREAM", f"http://127.0.0.1:{node.http_port}")} }}
+}}
+""")  # fmt: skip
+
+    def count(self, request):
+        """How many finished requests start with this method and path."""
+        with open(f"{self.home}/access", encoding="utf-8") as file:
+            return file.read().count(f'"{request}')
+
+
+class Haproxy(ReverseProxy):
+    """The timeouts are those of Debian's haproxy.cfg."""
+
+    def __init__(self, node, rules=""):
+        super().__init__()
+        self._start("haproxy", ["-db", "-f"], f"""
+global
+  maxconn 100
+listen baton
+  mode http
+  timeout connect 5s
+  timeout client 50s
+  timeout server 50s
+  bind 127.0.0.1:{self.http_port}
+  option httpchk /health
+  option log-health-checks
+  {rules}
+  server n1 127.0.0.1:{node.http_port} check
+""")  # fmt: skip
