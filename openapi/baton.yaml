@@ -38,8 +38,9 @@ info:
 
     **OPTIONS** on `/health`, `/health/live` and `/health/ready` gets the same response as GET, for haproxy's default check.
 
-    **Outside this description**: `/docs/` redirects to `/docs` (308). Any other path that isn't in it is 404 `not_found`, another method of one that is 405
-    `method_not_allowed` with `Allow`. A broken request line, malformed lengths, and headers and query parameters that take
+    **Outside this description**: `/docs/` redirects to `/docs` (308). Any other path that isn't in it is 404
+    `not_found`, another method of one that is 405 `method_not_allowed` with `Allow`.
+    A broken request line, malformed lengths, and headers and query parameters that take
     more than 32 KiB of memory (100 of them with 16 KiB of text always fit) are refused before baton sees them, with a short
     text or none, and without `Baton-Node`. A request that isn't complete after 10 s
     (`--request-timeout`) is closed without an answer. A web page of another site is refused with 403 `forbidden`, and so is
@@ -1150,7 +1151,10 @@ paths:
         - name: prefix
           in: query
           description: Only events of schedules, groups and freezes whose names begin with this (bytes); empty for all.
-          schema: {$ref: "#/components/parameters/Prefix/schema"}
+          schema:
+            type: string
+            maxLength: 256
+            pattern: "^[A-Za-z0-9._:@~-]*$"
           example: nightly-
         - name: renewals
           in: query
@@ -2807,11 +2811,10 @@ components:
         occurrence: {$ref: "#/components/schemas/Occurrence"}
         wait_ms:
           description: >-
-            For how long to wait for the lock, in milliseconds, at most an hour. It isn't compared in a repeat.
+            For how long to wait for the lock, in milliseconds, at most an hour. It isn't compared in a repeat. Default: 0.
           type: integer
           minimum: 0
           maximum: 3600000
-          default: 0
           examples: [60000]
         metadata:
           description: >-
@@ -2911,78 +2914,77 @@ components:
           description: Which grant; left out, all of the schedule.
           $ref: "#/components/schemas/Token"
         force:
-          description: Free the slot now. Send it only when the job is certainly dead.
+          description: >-
+            Free the slot now. Send it only when the job is certainly dead. Default: false.
           type: boolean
-          default: false
+    # Responses share these fields by alias. A $ref to an optional field would make them optional in generated types.
     ScheduleRequest:
       type: object
       additionalProperties: false
       properties:
-        estimated_duration_ms:
+        estimated_duration_ms: &policy_estimated_duration_ms
           description: >-
             How long the job is expected to run, in milliseconds. Together with `safety_margin_ms` at most `max_ttl_ms`.
+            Default: 0.
           type: integer
           minimum: 0
           maximum: 604800000
-          default: 0
           examples: [600000]
-        safety_margin_ms:
-          description: What a TTL must have beyond the estimate, in milliseconds.
+        safety_margin_ms: &policy_safety_margin_ms
+          description: >-
+            What a TTL must have beyond the estimate, in milliseconds. Default: 30000.
           type: integer
           minimum: 0
           maximum: 604800000
-          default: 30000
-        max_ttl_ms:
-          description: The longest TTL of a grant, in milliseconds; at most 7 days.
+        max_ttl_ms: &policy_max_ttl_ms
+          description: >-
+            The longest TTL of a grant, in milliseconds; at most 7 days. Default: 604800000.
           type: integer
           minimum: 1
           maximum: 604800000
-          default: 604800000
-        min_hold_ms:
+        min_hold_ms: &policy_min_hold_ms
           description: >-
             The least time between two grants, in milliseconds, whatever became of the first: sooner it is `cooling_down`.
+            Default: 0.
           type: integer
           format: int64
           minimum: 0
           maximum: 9007199254740991
-          default: 0
-        slots:
-          description: How many holders may have the lock at once.
+        slots: &policy_slots
+          description: >-
+            How many holders may have the lock at once. Default: 1.
           type: integer
           minimum: 1
           maximum: 256
-          default: 1
-        group:
+        group: &policy_group
           description: >-
             Whose slots its grants take as well, beside the schedule's own: the name of a group that exists. Null means none.
+            Default: null.
           type: [string, "null"]
-          default: null
           minLength: 1
           maxLength: 256
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
           examples: [db]
-        max_attempts:
+        max_attempts: &policy_max_attempts
           description: >-
             How often one occurrence is granted before it is `attempts_exhausted`. Failed, expired and revoked attempts count,
-            abandoned ones don't.
+            abandoned ones don't. Default: 1.
           type: integer
           minimum: 1
           maximum: 1000000
-          default: 1
-        expected_every_ms:
+        expected_every_ms: &policy_expected_every_ms
           description: >-
             How often it should succeed, in milliseconds: when nothing has succeeded for so long, counted from the policy's
-            creation, it is `overdue`. Null means never.
+            creation, it is `overdue`. Null means never. Default: null.
           type: [integer, "null"]
           format: int64
-          default: null
           minimum: 1
           maximum: 9007199254740991
           examples: [86400000]
         description:
-          description: "For people: up to 1024 bytes of UTF-8. Null and the empty string mean none."
+          description: >-
+            For people: up to 1024 bytes of UTF-8. Null and the empty string mean none. Default: null.
           type: [string, "null"]
-          default: null
           maxLength: 1024
           examples: [dumps every database to the vault]
 
@@ -3198,14 +3200,14 @@ components:
          expected_every_ms, description]
       properties:
         schedule_id: {$ref: "#/components/schemas/ScheduleId"}
-        estimated_duration_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/estimated_duration_ms"}
-        safety_margin_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/safety_margin_ms"}
-        max_ttl_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/max_ttl_ms"}
-        min_hold_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/min_hold_ms"}
-        slots: {$ref: "#/components/schemas/ScheduleRequest/properties/slots"}
-        group: {$ref: "#/components/schemas/ScheduleRequest/properties/group"}
-        max_attempts: {$ref: "#/components/schemas/ScheduleRequest/properties/max_attempts"}
-        expected_every_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/expected_every_ms"}
+        estimated_duration_ms: *policy_estimated_duration_ms
+        safety_margin_ms: *policy_safety_margin_ms
+        max_ttl_ms: *policy_max_ttl_ms
+        min_hold_ms: *policy_min_hold_ms
+        slots: *policy_slots
+        group: *policy_group
+        max_attempts: *policy_max_attempts
+        expected_every_ms: *policy_expected_every_ms
         description:
           description: For people; null when none was given.
           type: [string, "null"]
@@ -3222,14 +3224,14 @@ components:
          duration_p99_ms, estimate_risky]
       properties:
         schedule_id: {$ref: "#/components/schemas/ScheduleId"}
-        estimated_duration_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/estimated_duration_ms"}
-        safety_margin_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/safety_margin_ms"}
-        max_ttl_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/max_ttl_ms"}
-        min_hold_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/min_hold_ms"}
-        slots: {$ref: "#/components/schemas/ScheduleRequest/properties/slots"}
-        group: {$ref: "#/components/schemas/ScheduleRequest/properties/group"}
-        max_attempts: {$ref: "#/components/schemas/ScheduleRequest/properties/max_attempts"}
-        expected_every_ms: {$ref: "#/components/schemas/ScheduleRequest/properties/expected_every_ms"}
+        estimated_duration_ms: *policy_estimated_duration_ms
+        safety_margin_ms: *policy_safety_margin_ms
+        max_ttl_ms: *policy_max_ttl_ms
+        min_hold_ms: *policy_min_hold_ms
+        slots: *policy_slots
+        group: *policy_group
+        max_attempts: *policy_max_attempts
+        expected_every_ms: *policy_expected_every_ms
         description: {$ref: "#/components/schemas/Schedule/properties/description"}
         last_run:
           description: The newest run that is kept; it may still be running. Null when there is none.
@@ -3756,9 +3758,9 @@ components:
       additionalProperties: false
       properties:
         to:
-          description: Its name; null for whoever is fit.
+          description: >-
+            Its name; null for whoever is fit. Default: null.
           type: [string, "null"]
-          default: null
           minLength: 1
           maxLength: 256
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"

@@ -43,6 +43,7 @@ steps() {
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
     step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh
+    step openapi-types node - 'type-checks requests against generated TypeScript types' tests/openapi/types.sh
     step licenses unit build 'docs/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
     step cppcheck analysis - 'cppcheck' tests/checks/cppcheck.sh
     step tidy analysis build "clang-tidy, and clang's warnings" tests/checks/tidy.sh
@@ -69,8 +70,8 @@ QUICK='build includes modules limits unit-quick e2e-quick'
 DEFAULT='build unit e2e cluster web'
 DEFAULT_BACKGROUND='model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
-EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi licenses alerts chart monitoring packages
-    containers pods docs asan-unit asan-e2e'
+EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi openapi-types licenses alerts chart monitoring
+    packages containers pods docs asan-unit asan-e2e'
 EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install 32-bit'
 
 # shellcheck disable=SC2086 # lists of words

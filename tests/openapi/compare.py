@@ -11,6 +11,7 @@ itself: every kind of difference has to be noticed.
 import copy
 import json
 import pathlib
+import re
 import subprocess
 import sys
 
@@ -113,9 +114,13 @@ def compare_field(field, schema, required):
     if field["type"] in BOUNDS:
         least, most, unsaid = BOUNDS[field["type"]]
         pairs += [(least, field["min"], schema.get(least, unsaid)), (most, field["max"], schema.get(most))]
-    if field["type"] == "integer" and ("default" in schema or field["otherwise"]):
-        pairs.append(("default", None if nullable else field["otherwise"], schema.get("default")))
-    if nullable and schema.get("default", "") is not None:
+    if "default" in schema:
+        yield "has `default`, which makes it required in generated types: end its description with 'Default: VALUE.'"
+    stated = re.search(r"Default: (\d+|null|true|false)\.$", schema.get("description", ""))
+    default = json.loads(stated[1]) if stated else ""
+    if field["type"] == "integer" and (stated or field["otherwise"]):
+        pairs.append(("default", None if nullable else field["otherwise"], default))
+    if nullable and default is not None:
         yield "null is what it is when it is left out, and not said to be its default"
     for what, built, described in pairs:
         if built != described:
@@ -303,7 +308,7 @@ GAPS = (
     ", run, holder",
     "\n          minItems: 1\n          maxItems: 1000",
     "\n              token: {$ref: \"#/components/schemas/Token\"}",
-    "\n          default: null",
+    " Default: null.",
     ", schedules, deleted",
     "\n            lock_lost: {$ref: \"#/components/examples/lock_lost\"}",
 )
