@@ -15,11 +15,12 @@ info:
 
     **Requests.** A body is JSON in UTF-8, whatever its `Content-Type` says, of at most 64 KiB (`POST /renew`: 512 KiB). What
     isn't described here is refused: an unknown field or query parameter, one that is given twice, a wrong type and trailing
-    bytes are 400. Integers are written without fraction and exponent.
+    bytes are 400. A leading byte order mark is skipped. An integer in a body may be written `600000.0` or `6e5`, if it is
+    exactly whole. `null` for an optional field is the same as leaving it out.
 
     **Times.** What ends in `_ms` is a whole number of milliseconds; what remains of a time is rounded down. What ends in `_at`
-    is an instant, RFC 3339 in UTC with milliseconds. Instants are for people: no decision of the server is made from a
-    wall clock.
+    is an instant, RFC 3339 in UTC with milliseconds. Instants are for people: no lock begins or ends by a wall
+    clock. The server's wall clock only names the occurrences `@minute`, `@hour` and `@day`.
 
     **Errors** are `application/problem+json` (RFC 9457). Go by `code`: it never changes its meaning. `detail` is a sentence
     for people that says what to do. `code` also tells whether something was changed: nothing was, but for 504
@@ -177,7 +178,7 @@ paths:
         grant is given back.
 
         **An occurrence** says which firing this is. One that has run to success is never granted again (`occurrence_done`),
-        whichever node asks, however late. One that is an RFC 3339 instant counts as that instant, however it is written. The
+        whichever node asks, however late. An ISO 8601 instant with an offset is that instant in every spelling. The
         last 64 of a schedule are remembered, and every instant that isn't newer than a forgotten one counts as done. Any
         other text is forgotten after 64 newer ones, and can run again: prefer instants.
 
@@ -2282,7 +2283,7 @@ components:
         title: A field has an invalid value
         status: 400
         code: invalid_field
-        detail: The field ttl_ms must be an integer from 1 to 9007199254740991, without fraction or exponent.
+        detail: The field ttl_ms must be an integer from 1 to 9007199254740991.
         field: ttl_ms
     unwanted_body:
       summary: A body where there is none
@@ -2300,7 +2301,7 @@ components:
         title: A field is unknown
         status: 400
         code: unknown_field
-        detail: 'Remove the field from the body: this request doesn''t know it.'
+        detail: The field is unknown. Did you mean ttl_ms, in milliseconds?
         field: tttl_ms
     unknown_parameter:
       summary: A typo in the query
@@ -2309,7 +2310,7 @@ components:
         title: A field is unknown
         status: 400
         code: unknown_field
-        detail: 'Remove the query parameter: this route doesn''t know it.'
+        detail: 'The query parameter is unknown. Remove it: this request takes consistency.'
         field: stale
     invalid_name:
       summary: A name that begins with a dash
@@ -2742,12 +2743,14 @@ components:
       examples: [host-a]
     Occurrence:
       description: >-
-        Which firing of the job this is: 1 to 128 bytes of printable ASCII without spaces. Best the planned instant in RFC 3339
-        (any offset, up to 9 decimals), which is then the same however it is written; anything else is compared byte by byte.
-      type: string
+        Which firing of the job this is, best its planned instant. An ISO 8601 date and time with an offset is the same in every
+        spelling; it may have a space for the `T` and one before the offset, and is stored without them. The server expands
+        `@minute`, `@hour` and `@day` to the start of the current one in UTC. Anything else is 1 to 128 bytes of printable ASCII
+        without spaces, compared byte by byte.
+      type: [string, "null"]
       minLength: 1
       maxLength: 128
-      pattern: "^[!-~]+$"
+      pattern: "^([!-~]+|[0-9+][0-9Ww-]+[ Tt][0-9:.,]+ ?[Zz+-][!-~]*)$"
       examples: ["2026-03-01T02:00:00Z"]
     IdempotencyKey:
       description: 1 to 128 bytes of printable ASCII without spaces.
@@ -2799,7 +2802,7 @@ components:
           description: >-
             For how long, in milliseconds. At least estimate plus margin, at most what the policy allows, else 7 days
             (604 800 000). Required unless the body or the policy gives an estimate above 0: then estimate plus margin is taken.
-          type: integer
+          type: [integer, "null"]
           format: int64
           minimum: 1
           maximum: 9007199254740991
@@ -2807,12 +2810,16 @@ components:
         estimated_duration_ms:
           description: >-
             How long the job is expected to run, in milliseconds. Counts when it is larger than the policy's.
-          $ref: "#/components/schemas/Milliseconds"
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
+          examples: [600000]
         occurrence: {$ref: "#/components/schemas/Occurrence"}
         wait_ms:
           description: >-
             For how long to wait for the lock, in milliseconds, at most an hour. It isn't compared in a repeat. Default: 0.
-          type: integer
+          type: [integer, "null"]
           minimum: 0
           maximum: 3600000
           examples: [60000]
@@ -2820,7 +2827,7 @@ components:
           description: >-
             Anything that the holder wants to be shown with its lock: an object of at most 1024 bytes as compact JSON, nested at
             most 32 deep. Numbers have to fit into 64 bits, and strings have no NUL.
-          type: object
+          type: [object, "null"]
           additionalProperties: true
           examples: [{pid: 4711}]
     RenewRequest:
@@ -2833,7 +2840,7 @@ components:
           description: >-
             For how long from now, in milliseconds. Left out: the TTL that the grant has. At least what is left of its
             estimate plus its margin.
-          type: integer
+          type: [integer, "null"]
           format: int64
           minimum: 1
           maximum: 9007199254740991
@@ -2912,11 +2919,15 @@ components:
           examples: [the database is being moved]
         token:
           description: Which grant; left out, all of the schedule.
-          $ref: "#/components/schemas/Token"
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 9007199254740991
+          examples: [7]
         force:
           description: >-
             Free the slot now. Send it only when the job is certainly dead. Default: false.
-          type: boolean
+          type: [boolean, "null"]
     # Responses share these fields by alias. A $ref to an optional field would make them optional in generated types.
     ScheduleRequest:
       type: object
@@ -2926,34 +2937,34 @@ components:
           description: >-
             How long the job is expected to run, in milliseconds. Together with `safety_margin_ms` at most `max_ttl_ms`.
             Default: 0.
-          type: integer
+          type: [integer, "null"]
           minimum: 0
           maximum: 604800000
           examples: [600000]
         safety_margin_ms: &policy_safety_margin_ms
           description: >-
             What a TTL must have beyond the estimate, in milliseconds. Default: 30000.
-          type: integer
+          type: [integer, "null"]
           minimum: 0
           maximum: 604800000
         max_ttl_ms: &policy_max_ttl_ms
           description: >-
             The longest TTL of a grant, in milliseconds; at most 7 days. Default: 604800000.
-          type: integer
+          type: [integer, "null"]
           minimum: 1
           maximum: 604800000
         min_hold_ms: &policy_min_hold_ms
           description: >-
             The least time between two grants, in milliseconds, whatever became of the first: sooner it is `cooling_down`.
             Default: 0.
-          type: integer
+          type: [integer, "null"]
           format: int64
           minimum: 0
           maximum: 9007199254740991
         slots: &policy_slots
           description: >-
             How many holders may have the lock at once. Default: 1.
-          type: integer
+          type: [integer, "null"]
           minimum: 1
           maximum: 256
         group: &policy_group
@@ -2969,7 +2980,7 @@ components:
           description: >-
             How often one occurrence is granted before it is `attempts_exhausted`. Failed, expired and revoked attempts count,
             abandoned ones don't. Default: 1.
-          type: integer
+          type: [integer, "null"]
           minimum: 1
           maximum: 1000000
         expected_every_ms: &policy_expected_every_ms

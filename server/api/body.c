@@ -3,7 +3,10 @@
 
 #include "api/field.h"
 #include "api/json.h"
+#include "api/suggest.h"
 #include "base/limits.h"
+
+enum { FIELDS_MAX = 16 };
 
 static const struct field_row *find_field(const struct field_list *fields, const char *name)
 {
@@ -15,12 +18,29 @@ static const struct field_row *find_field(const struct field_list *fields, const
     return NULL;
 }
 
+static bool refuse_unknown(const struct field_list *fields, const char *name, const struct given *given)
+{
+    const char *known[FIELDS_MAX];
+    CHECK(fields->n <= FIELDS_MAX);
+    for (size_t i = 0; i < fields->n; i++) {
+        known[i] = fields->rows[i].name;
+    }
+    char suggestion[SUGGEST_BYTES];
+    suggest_name(slice_of(name), known, fields->n, suggestion);
+    return refuse_member(given, API_UNKNOWN_FIELD, name, "The field is unknown. %s", suggestion);
+}
+
+static bool is_given(const struct field_row *row, const json_t *value)
+{
+    return value != NULL && (row->required || !json_is_null(value));
+}
+
 /* What isn't given has its default, or is missed. */
 static bool fill_gaps(const struct field_list *fields, const json_t *object, const struct given *given)
 {
     for (size_t i = 0; i < fields->n; i++) {
         const struct field_row *row = &fields->rows[i];
-        if (json_object_get(object, row->name) != NULL) {
+        if (is_given(row, json_object_get(object, row->name))) {
             continue;
         }
         if (row->required) {
@@ -43,10 +63,9 @@ bool take_object_fields(const struct field_list *fields, json_t *object, struct 
         given.row = find_field(fields, name);
         given.value = value;
         if (given.row == NULL) {
-            return refuse_member(&given, API_UNKNOWN_FIELD, name,
-                                 "Remove the field from the body: this request doesn't know it.");
+            return refuse_unknown(fields, name, &given);
         }
-        if (!take_value(&given)) {
+        if (is_given(given.row, value) && !take_value(&given)) {
             return false;
         }
     }

@@ -6,9 +6,10 @@
 #include "api/request.h"
 
 enum field_kind {
-    FIELD_VISIBLE, /* string of printable ASCII without spaces */
-    FIELD_NAME,    /* string formed like a schedule id */
-    FIELD_TEXT,    /* string of UTF-8; when it may be empty, "" means none */
+    FIELD_VISIBLE,    /* string of printable ASCII without spaces */
+    FIELD_OCCURRENCE, /* the same, or an instant with spaces */
+    FIELD_NAME,       /* string formed like a schedule id */
+    FIELD_TEXT,       /* string of UTF-8; when it may be empty, "" means none */
     FIELD_NUMBER,
     FIELD_COUNT, /* a number that is an uint32_t in its command */
     FIELD_FLAG,
@@ -21,8 +22,7 @@ enum field_kind {
 struct field_row {
     const char *name;
     enum field_kind kind;
-    bool required;
-    bool nullable; /* null is the same as left out */
+    bool required; /* if not, null is the same as left out */
     uint64_t min;  /* bytes of a string, value of a number, items of an array */
     uint64_t max;
     uint64_t otherwise; /* value of a number that isn't given */
@@ -70,7 +70,7 @@ const struct field_list *renewal_fields(void);
 /* Takes every member of `object` as the field that it is; `given` is all but its row and value. */
 bool take_object_fields(const struct field_list *fields, json_t *object, struct given given) MUST_CHECK;
 
-/* ---- value.c, metadata.c, renewals.c ---- */
+/* ---- value.c, metadata.c, occurrence.c, renewals.c ---- */
 
 /* Copies `value` to `at` in the request; 0 is nowhere. */
 void request_set(struct api_request *request, size_t at, const void *value, size_t size);
@@ -79,6 +79,7 @@ void request_set_number(struct api_request *request, const struct field_row *row
 /* Takes one value, or refuses it and names the place. */
 bool take_value(const struct given *given) MUST_CHECK;
 bool take_metadata(const struct given *given) MUST_CHECK;
+bool take_occurrence(const struct given *given, struct slice text) MUST_CHECK;
 bool take_renewals(const struct given *given) MUST_CHECK;
 bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* of a text that was found right */
 

@@ -11,7 +11,7 @@ static const struct field_row acquire_fields[] = {
      .given_at = AT(command.acquire.has_ttl)},
     {"estimated_duration_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = AT(command.acquire.estimate_ms),
      .given_at = AT(command.acquire.has_estimate)},
-    {"occurrence", FIELD_VISIBLE, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.acquire.occurrence)},
+    {"occurrence", FIELD_OCCURRENCE, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.acquire.occurrence)},
     {"wait_ms", FIELD_NUMBER, .max = LIMIT_WAIT_MS, .at = AT(wait_ms)},
     {"metadata", FIELD_OBJECT, .max = LIMIT_METADATA_BYTES, .at = AT(command.acquire.metadata)},
 };
@@ -52,11 +52,10 @@ static const struct field_row schedule_fields[] = {
     {"max_ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_TTL_MS, .otherwise = LIMIT_TTL_MS, .at = POLICY(max_ttl_ms)},
     {"min_hold_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = POLICY(min_hold_ms)},
     {"slots", FIELD_COUNT, .min = 1, .max = LIMIT_SLOTS, .otherwise = 1, .at = POLICY(slots)},
-    {"group", FIELD_NAME, .nullable = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = POLICY(group)},
+    {"group", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = POLICY(group)},
     {"max_attempts", FIELD_COUNT, .min = 1, .max = LIMIT_ATTEMPTS, .otherwise = 1, .at = POLICY(max_attempts)},
-    {"expected_every_ms", FIELD_NUMBER, .nullable = true, .min = 1, .max = LIMIT_NUMBER_MAX,
-     .at = POLICY(expected_every_ms)},
-    {"description", FIELD_TEXT, .nullable = true, .max = LIMIT_REASON_BYTES, .at = POLICY(description)},
+    {"expected_every_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = POLICY(expected_every_ms)},
+    {"description", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = POLICY(description)},
 };
 
 static const struct field_row group_fields[] = {
@@ -79,7 +78,7 @@ static const struct field_row member_fields[] = {
 };
 
 static const struct field_row transfer_fields[] = {
-    {"to", FIELD_NAME, .nullable = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.transfer.to)},
+    {"to", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.transfer.to)},
 };
 
 /* clang-format off */
@@ -126,6 +125,7 @@ static const char *json_type_name(enum field_kind kind)
 {
     switch (kind) {
     case FIELD_VISIBLE:
+    case FIELD_OCCURRENCE:
     case FIELD_NAME:
     case FIELD_TEXT:
     case FIELD_ADDRESS:
@@ -154,7 +154,7 @@ static bool show_field(const struct field_list *fields, size_t i, struct api_fie
         .name = row->name,
         .type = json_type_name(row->kind),
         .required = row->required,
-        .nullable = row->nullable,
+        .nullable = !row->required,
         .min = row->min,
         .max = row->max,
         .otherwise = row->otherwise,

@@ -6,6 +6,7 @@
 #include "api/json.h"
 #include "api/request.h"
 #include "base/limits.h"
+#include "base/text.h"
 
 #define PLACE_BYTES 128u
 
@@ -183,11 +184,14 @@ static void tree_free(void *at)
     (void)at;
 }
 
-static json_t *tree_load(struct slice body, struct arena *tree, json_error_t *error)
+static json_t *tree_load(struct slice body, const char *array, struct arena *tree, json_error_t *error)
 {
     growing = tree;
     json_set_alloc_funcs(tree_alloc, tree_free);
     json_t *root = json_loadb((const char *)body.base, body.len, JSON_REJECT_DUPLICATES, error);
+    if (json_is_object(root)) {
+        whole_numbers_to_integers(root, body, array);
+    }
     json_set_alloc_funcs(malloc, free);
     growing = NULL;
     return root;
@@ -195,6 +199,11 @@ static json_t *tree_load(struct slice body, struct arena *tree, json_error_t *er
 
 json_t *body_load(struct slice body, const char *array, struct arena *tree, struct api_answer *answer)
 {
+    body = text_skip_bom(body);
+    if (text_is_utf16(body)) {
+        (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send the body as UTF-8: it is UTF-16.");
+        return NULL;
+    }
     if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) { /* jansson skips a zero byte behind a number */
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object: the body %s.",
                      body.len == 0 ? "is empty" : "holds a zero byte");
@@ -204,7 +213,7 @@ json_t *body_load(struct slice body, const char *array, struct arena *tree, stru
         return NULL;
     }
     json_error_t error;
-    json_t *root = tree_load(body, tree, &error);
+    json_t *root = tree_load(body, array, tree, &error);
     if (root == NULL) {
         (void)refuse_unparsed(body, array, &error, answer);
     } else if (!json_is_object(root)) {

@@ -4,6 +4,7 @@
 
 #include "api/json.h"
 #include "api/request.h"
+#include "api/suggest.h"
 #include "base/limits.h"
 
 struct parameter {
@@ -157,6 +158,20 @@ static size_t find_parameter(const struct api_route_row *row, struct slice name)
     return i;
 }
 
+static bool refuse_unknown(const struct api_route_row *row, struct slice name, struct api_answer *answer)
+{
+    const char *known[N_PARAMETERS];
+    size_t n = 0;
+    for (size_t i = 0; i < N_PARAMETERS; i++) {
+        if (takes(row->parameters, slice_of(parameters[i].name))) {
+            known[n++] = parameters[i].name;
+        }
+    }
+    char suggestion[SUGGEST_BYTES];
+    suggest_name(name, known, n, suggestion);
+    return refuse(answer, API_UNKNOWN_FIELD, name, "The query parameter is unknown. %s", suggestion);
+}
+
 bool query_parse(const struct api_input *input, const struct api_route_row *row, struct api_request *request,
                  struct api_answer *answer)
 {
@@ -166,8 +181,7 @@ bool query_parse(const struct api_input *input, const struct api_route_row *row,
         const struct api_pair *pair = &input->query[n];
         size_t i = find_parameter(row, pair->name);
         if (i == N_PARAMETERS) {
-            return refuse(answer, API_UNKNOWN_FIELD, pair->name,
-                          "Remove the query parameter: this route doesn't know it.");
+            return refuse_unknown(row, pair->name, answer);
         }
         if (given[i]) {
             return refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter is given twice: give it once.");

@@ -41,6 +41,12 @@ bool query_parse(const struct api_input *input, const struct api_route_row *row,
  * fields of their own, which problems then name (NULL: none is). No other thread may use jansson meanwhile. */
 json_t *body_load(struct slice body, const char *array, struct arena *tree, struct api_answer *answer) MUST_CHECK;
 
+/* ---- whole_numbers.c ---- */
+
+/* Replaces each real that is written as an exactly whole number by an integer, in the members of the object `root` and of
+ * the items of its member `array` (NULL: none). `root` was loaded from `body`. */
+void whole_numbers_to_integers(json_t *root, struct slice body, const char *array);
+
 /* ---- body.c ---- */
 
 /* Fills request->command from the body, which routes without fields must not have. */

@@ -1,5 +1,4 @@
-/* value: one value of a body, by its kind. Numbers are integers only: a client that sends 1e3 or 1.0 computes in floats, and
- * a token must not pass through one. */
+/* value: one value of a body, by its kind. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -46,8 +45,7 @@ bool refuse_value(const struct given *given, const char *must, ...)
     (void)vsnprintf(rest, sizeof rest, must, arguments);
     va_end(arguments);
     struct slice field = render_place(given->place, given->row->name, place);
-    return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s%s", place, rest,
-                  given->row->nullable ? ", or null for none." : ".");
+    return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s.", place, rest);
 }
 
 /* ---- setting ---- */
@@ -154,8 +152,8 @@ static bool take_number(const struct given *given)
     const struct field_row *row = given->row;
     json_int_t number = json_integer_value(given->value);
     if (!json_is_integer(given->value) || number < (json_int_t)row->min || number > (json_int_t)row->max) {
-        return refuse_value(given, "be an integer from %llu to %llu, without fraction or exponent",
-                            (unsigned long long)row->min, (unsigned long long)row->max);
+        return refuse_value(given, "be an integer from %llu to %llu%s", (unsigned long long)row->min,
+                            (unsigned long long)row->max, json_is_string(given->value) ? ", without quotes" : "");
     }
     request_set_number(given->request, row, (uint64_t)number);
     return true;
@@ -173,14 +171,13 @@ static bool take_flag(const struct given *given)
 
 bool take_value(const struct given *given)
 {
-    if (given->row->nullable && json_is_null(given->value)) {
-        return true; /* left out, so far as the request is concerned */
-    }
     const bool is_given = true;
     request_set(given->request, given->row->given_at, &is_given, sizeof is_given);
     switch (given->row->kind) {
     case FIELD_VISIBLE:
         return take_visible(given);
+    case FIELD_OCCURRENCE:
+        return take_occurrence(given, string_of(given->value));
     case FIELD_NAME:
         return take_name(given);
     case FIELD_TEXT:

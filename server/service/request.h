@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "api/api.h"
+#include "api/occurrence.h"
 #include "auth/tokens.h"
 #include "base/limits.h"
 #include "service/service.h"
@@ -34,6 +35,7 @@ struct request {
     bool key_is_made; /* the client sent none */
     bool gives_back;
     char made_key[MADE_KEY_TEXT_BYTES];
+    char expanded_occurrence[API_OCCURRENCE_TEXT_BYTES];
     uint64_t member_id;                     /* that whoever joins was given */
     uint8_t give_back_id[LIMIT_NAME_BYTES]; /* the schedule's, which outlives the exchange */
     uint64_t give_back_until_ns;

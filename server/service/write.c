@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "core/model/feature_version.h"
 #include "service/authorize.h"
 #include "service/orphan_release.h"
 #include "service/response.h"
@@ -195,6 +196,20 @@ static void request_make_key(struct request *request)
     *key = slice_of(request->made_key);
 }
 
+/* Expands @minute, @hour and @day. The period lets apply recognize a retry that arrives in a later one. It is left out while
+ * a member can't decode it, and such a retry is then an idempotency_conflict. */
+static void request_expand_occurrence(struct request *request)
+{
+    struct service *service = request->service;
+    struct acquire_command *acquire = &request->parsed.command.acquire;
+    uint32_t period_s =
+        api_expand_occurrence(&acquire->occurrence, loop_wall_ms(service->options.loop), request->expanded_occurrence);
+    if (period_s != 0 && !request->key_is_made &&
+        replica_rules_wait_for(service->replica, RULES_VERSION_ISO_8601) == NULL) {
+        acquire->occurrence_period_s = period_s;
+    }
+}
+
 /* Whoever hung up is not to keep others waiting. What became of the operation decides, as ever, whether there is something
  * to give back. */
 static void waiting_client_gone(void *arg)
@@ -257,6 +272,7 @@ static void request_submit(struct request *request, uint64_t wait_ms)
 {
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
         request_make_key(request);
+        request_expand_occurrence(request);
     }
     bool is_kept = request_keep_key(request);
     if (is_kept && wait_ms > 0) {

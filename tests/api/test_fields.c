@@ -97,14 +97,8 @@ static void numbers_are_integers(void **state)
         "-1",
         "-9223372036854775808",
         "-9223372036854775809",
-        "0.0",
-        "1.0",
         "1.5",
-        "1e0",
-        "1e3",
-        "1E3",
         "1e-1",
-        "-0.0",
         "9007199254740992", /* 2^53 */
         "9223372036854775807",
         "9223372036854775808", /* 2^63 */
@@ -123,11 +117,6 @@ static void numbers_are_integers(void **state)
     for (size_t n = 0; n < N_NUMBERS; n++) {
         for (size_t i = 0; i < sizeof never / sizeof never[0]; i++) {
             assert_value_refused(numbers[n].line, numbers[n].field, never[i]);
-        }
-        if (strcmp(numbers[n].field, "expected_every_ms") == 0) { /* none */
-            assert_value_taken(numbers[n].line, numbers[n].field, "null");
-        } else {
-            assert_value_refused(numbers[n].line, numbers[n].field, "null");
         }
     }
 }
@@ -205,9 +194,9 @@ static void assert_visible_field(const char *line, const char *field, size_t max
     assert_value_taken(line, field, string_of(json, 1));
     assert_value_taken(line, field, string_of(json, max));
     assert_value_refused(line, field, string_of(json, max + 1));
-    static const char *const wrong[] = {"\"\"",        "\" \"",        "\"a b\"",     "\"a\\n\"", "\"a\\u0001\"",
-                                        "\"\\u007f\"", "\"\xc3\xa4\"", "\"\\u00e4\"", "1",        "null",
-                                        "true",        "[\"a\"]",      "{}"};
+    static const char *const wrong[] = {
+        "\"\"",         "\" \"",       "\"a b\"", "\"a\\n\"", "\"a\\u0001\"", "\"\\u007f\"",
+        "\"\xc3\xa4\"", "\"\\u00e4\"", "1",       "true",     "[\"a\"]",      "{}"};
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         assert_value_refused(line, field, wrong[i]);
     }
@@ -289,7 +278,7 @@ static void flags_are_true_or_false(void **state)
     (void)state;
     assert_value_taken(REVOKE, "force", "true");
     assert_value_taken(REVOKE, "force", "false");
-    static const char *const wrong[] = {"1", "0", "null", "\"true\"", "\"\"", "[]", "[true]", "{}"};
+    static const char *const wrong[] = {"1", "0", "\"true\"", "\"\"", "[]", "[true]", "{}"};
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         assert_value_refused(REVOKE, "force", wrong[i]);
     }

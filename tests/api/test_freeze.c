@@ -127,6 +127,7 @@ static void null_is_for_what_may_be_none(void **state)
         struct api_field field;
         line_of(line, sizeof line, &rows[i]);
         for (size_t f = 0; api_field(rows[i].route, f, &field); f++) {
+            assert_int_equal(field.nullable, !field.required);
             if (field.nullable) {
                 assert_value_taken(line, field.name, "null");
                 nullable++;
@@ -135,7 +136,7 @@ static void null_is_for_what_may_be_none(void **state)
             }
         }
     }
-    assert_int_equal(nullable, 4);
+    assert_int_equal(nullable, 18);
 }
 
 /* ---- answers ---- */

@@ -27,7 +27,7 @@ static void what_is_not_json_is_malformed(void **state)
         "[{\"holder\":\"h\"}]",
         "holder=h&ttl_ms=1",
         "<x/>",
-        "\xef\xbb\xbf{\"holder\":\"h\"}",
+        " \xef\xbb\xbf{\"holder\":\"h\"}",
         "{\"holder\":\"\xff\"}",
         "{\"holder\":\"\xc3\"}",
         "{\"holder\":\"\xed\xa0\x80\"}",

@@ -7,7 +7,7 @@
 static void metadata_is_an_object_of_at_most_one_kib(void **state)
 {
     (void)state;
-    static const char *const wrong[] = {"[]", "\"a\"", "1", "null", "true"};
+    static const char *const wrong[] = {"[]", "\"a\"", "1", "true"};
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         assert_value_refused(ACQUIRE, "metadata", wrong[i]);
     }

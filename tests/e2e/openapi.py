@@ -114,7 +114,7 @@ def _parse_json(body):
     def refuse(constant):
         raise ValueError(f"{constant} is no JSON")
 
-    return json.loads(body.decode("utf-8"), object_pairs_hook=unique, parse_constant=refuse)
+    return json.loads(body.decode("utf-8-sig"), object_pairs_hook=unique, parse_constant=refuse)
 
 
 # ---- requests ----

@@ -66,16 +66,19 @@ class Players:
 
     def mend_acquireLock(self, request):  # noqa: N802: named like the operation
         if not request.body.get("estimated_duration_ms"):
-            request.body.setdefault("ttl_ms", 600000)
+            if request.body.get("ttl_ms") is None:
+                request.body["ttl_ms"] = 600000
+        if " " in (request.body.get("occurrence") or ""):  # the pattern doesn't know the calendar
+            request.body["occurrence"] = "2026-03-01 03:00:00 +0100"
         if request.body.get("wait_ms"):  # it must not have to wait
             request.names["schedule_id"] = unique("alone")
 
     def mend_putSchedule(self, request):  # noqa: N802
-        body = request.body
+        body = {name: value for name, value in request.body.items() if value is not None}
         estimate, margin = body.get("estimated_duration_ms", 0), body.get("safety_margin_ms", 30000)
         longest = body.get("max_ttl_ms", WEEK_MS)
         if estimate + margin > longest and max(estimate, margin, longest) <= WEEK_MS:
-            body.update(safety_margin_ms=0, estimated_duration_ms=estimate if estimate <= longest else 0)
+            request.body.update(safety_margin_ms=0, estimated_duration_ms=estimate if estimate <= longest else 0)
 
     def mend_releaseLock(self, request):  # noqa: N802
         if "outcome" not in dict(request.query):  # needed where there is an occurrence

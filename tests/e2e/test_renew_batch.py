@@ -100,7 +100,7 @@ def test_what_a_batch_may_be():
             ({"locks": [{"schedule_id": schedule}]}, "invalid_field", "locks[0].token"),
             ({"locks": [good, {**good, "token": 0}]}, "invalid_field", "locks[1].token"),
             ({"locks": [{**good, "ttl_ms": 0}]}, "invalid_field", "locks[0].ttl_ms"),
-            ({"locks": [{**good, "ttl_ms": None}]}, "invalid_field", "locks[0].ttl_ms"),
+            ({"locks": [{**good, "ttl_ms": False}]}, "invalid_field", "locks[0].ttl_ms"),
             ({"locks": [{**good, "ttl": 1}]}, "unknown_field", "locks[0].ttl"),
         ):  # fmt: skip
             found = problem(node.request("POST", "/renew", body), 400, code)

@@ -119,9 +119,7 @@ def compare_field(field, schema, required):
     stated = re.search(r"Default: (\d+|null|true|false)\.$", schema.get("description", ""))
     default = json.loads(stated[1]) if stated else ""
     if field["type"] == "integer" and (stated or field["otherwise"]):
-        pairs.append(("default", None if nullable else field["otherwise"], default))
-    if nullable and default is not None:
-        yield "null is what it is when it is left out, and not said to be its default"
+        pairs.append(("default", field["otherwise"] if field["otherwise"] >= field["min"] else None, default))
     for what, built, described in pairs:
         if built != described:
             yield f"{what} is {built} as it is built, {described} as it is described"
@@ -308,7 +306,7 @@ GAPS = (
     ", run, holder",
     "\n          minItems: 1\n          maxItems: 1000",
     "\n              token: {$ref: \"#/components/schemas/Token\"}",
-    " Default: null.",
+    " Default: 30000.",
     ", schedules, deleted",
     "\n            lock_lost: {$ref: \"#/components/examples/lock_lost\"}",
 )

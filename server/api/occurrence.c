@@ -1,0 +1,52 @@
+/* occurrence: the forms of an occurrence that are rewritten before they reach the log. */
+#include "api/occurrence.h"
+
+#include <string.h>
+
+#include "api/field.h"
+#include "base/limits.h"
+#include "core/model/instant.h"
+
+/* "2026-12-25 04:00:00 +0100" becomes "2026-12-25T04:00:00+0100", because stored occurrences have no spaces. Returns
+ * `text` itself unless the result is an instant. */
+static struct slice instant_without_spaces(struct slice text, uint8_t out[LIMIT_OCCURRENCE_BYTES])
+{
+    if (text.len == 0 || text.len > LIMIT_OCCURRENCE_BYTES || memchr(text.base, ' ', text.len) == NULL) {
+        return text;
+    }
+    struct slice joined = {.base = out};
+    bool has_separator = false;
+    for (size_t i = 0; i < text.len; i++) {
+        uint8_t byte = text.base[i] == ' ' && !has_separator ? 'T' : text.base[i];
+        has_separator = has_separator || byte == 'T' || byte == 't';
+        if (byte != ' ' || i + 1 == text.len || strchr("+-Zz", text.base[i + 1]) == NULL) {
+            out[joined.len++] = byte;
+        }
+    }
+    struct instant instant;
+    return instant_parse(joined, &instant) ? joined : text;
+}
+
+bool take_occurrence(const struct given *given, struct slice text)
+{
+    uint8_t joined[LIMIT_OCCURRENCE_BYTES];
+    text = instant_without_spaces(text, joined);
+    if (!text_is_visible(text, given->row->max)) {
+        return refuse_value(
+            given,
+            "be an instant with an offset, such as 2026-03-01T02:00:00Z, or another string of 1 to %llu "
+            "bytes of printable ASCII without spaces",
+            (unsigned long long)given->row->max);
+    }
+    return take_copy(given, text);
+}
+
+uint32_t api_expand_occurrence(struct slice *occurrence, int64_t wall_ms, char text[API_OCCURRENCE_TEXT_BYTES])
+{
+    uint32_t period_s = occurrence_period_s(*occurrence);
+    if (period_s != 0) {
+        log_render_time(wall_ms - wall_ms % ((int64_t)period_s * 1000), text);
+        *occurrence = slice_of(text);
+    }
+    return period_s;
+}
