@@ -4,9 +4,9 @@ pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1) # libcyaml's own parse
 add_library(baton_agent STATIC
     agent.c
     config.c
+    config_command.c
     config_job.c
     config_schema.c
-    cron.c
     firing_log.c
     job_state.c
     launch.c
@@ -15,9 +15,8 @@ add_library(baton_agent STATIC
     outcome.c
     reload.c
     report.c
-    timetable.c
     web.c
     yaml_positions.c
-    zone.c)
+    yaml_syntax.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_agent PUBLIC baton_common baton_job PkgConfig::CYAML PkgConfig::YAML PkgConfig::MHD PkgConfig::JANSSON)

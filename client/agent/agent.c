@@ -84,6 +84,9 @@ static void print_firings(const struct config_job *job, int64_t now_s)
 
 static int check(const struct config *config, int64_t now_s)
 {
+    for (int i = 0; i < config->warning_count; i++) {
+        command_complain("%s", config->warnings[i]);
+    }
     for (int i = 0; i < config->job_count; i++) {
         print_firings(&config->jobs[i], now_s);
     }
@@ -140,7 +143,8 @@ static int parse(int argc, char **argv, const char **path, bool *only_check)
 {
     const struct option_entry entries[] = {
         {"config", 'c', "FILE", "the jobs of this node", .text = path, .variable = "BATON_CONFIG"},
-        {"check", 0, NULL, "only look whether FILE is right, and print the next firings", .flag = only_check},
+        {"check", 0, NULL, "only validate FILE, warn of likely mistakes, and print the\nnext firings",
+         .flag = only_check},
         {0},
     };
     const struct usage usage = {

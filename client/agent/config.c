@@ -26,6 +26,24 @@ bool config_complain(struct reader *reader, int line, const char *format, ...)
     return false;
 }
 
+void config_warn(struct reader *reader, int line, const char *format, ...)
+{
+    struct config *config = reader->config;
+    char text[CONFIG_WHY_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    char **warnings = reallocarray((void *)config->warnings, (size_t)config->warning_count + 1, sizeof *warnings);
+    if (warnings == NULL) {
+        return;
+    }
+    config->warnings = warnings;
+    if (asprintf(&warnings[config->warning_count], "%.400s:%d: warning: %s", reader->path, line, text) >= 0) {
+        config->warning_count++;
+    }
+}
+
 /* One text with commas, as libbaton and `baton run` take them. */
 static char *endpoints_join(const struct config_raw *raw)
 {
@@ -91,6 +109,26 @@ static bool read_client(struct reader *reader)
     return config->holder != NULL || config_complain(reader, 0, "there is no memory for it");
 }
 
+/* libcyaml reads null as the text "null", which every host would then have as its holder. */
+static bool check_nulls(struct reader *reader)
+{
+    static const char *const keys[] = {"holder", "token_file", "ca_file", "endpoints"};
+    struct outline *outline = &reader->outline;
+    int root = outline_root(outline);
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        int value = outline_get(outline, root, keys[i]);
+        bool is_null = outline_is_null(outline, value);
+        for (int item = 0; outline_item(outline, value, item) != 0; item++) {
+            is_null = is_null || outline_is_null(outline, outline_item(outline, value, item));
+        }
+        if (is_null) {
+            return config_complain(reader, outline_line(outline, root, keys[i]),
+                                   "%s: null is no value: give one, or remove the key for the default", keys[i]);
+        }
+    }
+    return true;
+}
+
 static bool read_top(struct reader *reader)
 {
     struct config *config = reader->config;
@@ -115,7 +153,7 @@ static bool read_top(struct reader *reader)
                                " or [::1]:7480",
                                config->listen);
     }
-    return read_client(reader);
+    return check_nulls(reader) && read_client(reader);
 }
 
 static bool read_config(struct reader *reader)
@@ -213,6 +251,10 @@ void config_close(struct config *config)
     for (int i = 0; i < config->zone_count; i++) {
         free(config->zones[i]);
     }
+    for (int i = 0; i < config->warning_count; i++) {
+        free(config->warnings[i]);
+    }
+    free((void *)config->warnings);
     free((void *)config->zones);
     free(config->jobs);
     free(config->holder);

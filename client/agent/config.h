@@ -12,6 +12,7 @@
  *         cron: "0 3 * * *"              # cron.h; or `every: 15m`, aligned to 1970-01-01T00:00:00Z
  *         timezone: Europe/Berlin        # default: UTC on every node, whatever its own is
  *         command: ["/usr/bin/compact", "--all"]
+ *         user: backup                   # default: the agent's own
  *         window: 4h                     # the time for it, from the planned instant on
  *         estimate: 45m                  # no start when estimate + margin no longer fits into what is left of the window
  *         margin: 30s                    # as in the schedule's policy
@@ -31,7 +32,7 @@
 #include <stdint.h>
 
 #include "agent/log.h"
-#include "agent/timetable.h"
+#include "time/timetable.h"
 
 enum { CONFIG_JOBS_MAX = 1000, CONFIG_FILE_BYTES_MAX = 1 << 20, CONFIG_WHY_BYTES = 1024 };
 
@@ -42,7 +43,9 @@ struct config_raw; /* config_schema.h: the file as libcyaml gives it */
 struct config_job {
     const char *schedule;
     struct timetable timetable;
-    char **command;     /* NULL-terminated */
+    const char *user; /* NULL: the agent's own */
+    char **command;   /* NULL-terminated */
+    /* With a user, each name has RUN_USER_ENV_PREFIX in front. */
     char **environment; /* "NAME=value", NULL-terminated; what the job has besides the agent's own */
     uint64_t window_ms; /* 0: until the next firing */
     uint64_t ttl_ms;    /* 0: estimate + the policy's margin */
@@ -68,6 +71,8 @@ struct config {
     int job_count;
     struct zone **zones; /* each once; jobs point to them */
     int zone_count;
+    char **warnings; /* "FILE:LINE: warning: …" for what is valid but probably a mistake */
+    int warning_count;
     struct config_raw *raw; /* owns most of the texts */
 };
 

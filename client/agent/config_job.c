@@ -4,12 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "agent/config_reader.h"
 #include "baton.h"
-#include "common/duration.h"
 #include "common/run_defaults.h"
 #include "job/job.h"
+#include "time/duration.h"
 
 enum { HOUR_MS = 3600000, WEEK_MS = 7 * 24 * HOUR_MS, RETRY_MAX = 100 };
 
@@ -27,6 +28,12 @@ static struct setting setting_get(struct reader *reader, int job, const char *ke
 {
     int node = own != NULL || fallback == NULL ? job : reader->defaults;
     return (struct setting){key, own != NULL ? own : fallback, outline_line(&reader->outline, node, key)};
+}
+
+static const struct config_raw_job *defaults_of(const struct reader *reader)
+{
+    static const struct config_raw_job none;
+    return reader->config->raw->defaults != NULL ? reader->config->raw->defaults : &none;
 }
 
 static bool read_duration(struct reader *reader, struct setting setting, uint64_t *ms)
@@ -67,7 +74,7 @@ static bool read_zone(struct reader *reader, struct setting setting, const struc
     struct config *config = reader->config;
     const char *name = setting.text != NULL ? setting.text : "UTC";
     for (int i = 0; i < config->zone_count; i++) {
-        if (strcmp(config->zones[i]->name, name) == 0) {
+        if (strcasecmp(config->zones[i]->name, name) == 0) {
             *found = config->zones[i];
             return true;
         }
@@ -77,7 +84,14 @@ static bool read_zone(struct reader *reader, struct setting setting, const struc
     if (zone == NULL || !zone_make(zone, name, reader->now_s, why, sizeof why)) {
         const char *reason = zone == NULL ? "there is no memory for it" : why;
         free(zone);
-        return config_complain(reader, setting.line, "timezone: %s", reason);
+        return config_complain(reader, setting.line, "%s: %s", setting.key, reason);
+    }
+    if (strcasecmp(name, "localtime") == 0) {
+        config_warn(
+            reader, setting.line,
+            "%s: localtime is each host's own zone, so hosts that differ each run the job: name the zone, as in "
+            "Europe/Berlin",
+            setting.key);
     }
     config->zones[config->zone_count++] = zone;
     *found = zone;
@@ -99,6 +113,9 @@ static bool read_schedule(struct reader *reader, int node, int index)
             reader, line,
             "schedule: \"%.60s\" isn't 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - with a letter or digit in front", name);
     }
+    if (outline_is_null(&reader->outline, outline_get(&reader->outline, node, "schedule"))) {
+        config_warn(reader, line, "schedule: the schedule is named \"%s\": quote the name if that is meant", name);
+    }
     for (int i = 0; i < index; i++) {
         if (strcmp(reader->config->jobs[i].schedule, name) == 0) {
             int other = outline_line(&reader->outline, outline_item(&reader->outline, reader->jobs, i), "schedule");
@@ -112,38 +129,57 @@ static bool read_schedule(struct reader *reader, int node, int index)
     return true;
 }
 
-static bool read_every(struct reader *reader, int line, const char *text, struct timetable *timetable)
+/* The zone in the expression, else the job's, else the default. A period counts from 1970 in UTC whatever the zone is. */
+static bool read_job_zone(struct reader *reader, int node, const struct config_raw_job *raw, const char *cron_zone,
+                          struct timetable *timetable)
 {
-    uint64_t ms = 0;
-    if (!read_duration(reader, (struct setting){"every", text, line}, &ms)) {
+    struct setting zone = setting_get(reader, node, "timezone", raw->timezone, defaults_of(reader)->timezone);
+    if (cron_zone[0] != 0 && raw->timezone != NULL && strcasecmp(cron_zone, raw->timezone) != 0) {
+        return config_complain(reader, zone.line, "timezone: \"%.60s\" contradicts \"%s\" in cron: remove one of them",
+                               raw->timezone, cron_zone);
+    }
+    if (cron_zone[0] != 0) {
+        zone = (struct setting){"cron", cron_zone, outline_line(&reader->outline, node, "cron")};
+    }
+    if (!read_zone(reader, zone, &timetable->zone)) {
         return false;
     }
-    if (ms == 0 || ms % 1000 != 0 || ms > 366 * UINT64_C(86400000)) {
-        return config_complain(reader, line, "every: \"%.60s\" isn't whole seconds, from 1s to 366d", text);
+    bool is_own = (raw->timezone != NULL || cron_zone[0] != 0) && strcasecmp(zone.text, "UTC") != 0;
+    if (timetable->every_s != 0 && (is_own || zone_offset(timetable->zone, reader->now_s) % timetable->every_s != 0)) {
+        config_warn(reader, zone.line,
+                    "job \"%.60s\": timezone does not move every, which is aligned to 1970-01-01T00:00:00Z: use a cron "
+                    "expression for a local time",
+                    raw->schedule);
     }
-    timetable->every_s = (int64_t)(ms / 1000);
     return true;
 }
 
 static bool read_timetable(struct reader *reader, int node, const struct config_raw_job *raw,
                            struct timetable *timetable)
 {
-    int cron_line = outline_line(&reader->outline, node, "cron");
-    char why[256];
-    int64_t next_s;
     if ((raw->cron == NULL) == (raw->every == NULL)) {
-        return config_complain(reader, cron_line, "job \"%.60s\" wants a timetable: either cron or every",
-                               raw->schedule);
+        return config_complain(reader, outline_line(&reader->outline, node, "cron"),
+                               "job \"%.60s\" wants a timetable: either cron or every", raw->schedule);
     }
-    if (raw->every != NULL) {
-        return read_every(reader, outline_line(&reader->outline, node, "every"), raw->every, timetable);
+    const char *key = raw->cron != NULL ? "cron" : "every";
+    int line = outline_line(&reader->outline, node, key);
+    char cron_zone[ZONE_NAME_BYTES] = "";
+    char why[256];
+    if (raw->cron != NULL ? !timetable_parse(raw->cron, timetable, cron_zone, why, sizeof why)
+                          : !timetable_parse_every(raw->every, timetable, why, sizeof why)) {
+        return config_complain(reader, line, "%s: %s", key, why);
     }
-    if (!cron_parse(raw->cron, &timetable->cron, why, sizeof why)) {
-        return config_complain(reader, cron_line, "cron: %s", why);
+    if (!read_job_zone(reader, node, raw, cron_zone, timetable)) {
+        return false;
     }
-    if (!timetable_next(timetable, reader->now_s, &next_s)) {
-        return config_complain(reader, cron_line,
-                               "cron: \"%.60s\" never comes: there is no such day in the next 12 years", raw->cron);
+    int64_t next_s;
+    if (raw->cron != NULL && !timetable_next(timetable, reader->now_s, &next_s)) {
+        return config_complain(reader, line, "cron: \"%.60s\" never comes: there is no such day in the next 12 years",
+                               raw->cron);
+    }
+    if (timetable->cron.may_be_quartz) {
+        config_warn(reader, line,
+                    "cron: day 1 of the week is Monday here, and Sunday in Quartz: write its name, as in MON");
     }
     return true;
 }
@@ -218,9 +254,7 @@ static bool check_times(struct reader *reader, struct config_job *job, uint64_t 
 
 static bool read_times(struct reader *reader, int node, const struct config_raw_job *raw, struct config_job *job)
 {
-    static const struct config_raw_job none;
-    const struct config_raw_job *defaults = reader->config->raw->defaults;
-    defaults = defaults != NULL ? defaults : &none;
+    const struct config_raw_job *defaults = defaults_of(reader);
     uint64_t margin_ms = RUN_MARGIN_MS;
     const struct {
         const char *key;
@@ -246,64 +280,8 @@ static bool read_times(struct reader *reader, int node, const struct config_raw_
     return read_retry(reader, setting_get(reader, node, "retry", raw->retry, defaults->retry), &job->retry) &&
            read_misfire(reader, setting_get(reader, node, "misfire", raw->misfire, defaults->misfire),
                         &job->makes_up) &&
-           read_zone(reader, setting_get(reader, node, "timezone", raw->timezone, defaults->timezone),
-                     &job->timetable.zone) &&
            check_lengths(reader, job, margin_ms, outline_line(&reader->outline, node, NULL)) &&
            check_times(reader, job, margin_ms, outline_line(&reader->outline, node, NULL));
-}
-
-/* ---- environment ---- */
-
-static bool variable_set(char **environment, const char *name, const char *value)
-{
-    size_t len = strlen(name);
-    while (*environment != NULL && (strncmp(*environment, name, len) != 0 || (*environment)[len] != '=')) {
-        environment++;
-    }
-    free(*environment);
-    return asprintf(environment, "%s=%s", name, value) >= 0;
-}
-
-static bool read_variables(struct reader *reader, int mapping, char **environment)
-{
-    const char *name;
-    const char *value;
-    int line;
-    for (int i = 0; outline_entry(&reader->outline, mapping, i, &name, &value, &line); i++) {
-        if (name == NULL || name[0] == 0 || strchr(name, '=') != NULL || value == NULL) {
-            return config_complain(reader, line, "environment: it has names and their texts: {NICE: \"10\"}");
-        }
-        if (strncmp(name, "BATON_", 6) == 0) {
-            return config_complain(reader, line, "environment: names with BATON_ are baton's own");
-        }
-        if (!variable_set(environment, name, value)) {
-            return config_complain(reader, line, "environment: there is no memory for it");
-        }
-    }
-    return true;
-}
-
-/* The default's, and on top of it the job's. */
-static bool read_environment(struct reader *reader, int node, struct config_job *job)
-{
-    int mappings[2] = {outline_get(&reader->outline, reader->defaults, "environment"),
-                       outline_get(&reader->outline, node, "environment")};
-    int count = outline_size(&reader->outline, mappings[0]) + outline_size(&reader->outline, mappings[1]);
-    job->environment = calloc((size_t)count + 1, sizeof *job->environment);
-    if (job->environment == NULL) {
-        return config_complain(reader, 0, "there is no memory for it");
-    }
-    for (int i = 0; i < 2; i++) {
-        if (mappings[i] != 0 && !outline_is_mapping(&reader->outline, mappings[i])) {
-            int owner = i == 0 ? reader->defaults : node;
-            return config_complain(reader, outline_line(&reader->outline, owner, "environment"),
-                                   "environment: it has names and their texts: {NICE: \"10\"}");
-        }
-        if (!read_variables(reader, mappings[i], job->environment)) {
-            return false;
-        }
-    }
-    return true;
 }
 
 /* ---- the whole ---- */
@@ -314,14 +292,6 @@ bool config_read_job(struct reader *reader, int index)
     struct config_job *job = &reader->config->jobs[index];
     int node = outline_item(&reader->outline, reader->jobs, index);
     job->schedule = raw->schedule;
-    job->command = calloc(raw->command_count + 1, sizeof *job->command);
-    if (job->command == NULL) {
-        return config_complain(reader, 0, "there is no memory for it");
-    }
-    memcpy(job->command, raw->command, raw->command_count * sizeof *job->command);
-    if (job->command[0][0] == 0) {
-        return config_complain(reader, outline_line(&reader->outline, node, "command"), "command: it has no program");
-    }
     return read_schedule(reader, node, index) && read_times(reader, node, raw, job) &&
-           read_timetable(reader, node, raw, &job->timetable) && read_environment(reader, node, job);
+           read_timetable(reader, node, raw, &job->timetable) && config_read_command(reader, node, raw, job);
 }

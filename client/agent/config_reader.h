@@ -1,5 +1,5 @@
-/* config_reader: what the two halves of reading a configuration share: config.c has the file and its head, config_job.c the
- * jobs. */
+/* config_reader: what the parts of reading a configuration share: config.c has the file and its head, config_job.c the
+ * jobs, and config_command.c what they run. */
 #ifndef BATON_AGENT_CONFIG_READER_H
 #define BATON_AGENT_CONFIG_READER_H
 
@@ -19,6 +19,12 @@ struct reader {
 
 /* "FILE:LINE: …", without the line when it is 0. Returns false. */
 bool config_complain(struct reader *reader, int line, const char *format, ...) __attribute__((format(printf, 3, 4)));
+
+/* Adds "FILE:LINE: warning: …" to config->warnings. */
+void config_warn(struct reader *reader, int line, const char *format, ...) __attribute__((format(printf, 3, 4)));
+
+/* The command, user and environment of the job at `node`. */
+bool config_read_command(struct reader *reader, int node, const struct config_raw_job *raw, struct config_job *job);
 
 /* config->jobs[index] from the file's; everything before it is there. */
 bool config_read_job(struct reader *reader, int index);

@@ -7,11 +7,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "agent/config.h"
 #include "common/options.h"
 
-enum { TEXT_BYTES_MAX = 4096, ARGUMENTS_MAX = 1024, ENDPOINTS_MAX = 64 };
+enum { TEXT_BYTES_MAX = 4096, ARGUMENTS_MAX = 1024, ENDPOINTS_MAX = 32 };
 
 /* ---- the schema ---- */
 
@@ -24,7 +25,8 @@ enum { TEXT_BYTES_MAX = 4096, ARGUMENTS_MAX = 1024, ENDPOINTS_MAX = 64 };
         TEXT_OPTIONAL(struct config_raw_job, ttl), TEXT_OPTIONAL(struct config_raw_job, misfire),                      \
         TEXT_OPTIONAL(struct config_raw_job, retry), TEXT_OPTIONAL(struct config_raw_job, wait),                       \
         TEXT_OPTIONAL(struct config_raw_job, jitter), TEXT_OPTIONAL(struct config_raw_job, kill_after),                \
-        TEXT_OPTIONAL(struct config_raw_job, max_runtime), CYAML_FIELD_IGNORE("environment", CYAML_FLAG_OPTIONAL)
+        TEXT_OPTIONAL(struct config_raw_job, max_runtime), TEXT_OPTIONAL(struct config_raw_job, user),                 \
+        CYAML_FIELD_IGNORE("environment", CYAML_FLAG_OPTIONAL)
 
 static const cyaml_schema_value_t argument_schema = {
     CYAML_VALUE_STRING(CYAML_FLAG_POINTER, char, 0, TEXT_BYTES_MAX),
@@ -108,6 +110,13 @@ static const char *account_key(const struct account *account)
     return key;
 }
 
+/* What other schedulers call our keys. */
+static const char *const synonyms[][2] = {
+    {"timeout", "max_runtime"}, {"time_limit", "max_runtime"}, {"deadline", "max_runtime"}, {"name", "schedule"},
+    {"interval", "every"},      {"retries", "retry"},          {"run_as", "user"},          {"username", "user"},
+    {"args", "command"},        {"token", "token_file"},       {"secret", "token_file"},
+};
+
 /* Among the keys that may stand there. */
 static const char *nearest_key(const struct account *account, const char *key)
 {
@@ -118,6 +127,11 @@ static const char *nearest_key(const struct account *account, const char *key)
                                                                                   : top_fields;
     for (; field->key != NULL; field++) {
         names[count++] = field->key;
+        for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
+            if (strcasecmp(key, synonyms[i][0]) == 0 && strcmp(field->key, synonyms[i][1]) == 0) {
+                return field->key;
+            }
+        }
     }
     names[count] = NULL;
     return options_nearest(key, names);
@@ -154,6 +168,8 @@ static void explain_kind(const struct account *account, char *why, size_t why_si
     }
     if (wants == NULL) {
         (void)snprintf(why, why_size, "%s: %s", account->field, account->text);
+    } else if (strcmp(account->field, "command") == 0 && !account->is_entry) {
+        (void)snprintf(why, why_size, "\"command\" has to be a list: " CONFIG_COMMAND_HINT);
     } else if (account->field[0] == 0) {
         (void)snprintf(why, why_size, "the file has to be %s", wants);
     } else {
@@ -185,6 +201,14 @@ static int explain(struct outline *outline, cyaml_err_t error, const struct acco
     case CYAML_ERR_STRING_LENGTH_MIN:
     case CYAML_ERR_SEQUENCE_ENTRIES_MIN:
         (void)snprintf(why, why_size, "\"%s\" is empty", account->field);
+        return line;
+    case CYAML_ERR_STRING_LENGTH_MAX:
+        (void)snprintf(why, why_size, "a text in \"%s\" is longer than %d bytes", account->field, TEXT_BYTES_MAX);
+        return line;
+    case CYAML_ERR_SEQUENCE_ENTRIES_MAX:
+        (void)snprintf(why, why_size,
+                       "\"%s\" is too long: the limits are %d jobs, %d endpoints and %d words of a command",
+                       account->field, CONFIG_JOBS_MAX, ENDPOINTS_MAX, ARGUMENTS_MAX);
         return line;
     default:
         explain_kind(account, why, why_size);

@@ -8,6 +8,8 @@
 
 #include "agent/yaml_positions.h"
 
+#define CONFIG_COMMAND_HINT "write [program, argument, ...], or [sh, -c, \"LINE\"] for a shell line"
+
 /* Also the defaults, which have the first part only. NULL: not given. `environment` is read from the outline. */
 struct config_raw_job {
     char *timezone;
@@ -21,6 +23,7 @@ struct config_raw_job {
     char *jitter;
     char *kill_after;
     char *max_runtime;
+    char *user;
     char *schedule;
     char *cron;
     char *every;

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "agent/log.h"
-#include "common/duration.h"
+#include "time/duration.h"
 
 /* ---- arguments ---- */
 
@@ -81,6 +81,7 @@ static bool arguments_make(struct arguments *arguments, const struct launch *lau
     add_duration(arguments, "--max-runtime", job->max_runtime_ms);
     add_duration(arguments, "--kill-after", job->kill_after_ms);
     add_number(arguments, "--retry", job->retry);
+    add(arguments, "--user", job->user);
     add(arguments, job->schedule, "--");
     memcpy(arguments->list + arguments->count, job->command, command_count * sizeof *job->command);
     return true;

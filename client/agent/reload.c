@@ -103,6 +103,9 @@ bool agent_take_config(struct agent *agent, struct config *config)
     agent->config = config;
     agent->loaded_s = agent->now.wall_ms / 1000;
     agent->log.level = config->log_level;
+    for (int i = 0; i < config->warning_count; i++) {
+        log_event(&agent->log, LOG_WARNING, "configuration warning", "reason", config->warnings[i], NULL);
+    }
     return true;
 }
 

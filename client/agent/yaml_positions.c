@@ -2,6 +2,11 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
+
+#include "agent/yaml_syntax.h"
+
+enum { MAPPING_KEYS_MAX = 1000 };
 
 static const char *text_of(const yaml_node_t *node)
 {
@@ -18,13 +23,35 @@ static bool is_at_end(yaml_parser_t *parser, struct outline_place *place)
 {
     yaml_document_t next;
     if (yaml_parser_load(parser, &next) == 0) {
-        *place = place_of(parser->problem_mark);
         return false;
     }
     yaml_node_t *root = yaml_document_get_root_node(&next);
     *place = place_of(next.start_mark);
     yaml_document_delete(&next);
     return root == NULL;
+}
+
+static bool is_plain(const yaml_node_t *node)
+{
+    return text_of(node) != NULL && node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
+}
+
+/* In {cron: 0,30 * * * *}, YAML ends the value at the comma and takes the rest for a key without a value. */
+static bool has_split_cron(struct outline *outline, int mapping)
+{
+    const yaml_node_t *cron = yaml_document_get_node(&outline->document, outline_get(outline, mapping, "cron"));
+    const yaml_node_t *node = yaml_document_get_node(&outline->document, mapping);
+    if (!is_plain(cron) || node->data.mapping.style != YAML_FLOW_MAPPING_STYLE) {
+        return false;
+    }
+    for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start; pair + 1 < node->data.mapping.pairs.top;
+         pair++) {
+        const yaml_node_t *next = yaml_document_get_node(&outline->document, pair[1].value);
+        if (yaml_document_get_node(&outline->document, pair->value) == cron) {
+            return is_plain(next) && next->data.scalar.length == 0;
+        }
+    }
+    return false;
 }
 
 /* What the schema can't see. A zero byte, which "\0" makes, would end the text for everybody who reads it. NULL: it is fine. */
@@ -35,7 +62,15 @@ static const char *nodes_check(struct outline *outline, struct outline_place *pl
         if (node->type == YAML_SCALAR_NODE && strlen(text_of(node)) != node->data.scalar.length) {
             return "a text has a zero byte in it";
         }
-        for (int i = 0; i < outline_size(outline, (int)(node - outline->document.nodes.start) + 1); i++) {
+        int id = (int)(node - outline->document.nodes.start) + 1;
+        if (outline_size(outline, id) > MAPPING_KEYS_MAX) {
+            return "a mapping has more than 1000 keys";
+        }
+        if (has_split_cron(outline, id)) {
+            place->line = outline_line(outline, id, "cron");
+            return SYNTAX_QUOTE_CRON;
+        }
+        for (int i = 0; i < outline_size(outline, id); i++) {
             if (text_of(yaml_document_get_node(&outline->document, node->data.mapping.pairs.start[i].key)) == NULL) {
                 return "a key has to be a text";
             }
@@ -44,36 +79,40 @@ static const char *nodes_check(struct outline *outline, struct outline_place *pl
     return NULL;
 }
 
+/* NULL: it is fine. */
+static const char *document_check(struct outline *outline, yaml_parser_t *parser, struct outline_place *place)
+{
+    if (outline_root(outline) == 0) {
+        return "the file is empty";
+    }
+    return is_at_end(parser, place) ? nodes_check(outline, place) : "something follows the end of the document";
+}
+
 bool outline_load(struct outline *outline, const uint8_t *text, size_t len, struct outline_place *place, char *why,
                   size_t why_size)
 {
     yaml_parser_t parser;
-    *place = (struct outline_place){0};
+    *place = (struct outline_place){.line = syntax_check_limits(text, len, why, why_size)};
+    if (place->line != 0) {
+        return false;
+    }
     if (yaml_parser_initialize(&parser) == 0) {
         (void)snprintf(why, why_size, "there is no memory to read it");
         return false;
     }
     yaml_parser_set_input_string(&parser, text, len);
     bool is_read = yaml_parser_load(&parser, &outline->document) != 0;
-    const char *wrong = NULL;
-    if (!is_read) {
-        *place = place_of(parser.problem_mark);
-        wrong = parser.problem != NULL ? parser.problem : "it can't be read";
-    } else if (outline_root(outline) == 0) {
-        wrong = "the file is empty";
-    } else if (!is_at_end(&parser, place)) {
-        wrong = "something follows the end of the document";
-    } else {
-        wrong = nodes_check(outline, place);
+    const char *wrong = is_read ? document_check(outline, &parser, place) : NULL;
+    if (parser.error != YAML_NO_ERROR) {
+        *place = (struct outline_place){.line = syntax_explain(&parser, text, len, why, why_size)};
+    } else if (wrong != NULL) {
+        (void)snprintf(why, why_size, "%s", wrong);
     }
     if (wrong != NULL) {
-        (void)snprintf(why, why_size, "%s", wrong);
-        if (is_read) {
-            yaml_document_delete(&outline->document);
-        }
+        yaml_document_delete(&outline->document);
     }
     yaml_parser_delete(&parser);
-    return wrong == NULL;
+    return is_read && wrong == NULL;
 }
 
 void outline_close(struct outline *outline)
@@ -90,6 +129,12 @@ bool outline_is_mapping(struct outline *outline, int node)
 {
     const yaml_node_t *found = yaml_document_get_node(&outline->document, node);
     return found != NULL && found->type == YAML_MAPPING_NODE;
+}
+
+bool outline_is_null(struct outline *outline, int node)
+{
+    const yaml_node_t *found = yaml_document_get_node(&outline->document, node);
+    return is_plain(found) && (strcmp(text_of(found), "~") == 0 || strcasecmp(text_of(found), "null") == 0);
 }
 
 int outline_size(struct outline *outline, int mapping)

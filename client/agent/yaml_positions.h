@@ -29,7 +29,8 @@ int outline_get(struct outline *outline, int mapping, const char *key);
 int outline_item(struct outline *outline, int sequence, int index);
 
 bool outline_is_mapping(struct outline *outline, int node);
-int outline_size(struct outline *outline, int mapping); /* how many entries it has */
+bool outline_is_null(struct outline *outline, int node); /* an unquoted null or ~ */
+int outline_size(struct outline *outline, int mapping);  /* how many entries it has */
 
 /* The entry number `index` of a mapping. False: there is none. The texts live as long as the outline; NULL: it isn't a text. */
 bool outline_entry(struct outline *outline, int mapping, int index, const char **key, const char **value, int *line);

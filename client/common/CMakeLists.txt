@@ -1,10 +1,9 @@
 # What the subcommands and `baton agent` share.
 add_library(baton_common STATIC
-    duration.c
     environment.c
     errors.c
     global_options.c
     options.c
     options_nearest.c
     text.c)
-target_link_libraries(baton_common PUBLIC baton_lib)
+target_link_libraries(baton_common PUBLIC baton_lib baton_time)

@@ -1,8 +1,11 @@
 #include "common/environment.h"
 
+#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "common/run_defaults.h"
 
 static const char blanks[] = " \t\r\n";
 
@@ -16,7 +19,8 @@ static char *entry_trim(char *entry)
 {
     const char *name = skip_bom(entry);
     const char *equals = strchr(name, '=');
-    if (strncmp(name, "BATON_", 6) != 0 || equals == NULL) {
+    bool is_commands = strncmp(name, RUN_USER_ENV_PREFIX, strlen(RUN_USER_ENV_PREFIX)) == 0; /* literal values */
+    if (strncmp(name, "BATON_", 6) != 0 || is_commands || equals == NULL) {
         return entry;
     }
     size_t name_len = (size_t)(equals + 1 - name);

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/duration.h"
 #include "common/errors.h"
 #include "common/global_options.h"
 #include "lib/result.h"
+#include "time/duration.h"
 
 enum { TABLES = 2, GIVEN_MAX = 64 };
 

@@ -4,4 +4,8 @@
 
 enum { RUN_MARGIN_MS = 30000 }; /* the API's safety margin for schedules without a policy */
 
+/* With --user, the variable RUN_USER_ENV_PREFIX "NAME" sets NAME for the command alone. `baton run` is root then, and must not
+ * be steered by what is meant for the user, such as LD_LIBRARY_PATH. */
+#define RUN_USER_ENV_PREFIX "BATON_USER_ENV_"
+
 #endif

@@ -47,7 +47,8 @@ void process_become(const struct guard_setup *setup, pid_t guard)
             atomic_store(&setup->shared->exec_error, errno);
             _exit(126);
         }
-        die_with(guard); /* a change of user clears the parent-death signal */
+        die_with(guard);                               /* a change of user clears the parent-death signal */
+        environ = (char **)setup->options.environment; /* execvpe searches the PATH of `environ` */
     }
     (void)execvpe(setup->options.command[0], setup->options.command, setup->options.environment);
     atomic_store(&setup->shared->exec_error, errno);

@@ -108,7 +108,8 @@ static enum baton_status client_open(const struct baton_options *options, struct
     *client = NULL;
     struct baton *opened = calloc(1, sizeof *opened);
     if (opened == NULL) {
-        return result_set(result, BATON_INVALID, "no memory for a client");
+        (void)result_set(result, BATON_INVALID, "no memory for a client");
+        return BATON_INVALID;
     }
     if (!client_fill(opened, options != NULL ? options : &defaults, result)) {
         client_free(opened);

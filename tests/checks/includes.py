@@ -135,7 +135,7 @@ def self_test():
         ("client/command/a.c", '"', "lib/call.h"),
         ("client/command/a.c", '"', "job/job.h"),
         ("client/command/a.c", '"', "baton.h"),
-        ("client/agent/a.c", '"', "common/duration.h"),
+        ("client/agent/a.c", '"', "time/duration.h"),
         ("client/agent/a.c", "<", "cyaml/cyaml.h"),
         ("client/agent/a.c", "<", "microhttpd.h"),
         ("tests/core/a.c", "<", "cmocka.h"),

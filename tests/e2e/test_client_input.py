@@ -13,6 +13,7 @@ import marks
 from harness import check, equal, shared_cluster, unique
 from program import USAGE, Client
 from runs import Run, is_alive
+from test_client_agent import Agent, fresh, job
 
 
 def client(**variables):
@@ -37,7 +38,7 @@ def test_a_shell_line_runs_whole_or_not_at_all():
 
 def test_acquire_expands_words_for_occurrences():
     def today():
-        return datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT00:00:00")
+        return datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT00:00:00")
 
     baton, before = client(), today()
     occurrence = baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@day")["occurrence"]
@@ -76,6 +77,21 @@ def test_a_command_runs_as_another_user():
     for name in ("nobody", nobody.pw_uid):
         out = client(BATON_TOKEN_FILE=str(secret)).done("run", unique("user"), "--ttl", "1m", "--user", name, "-c", line)
         equal(out.splitlines(), wanted, f"--user {name}")
+
+
+@marks.root
+def test_the_agent_runs_a_job_as_its_user_by_seconds():
+    secret = pathlib.Path(harness.ROOT, unique("secret"))
+    secret.write_bytes(b"\xef\xbb\xbfsecret \r\n")
+    secret.chmod(0o644)
+    line = 'echo "as $(id -un) $LOGNAME $HOME [$BATON_TOKEN_FILE] [$OWN] $(env | grep -c OWN=)"'
+    own = {"HOME": "/own", "OWN": "job ", "PATH": "/usr/bin:/bin", "LD_SHOW_AUXV": "1"}  # each program that gets it prints its name
+    jobs = [job(fresh(), cron="TZ=utc * * * ? * *", user="nobody", environment=own, command=["sh", "-c", f"unset LD_SHOW_AUXV; {line}"])]
+    agent = Agent(jobs, env={"BATON_TOKEN_FILE": str(secret), "OWN": "agent", "PATH": "/nowhere"})
+    agent.wait_log("as nobody nobody /own [] [job ] 1", times=2)
+    check("AT_EXECFN" in agent.log and "/proc/self/exe" not in agent.log, f"only the command gets the job's variables: {agent.log}")
+    check("may read the token file" in agent.log, agent.log)
+    equal(agent.stop(), 0, "the exit code")
 
 
 @marks.root

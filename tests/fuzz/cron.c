@@ -4,9 +4,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "agent/cron.h"
 #include "base/check.h"
 #include "fuzz.h"
+#include "time/cron.h"
 
 enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */, FIRINGS = 10, MINUTE_S = 60, SEARCH_S = 86400 };
 
@@ -27,7 +27,7 @@ static void check_firings(const struct cron *cron, const struct zone *zone)
     int64_t next_s;
     for (int i = 0; i < FIRINGS && cron_next(cron, zone, after_s, &next_s); i++) {
         int64_t again_s;
-        CHECK(next_s > after_s && next_s % MINUTE_S == 0);
+        CHECK(next_s > after_s && (cron->seconds >> next_s % MINUTE_S & 1));
         CHECK(cron_next(cron, zone, next_s - 1, &again_s) && again_s == next_s);
         CHECK(cron_next(cron, zone, after_s + (next_s - after_s) / 2, &again_s) && again_s == next_s);
         after_s = next_s;
@@ -42,6 +42,13 @@ static bool is_shown(const struct cron *cron, time_t at_s)
     bool by_weekday = cron->weekdays >> tm.tm_wday & 1;
     return cron->minutes >> tm.tm_min & 1 && cron->hours >> tm.tm_hour & 1 && cron->months >> (tm.tm_mon + 1) & 1 &&
            (cron->either_day ? by_day || by_weekday : by_day && by_weekday);
+}
+
+/* tests/client/time/test_cron_grammar.c has a model of the others. */
+static bool is_classic(const struct cron *cron)
+{
+    return cron->seconds == 1 && !cron->last_workday &&
+           (cron->days_before_last | cron->nearest_workdays | cron->last_weekdays | cron->nth_weekdays) == 0;
 }
 
 static void check_calendar(const struct cron *cron)
@@ -67,7 +74,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     bool is_right = cron_parse(text, &cron, why, sizeof why);
     CHECK(is_right == (why[0] == 0));
     if (is_right) {
-        check_calendar(&cron);
+        if (is_classic(&cron)) {
+            check_calendar(&cron);
+        }
         for (int i = 0; i < 3; i++) {
             check_firings(&cron, &zones[i]);
         }

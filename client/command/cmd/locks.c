@@ -6,7 +6,7 @@
 #include "command/api/actor.h"
 #include "command/api/request.h"
 #include "command/cmd/command.h"
-#include "common/duration.h"
+#include "time/duration.h"
 
 static const char lost_code[] = "76   the lock isn't held with this token any more: stop the job";
 

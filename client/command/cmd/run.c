@@ -11,9 +11,9 @@
 
 #include "command/cmd/command.h"
 #include "command/format/explain.h"
-#include "common/duration.h"
 #include "common/global_options.h"
 #include "common/options.h"
+#include "time/duration.h"
 
 /* ---- options ---- */
 
@@ -177,8 +177,6 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .variable = "BATON_STATUS_FILE"},
         {"user", 'u', "USER", "run COMMAND as USER, with its groups, HOME, USER and\nLOGNAME (needs root)",
          .text = &options->user},
-        {"preserve-environment", 0, NULL, "with --user: leave HOME, USER and LOGNAME as they are",
-         .flag = &options->preserves_environment},
         {0},
     };
     const struct usage usage = {

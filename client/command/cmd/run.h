@@ -21,7 +21,6 @@
  *                                               or wrong usage
  *   -c, --command LINE                          the command is a shell with this line
  *   -u, --user NAME                             the command runs as this user, with its groups, HOME, USER and LOGNAME
- *   --preserve-environment                      with --user: HOME, USER and LOGNAME stay as they are
  *   and the options of every subcommand: --endpoint, --holder, --token-file, -v …
  *
  * The command gets BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE (unless there is none), BATON_DEADLINE
@@ -65,8 +64,7 @@ struct run_options {
     char **command;
     const char *line; /* of -c; `command` then points to `shell` */
     char *shell[4];
-    const char *user; /* NULL: the caller */
-    bool preserves_environment;
+    const char *user;       /* NULL: the caller */
     const char *occurrence; /* NULL: none */
     uint64_t ttl_ms;        /* 0: not given; likewise below */
     uint64_t estimate_ms;

@@ -66,19 +66,37 @@ static bool is_dropped(const char *variable)
     return false;
 }
 
-static bool sets_account(const struct run *run)
+/* "NAME=value" if `variable` sets that for the user's command; else NULL. */
+static char *unwrap(const struct run *run, char *variable)
 {
-    return run->user != NULL && !run->options.preserves_environment;
+    size_t length = strlen(RUN_USER_ENV_PREFIX);
+    return run->user != NULL && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : NULL;
 }
 
-/* Another user's command isn't told where the caller's secret is. */
+/* Whether a variable is set that way. `name` ends at a zero byte or "=". */
+static bool is_overridden(const struct run *run, const char *name)
+{
+    size_t length = strcspn(name, "=");
+    for (char **entry = environ; *entry != NULL; entry++) {
+        const char *set = unwrap(run, *entry);
+        if (set != NULL && strncmp(set, name, length) == 0 && set[length] == '=') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What a command with --user doesn't inherit. Another user isn't told where the caller's secret is. */
 static bool is_callers(const struct run *run, const char *variable)
 {
-    if (is_named(variable, "BATON_TOKEN_FILE")) {
-        return run->user != NULL && !run->user->is_caller;
+    if (run->user == NULL) {
+        return false;
     }
-    return sets_account(run) &&
-           (is_named(variable, "HOME") || is_named(variable, "USER") || is_named(variable, "LOGNAME"));
+    if (is_named(variable, "BATON_TOKEN_FILE")) {
+        return !run->user->is_caller;
+    }
+    return is_named(variable, "HOME") || is_named(variable, "USER") || is_named(variable, "LOGNAME") ||
+           is_overridden(run, variable);
 }
 
 struct variable {
@@ -104,13 +122,16 @@ static char **environment_make(const struct run *run, const struct variable *add
     }
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
-        if (!is_dropped(environ[i]) && !is_callers(run, environ[i])) {
+        char *set = unwrap(run, environ[i]);
+        if (set != NULL) {
+            environment[kept++] = set;
+        } else if (!is_dropped(environ[i]) && !is_callers(run, environ[i])) {
             environment[kept++] = environ[i];
         }
     }
     char *text = (char *)environment + pointer_bytes;
     for (size_t i = 0; i < added_count; i++) {
-        if (added[i].value != NULL) {
+        if (added[i].value != NULL && !is_overridden(run, added[i].name)) {
             environment[kept++] = text;
             text = stpcpy(stpcpy(stpcpy(text, added[i].name), "="), added[i].value) + 1;
         }
@@ -127,7 +148,7 @@ char **run_environment(const struct run *run)
     (void)snprintf(token, sizeof token, "%" PRIu64, baton_lock_token(run->lock));
     (void)snprintf(attempt, sizeof attempt, "%u", run->report.attempts);
     run_time_format(run_wall_ms() + baton_lock_left_ms(run->lock), deadline);
-    const struct user *account = sets_account(run) ? run->user : &(const struct user){0};
+    const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
     const struct variable added[] = {
         {"BATON_SCHEDULE", run->options.schedule},
         {"BATON_HOLDER", baton_holder(run->client)},

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "common/duration.h"
+#include "time/duration.h"
 
 enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
 

@@ -1,4 +1,4 @@
-# 7: cron: a timetable has 5 fields (minute, hour, day of the month, month, day of the week), not 4
+# 7: cron: an expression has 5 fields (minute, hour, day of the month, month, day of the week), or 6 with seconds first, not 4
 holder: node-a
 jobs:
   - schedule: a

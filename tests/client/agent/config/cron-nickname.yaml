@@ -1,4 +1,4 @@
-# 7: cron: "@reboot" is none of @hourly, @daily, @weekly, @monthly, @yearly
+# 7: cron: "@reboot" is none of @hourly, @daily, @weekly, @monthly, @yearly, @every 1h
 holder: node-a
 jobs:
   - schedule: a

@@ -1,4 +1,4 @@
-# 6: did not find expected ',' or ']'
+# 5: a [ or { in this line isn't closed
 holder: node-a
 jobs:
   - schedule: a

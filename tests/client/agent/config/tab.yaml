@@ -1,4 +1,4 @@
-# 5: found a tab character that violates indentation
+# 5: YAML allows no tab here: use spaces
 holder: node-a
 jobs:
   - schedule: a

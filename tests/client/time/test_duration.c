@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "common/duration.h"
+#include "time/duration.h"
 
 static void what_people_write_is_understood(void **state)
 {

@@ -1,4 +1,4 @@
-#include "common/duration.h"
+#include "time/duration.h"
 
 #include <inttypes.h>
 #include <stdio.h>

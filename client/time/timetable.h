@@ -1,19 +1,28 @@
 /* timetable: when a job is due, by a cron line in a time zone or by a period. Pure.
  *
  * Firings are Unix times in whole seconds, the same on every node: that is what tells a firing from the next one. */
-#ifndef BATON_AGENT_TIMETABLE_H
-#define BATON_AGENT_TIMETABLE_H
+#ifndef BATON_TIME_TIMETABLE_H
+#define BATON_TIME_TIMETABLE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
-#include "agent/cron.h"
+#include "time/cron.h"
 
 struct timetable {
     int64_t every_s; /* at each multiple of it since 1970-01-01T00:00:00Z; 0: by `cron` */
     struct cron cron;
     const struct zone *zone; /* borrowed */
 };
+
+/* Parses a cron expression or "@every DURATION", optionally after "CRON_TZ=ZONE" or "TZ=ZONE". `zone_name` gets that name, or
+ * "": the caller sets timetable->zone. False: `why` says what is wrong. */
+bool timetable_parse(const char *text, struct timetable *timetable, char zone_name[ZONE_NAME_BYTES], char *why,
+                     size_t why_size);
+
+/* Parses a period such as "15m". */
+bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size);
 
 /* The first firing after `after_s`. False: none that is known of. */
 bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t *next_s);

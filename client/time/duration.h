@@ -1,8 +1,8 @@
 /* duration: "90s", "10m", "4h", "1h30m", "250ms", "7d" as milliseconds, and back.
  *
- * Pure: knows no clock. Used by every room of the client that takes a duration from a person. */
-#ifndef BATON_COMMON_DURATION_H
-#define BATON_COMMON_DURATION_H
+ * Pure: knows no clock. Used wherever the client takes a duration from a person. */
+#ifndef BATON_TIME_DURATION_H
+#define BATON_TIME_DURATION_H
 
 #include <stdbool.h>
 #include <stddef.h>

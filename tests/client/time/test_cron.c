@@ -10,8 +10,8 @@
 
 #include <cmocka.h>
 
-#include "agent/cron.h"
-#include "agent/zone.h"
+#include "time/cron.h"
+#include "time/zone.h"
 
 enum { BEGIN_S = 1767225600 /* 2026-01-01T00:00:00Z */, MINUTES = 10 * 366 * 1440, MARGIN = 3 * 1440 };
 
@@ -249,7 +249,7 @@ static void test_wrong_lines(void **state)
     static const char *const wrong[] = {
         "",
         "* * * *",
-        "* * * * * *",
+        "* * * * * * *",
         "60 * * * *",
         "* 24 * * *",
         "* * 0 * *",
@@ -257,19 +257,18 @@ static void test_wrong_lines(void **state)
         "* * * 13 *",
         "* * * * 8",
         "*/0 * * * *",
-        "5/10 * * * *",
         "5- * * * *",
         "10-5 * * * *",
         "1,,2 * * * *",
         "1, * * * *",
         "x * * * *",
-        "* * * january *",
+        "* * * janu *",
         "* * * * L",
         "*5 * * * *",
-        "* * * * 5#2",
+        "* * * * 5#6",
         "-1 * * * *",
         "@reboot",
-        "0 0 ? * *",
+        "0 0 1-5W * *",
         "*/61 * * * *",
         "001 * * * *",
         "@hourly 5",

@@ -2,8 +2,8 @@
  *
  * Here, and nowhere else in the client, the C library is asked about time zones: zone_make sets TZ for a moment, so the
  * process has to have one thread. Everybody who asks for instants works with the table. */
-#ifndef BATON_AGENT_ZONE_H
-#define BATON_AGENT_ZONE_H
+#ifndef BATON_TIME_ZONE_H
+#define BATON_TIME_ZONE_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -31,7 +31,8 @@ struct zone {
     struct zone_span spans[ZONE_SPANS];
 };
 
-/* `name` as in /usr/share/zoneinfo ("Europe/Berlin"), or "UTC", which needs no files. False: `why` is a sentence's end. */
+/* `name` as in TZDIR or /usr/share/zoneinfo ("Europe/Berlin"), or "UTC", which needs no files; letter case doesn't matter.
+ * False: `why` is a sentence's end. */
 bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, size_t why_size);
 
 /* Local time less Unix time, at an instant within the table. */

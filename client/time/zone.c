@@ -1,34 +1,21 @@
-#include "agent/zone.h"
+#include "time/zone.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <time.h>
-#include <unistd.h>
+
+#include "time/zone_file.h"
 
 enum { DAY_S = 86400, MINUTE_S = 60 };
-
-#define ZONE_FOLDER "/usr/share/zoneinfo/"
 
 /* Without right/…, whose clocks count leap seconds: Unix time doesn't. */
 static bool is_name(const char *name)
 {
-    return strncmp(name, "right/", 6) != 0 && name[0] != 0 && strlen(name) < ZONE_NAME_BYTES &&
+    return strncasecmp(name, "right/", 6) != 0 && name[0] != 0 && strlen(name) < ZONE_NAME_BYTES &&
            strchr("./", name[0]) == NULL && strstr(name, "..") == NULL &&
            name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_+-/")] == 0;
-}
-
-/* The C library takes UTC for a zone that it can't read, without a word; so its file is looked at before. */
-static bool is_zone_file(const char *path)
-{
-    char magic[4] = {0};
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    bool is = fd >= 0 && read(fd, magic, sizeof magic) == (ssize_t)sizeof magic && memcmp(magic, "TZif", 4) == 0;
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    return is;
 }
 
 static int64_t offset_at(int64_t at_s)
@@ -86,7 +73,7 @@ static void spans_find_in(struct zone *zone, const char *path)
 {
     const char *given = getenv("TZ");
     char *before = given != NULL ? strdup(given) : NULL;
-    char value[sizeof ZONE_FOLDER + ZONE_NAME_BYTES + 1];
+    char value[PATH_MAX + 1];
     (void)snprintf(value, sizeof value, ":%s", path);
     (void)setenv("TZ", value, 1);
     tzset();
@@ -108,19 +95,13 @@ bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, si
         return false;
     }
     memcpy(zone->name, name, strlen(name) + 1);
-    if (strcmp(name, "UTC") == 0) {
+    if (strcasecmp(name, "UTC") == 0) {
         span_add(zone, now_s - (int64_t)ZONE_BACK_DAYS * DAY_S, 0);
         zone->end_s = now_s + (int64_t)ZONE_AHEAD_DAYS * DAY_S;
         return true;
     }
-    char path[sizeof ZONE_FOLDER + ZONE_NAME_BYTES];
-    (void)snprintf(path, sizeof path, ZONE_FOLDER "%s", name);
-    if (!is_zone_file(path)) {
-        bool has_any = access(ZONE_FOLDER "Etc/UTC", R_OK) == 0;
-        (void)snprintf(why, why_size,
-                       has_any ? "there is no time zone \"%s\" in " ZONE_FOLDER
-                               : "the time zone \"%s\" can't be looked up: install the package tzdata",
-                       name);
+    char path[PATH_MAX];
+    if (!zone_file_find(name, path, why, why_size)) {
         return false;
     }
     spans_find_in(zone, path);

@@ -1,0 +1,256 @@
+#include "agent/yaml_syntax.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { LINE_BYTES = 1024 };
+
+/* ---- a pass over the tokens ---- */
+
+/* Lines count from 1; 0: none. */
+struct survey {
+    int flow_depth;
+    int block_depth;
+    int anchors;    /* and %TAG directives */
+    int line;       /* of the last token */
+    int flow_line;  /* where the last outermost [ or { stands */
+    int quote_line; /* where a quoted text began that runs into the line asked about */
+};
+
+static void survey_take(struct survey *survey, const yaml_token_t *token, int line)
+{
+    survey->line = (int)token->start_mark.line + 1;
+    switch (token->type) {
+    case YAML_FLOW_SEQUENCE_START_TOKEN:
+    case YAML_FLOW_MAPPING_START_TOKEN:
+        survey->flow_line = survey->flow_depth == 0 ? survey->line : survey->flow_line;
+        survey->flow_depth++;
+        break;
+    case YAML_FLOW_SEQUENCE_END_TOKEN:
+    case YAML_FLOW_MAPPING_END_TOKEN:
+        survey->flow_depth -= survey->flow_depth > 0;
+        break;
+    case YAML_BLOCK_SEQUENCE_START_TOKEN:
+    case YAML_BLOCK_MAPPING_START_TOKEN:
+        survey->block_depth++;
+        break;
+    case YAML_BLOCK_END_TOKEN:
+        survey->block_depth--;
+        break;
+    case YAML_ANCHOR_TOKEN:
+    case YAML_TAG_DIRECTIVE_TOKEN:
+        survey->anchors++;
+        break;
+    case YAML_SCALAR_TOKEN:
+        if ((token->data.scalar.style == YAML_DOUBLE_QUOTED_SCALAR_STYLE ||
+             token->data.scalar.style == YAML_SINGLE_QUOTED_SCALAR_STYLE) &&
+            survey->line < line && (int)token->end_mark.line + 1 == line) {
+            survey->quote_line = survey->line;
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+static bool is_too_deep(const struct survey *survey)
+{
+    return survey->flow_depth + survey->block_depth > SYNTAX_DEPTH_MAX;
+}
+
+/* Stops at the end, at an error, or just past a limit. */
+static struct survey survey_make(const uint8_t *text, size_t len, int line)
+{
+    struct survey survey = {0};
+    yaml_parser_t scanner;
+    yaml_token_t token;
+    if (yaml_parser_initialize(&scanner) == 0) {
+        return survey;
+    }
+    yaml_parser_set_input_string(&scanner, text, len);
+    while (!is_too_deep(&survey) && survey.anchors <= SYNTAX_ANCHORS_MAX && yaml_parser_scan(&scanner, &token) != 0 &&
+           token.type != YAML_NO_TOKEN) {
+        survey_take(&survey, &token, line);
+        yaml_token_delete(&token);
+    }
+    yaml_parser_delete(&scanner);
+    return survey;
+}
+
+int syntax_check_limits(const uint8_t *text, size_t len, char *why, size_t why_size)
+{
+    struct survey survey = survey_make(text, len, 0);
+    if (is_too_deep(&survey)) {
+        (void)snprintf(why, why_size, "lists and mappings are nested more than %d deep", SYNTAX_DEPTH_MAX);
+    } else if (survey.anchors > SYNTAX_ANCHORS_MAX) {
+        (void)snprintf(why, why_size, "there are more than %d anchors and directives", SYNTAX_ANCHORS_MAX);
+    } else {
+        return 0;
+    }
+    return survey.line;
+}
+
+/* ---- the text by lines ---- */
+
+struct cursor {
+    const uint8_t *text;
+    size_t len;
+    yaml_encoding_t encoding;
+    size_t offset;
+    int line;
+};
+
+/* The next code unit, with CRLF and CR as LF; -1 at the end. */
+static int cursor_next(struct cursor *cursor)
+{
+    bool is_wide = cursor->encoding == YAML_UTF16LE_ENCODING || cursor->encoding == YAML_UTF16BE_ENCODING;
+    size_t width = is_wide ? 2 : 1;
+    size_t low = cursor->encoding == YAML_UTF16BE_ENCODING ? 1 : 0;
+    const uint8_t *at = cursor->text + cursor->offset;
+    if (cursor->offset + width > cursor->len) {
+        return -1;
+    }
+    int unit = at[low] | (is_wide ? at[1 - low] << 8 : 0);
+    cursor->offset += width;
+    if (unit == '\r' && cursor->offset + width <= cursor->len && at[width + low] == '\n') {
+        cursor->offset += width;
+    }
+    unit = unit == '\r' ? '\n' : unit;
+    cursor->line += unit == '\n';
+    return unit;
+}
+
+static int line_at(struct cursor cursor, size_t offset)
+{
+    cursor.len = offset < cursor.len ? offset : cursor.len;
+    while (cursor_next(&cursor) >= 0) {
+    }
+    return cursor.line;
+}
+
+/* The beginning of a line, with '_' for what isn't ASCII. */
+static void line_copy(struct cursor cursor, int line, char copy[LINE_BYTES])
+{
+    size_t len = 0;
+    for (int unit; (unit = cursor_next(&cursor)) >= 0 && cursor.line <= line && len < LINE_BYTES - 1;) {
+        if (cursor.line == line && unit != '\n') {
+            copy[len++] = (char)(unit < 0x80 ? unit : '_');
+        }
+    }
+    copy[len] = 0;
+}
+
+/* Text pasted from a web page has them. Returns the first line, from `first` to `last`, with one outside a comment; 0: none. */
+static int line_with_no_break_space(struct cursor cursor, int first, int last)
+{
+    bool is_utf8 = cursor.encoding == YAML_UTF8_ENCODING;
+    bool is_comment = false;
+    for (int unit, before = 0; (unit = cursor_next(&cursor)) >= 0 && cursor.line <= last; before = unit) {
+        is_comment = unit == '#' || (is_comment && unit != '\n');
+        if (unit == 0xa0 && (!is_utf8 || before == 0xc2) && !is_comment && cursor.line >= first) {
+            return cursor.line;
+        }
+    }
+    return 0;
+}
+
+/* ---- errors ---- */
+
+static int explain_encoding(const yaml_parser_t *failed, struct cursor start, char *why, size_t why_size)
+{
+    if (strstr(failed->problem, "control") != NULL && failed->problem_value != 0) {
+        (void)snprintf(why, why_size, "remove the control character U+%04X", (unsigned)failed->problem_value);
+    } else {
+        (void)snprintf(why, why_size, "this line is not UTF-8: save the file as UTF-8");
+    }
+    return line_at(start, failed->problem_offset);
+}
+
+static bool has_unquoted_cron(const char *line)
+{
+    const char *key = strstr(line, "cron:");
+    if (key == NULL || memchr(line, '#', (size_t)(key - line)) != NULL) {
+        return false;
+    }
+    const char *value = key + strlen("cron:");
+    value += strspn(value, " \t");
+    return value[0] == '*' || value[0] == '@' || value[0] == '?' ||
+           (value[0] != '"' && value[0] != '\'' && strstr(value, ",*") != NULL);
+}
+
+static bool has_context(const yaml_parser_t *failed, const char *word)
+{
+    return failed->context != NULL && strstr(failed->context, word) != NULL;
+}
+
+/* A common mistake that shows in the line itself; NULL: none. */
+static const char *line_hint(const yaml_parser_t *failed, const char *line)
+{
+    bool is_in_line = failed->problem_mark.column < strlen(line);
+    const char *at = is_in_line ? line + failed->problem_mark.column : "";
+    if (*at == '\t' || memchr(line, '\t', strspn(line, " \t")) != NULL) {
+        return strstr(failed->problem, "tab") != NULL || *at == '\t' ? "YAML allows no tab here: use spaces" : NULL;
+    }
+    if (strncmp(line, "```", 3) == 0) {
+        return "remove the Markdown code fence";
+    }
+    if (strstr(failed->problem, "mapping values") != NULL) {
+        return "a key can't stand here: check the indentation and the colon of the line above, or quote a value with "
+               "\": \"";
+    }
+    if (has_unquoted_cron(line)) {
+        return SYNTAX_QUOTE_CRON;
+    }
+    if (has_context(failed, "alias") || has_context(failed, "anchor") || has_context(failed, "next token")) {
+        return "a value begins with one of * & @ % `: quote it";
+    }
+    return NULL;
+}
+
+/* libyaml notices that something was left open only in a later line. Returns where it was opened; 0: nothing was. */
+static int explain_unclosed(const yaml_parser_t *failed, const struct survey *survey, char *why, size_t why_size)
+{
+    int begin_line = (int)failed->context_mark.line + 1;
+    if (survey->quote_line != 0 || (has_context(failed, "quoted") && strstr(failed->problem, "unexpected") != NULL)) {
+        (void)snprintf(why, why_size, "the quotation mark in this line isn't closed");
+        return survey->quote_line != 0 ? survey->quote_line : begin_line;
+    }
+    if (has_context(failed, "simple key")) {
+        (void)snprintf(why, why_size, "a key needs a colon and a space after it");
+        return begin_line;
+    }
+    if (has_context(failed, "flow") && survey->flow_depth > 0) {
+        (void)snprintf(why, why_size, "a [ or { in this line isn't closed");
+        return has_context(failed, "node") ? survey->flow_line : begin_line;
+    }
+    return 0;
+}
+
+int syntax_explain(const yaml_parser_t *failed, const uint8_t *text, size_t len, char *why, size_t why_size)
+{
+    const struct cursor start = {.text = text, .len = len, .encoding = failed->encoding, .line = 1};
+    if (failed->problem == NULL) {
+        (void)snprintf(why, why_size, "there is no memory to read it");
+        return 0;
+    }
+    if (failed->error == YAML_READER_ERROR) {
+        return explain_encoding(failed, start, why, why_size);
+    }
+    int line = (int)failed->problem_mark.line + 1;
+    int pasted_line = line_with_no_break_space(start, line - 1, line);
+    if (pasted_line != 0) {
+        (void)snprintf(why, why_size, "replace the no-break space (U+00A0) with a space");
+        return pasted_line;
+    }
+    struct survey survey = survey_make(text, len, line);
+    char copy[LINE_BYTES];
+    line_copy(start, line, copy);
+    const char *hint = survey.quote_line == 0 ? line_hint(failed, copy) : NULL;
+    int begin_line = hint == NULL ? explain_unclosed(failed, &survey, why, why_size) : 0;
+    if (begin_line != 0) {
+        return begin_line;
+    }
+    (void)snprintf(why, why_size, "%s", hint != NULL ? hint : failed->problem);
+    return line;
+}

@@ -1,0 +1,49 @@
+/* cron: a cron expression, and the instants that it means. Pure: time and zone are given.
+ *
+ *     [second 0-59]   minute 0-59   hour 0-23   day of the month 1-31   month 1-12   day of the week 0-7 (0, 7: Sunday)
+ *
+ * Each field is a list of values, ranges and `*` (or `?`), each with an optional step: 0-30/10, or 5/10 for 5-59/10. Months
+ * and weekdays have names (jan, January). The day of the month also takes L (the last), L-3, 15W (the nearest of Monday to
+ * Friday in that month) and LW; the day of the week takes 5#2 (the second Friday) and 5L or L5 (the last).
+ *
+ * When both days are restricted, one of them is enough; a field that begins with `*` or `?`, with a step or without, counts
+ * as unrestricted, as in Vixie's cron. Also @hourly, @daily (@midnight), @weekly, @monthly, @yearly (@annually).
+ *
+ * When the clocks change, every node has to come to the same instants, so this is the whole rule:
+ *   - A job whose hours are all 24 fires whenever the wall clock shows a minute of its line: it follows the time that passes.
+ *   - Any other fires the first time that the wall clock shows such a minute, and not when it is shown again after the clock
+ *     went back. When the clock goes forward past one or more such minutes, it fires once, at the moment of the change. */
+#ifndef BATON_TIME_CRON_H
+#define BATON_TIME_CRON_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "time/zone.h"
+
+#define CRON_BLANKS " \t\r\n" /* between and around the fields */
+
+struct cron {
+    uint64_t seconds; /* bit n: second n; and so on */
+    uint64_t minutes;
+    uint32_t hours;
+    uint32_t days;             /* of the month, from bit 1 */
+    uint32_t days_before_last; /* bit n: L-n */
+    uint32_t nearest_workdays; /* bit n: nW */
+    bool last_workday;         /* LW */
+    uint32_t months;
+    uint32_t weekdays;      /* Sunday is bit 0 */
+    uint32_t last_weekdays; /* bit n: nL */
+    uint64_t nth_weekdays;  /* bit 7 * (k - 1) + n: n#k */
+    bool either_day;        /* one of the two days is enough */
+    bool may_be_quartz;     /* has Quartz's form and a weekday by number: Quartz counts Sunday as 1 */
+};
+
+/* False: `why` is a sentence that says what is wrong. */
+bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size);
+
+/* The first firing after `after_s`. False: none within the zone's table. */
+bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s);
+
+#endif
