@@ -10,7 +10,7 @@ SYNC_MS = 400  # a vote takes two syncs, which is longer than any election time-
 
 
 def test_a_slow_disk_is_named_and_does_not_prevent_failover():
-    with Cluster(flags=["--disk-io", "pool"]) as cluster:
+    with Cluster(flags=["--disk-io", "pool"], default_timing=True) as cluster:
         delays = {node: os.path.join(cluster.home, f"{node.name}.delay") for node in cluster.nodes}
         for node in cluster.nodes:
             node.start(env={**faulty(node), "DISK_FAULTS_DELAY": delays[node]})

@@ -5,8 +5,6 @@ target_link_libraries(replica_cluster PUBLIC sim_world baton_replica PkgConfig::
 foreach(test basics changing clock containers elections full_disk members operations reads refusals rollback rules slow_disk snapshot told waiting waiting_ends waiting_many lending)
     baton_test(replica_${test} SOURCES ${test}_test.c LINK replica_cluster)
 endforeach()
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/founding_test.c)
-    baton_test(replica_founding SOURCES founding_test.c LINK baton_replica PkgConfig::CMOCKA)
-endif()
+baton_test(replica_founding SOURCES founding_test.c LINK baton_replica PkgConfig::CMOCKA)
 
 include(guards.cmake)

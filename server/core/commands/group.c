@@ -1,9 +1,9 @@
 /* The commands that put and delete a group. */
 #include "core/commands/apply.h"
 
-#include "core/store/group.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/group.h"
 #include "core/store/table.h"
 #include "core/store/view.h"
 
