@@ -276,6 +276,8 @@ enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_
         *tokens = NULL;
         return error_set(error, ERROR_INVALID, "it is UTF-16: save it as UTF-8");
     }
+    bool has_cr_line_endings =
+        text.len > 0 && memchr(text.base, '\n', text.len) == NULL && memchr(text.base, '\r', text.len - 1) != NULL;
     struct tokens *parsed = calloc(1, sizeof *parsed);
     CHECK(parsed != NULL);
     enum error failed = ERROR_NONE;
@@ -288,6 +290,9 @@ enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_
     }
     if (failed == ERROR_NONE && parsed->n == 0) {
         failed = error_set(error, ERROR_INVALID, "there is no token in it, so nobody could do anything");
+    }
+    if (failed != ERROR_NONE && has_cr_line_endings) {
+        failed = error_set(error, ERROR_INVALID, "its lines end in CR alone: save it with LF or CRLF line endings");
     }
     if (failed != ERROR_NONE) {
         tokens_close(parsed);

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -207,11 +208,14 @@ static enum error set_tls_ca(struct options *options, const char *value, const c
 
 static enum error set_switch(bool *is_on, const char *value, const char *from, struct error_text *error)
 {
-    *is_on = strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
-    if (!*is_on && strcmp(value, "0") != 0 && strcmp(value, "false") != 0) {
-        return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is neither 1 nor 0", from, value);
+    static const char *const words[] = {"0", "1", "false", "true", "no", "yes", "off", "on"};
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (strcasecmp(value, words[i]) == 0) {
+            *is_on = i % 2 == 1;
+            return ERROR_NONE;
+        }
     }
-    return ERROR_NONE;
+    return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is neither 1 nor 0", from, value);
 }
 
 static enum error set_insecure(struct options *options, const char *value, const char *from, struct error_text *error)
@@ -282,11 +286,11 @@ static enum error set_request_timeout(struct options *options, const char *value
 
 static enum error set_disk_io(struct options *options, const char *value, const char *from, struct error_text *error)
 {
-    if (strcmp(value, "auto") == 0) {
+    if (strcasecmp(value, "auto") == 0) {
         options->disk_io = DISK_UV_AUTO;
-    } else if (strcmp(value, "aio") == 0) {
+    } else if (strcasecmp(value, "aio") == 0) {
         options->disk_io = DISK_UV_AIO;
-    } else if (strcmp(value, "pool") == 0) {
+    } else if (strcasecmp(value, "pool") == 0) {
         options->disk_io = DISK_UV_POOL;
     } else {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is none of auto, aio, pool", from, value);
@@ -296,7 +300,11 @@ static enum error set_disk_io(struct options *options, const char *value, const 
 
 static enum error set_log_level(struct options *options, const char *value, const char *from, struct error_text *error)
 {
-    if (!log_level_parse(value, &options->log_level)) {
+    char lower[16] = {0};
+    for (size_t i = 0; value[i] != 0 && i < sizeof lower - 1; i++) {
+        lower[i] = (char)tolower((unsigned char)value[i]);
+    }
+    if (!log_level_parse(lower, &options->log_level)) {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is none of error, warning, info, debug", from, value);
     }
     return ERROR_NONE;
@@ -304,9 +312,9 @@ static enum error set_log_level(struct options *options, const char *value, cons
 
 static enum error set_log_format(struct options *options, const char *value, const char *from, struct error_text *error)
 {
-    if (strcmp(value, "text") == 0) {
+    if (strcasecmp(value, "text") == 0) {
         options->log_format = LOG_WRITER_TEXT;
-    } else if (strcmp(value, "json") == 0) {
+    } else if (strcasecmp(value, "json") == 0) {
         options->log_format = LOG_WRITER_JSON;
     } else {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is neither text nor json", from, value);

@@ -181,18 +181,33 @@ static const char *variable_find(char *(*environment)(const char *name), const c
     return value != NULL ? value : environment(name);
 }
 
-/* Without a byte order mark and surrounding blanks. A path stays as it is when it exists, or is to be refused. */
-static const char *variable_trim(struct options *options, const struct flag *flag, const char *value)
+/* Without a byte order mark, surrounding blanks, and the quotes that `docker run --env-file` leaves in. */
+static const char *variable_trim(struct options *options, const char *value)
 {
-    struct slice trimmed = text_trim(text_skip_bom(slice_of(value)));
-    bool is_kept =
-        flag_takes_path(flag) && trimmed.len > 0 && (strpbrk(value, "\t\r\n") != NULL || access(value, F_OK) == 0);
-    if (is_kept) {
-        return value;
+    struct slice text = text_trim(text_skip_bom(slice_of(value)));
+    if (text.len >= 2 && (text.base[0] == '"' || text.base[0] == '\'') && text.base[text.len - 1] == text.base[0]) {
+        text = (struct slice){.base = text.base + 1, .len = text.len - 2};
     }
-    struct slice copy = arena_copy(&options->strings, trimmed);
+    struct slice copy = arena_copy(&options->strings, text);
     CHECK(slice_is_present(copy));
     return (const char *)copy.base;
+}
+
+static enum error set_variable(struct options *options, const struct flag *flag, const char *value, const char *name,
+                               struct error_text *error)
+{
+    const char *trimmed = variable_trim(options, value);
+    if (trimmed[0] == 0) {
+        return ERROR_NONE;
+    }
+    /* A path that exists is used as it is, and one with a control character is refused as it is. */
+    if (flag_takes_path(flag) && (access(value, F_OK) == 0 || strpbrk(value, "\t\r\n") != NULL)) {
+        return set_value(options, flag, value, name, error);
+    }
+    if (strstr(trimmed, " #") != NULL) {
+        return error_set(error, ERROR_INVALID, "%s: the value has \" #\": put a comment on a line of its own", name);
+    }
+    return set_value(options, flag, trimmed, name, error);
 }
 
 static enum options_verdict read_environment(struct options *options, char *(*environment)(const char *name),
@@ -202,8 +217,7 @@ static enum options_verdict read_environment(struct options *options, char *(*en
         char name[FLAG_NAME_BYTES];
         flag_variable(flag_table[i].name, name);
         const char *value = given[i] ? NULL : variable_find(environment, name);
-        value = value == NULL ? "" : variable_trim(options, &flag_table[i], value);
-        if (value[0] != 0 && set_value(options, &flag_table[i], value, name, error) != ERROR_NONE) {
+        if (value != NULL && set_variable(options, &flag_table[i], value, name, error) != ERROR_NONE) {
             return OPTIONS_WRONG;
         }
     }

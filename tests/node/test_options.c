@@ -169,6 +169,36 @@ static void variables_are_trimmed(void **state)
     options_close(&options);
 }
 
+static void variables_may_be_quoted_and_in_any_case(void **state)
+{
+    (void)state;
+    static const char *const rows[] = {"BATON_DATA_DIR",
+                                       "\"/nowhere/data\"",
+                                       "BATON_NODE",
+                                       "'n1'",
+                                       "BATON_INSECURE",
+                                       "True",
+                                       "BATON_FLEETLOCK",
+                                       "OFF",
+                                       "BATON_LOG_LEVEL",
+                                       "DEBUG",
+                                       "BATON_LOG_FORMAT",
+                                       "JSON",
+                                       NULL};
+    struct options options;
+    struct error_text error;
+    assert_int_equal(parse_environment(&options, rows, &error), OPTIONS_RUN);
+    assert_string_equal(options.data_dir, "/nowhere/data");
+    assert_string_equal(options.node, "n1");
+    assert_true(options.insecure && !options.fleetlock);
+    assert_true(options.log_level == LOG_LEVEL_DEBUG && options.log_format == LOG_WRITER_JSON);
+    options_close(&options);
+    static const char *const commented[] = {"BATON_DATA_DIR", "/nowhere/data # the large disk", NULL};
+    assert_int_equal(parse_environment(&options, commented, &error), OPTIONS_WRONG);
+    assert_non_null(strstr(error.text, "a line of its own"));
+    options_close(&options);
+}
+
 static void a_directory_that_ends_in_a_space_is_kept(void **state)
 {
     (void)state;
@@ -485,6 +515,7 @@ int main(void)
         cmocka_unit_test(every_flag_is_understood_in_both_forms),
         cmocka_unit_test(the_environment_counts_where_no_flag_stands),
         cmocka_unit_test(variables_are_trimmed),
+        cmocka_unit_test(variables_may_be_quoted_and_in_any_case),
         cmocka_unit_test(a_directory_that_ends_in_a_space_is_kept),
         cmocka_unit_test(a_control_character_in_a_path_is_named),
         cmocka_unit_test(what_is_not_understood_is_refused_by_name),

@@ -103,6 +103,7 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a admin * " A "  -", "line 1: remove the \"-\""},
         {"a lock * h " A " *- max_waiters=1", "line 1: remove the \"-\""},
         {"a admin * " A " SECRET", "line 1: only quotas may follow"},
+        {"# comment\ra read * " A "\r", "its lines end in CR alone"},
         {"a read * h " A, "line 1: only a token with the role lock"},
         {"a lock * SECRET\x80 " A, "line 1: the holder is"},
         {"a lock * SECRET", "line 1: the last field is no SHA-256"},
