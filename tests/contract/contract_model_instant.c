@@ -149,6 +149,12 @@ static bool is_only_suffixes(const char *at)
     return *at == '\0';
 }
 
+static bool is_file_name_time(const char *at)
+{
+    int64_t n[3];
+    return shape(&at, "aa-bb", n) && *at == '\0';
+}
+
 struct contract_instant contract_instant_read(const char *text)
 {
     const char *at = text;
@@ -157,8 +163,9 @@ struct contract_instant contract_instant_read(const char *text)
     int64_t unit_s;
     int64_t billionths;
     int64_t offset_s;
-    if (!read_date(&at, &day) || !read_clock(&at, &time_s, &unit_s) || !read_fraction(&at, &billionths) ||
-        !read_offset(&at, &offset_s) || !is_only_suffixes(at) || time_s + (billionths > 0) > DAY_S) {
+    if (!read_date(&at, &day) || is_file_name_time(at) || !read_clock(&at, &time_s, &unit_s) ||
+        !read_fraction(&at, &billionths) || !read_offset(&at, &offset_s) || !is_only_suffixes(at) ||
+        time_s + (billionths > 0) > DAY_S) {
         return (struct contract_instant){.is_valid = false};
     }
     int64_t ns = billionths * unit_s;

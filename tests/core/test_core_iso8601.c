@@ -40,7 +40,8 @@ static void spellings_of_one_instant(void **state)
         "2026-12-25T04:00:30+01:00:30",
         "2026-12-25T03:00Z",
         "2026-12-25T03Z",
-        "2026-12-24T22-05",
+        "2026-12-24T22-05:00",
+        "2026-12-24T22:00-05",
         "20261225T030000Z",
         "20261225t0830+0530",
         "2026-12-25T030000z",
@@ -86,6 +87,8 @@ static void near_misses_are_strings(void **state)
         "20261225030000Z",
         "2026-12-25T03:00[Europe/Berlin]",
         "2026-12-25T03-00-00Z",
+        "2026-12-25T03-15",
+        "20261225T18-00",
         "2026-12T03Z",
         "2026-1225T03Z",
         "202612-25T03Z",
@@ -161,7 +164,8 @@ static struct instant draw_spelling(uint64_t *seed, char text[TEXT_BYTES])
 
     static const char *const offsets[] = {"Z", "%c%02d", "%c%02d%02d", "%c%02d:%02d"};
     int64_t offset = draw(seed, COUNT(offsets));
-    int sign = draw(seed, 2) == 0 ? 1 : -1;
+    bool could_be_minutes = times[form].unit_s == 3600 && thousandths == 0 && offset == 1; /* "T03-15" is a string */
+    int sign = draw(seed, 2) == 0 || could_be_minutes ? 1 : -1;
     int hours = offset >= 1 ? (int)draw(seed, 24) : 0;
     int minutes = offset >= 2 ? (int)draw(seed, 60) : 0;
     len += (size_t)snprintf(text + len, TEXT_BYTES - len, offsets[offset], sign < 0 ? '-' : '+', hours, minutes);

@@ -222,6 +222,12 @@ static void skip_suffixes(struct reader *reader)
 
 /* ---- the whole ---- */
 
+/* "T03-15" is how file names spell 03:15. Read as 03:00 at the offset -15, it would be the same occurrence as "T18-00". */
+static bool is_hour_dash_minute(const struct reader *reader, struct clock_reading clock)
+{
+    return clock.unit_s == HOUR_S && reader->end - reader->at == 3 && *reader->at == '-';
+}
+
 static struct instant read_instant(struct reader *reader)
 {
     int year = read_year(reader);
@@ -230,6 +236,7 @@ static struct instant read_instant(struct reader *reader)
         return (struct instant){0};
     }
     struct clock_reading clock = read_clock(reader);
+    require(reader, !is_hour_dash_minute(reader, clock));
     int64_t ns = read_fraction_ns(reader, clock.unit_s);
     bool is_within_day = clock.seconds - (clock.is_leap_second ? 1 : 0) < DAY_S;
     require(reader, is_within_day || (clock.seconds == DAY_S && ns == 0));

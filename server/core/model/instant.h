@@ -19,6 +19,7 @@ struct instant {
  *   date    2026-12-25   2026-359   2026-W52-5   20261225   2026359   2026W525   +002026-12-25
  *   time    T03:00:00    T03:00     T03          T030000    T0300     T24:00, the end of the day
  *           The last part may have a fraction after '.' or ','. It is truncated to nanoseconds.
+ *           A text that ends in "T03-15" is ambiguous, and is not an instant.
  *   offset  Z   +01:00   +0100   +01   +01:00:00   +010000
  *   suffix  [Europe/Berlin], any number of them (RFC 9557). They are ignored: the offset decides.
  *
