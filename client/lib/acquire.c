@@ -21,7 +21,7 @@ static bool is_occurrence(const char *text)
     while (text[len] >= ' ' && text[len] <= '~') {
         len++;
     }
-    return text[len] == 0 && len <= OCCURRENCE_MAX;
+    return len <= OCCURRENCE_MAX && text[len] == 0;
 }
 
 /* NULL, or what is wrong with the request. */
