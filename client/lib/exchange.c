@@ -77,6 +77,7 @@ static size_t on_body(char *bytes, size_t size, size_t n, void *context)
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     if (exchange->take != NULL && status / 100 == 2) {
         exchange->was_stopped = !exchange->take(exchange->context, bytes, len);
+        exchange->heard_ns = deadline_now_ns(); /* time that `take` was blocked is not the server's silence */
         return exchange->was_stopped ? 0 : len;
     }
     if (len > EXCHANGE_BODY_MAX - exchange->len) {
@@ -190,10 +191,6 @@ static void set_bounds(struct exchange *exchange)
     (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* doesn't wait for a name server past the time-out */
     (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)exchange->connect_ms);
     (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)exchange->total_ms);
-    if (exchange->total_ms == 0) {
-        (void)curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
-        (void)curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, (long)EXCHANGE_SILENCE_S);
-    }
     /* A wait may last an hour: a machine that is gone is noticed within a minute or so. */
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, 15L);
@@ -226,6 +223,7 @@ static void set_callbacks(struct exchange *exchange)
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
 {
     exchange->end = CURLE_FAILED_INIT;
+    exchange->began_ns = deadline_now_ns();
     exchange->endpoint = &client->endpoints[i];
     exchange->avoids_suspects = true;
     exchange->easy = curl_easy_init();
@@ -250,8 +248,18 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
     return true;
 }
 
+/* When a stream has been silent for too long. libcurl's low-speed limit cannot tell: keep-alive comments average less than
+ * its minimum of one byte a second. */
+static uint64_t silence_limit_ns(const struct exchange *exchange)
+{
+    return (exchange->heard_ns != 0 ? exchange->heard_ns : exchange->began_ns) + NS_PER_MS * 1000 * EXCHANGE_SILENCE_S;
+}
+
 bool exchange_poll(struct baton *client, struct exchange *exchange)
 {
+    if (exchange->end == EXCHANGE_RUNS && exchange->total_ms == 0 && deadline_now_ns() >= silence_limit_ns(exchange)) {
+        exchange->end = CURLE_OPERATION_TIMEDOUT;
+    }
     if (exchange->end == CURLE_COULDNT_CONNECT && exchange->has_skipped) {
         exchange->endpoint->suspects = (struct address_set){0};
         exchange->avoids_suspects = false;
@@ -323,16 +331,16 @@ static uint64_t limit_ms(const struct exchange *exchange)
     if (exchange->heard_ns == 0 && exchange->head_ms != 0) {
         return exchange->head_ms;
     }
-    return exchange->total_ms != 0 ? exchange->total_ms + 1000 : UINT64_MAX;
+    return exchange->total_ms != 0 ? exchange->total_ms + 1000
+                                   : (silence_limit_ns(exchange) - exchange->began_ns) / NS_PER_MS;
 }
 
 void exchange_run(struct baton *client, size_t i, struct exchange *exchange)
 {
-    uint64_t begin_ns = deadline_now_ns();
     (void)exchange_begin(client, i, exchange);
     while (exchange_poll(client, exchange) && !atomic_load(&client->stopping) &&
            (exchange->yields_to == NULL || exchange->yields_to->end == EXCHANGE_RUNS)) {
-        uint64_t spent_ms = (deadline_now_ns() - begin_ns) / 1000000u;
+        uint64_t spent_ms = (deadline_now_ns() - exchange->began_ns) / 1000000u;
         if (spent_ms >= limit_ms(exchange)) {
             break;
         }

@@ -51,6 +51,7 @@ struct exchange {
     struct curl_slist *list;
     struct endpoint *endpoint;
     size_t head_len;
+    uint64_t began_ns;
     bool reports_sending; /* libcurl calls before it sends the request */
     bool avoids_suspects;
     bool has_skipped; /* an address, as a suspect */
@@ -62,7 +63,8 @@ struct exchange {
 /* Sends it to endpoint number `i`. False: it couldn't even begin, `why` says why; exchange_close it all the same. */
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange);
 
-/* True while it runs. When only suspect addresses are left to connect to, it starts over with those. */
+/* True while it runs. One without `total_ms` times out here after EXCHANGE_SILENCE_S.
+ * When only suspect addresses are left to connect to, it starts over with those. */
 bool exchange_poll(struct baton *client, struct exchange *exchange);
 
 /* After exchange_poll returned false, or to break it off: fills in what became of it. */

@@ -1,10 +1,14 @@
 """A node behind real nginx and haproxy, and Node's fetch. tests/web/test_proxies.mjs has the dashboard behind them."""
 
+import os
 import re
+import signal
 import subprocess
 import urllib.parse
 
 import harness
+import marks
+from clients import Reader
 from harness import Cluster, check, equal, raw_exchange, shared_cluster, unique, wait_for
 from program import LOST, UNAVAILABLE, Client
 from reverse_proxy import BUFFERING, HAPROXY_SUB_PATH, NGINX_SUB_PATH, Haproxy, Nginx
@@ -95,6 +99,28 @@ def test_a_run_keeps_polling_while_its_stream_stalls():
         equal(proxy.count("GET /events"), 0, "streams that have ended")
         revoke_by_force(node, schedule)
         equal(run.wait(), LOST, run.err)
+
+
+@marks.long
+@marks.takes(75)
+def test_a_quiet_stream_is_kept_and_a_silent_one_is_not():
+    with Cluster(1).start() as cluster, Nginx(cluster["n1"]) as proxy, Reader(cluster["n1"]) as reader:
+
+        def wait_comments(n):
+            wait_for(lambda: len(reader.comments) > n, f"{n} keep-alive comments", pause=0.2)
+
+        long_run(proxy, "quiet")
+        with open(f"{proxy.home}/watch", "w+", encoding="utf-8") as errors:
+            Client(proxy).start("watch", stdout=subprocess.DEVNULL, stderr=errors)
+            wait_comments(2)
+            polls = proxy.count("GET /locks")
+            wait_comments(3)
+            equal(proxy.count("GET /events"), 0, "streams that have ended")
+            check(proxy.count("GET /locks") - polls < 10, "the run has stopped polling")
+            proxy.process.send_signal(signal.SIGSTOP)
+            wait_for(lambda: os.path.getsize(errors.name), "baton watch reports the silence", pause=0.2)
+            errors.seek(0)
+            check("the connection is lost" in errors.read(), "what baton watch says")
 
 
 def test_watch_says_that_a_proxy_buffers():
