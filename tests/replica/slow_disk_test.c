@@ -9,6 +9,8 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "replica/raft_io.h"
+#include "replica/state/member.h"
 
 #define ELECTION_LIMIT_MS 10000u
 #define SEEDS             12u /* for each size and each way to go; SLOW_DISK_SEEDS overrides it */
@@ -170,6 +172,49 @@ static void a_still_slower_voter_is_waited_for_longer(void **state)
     cluster_close(&cluster);
 }
 
+static void deliver(struct node *to, const struct node *from, const struct frame *frame)
+{
+    node_enter(to);
+    raft_side_receive(to->replica, member_by_id(to->replica, from->replica->raft.id), frame);
+}
+
+/* A waiting candidate repeats its request, which can reach a voter that has started its own pre-vote round meanwhile. */
+static void a_voter_that_repeats_its_vote_keeps_its_pre_vote_round(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    cluster_open(&cluster, 3, 1);
+    cluster_start_all(&cluster);
+    (void)cluster_wait_leader(&cluster);
+    cluster_run(&cluster, 1000);
+    struct node *rival = cluster_wait_leader(&cluster);
+    struct node *voter = cluster_other(&cluster, rival);
+    const struct raft *raft = &voter->replica->raft;
+    for (unsigned i = 0; i < cluster.n; i++) {
+        sim_network_block(&cluster.world, i, voter->sim->index, i != voter->sim->index);
+    }
+    cluster_run(&cluster, 1000);
+    raft_term term = raft->current_term + 1;
+    const struct frame request = {
+        .kind = FRAME_REQUEST_VOTE,
+        .request_vote = {.term = term, .last_log_index = raft->last_stored, .last_log_term = raft->current_term},
+    };
+    deliver(voter, rival, &request);
+    assert_int_equal(raft->voted_for, rival->replica->raft.id);
+    cluster_run(&cluster, 1000);
+    assert_true(raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote && raft->current_term == term);
+
+    deliver(voter, rival, &request);
+    const struct frame grant = {
+        .kind = FRAME_REQUEST_VOTE_RESULT,
+        .request_vote_result = {.term = term + 1, .vote_granted = true, .pre_vote = true},
+    };
+    deliver(voter, rival, &grant);
+    assert_int_equal(raft->current_term, term + 1);
+    assert_int_equal(raft->voted_for, raft->id);
+    cluster_close(&cluster);
+}
+
 static void the_status_names_a_slow_disk_until_it_recovers(void **state)
 {
     (void)state;
@@ -199,6 +244,7 @@ int main(void)
         cmocka_unit_test(slow_disks_replace_a_silent_leader),
         cmocka_unit_test(slow_disks_elect_at_a_cold_start),
         cmocka_unit_test(a_still_slower_voter_is_waited_for_longer),
+        cmocka_unit_test(a_voter_that_repeats_its_vote_keeps_its_pre_vote_round),
         cmocka_unit_test(the_status_names_a_slow_disk_until_it_recovers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
