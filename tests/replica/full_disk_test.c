@@ -10,6 +10,8 @@
 
 #include "cluster.h"
 #include "replica/cluster/full_disk.h"
+#include "replica/raft_io.h"
+#include "replica/state/member.h"
 
 enum { SEEDS = 6, NOTICE_MS = 1500 }; /* a node looks at its disk each second */
 
@@ -289,6 +291,43 @@ static bool has_stopped(void *arg)
     return !((struct node *)arg)->up;
 }
 
+/* The request of a 0.3.0 candidate, which raises the term at each time-out without asking for pre-votes again. */
+static void ask_for_vote_in_next_term(struct node *voter, const struct node *candidate)
+{
+    const struct frame request = {
+        .kind = FRAME_REQUEST_VOTE,
+        .request_vote = {.term = term_of(voter) + 1, .last_log_index = 1, .last_log_term = 1},
+    };
+    node_enter(voter);
+    raft_side_receive(voter->replica, member_by_id(voter->replica, candidate->replica->raft.id), &request);
+}
+
+static void candidate_with_a_stale_log_does_not_keep_a_voter_from_campaigning(void **state)
+{
+    (void)state;
+    for (unsigned seed = 0; seed < SEEDS; seed++) {
+        struct rig rig;
+        rig_open(&rig, 3, 300 + seed);
+        struct node *voter = rig.others[0];
+        struct node *stale = rig.others[1];
+        if (seed % 2 == 0) {
+            fill(voter);
+        }
+        node_kill(stale, SIM_KILLED);
+        cluster_run(&rig.cluster, NOTICE_MS);
+        renew(&rig, rig.leader, 1);
+        node_kill(rig.leader, SIM_KILLED);
+        node_start(stale);
+        cluster_run(&rig.cluster, 100);
+        for (unsigned round = 0; round < 20 && node_status(stale).leader == NULL; round++) {
+            ask_for_vote_in_next_term(voter, stale);
+            cluster_run(&rig.cluster, CLUSTER_ELECTION_MS - 10);
+        }
+        assert_non_null(node_status(stale).leader);
+        cluster_close(&rig.cluster);
+    }
+}
+
 static void leader_that_stops_or_is_removed_is_not_given_leadership_back(void **state)
 {
     (void)state;
@@ -437,6 +476,7 @@ int main(void)
         cmocka_unit_test(member_of_an_older_release_counts_as_a_second_choice),
         cmocka_unit_test(voter_with_space_succeeds_a_leader_that_dies_or_stops),
         cmocka_unit_test(full_voter_is_elected_when_no_other_can_be),
+        cmocka_unit_test(candidate_with_a_stale_log_does_not_keep_a_voter_from_campaigning),
         cmocka_unit_test(leader_that_stops_or_is_removed_is_not_given_leadership_back),
         cmocka_unit_test(node_campaigns_again_when_space_is_back),
         cmocka_unit_test(transfer_goes_only_to_a_voter_with_space),

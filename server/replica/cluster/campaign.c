@@ -2,7 +2,8 @@
  * assumes that this takes no time: with a slow disk, every election would time out before its votes arrive. These rules
  * only delay, repeat or drop messages and time-outs, so they cannot affect Raft's safety:
  *
- * - The election timer starts when the write has finished.
+ * - The election timer starts when a vote has been written. Writing only a term pauses the timer and doesn't restart it:
+ *   a 0.3.0 candidate that can't win raises the term at each time-out, and would keep the others from campaigning.
  * - A voter that grants a pre-vote writes the vote at once, in parallel with the candidate.
  * - A candidate waits while the voters that answered its pre-vote can still complete a majority. It repeats its request
  *   meanwhile, which also keeps those that have voted from timing out.
@@ -30,7 +31,8 @@ static bool asks_for_votes(const struct raft *raft)
 void campaign_store(struct replica *replica, raft_term term, raft_id vote)
 {
     storage_foresee_vote(replica->options.storage, term, vote);
-    replica->campaign->vote_written = true;
+    replica->campaign->term_written = true;
+    replica->campaign->vote_written |= vote != 0;
     replica->campaign->stored_term = term;
 }
 
@@ -133,15 +135,22 @@ static void tick_candidate(struct replica *replica)
     }
 }
 
+static void discount_write(struct campaign *campaign, struct raft *raft, uint64_t now_ms)
+{
+    if (campaign->term_written && raft->state != RAFT_LEADER) {
+        uint64_t resumed_ms = raft->election_timer_start + (now_ms - campaign->ticked_ms);
+        raft->election_timer_start = campaign->vote_written || resumed_ms > now_ms ? now_ms : resumed_ms;
+    }
+    campaign->term_written = campaign->vote_written = false;
+    campaign->ticked_ms = now_ms;
+}
+
 void campaign_tick(struct replica *replica)
 {
     struct campaign *campaign = replica->campaign;
     struct raft *raft = &replica->raft;
     uint64_t now_ms = loop_mono_ms(replica->options.loop);
-    if (campaign->vote_written && raft->state != RAFT_LEADER) {
-        raft->election_timer_start = now_ms;
-    }
-    campaign->vote_written = false;
+    discount_write(campaign, raft, now_ms);
     if (replica_leader_id(replica) != 0) {
         campaign->backoffs = 0;
     }

@@ -5,7 +5,9 @@
 #include "replica/state/state.h"
 
 struct campaign {
-    bool vote_written;                 /* since the last tick, so the loop may have been blocked */
+    uint64_t ticked_ms;                /* the last tick */
+    bool term_written;                 /* since then, so the loop may have been blocked */
+    bool vote_written;                 /* with that term */
     bool yields;                       /* this node's current round is left to a rival */
     raft_id promised;                  /* the step in progress granted this member a pre-vote; 0: none */
     raft_term stored_term;             /* of the newest campaign_store */

@@ -60,7 +60,7 @@ bool full_disk_defers_campaign(const struct replica *replica)
     if (replica->seen_leader != 0) {
         return true; /* the leader was lost in this very step */
     }
-    uint64_t term_since_ns = replica->full_disk->term_since_ns; /* a new term is another node's election */
+    uint64_t term_since_ns = replica->full_disk->term_since_ns; /* the election that it voted in may still succeed */
     uint64_t since_ns = term_since_ns > replica->leader_since_ns ? term_since_ns : replica->leader_since_ns;
     return replica_now_ns(replica) - since_ns < DEFERRED_TIMEOUTS * election_timeout_ns(replica);
 }
@@ -129,7 +129,7 @@ void full_disk_tick(struct replica *replica)
 {
     struct full_disk *full_disk = replica->full_disk;
     uint64_t now_ns = replica_now_ns(replica);
-    if (full_disk->term != replica->raft.current_term) {
+    if (full_disk->term != replica->raft.current_term && replica->raft.voted_for != 0) {
         full_disk->term = replica->raft.current_term;
         full_disk->term_since_ns = now_ns;
     }

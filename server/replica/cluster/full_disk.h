@@ -10,8 +10,8 @@
 
 struct full_disk {
     uint64_t recovered_ns;    /* when the reserve will have been back for long enough */
-    raft_term term;           /* the current term ... */
-    uint64_t term_since_ns;   /* ... and when it began */
+    raft_term term;           /* the newest term in which this node voted ... */
+    uint64_t term_since_ns;   /* ... and when it did */
     raft_index mark;          /* a successor must have stored this entry; 0: none is wanted */
     uint64_t mark_since_ns;   /* when `mark` was the last entry */
     uint64_t next_attempt_ns; /* no handover starts before this */
