@@ -43,7 +43,9 @@ def test_acquire_expands_words_for_occurrences():
     baton, before = client(), today()
     occurrence = baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@day")["occurrence"]
     check(occurrence.startswith((before, today())), f"@day became {occurrence}")
-    check("@day" in baton.refused("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@daily", code=USAGE), "an unknown word")
+    code, _, error = baton.run("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@daily")
+    check(code == 0 and "taken literally" in error, f"an unknown word is a name, with a warning: {code} {error!r}")
+    equal(baton.json("acquire", unique("day"), "--ttl", "1m", "--occurrence", "@build-7")["occurrence"], "@build-7", "a name")
 
 
 def test_variables_from_a_windows_file():

@@ -18,17 +18,25 @@ struct wanted {
     const char *key;
 };
 
+/* Any other text after an @ is a name like any other. A word is probably a typo, and would name one firing for ever. */
+static const char *expand_occurrence(const char *wanted, char instant[RUN_TIME_BYTES])
+{
+    const char *expanded = run_occurrence(wanted, instant);
+    if (expanded != NULL || wanted == NULL) {
+        return expanded;
+    }
+    if (isalpha((unsigned char)wanted[1]) && strpbrk(wanted, "0123456789") == NULL) {
+        command_complain("warning: --occurrence %.100s is taken literally; only @minute, @hour and @day are expanded",
+                         wanted);
+    }
+    return wanted;
+}
+
 /* NULL: it was said what is wrong. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
     char instant[RUN_TIME_BYTES];
-    const char *occurrence = wanted->occurrence;
-    /* A mistyped word would name one firing for ever. Other text after an @, such as a Unix time, is a name like any. */
-    if (occurrence != NULL && occurrence[0] == '@' && isalpha((unsigned char)occurrence[1]) &&
-        (occurrence = run_occurrence(occurrence, instant)) == NULL) {
-        command_complain("--occurrence %.100s: it is an instant, or @minute, @hour or @day", wanted->occurrence);
-        return NULL;
-    }
+    const char *occurrence = expand_occurrence(wanted->occurrence, instant);
     json_t *body = json_pack("{s:s, s:s*}", "holder", baton_holder(request->client), "occurrence", occurrence);
     if (body == NULL) {
         command_complain("--holder and --occurrence are printable ASCII without blanks");
