@@ -122,6 +122,19 @@ static void finish(struct attempts *attempts, struct attempt *attempt)
     attempts->is_over = !retry_go_on(attempts->plan, attempt->at, verdict, exchange);
 }
 
+/* A delete's 404 may be the work of an older attempt whose response is still on its way. Returns how much longer to wait for
+ * that response; 0: no longer. `ended` is the oldest attempt that has ended. */
+static uint64_t wait_for_original_ms(struct attempts *attempts, const struct attempt *ended)
+{
+    const struct retry_plan *plan = attempts->plan;
+    if (ended->exchange.http_status != 404 || strcmp(attempts->call->method, "DELETE") != 0 ||
+        oldest(attempts, NULL) == ended || atomic_load(&plan->client->stopping)) {
+        return 0;
+    }
+    uint64_t halfway_ns = ended->exchange.heard_ns / 2 + plan->deadline_ns / 2; /* its node may be frozen */
+    return deadline_left_ms(halfway_ns, deadline_now_ns());
+}
+
 /* Oldest first: a duplicate's response may describe what the original did, such as 404 after a delete. */
 static void finish_ended(struct attempts *attempts)
 {
@@ -136,7 +149,12 @@ static void finish_ended(struct attempts *attempts)
         if (ended == NULL) {
             return;
         }
-        finish(attempts, ended);
+        uint64_t wait_ms = wait_for_original_ms(attempts, ended);
+        if (wait_ms > 0) {
+            client_turn(attempts->plan->client, wait_ms);
+        } else {
+            finish(attempts, ended);
+        }
     }
 }
 

@@ -32,6 +32,7 @@ static void take_status(struct exchange *exchange)
     char *address = NULL;
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_IP, &address);
+    exchange->http_status = status >= 200 ? (int)status : 0;
     if (status == 100) {
         exchange->was_continued = exchange->continue_ms != 0;
     } else if (status >= 500) {

@@ -132,6 +132,31 @@ def test_a_cluster_with_slow_disks_is_not_given_up():
         equal(cluster.leader().request("GET", "/locks").json["locks"], [], "locks that duplicates left behind")
 
 
+def test_a_delete_is_not_failed_by_its_own_duplicate():
+    """The first attempt takes effect, but its response is held back until the second one has got its 404."""
+    leader, scope = shared_cluster().leader(), unique("lifted")
+    equal(leader.request("PUT", f"/freezes/{scope}", {"ttl_ms": 600000, "reason": "test", "actor": "test"}).status // 100, 2, "the freeze")
+    with socket.create_server(("127.0.0.1", 0)) as proxy:
+        proxy.settimeout(20)
+        client = Client(BATON_ENDPOINT=f"http://127.0.0.1:{proxy.getsockname()[1]}")
+        unfreeze = client.start("unfreeze", scope, "--timeout", "60s", stderr=subprocess.PIPE)
+
+        def relay(connection):
+            request = connection.recv(65536).replace(b"\r\n", b"\r\nConnection: close\r\n", 1)
+            return harness.raw_exchange(leader.http_port, request)
+
+        with proxy.accept()[0] as original:
+            held_back = relay(original)
+            with proxy.accept()[0] as duplicate:
+                overtaking = relay(duplicate)
+                check(overtaking.startswith(b"HTTP/1.1 404"), f"the duplicate's response: {overtaking!r}")
+                duplicate.sendall(overtaking)
+                equal(duplicate.recv(1), b"", "the client has read it")
+            original.sendall(held_back)
+            _, said = unfreeze.communicate(timeout=40)
+    equal((unfreeze.returncode, said), (OK, b""), "baton unfreeze")
+
+
 def test_watch_gets_past_a_silent_node():
     leader, schedule = shared_cluster().leader(), unique("watched")
     with socket.create_server(("127.0.0.1", 0)) as silent, Balancer([silent.getsockname()[1], leader.http_port]) as balancer:
