@@ -21,7 +21,8 @@ static void url_print(const struct options *options, const struct endpoints *end
 }
 
 /* Prints the answer, which says why. The certificate isn't looked at: it may carry the names only by which others come, no
- * secret is sent, and whoever could answer here could as well stop the node. */
+ * secret is sent, and whoever could answer here could as well stop the node. libcurl would parse the system's CAs all
+ * the same, which takes most of this command's CPU time. */
 static int ask(const char *url)
 {
     CHECK(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
@@ -32,6 +33,8 @@ static int ask(const char *url)
           curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)HEALTH_ANSWER_MS) == CURLE_OK &&
           curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK &&
           curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, 0L) == CURLE_OK);
+    (void)curl_easy_setopt(curl, CURLOPT_CAINFO, (char *)NULL);
+    (void)curl_easy_setopt(curl, CURLOPT_CAPATH, (char *)NULL);
     CURLcode code = curl_easy_perform(curl);
     if (code != CURLE_OK) {
         (void)fprintf(stderr, "batond: %s doesn't answer: %s\n", url, curl_easy_strerror(code));

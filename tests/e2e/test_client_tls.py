@@ -9,7 +9,7 @@ import subprocess
 import harness
 import marks
 from certificates import Issuer
-from client_setups import recent_libcurl, with_system_ca
+from client_setups import recent_libcurl, with_mount, with_system_ca
 from harness import ROOT, Node, check, equal, free_port, unique, wait_for
 from program import OK, UNAVAILABLE, Client
 from test_tokens import TokenFile
@@ -56,6 +56,19 @@ def test_a_ca_file_replaces_the_systems_cas():
     equal(len(impostor.request("GET", "/cluster").json["nodes"]), 1, "members")
     joiner.kill()
     impostor.kill()
+
+
+def test_batond_health_does_not_load_the_systems_cas():
+    """It verifies nothing, and parsing them would be most of its CPU time. The one here is a FIFO, so opening it blocks."""
+    store = pathlib.Path(ROOT, unique("certs"))
+    store.mkdir()
+    os.mkfifo(store / "fifo")
+    (store / "ca-certificates.crt").symlink_to("fifo")
+    system = with_mount(str(store), "/etc/ssl/certs")
+    node = https_node(Issuer("cluster CA").issue()).start().wait_ready()
+    done = subprocess.run([*system, harness.BATOND, "health", *node.flags], capture_output=True, timeout=20, check=False)
+    equal((done.returncode, done.stderr), (0, b""), "batond health")
+    node.kill()
 
 
 def errors_name_their_cause(**variables):
