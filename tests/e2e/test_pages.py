@@ -56,3 +56,11 @@ def test_links_of_other_sites_lead_to_pages_and_to_nothing_else():
         problem(node.request("GET", page, headers={**link, "Sec-Fetch-Mode": "no-cors"}), 403, "forbidden")
         problem(node.request("GET", page, headers={**link, "Host": "evil.example"}), 403, "forbidden")
     problem(node.request("GET", "/locks", headers=link), 403, "forbidden")
+
+
+def test_assets_load_despite_a_proxy_but_not_across_sites():
+    node = shared_cluster().nodes[0]
+    proxied = {"Origin": "http://127.0.0.1:8080", "User-Agent": "Mozilla/5.0"}
+    equal(node.request("GET", "/assets/main.js", headers=proxied).status, 200, "an Origin that differs from Host")
+    for foreign in ({"Sec-Fetch-Site": "cross-site"}, {"Host": "evil.example"}):
+        problem(node.request("GET", "/assets/main.js", headers={**proxied, **foreign}), 403, "forbidden")
