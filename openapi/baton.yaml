@@ -2928,12 +2928,11 @@ components:
           description: >-
             Free the slot now. Send it only when the job is certainly dead. Default: false.
           type: [boolean, "null"]
-    # Responses share these fields by alias. A $ref to an optional field would make them optional in generated types.
     ScheduleRequest:
       type: object
       additionalProperties: false
       properties:
-        estimated_duration_ms: &policy_estimated_duration_ms
+        estimated_duration_ms:
           description: >-
             How long the job is expected to run, in milliseconds. Together with `safety_margin_ms` at most `max_ttl_ms`.
             Default: 0.
@@ -2941,19 +2940,19 @@ components:
           minimum: 0
           maximum: 604800000
           examples: [600000]
-        safety_margin_ms: &policy_safety_margin_ms
+        safety_margin_ms:
           description: >-
             What a TTL must have beyond the estimate, in milliseconds. Default: 30000.
           type: [integer, "null"]
           minimum: 0
           maximum: 604800000
-        max_ttl_ms: &policy_max_ttl_ms
+        max_ttl_ms:
           description: >-
             The longest TTL of a grant, in milliseconds; at most 7 days. Default: 604800000.
           type: [integer, "null"]
           minimum: 1
           maximum: 604800000
-        min_hold_ms: &policy_min_hold_ms
+        min_hold_ms:
           description: >-
             The least time between two grants, in milliseconds, whatever became of the first: sooner it is `cooling_down`.
             Default: 0.
@@ -2961,13 +2960,13 @@ components:
           format: int64
           minimum: 0
           maximum: 9007199254740991
-        slots: &policy_slots
+        slots:
           description: >-
             How many holders may have the lock at once. Default: 1.
           type: [integer, "null"]
           minimum: 1
           maximum: 256
-        group: &policy_group
+        group:
           description: >-
             Whose slots its grants take as well, beside the schedule's own: the name of a group that exists. Null means none.
             Default: null.
@@ -2976,14 +2975,14 @@ components:
           maxLength: 256
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
           examples: [db]
-        max_attempts: &policy_max_attempts
+        max_attempts:
           description: >-
             How often one occurrence is granted before it is `attempts_exhausted`. Failed, expired and revoked attempts count,
             abandoned ones don't. Default: 1.
           type: [integer, "null"]
           minimum: 1
           maximum: 1000000
-        expected_every_ms: &policy_expected_every_ms
+        expected_every_ms:
           description: >-
             How often it should succeed, in milliseconds: when nothing has succeeded for so long, counted from the policy's
             creation, it is `overdue`. Null means never. Default: null.
@@ -3211,14 +3210,59 @@ components:
          expected_every_ms, description]
       properties:
         schedule_id: {$ref: "#/components/schemas/ScheduleId"}
-        estimated_duration_ms: *policy_estimated_duration_ms
-        safety_margin_ms: *policy_safety_margin_ms
-        max_ttl_ms: *policy_max_ttl_ms
-        min_hold_ms: *policy_min_hold_ms
-        slots: *policy_slots
-        group: *policy_group
-        max_attempts: *policy_max_attempts
-        expected_every_ms: *policy_expected_every_ms
+        estimated_duration_ms:
+          description: >-
+            How long the job is expected to run, in milliseconds. Together with `safety_margin_ms` at most `max_ttl_ms`.
+          type: integer
+          minimum: 0
+          maximum: 604800000
+        safety_margin_ms:
+          description: >-
+            What a TTL must have beyond the estimate, in milliseconds.
+          type: integer
+          minimum: 0
+          maximum: 604800000
+        max_ttl_ms:
+          description: >-
+            The longest TTL of a grant, in milliseconds; at most 7 days.
+          type: integer
+          minimum: 1
+          maximum: 604800000
+        min_hold_ms:
+          description: >-
+            The least time between two grants, in milliseconds, whatever became of the first: sooner it is `cooling_down`.
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
+        slots:
+          description: >-
+            How many holders may have the lock at once.
+          type: integer
+          minimum: 1
+          maximum: 256
+        group:
+          description: >-
+            Whose slots its grants take as well, beside the schedule's own: the name of a group that exists. Null means none.
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 256
+          pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
+        max_attempts:
+          description: >-
+            How often one occurrence is granted before it is `attempts_exhausted`. Failed, expired and revoked attempts count,
+            abandoned ones don't.
+          type: integer
+          minimum: 1
+          maximum: 1000000
+        expected_every_ms:
+          description: >-
+            How often it should succeed, in milliseconds: when nothing has succeeded for so long, counted from the policy's
+            creation, it is `overdue`. Null means never.
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 9007199254740991
         description:
           description: For people; null when none was given.
           type: [string, "null"]
@@ -3235,14 +3279,14 @@ components:
          duration_p99_ms, estimate_risky]
       properties:
         schedule_id: {$ref: "#/components/schemas/ScheduleId"}
-        estimated_duration_ms: *policy_estimated_duration_ms
-        safety_margin_ms: *policy_safety_margin_ms
-        max_ttl_ms: *policy_max_ttl_ms
-        min_hold_ms: *policy_min_hold_ms
-        slots: *policy_slots
-        group: *policy_group
-        max_attempts: *policy_max_attempts
-        expected_every_ms: *policy_expected_every_ms
+        estimated_duration_ms: {$ref: "#/components/schemas/Schedule/properties/estimated_duration_ms"}
+        safety_margin_ms: {$ref: "#/components/schemas/Schedule/properties/safety_margin_ms"}
+        max_ttl_ms: {$ref: "#/components/schemas/Schedule/properties/max_ttl_ms"}
+        min_hold_ms: {$ref: "#/components/schemas/Schedule/properties/min_hold_ms"}
+        slots: {$ref: "#/components/schemas/Schedule/properties/slots"}
+        group: {$ref: "#/components/schemas/Schedule/properties/group"}
+        max_attempts: {$ref: "#/components/schemas/Schedule/properties/max_attempts"}
+        expected_every_ms: {$ref: "#/components/schemas/Schedule/properties/expected_every_ms"}
         description: {$ref: "#/components/schemas/Schedule/properties/description"}
         last_run:
           description: The newest run that is kept; it may still be running. Null when there is none.
