@@ -153,7 +153,8 @@ def test_every_operation_refuses_what_no_request_may_have():
     for node in leader_and_follower():
         for operation in OPERATIONS:
             method, where, sent = operation.method, target(operation), body(operation)
-            problem(node.request(method, where, sent, {"Origin": "http://evil.example"}), 403, "forbidden")
+            if operation.name != "getAsset":  # public, so that a page behind a proxy can say what is wrong
+                problem(node.request(method, where, sent, {"Origin": "http://evil.example"}), 403, "forbidden")
             most = LIMIT["BATCH_BODY_BYTES" if operation.name == "renewLocks" else "BODY_BYTES"]
             problem(node.request(method, where, b" " * (most + 1)), 413, "body_too_large")
             found = problem(node.request(method, target(operation, nonsense=1), sent), 400, "unknown_field")
@@ -186,7 +187,8 @@ def test_every_body_is_refused_when_it_is_wrong():
 def value_for(operation, name):
     """A value that the file gives itself."""
     schema = operation.fields[name]
-    return schema["examples"][0] if "examples" in schema else schema["default"] if "default" in schema else body(operation)[name]
+    stated = re.search(r"Default: (\w+)\.$", schema.get("description", ""))
+    return schema["examples"][0] if "examples" in schema else json.loads(stated[1]) if stated else body(operation)[name]
 
 
 def test_every_field_and_parameter_and_example_is_taken():
