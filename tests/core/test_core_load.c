@@ -185,6 +185,7 @@ static void idle_specimen_open(struct specimen *specimen)
     X(attempts_over_all_tokens, occurrences[3].attempts = (uint32_t)specimen->numbers.next_token)                      \
     X(attempt_over_all_tokens, runs[3].attempt = (uint32_t)specimen->numbers.next_token)                               \
     X(live_and_succeeded, occurrences[LAST_OCCURRENCE].succeeded = true)                                               \
+    X(live_with_another_name, runs[LAST_RUN].occurrence = TEXT("other"))                                               \
     X(live_with_another_run, occurrences[LAST_OCCURRENCE].run_token--)                                                 \
     X(occurrence_of_a_future_run, occurrences[3].run_token = specimen->numbers.next_token)
 

@@ -98,8 +98,9 @@ static void attempts_of_stored_spellings_add_up(void **state)
     (void)state;
     struct fixture f;
     open_old(&f);
-    (void)fixture_run(&f, BASIC, RUN_FAILED);
+    (void)fixture_run(&f, BASIC, RUN_ABANDONED);
     (void)fixture_run(&f, OFFSET, RUN_FAILED);
+    (void)fixture_run(&f, BASIC, RUN_FAILED);
     raise_rules(&f, RULES_VERSION_ISO_8601);
     (void)fixture_run(&f, RFC3339, RUN_ABANDONED);
     uint64_t token = fixture_run(&f, WEEK, RUN_FAILED);
