@@ -140,9 +140,13 @@ static bool read_offset(const char **at, int64_t *s)
 static bool is_only_suffixes(const char *at)
 {
     while (character(&at, "[")) {
+        (void)character(&at, "!");
         size_t len = strcspn(at, "[]");
+        bool is_zone = isupper((unsigned char)*at) || *at == '+' || *at == '-' || strncmp(at, "utc]", 4) == 0 ||
+                       (islower((unsigned char)*at) && strcspn(at, "/") < len);
+        bool is_known = strcspn(at, "=") < len ? strncmp(at, "u-ca=", 5) == 0 : is_zone;
         at += len;
-        if (len == 0 || !character(&at, "]")) {
+        if (!is_known || !character(&at, "]")) {
             return false;
         }
     }

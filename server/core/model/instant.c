@@ -3,6 +3,7 @@
 #include "core/model/instant.h"
 
 #include <stddef.h>
+#include <string.h>
 
 enum { MINUTE_S = 60, HOUR_S = 3600, DAY_S = 86400, SECOND_NS = 1000000000, LAST_YEAR = 9999, RFC3339_DECIMALS = 9 };
 
@@ -208,6 +209,21 @@ static int read_offset(struct reader *reader)
     return is_west ? -offset.seconds : offset.seconds;
 }
 
+/* Time zones begin with a capital letter or a sign, or have a slash. Other text, such as "[2]" or "[shard=2]", tells firings
+ * of one instant apart and must not be ignored. */
+static bool is_zone_or_calendar(struct slice text)
+{
+    if (slice_begins(text, slice_of("!"))) {
+        text = (struct slice){.base = text.base + 1, .len = text.len - 1};
+    }
+    if (text.len == 0 || memchr(text.base, '=', text.len) != NULL) {
+        return slice_begins(text, slice_of("u-ca="));
+    }
+    uint8_t first = text.base[0];
+    return (first >= 'A' && first <= 'Z') || first == '+' || first == '-' || slice_equal(text, slice_of("utc")) ||
+           (first >= 'a' && first <= 'z' && memchr(text.base, '/', text.len) != NULL);
+}
+
 static void skip_suffixes(struct reader *reader)
 {
     while (skip(reader, '[')) {
@@ -215,7 +231,8 @@ static void skip_suffixes(struct reader *reader)
         while (reader->at != reader->end && *reader->at != '[' && *reader->at != ']') {
             reader->at++;
         }
-        require(reader, reader->at != begin && skip(reader, ']'));
+        struct slice suffix = {.base = begin, .len = (size_t)(reader->at - begin)};
+        require(reader, is_zone_or_calendar(suffix) && skip(reader, ']'));
         rfc3339_requires(reader, false);
     }
 }

@@ -21,7 +21,8 @@ struct instant {
  *           The last part may have a fraction after '.' or ','. It is truncated to nanoseconds.
  *           A text that ends in "T03-15" is ambiguous, and is not an instant.
  *   offset  Z   +01:00   +0100   +01   +01:00:00   +010000
- *   suffix  [Europe/Berlin], any number of them (RFC 9557). They are ignored: the offset decides.
+ *   suffix  [Europe/Berlin]   [!UTC]   [+01:00]   [u-ca=iso8601]
+ *           Any number of zones and calendars (RFC 9557). They are ignored: the offset decides.
  *
  * Letters have either case, and each of date, time and offset is in basic or extended format. A leap second (:60) is
  * valid where RFC 3339 allows one and is the instant that follows it. */
