@@ -291,6 +291,12 @@ bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size)
         return false;
     }
     bool has_seconds = count == FIELDS;
+    if (has_seconds && (words[1 + HOUR][0] == '?' || words[1 + MONTH][0] == '?')) {
+        (void)snprintf(why, why_size,
+                       "six fields begin with the seconds, but the ? suggests that these end with a year, as in AWS: "
+                       "remove the year, or write * for the ?");
+        return false;
+    }
     const char *const *all = has_seconds ? words + 1 : words;
     if (!fields_parse(all, cron, why, why_size)) {
         return false;

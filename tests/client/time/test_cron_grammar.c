@@ -79,7 +79,7 @@ static void generate_range(struct model *model, int field, bool is_first)
     int last = form == VALUE ? first : form == RANGE ? draw(first, most[field]) : most[field];
     int step = 1;
     if (form == STAR) {
-        append(model, "%s", draw(0, 1) ? "*" : "?");
+        append(model, "%s", draw(0, 1) || field == HOUR || field == MONTH ? "*" : "?");
         model->is_restricted[field] = model->is_restricted[field] && !is_first;
     } else {
         append_value(model, field, first);
@@ -268,12 +268,26 @@ static void test_spellings_of_other_schedulers(void **state)
     }
 }
 
+/* With the seconds first, "daily at noon" would be "hourly at minute 12". */
+static void test_six_fields_that_end_with_a_year_are_refused(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {"0 12 * * ? *", "0 12 ? * 2 *", "0/5 8-17 ? * MON-FRI *"};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        struct cron cron;
+        char why[256];
+        assert_false(cron_parse(texts[i], &cron, why, sizeof why));
+        assert_non_null(strstr(why, "remove the year"));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_generated_expressions_fire_as_the_model_says),
         cmocka_unit_test(test_damaged_expressions_are_refused_with_a_reason_or_fire_consistently),
         cmocka_unit_test(test_spellings_of_other_schedulers),
+        cmocka_unit_test(test_six_fields_that_end_with_a_year_are_refused),
     };
     return cmocka_run_group_tests(tests, set_up, NULL);
 }
