@@ -42,6 +42,12 @@ static enum baton_status conclude(const struct retry_plan *plan, const json_t *a
     return BATON_OK;
 }
 
+static bool check_secret(struct baton *client, struct baton_result *result)
+{
+    return secret_require(client->token_file, result) &&
+           secret_check_pipe(client->token_file, &client->piped_secret, result);
+}
+
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result)
 {
@@ -50,8 +56,7 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     if (answer != NULL) {
         *answer = NULL;
     }
-    if (client_check(client, result) != BATON_OK ||
-        (!call->is_for_held_lock && !secret_require(client->token_file, result))) {
+    if (client_check(client, result) != BATON_OK || (!call->is_for_held_lock && !check_secret(client, result))) {
         return BATON_INVALID;
     }
     retry_begin(&plan, client,
@@ -93,7 +98,7 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
     struct retry_plan plan;
     struct exchange exchange;
     json_t *answer = NULL;
-    if (client_check(client, result) != BATON_OK || !secret_require(client->token_file, result)) {
+    if (client_check(client, result) != BATON_OK || !check_secret(client, result)) {
         return BATON_INVALID;
     }
     retry_begin(&plan, client, (struct retry_times){.timeout_ms = client->timeout_ms});

@@ -94,6 +94,7 @@ static void client_free(struct baton *client)
         (void)curl_multi_cleanup(client->multi);
     }
     endpoints_close(client);
+    explicit_bzero(&client->piped_secret, sizeof client->piped_secret);
     free(client->token_file);
     free(client->ca_file);
     free(client);
@@ -166,6 +167,7 @@ struct baton *client_copy(const struct baton *client)
     if (client_open(&options, &copy, NULL) != BATON_OK) {
         return NULL;
     }
+    copy->piped_secret = client->piped_secret;
     for (size_t i = 0; i < client->n_endpoints; i++) {
         copy->endpoints[i].suspects = client->endpoints[(client->current + i) % client->n_endpoints].suspects;
     }

@@ -10,6 +10,7 @@
 
 #include "baton.h"
 #include "lib/address_set.h"
+#include "lib/secret.h"
 
 enum {
     CLIENT_ENDPOINTS_MAX = 32,
@@ -34,6 +35,7 @@ struct baton {
     size_t current; /* the one that is asked first */
     char holder[BATON_NAME_MAX + 1];
     char *token_file;
+    struct secret_pipe piped_secret;
     char *ca_file;
     uint64_t timeout_ms;
     baton_log *log;

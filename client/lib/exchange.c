@@ -136,16 +136,17 @@ static bool add_header(struct exchange *exchange, const char *line)
 }
 
 /* Read each time, since secrets are exchanged while programs run. */
-static bool add_secret(struct exchange *exchange, const char *path)
+static bool add_secret(struct baton *client, struct exchange *exchange)
 {
     char line[sizeof "Authorization: Bearer " + SECRET_BYTES_MAX] = "Authorization: Bearer ";
-    bool added = secret_read(path, line + strlen(line), exchange->why, sizeof exchange->why) == SECRET_OK &&
+    bool added = secret_take(client->token_file, &client->piped_secret, line + strlen(line), exchange->why,
+                             sizeof exchange->why) == SECRET_OK &&
                  add_header(exchange, line);
     explicit_bzero(line, sizeof line);
     return added;
 }
 
-static bool add_headers(const struct baton *client, struct exchange *exchange)
+static bool add_headers(struct baton *client, struct exchange *exchange)
 {
     char key[sizeof "Idempotency-Key: " + BATON_NAME_MAX];
     (void)snprintf(key, sizeof key, "Idempotency-Key: %s",
@@ -154,7 +155,7 @@ static bool add_headers(const struct baton *client, struct exchange *exchange)
                  add_header(exchange, exchange->continue_ms != 0 ? "Expect: 100-continue" : "Expect:") &&
                  (exchange->body == NULL || add_header(exchange, "Content-Type: application/json")) &&
                  (exchange->idempotency_key == NULL || add_header(exchange, key)) &&
-                 (client->token_file == NULL || add_secret(exchange, client->token_file));
+                 (client->token_file == NULL || add_secret(client, exchange));
     for (const char *const *line = exchange->headers; added && line != NULL && *line != NULL; line++) {
         added = add_header(exchange, *line);
     }

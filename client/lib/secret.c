@@ -75,8 +75,9 @@ enum secret_status secret_read(const char *path, char secret[SECRET_BYTES_MAX + 
     char bytes[FILE_BYTES_MAX + 1];
     ssize_t got = file_read(path, bytes, sizeof bytes);
     if (got < 0) {
-        (void)snprintf(why, why_size, "token file: can't read %.150s: %s", path, strerror(errno));
-        return SECRET_INVALID;
+        int error = errno;
+        (void)snprintf(why, why_size, "token file: can't read %.150s: %s", path, strerror(error));
+        return error == EAGAIN ? SECRET_EMPTY : SECRET_INVALID;
     }
     size_t begin = 0;
     size_t end = (size_t)got;
@@ -100,10 +101,45 @@ enum secret_status secret_read(const char *path, char secret[SECRET_BYTES_MAX + 
     return fault == NULL ? SECRET_OK : begin == end ? SECRET_EMPTY : SECRET_INVALID;
 }
 
-enum secret_status secret_check(const char *path, struct baton_result *result)
+static bool is_pipe(const char *path)
 {
     struct stat file;
-    if (path == NULL || (stat(path, &file) == 0 && S_ISFIFO(file.st_mode))) {
+    return path != NULL && stat(path, &file) == 0 && S_ISFIFO(file.st_mode);
+}
+
+enum secret_status secret_take(const char *path, struct secret_pipe *kept, char secret[SECRET_BYTES_MAX + 1], char *why,
+                               size_t why_size)
+{
+    enum secret_status status = secret_read(path, secret, why, why_size);
+    if (!is_pipe(path)) {
+        return status;
+    }
+    if (status != SECRET_EMPTY) {
+        *kept = (struct secret_pipe){.has_delivered = true, .status = status};
+        (void)snprintf(kept->text, sizeof kept->text, "%s", status == SECRET_OK ? secret : why);
+    } else if (kept->has_delivered && kept->status == SECRET_OK) {
+        memcpy(secret, kept->text, sizeof kept->text);
+    } else if (kept->has_delivered) {
+        (void)snprintf(why, why_size, "%s", kept->text);
+    }
+    return kept->has_delivered ? kept->status : status;
+}
+
+bool secret_check_pipe(const char *path, struct secret_pipe *kept, struct baton_result *result)
+{
+    char secret[SECRET_BYTES_MAX + 1];
+    char why[256];
+    bool is_malformed = is_pipe(path) && secret_take(path, kept, secret, why, sizeof why) == SECRET_INVALID;
+    explicit_bzero(secret, sizeof secret);
+    if (is_malformed) {
+        (void)result_set(result, BATON_INVALID, "%s", why);
+    }
+    return !is_malformed;
+}
+
+enum secret_status secret_check(const char *path, struct baton_result *result)
+{
+    if (path == NULL || is_pipe(path)) {
         return SECRET_OK;
     }
     char secret[SECRET_BYTES_MAX + 1];

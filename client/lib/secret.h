@@ -17,6 +17,20 @@ enum secret_status { SECRET_OK, SECRET_EMPTY, SECRET_INVALID };
 /* The caller wipes `secret`. Unless the result is SECRET_OK, `why` says what is wrong. */
 enum secret_status secret_read(const char *path, char secret[SECRET_BYTES_MAX + 1], char *why, size_t why_size);
 
+/* What a pipe delivered last, since it can be read only once. Starts as all zeros; the owner wipes it. */
+struct secret_pipe {
+    bool has_delivered;
+    enum secret_status status;
+    char text[SECRET_BYTES_MAX + 1]; /* the secret, or what is wrong with it */
+};
+
+/* Like secret_read, but a pipe with nothing new gives its last result again. */
+enum secret_status secret_take(const char *path, struct secret_pipe *kept, char secret[SECRET_BYTES_MAX + 1], char *why,
+                               size_t why_size);
+
+/* False, with BATON_INVALID in `result`: `path` is a pipe that has delivered a malformed secret. */
+bool secret_check_pipe(const char *path, struct secret_pipe *kept, struct baton_result *result);
+
 /* Validates the file, and fills `result` with BATON_INVALID unless it is SECRET_OK. NULL passes. So does a pipe, which can
  * be read only once. */
 enum secret_status secret_check(const char *path, struct baton_result *result);

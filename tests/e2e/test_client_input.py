@@ -67,6 +67,17 @@ def test_bad_secrets_and_paths_are_usage_errors():
     check(not os.path.exists(path), "a file was made")
 
 
+def test_a_secret_from_a_pipe_serves_every_request():
+    baton, schedule, pipe = client(), unique("piped"), pathlib.Path(harness.ROOT, unique("pipe"))
+    os.mkfifo(pipe)
+    with open(pipe, "r+b", buffering=0) as writer:
+        writer.write(b"secret\n")
+        baton.done("run", schedule, "--ttl", "1m", "--token-file", pipe, "-c", "true")
+        equal(baton.done("run", schedule, "--ttl", "1m", "-c", "echo ran"), "ran\n", "the output after the release")
+        writer.write(b"two words\n")
+        check("between two words" in baton.refused("list", "--token-file", pipe, code=USAGE), "a malformed secret")
+
+
 @marks.root
 def test_a_command_runs_as_another_user():
     nobody, secret = pwd.getpwnam("nobody"), pathlib.Path(harness.ROOT, unique("secret"))
