@@ -6,7 +6,7 @@ import time
 
 import marks
 from disks import MIB, Ext4, big_entries, single
-from harness import Cluster, Failure, check, check_held, check_listed, end_load, equal, run_load, unique, wait_for
+from harness import Cluster, Failure, blast, check, check_held, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
 from test_disk import fill
 from test_rules import common_hashes
 
@@ -97,6 +97,9 @@ def test_a_full_disk_is_announced_and_then_loses_nothing():
             return f"\nbaton_disk_low {low}\n" in (text := node.request("GET", "/metrics").body.decode()) and f"\nbaton_disk_full {full}\n" in text
 
         granted = {"first": node.acquire("first").json["token"]}
+        # A node whose snapshots still fit recycles its segments and keeps running. This one's take 2 MB.
+        large = [post_bytes(f"/locks/large-{i}", {"holder": "h", "ttl_ms": 600000, "metadata": {"m": "x" * 1000}}) for i in range(2000)]
+        equal(blast(node.http_port, large, 8), {201: 2000}, "a large state")
         check(reasons() == [] and shows(0, 0), f"with space nothing is said: {node.health()}")
         filler = fill(disk.path, 60 * MIB)
         wait_for(lambda: reasons() == ["disk_low"], "it warns", nodes=[node])
