@@ -73,7 +73,7 @@
     X(refused_not_found, 3400)                                                                                         \
     X(refused_unknown_group, 1900)                                                                                     \
     X(refused_group_in_use, 570)                                                                                       \
-    X(refused_capacity, 1900)                                                                                          \
+    X(refused_capacity, 120)                                                                                           \
     X(refused_change_in_progress, 71)                                                                                  \
     X(refused_name_in_use, 2700)                                                                                       \
     X(refused_last_voter, 3)                                                                                           \
