@@ -3,26 +3,29 @@
 enum {
     /* Below this age a closed connection means nothing: some clients close their sending half right after the request. */
     WAITED_MS = 100,
-    OVERDUE_MS = 5000,
+    OVERDUE_MS = 5000, /* the client is assumed gone: a close can be lost on the way */
     BACKLOG_MS = 5000, /* time allowed for reading what piled up during a pause */
 };
 
 static bool was_absent(const struct loop_pauses *pauses, uint64_t now_ms)
 {
-    return now_ms - pauses->turn_ms >= WAITED_MS; /* an idle loop wakes for every Raft tick */
+    return pauses->turn_ms != 0 && now_ms - pauses->turn_ms >= WAITED_MS; /* an idle loop wakes for every Raft tick */
 }
 
 void loop_pauses_note_turn(struct loop_pauses *pauses, uint64_t now_ms)
 {
     if (was_absent(pauses, now_ms)) {
-        pauses->suspect_ms = now_ms + BACKLOG_MS;
+        pauses->resumed_ms = now_ms;
     }
     pauses->turn_ms = now_ms;
 }
 
-bool loop_pauses_recent(const struct loop_pauses *pauses, uint64_t now_ms)
+static uint64_t since_pause_ms(const struct loop_pauses *pauses, uint64_t now_ms)
 {
-    return was_absent(pauses, now_ms) || now_ms < pauses->suspect_ms;
+    if (was_absent(pauses, now_ms)) {
+        return 0;
+    }
+    return pauses->resumed_ms == 0 ? UINT64_MAX : now_ms - pauses->resumed_ms;
 }
 
 bool stale_write_can_undo(const struct command *command)
@@ -47,7 +50,20 @@ bool stale_write_is_abandoned(const struct exchange *exchange)
     return exchange_age_ms(exchange) >= WAITED_MS && exchange_is_gone(exchange);
 }
 
-bool stale_write_is_overdue(const struct exchange *exchange)
+bool stale_write_on_arrival(const struct loop_pauses *pauses, uint64_t now_ms, const struct command *command,
+                            const struct exchange *exchange)
 {
-    return exchange_age_ms(exchange) >= OVERDUE_MS || stale_write_is_abandoned(exchange);
+    /* A late acquire undoes nothing, but would hold its lock for nobody until the TTL expires. One without a client's key
+     * is covered by orphan_release.c. */
+    bool is_keyed_acquire = command->kind == COMMAND_ACQUIRE && slice_is_present(command->acquire.idempotency_key);
+    bool can_undo = stale_write_can_undo(command);
+    uint64_t since_ms = since_pause_ms(pauses, now_ms);
+    if (since_ms >= BACKLOG_MS || !(can_undo || is_keyed_acquire)) {
+        return false;
+    }
+    /* The kernel's age counts from the last bytes, and TLS sends some when it closes. So right after a pause the age is not
+     * trusted to be small. */
+    uint64_t age_ms = exchange_age_ms(exchange);
+    bool has_waited = age_ms >= WAITED_MS || since_ms < WAITED_MS;
+    return (has_waited && exchange_is_gone(exchange)) || (can_undo && age_ms >= OVERDUE_MS);
 }

@@ -15,18 +15,18 @@
 
 /* When the event loop was last absent for long enough that a request may have waited in the kernel. */
 struct loop_pauses {
-    uint64_t turn_ms;    /* end of the last iteration */
-    uint64_t suspect_ms; /* until then, requests from before a pause may still be read */
+    uint64_t turn_ms;    /* end of the last iteration; 0: none yet */
+    uint64_t resumed_ms; /* end of the last pause; 0: none yet */
 };
 
 void loop_pauses_note_turn(struct loop_pauses *pauses, uint64_t now_ms);
-bool loop_pauses_recent(const struct loop_pauses *pauses, uint64_t now_ms);
 
 /* Whether the command would undo its successors if it were applied after them. */
 bool stale_write_can_undo(const struct command *command);
+/* Whether a request that was just read is to be dropped. Makes system calls only after a pause. */
+bool stale_write_on_arrival(const struct loop_pauses *pauses, uint64_t now_ms, const struct command *command,
+                            const struct exchange *exchange);
 /* Whether the request has waited here and its client has closed the connection. One or two system calls. */
 bool stale_write_is_abandoned(const struct exchange *exchange);
-/* The same, or it has waited for so long that its client must be assumed gone: a close can be lost on the way. */
-bool stale_write_is_overdue(const struct exchange *exchange);
 
 #endif

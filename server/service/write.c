@@ -235,22 +235,6 @@ static bool request_keep_key(struct request *request)
     return true;
 }
 
-/* A late acquire undoes nothing, but would hold its lock for nobody until the TTL expires. One without a client's key is
- * covered by orphan_release.c. */
-static bool request_is_stale(const struct request *request)
-{
-    const struct service *service = request->service;
-    const struct command *command = &request->parsed.command;
-    if (!loop_pauses_recent(&service->pauses, loop_mono_ms(service->options.loop))) {
-        return false;
-    }
-    if (stale_write_can_undo(command)) {
-        return stale_write_is_overdue(request->exchange);
-    }
-    return command->kind == COMMAND_ACQUIRE && slice_is_present(command->acquire.idempotency_key) &&
-           stale_write_is_abandoned(request->exchange);
-}
-
 static void request_refuse_stale(struct request *request)
 {
     const struct service *service = request->service;
@@ -296,7 +280,9 @@ static void request_submit(struct request *request, uint64_t wait_ms)
 
 void request_propose(struct request *request)
 {
-    if (request_is_stale(request)) {
+    const struct service *service = request->service;
+    if (stale_write_on_arrival(&service->pauses, loop_mono_ms(service->options.loop), &request->parsed.command,
+                               request->exchange)) {
         request_refuse_stale(request);
         return;
     }
