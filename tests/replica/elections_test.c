@@ -18,7 +18,7 @@ static int by_size(const void *a, const void *b)
 }
 
 /* Milliseconds from the kill to the next grant. */
-static uint64_t kill_and_measure(uint64_t seed)
+static uint64_t kill_and_measure(uint64_t seed, uint64_t sync_ms)
 {
     struct cluster cluster;
     cluster_open(&cluster, 3, seed);
@@ -26,6 +26,9 @@ static uint64_t kill_and_measure(uint64_t seed)
     (void)cluster_wait_leader(&cluster);
     cluster_run(&cluster, 1000); /* all streams are up */
     struct node *leader = cluster_wait_leader(&cluster);
+    for (unsigned i = 0; i < 3; i++) {
+        sim_disk_set_sync_delay(cluster.nodes[i].sim->disk, sync_ms * SIM_MS);
+    }
     uint64_t begin = cluster.world.now_ns;
     node_kill(leader, SIM_KILLED);
     struct ask ask;
@@ -44,13 +47,24 @@ static void grant_follows_soon_after_the_leader_was_killed(void **state)
     enum { RUNS = 41 };
     uint64_t took[RUNS];
     for (unsigned i = 0; i < RUNS; i++) {
-        took[i] = kill_and_measure(1000 + i);
+        took[i] = kill_and_measure(1000 + i, 0);
     }
     qsort(took, RUNS, sizeof took[0], by_size);
     print_message("kill to grant: median %llu ms, most %llu ms\n", (unsigned long long)took[RUNS / 2],
                   (unsigned long long)took[RUNS - 1]);
     assert_true(took[RUNS / 2] < 100);
     assert_true(took[RUNS - 1] < 1500);
+}
+
+/* The write of the foreseen vote outlasts the gap between two voters' turns. If both asked at once, each would yield. */
+static void voters_ask_in_turn_when_a_sync_takes_longer_than_their_gap(void **state)
+{
+    (void)state;
+    for (uint64_t sync_ms = 10; sync_ms <= 40; sync_ms += 10) {
+        for (uint64_t seed = 1100; seed < 1105; seed++) {
+            assert_in_range(kill_and_measure(seed, sync_ms), 0, 100 + 6 * sync_ms);
+        }
+    }
 }
 
 static bool is_closed(void *arg)
@@ -160,6 +174,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(grant_follows_soon_after_the_leader_was_killed),
+        cmocka_unit_test(voters_ask_in_turn_when_a_sync_takes_longer_than_their_gap),
         cmocka_unit_test(stopping_leader_hands_over),
         cmocka_unit_test(what_a_silent_leader_was_asked_is_soon_unknown),
         cmocka_unit_test(cut_links_do_not_depose_a_living_leader),

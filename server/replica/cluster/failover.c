@@ -119,10 +119,10 @@ static void force_silently(struct replica *replica)
     force(replica, true);
     if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote) {
         raft_id first;
-        unsigned before = rank(replica, &first);
+        (void)rank(replica, &first);
         failover->stage = ELECTION_SILENT;
         failover->silent_since_ns = replica_now_ns(replica);
-        loop_timer_start(replica->options.loop, failover->timer, SILENT_MS + before * RANK_MS);
+        loop_timer_start(replica->options.loop, failover->timer, SILENT_MS);
         foresee(replica, first);
     } else if (raft->state == RAFT_FOLLOWER) {
         loop_timer_start(replica->options.loop, failover->timer, 1); /* entries are not on the disk yet */
@@ -150,18 +150,38 @@ void failover_dial_failed(struct replica *replica, struct member *member, bool r
     replica_after_step(replica);
 }
 
-/* A slow write of the foreseen vote has blocked this node, and the request of an earlier voter may be waiting to be read. */
-static bool missed_its_turn(const struct replica *replica)
+static void ask_for_votes(struct replica *replica)
 {
+    struct raft *raft = &replica->raft;
+    quiet(replica);
+    if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote) {
+        raft->election_timer_start = 0; /* the foreseen vote may just have restarted it */
+        force(replica, false);
+    }
+}
+
+/* The foreseen vote is written. Voters that ask at the same moment yield to each other, and their writes probably take about
+ * as long as this one's, so the gap between two turns grows with it. After a very slow write, the time-outs decide. */
+static void wait_for_turn(struct replica *replica)
+{
+    struct failover *failover = replica->failover;
     raft_id first;
-    uint64_t silent_ms = (replica_now_ns(replica) - replica->failover->silent_since_ns) / NS_PER_MS;
-    return rank(replica, &first) > 0 && silent_ms >= replica->options.election_timeout_ms;
+    unsigned before = rank(replica, &first);
+    uint64_t silent_ms = (replica_now_ns(replica) - failover->silent_since_ns) / NS_PER_MS;
+    if (before == 0) {
+        ask_for_votes(replica);
+    } else if (silent_ms >= replica->options.election_timeout_ms) {
+        quiet(replica);
+    } else {
+        uint64_t late_ms = silent_ms > SILENT_MS ? silent_ms - SILENT_MS : 0;
+        failover->stage = ELECTION_WAITING_FOR_TURN;
+        loop_timer_start(replica->options.loop, failover->timer, before * (RANK_MS + late_ms));
+    }
 }
 
 void failover_timer(void *arg)
 {
     struct replica *replica = arg;
-    const struct raft *raft = &replica->raft;
     if (!replica_running(replica)) {
         return;
     }
@@ -175,11 +195,10 @@ void failover_timer(void *arg)
         force_silently(replica);
         break;
     case ELECTION_SILENT:
-        quiet(replica);
-        if (raft->state == RAFT_CANDIDATE && raft->candidate_state.in_pre_vote && !missed_its_turn(replica)) {
-            replica->raft.election_timer_start = 0; /* the foreseen vote may just have restarted it */
-            force(replica, false);
-        }
+        wait_for_turn(replica);
+        break;
+    case ELECTION_WAITING_FOR_TURN:
+        ask_for_votes(replica);
         break;
     }
     replica_after_step(replica);

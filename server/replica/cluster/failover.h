@@ -4,7 +4,13 @@
 
 #include "replica/state/state.h"
 
-enum election_stage { ELECTION_QUIET, ELECTION_REDIALLING, ELECTION_FORCING, ELECTION_SILENT };
+enum election_stage {
+    ELECTION_QUIET,
+    ELECTION_REDIALLING,
+    ELECTION_FORCING,
+    ELECTION_SILENT,
+    ELECTION_WAITING_FOR_TURN
+};
 
 struct failover {
     enum election_stage stage;
