@@ -173,9 +173,9 @@ static void wait_for_turn(struct replica *replica)
     } else if (silent_ms >= replica->options.election_timeout_ms) {
         quiet(replica);
     } else {
-        uint64_t late_ms = silent_ms > SILENT_MS ? silent_ms - SILENT_MS : 0;
+        uint64_t gap_ms = silent_ms < RANK_MS / 2 ? RANK_MS : RANK_MS + 2 * silent_ms;
         failover->stage = ELECTION_WAITING_FOR_TURN;
-        loop_timer_start(replica->options.loop, failover->timer, before * (RANK_MS + late_ms));
+        loop_timer_start(replica->options.loop, failover->timer, SILENT_MS + before * gap_ms - silent_ms);
     }
 }
 
