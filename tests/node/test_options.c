@@ -148,8 +148,7 @@ static enum options_verdict parse_environment(struct options *options, const cha
 static void variables_are_trimmed(void **state)
 {
     (void)state;
-    static const char *const rows[] = {"\xef\xbb\xbf"
-                                       "BATON_NODE",
+    static const char *const rows[] = {"\357\273\277BATON_NODE",
                                        "n1\r",
                                        "BATON_HEARTBEAT",
                                        " 20\t\r\n",
