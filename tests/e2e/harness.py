@@ -302,7 +302,14 @@ class Node:
         return health
 
     def wait_ready(self, what="it serves", seconds=60):
-        wait_for(lambda: self.ready, f"{self.name}: {what}", seconds, nodes=[self])
+        def serves():
+            """A new single node is ready after entry 2, but refuses tokens and waiters until entry 3 raises the rules."""
+            health = self.health()
+            if health is None or health["http_status"] != 200:
+                return False
+            return self.binary is not None or len(health["members"]) > 1 or health["applied_index"] >= 3
+
+        wait_for(serves, f"{self.name}: {what}", seconds, nodes=[self])
         return self
 
     @property

@@ -112,7 +112,7 @@ def replaced_files_are_followed(**variables):
     node.secret = tokens.secrets["root"]
     node.start().wait_ready()
     client = Client(BATON_ENDPOINT=node.url, BATON_CA_FILE=str(ca_file), BATON_TOKEN_FILE=str(secret), **variables)
-    node.request("PUT", "/schedules/long", {"safety_margin_ms": 0})
+    equal(node.request("PUT", "/schedules/long", {"safety_margin_ms": 0}).status, 200, "policy")
     watch = client.start("watch", "--renewals", "--only", "renewed", stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
     job = client.start("run", "long", "--ttl", "12s", "--kill-after", "1s", "--", "cat", stdin=subprocess.PIPE)
     check(harness.readable(watch.stdout, 30) and watch.stdout.readline(), "a renewal is seen")

@@ -304,11 +304,12 @@ def test_what_waiting_does_not_wait_out():
 def test_how_long_one_may_wait():
     for node in both():
         schedule = unique("long")
-        for wait_ms in (-1, HOUR + 1, "1", 1.5, None, True):
+        for wait_ms in (-1, HOUR + 1, "1", 1.5, True):
             sent = {"holder": "h", "ttl_ms": 60000, "wait_ms": wait_ms}
             equal(problem(node.request("POST", f"/locks/{schedule}", sent), 400, "invalid_field")["field"], "wait_ms", "field")
         equal(node.acquire(schedule, wait_ms=HOUR).status, 201, "the longest")
         equal(node.acquire(unique("long"), wait_ms=0).status, 201, "the shortest")
+        equal(node.request("POST", f"/locks/{unique('long')}", {**sent, "wait_ms": None}).status, 201, "null is absent")
 
 
 # ---- the end of waiting ----
