@@ -301,7 +301,7 @@ static enum error set_disk_io(struct options *options, const char *value, const 
 static enum error set_log_level(struct options *options, const char *value, const char *from, struct error_text *error)
 {
     char lower[16] = {0};
-    for (size_t i = 0; value[i] != 0 && i < sizeof lower - 1; i++) {
+    for (size_t i = 0; i < sizeof lower - 1 && value[i] != 0; i++) {
         lower[i] = (char)tolower((unsigned char)value[i]);
     }
     if (!log_level_parse(lower, &options->log_level)) {

@@ -78,7 +78,10 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     struct process_figures process;
     struct lock_table *table = service_table(service);
     uint64_t now_ms = loop_mono_ms(service->options.loop);
-    const struct http_load load = service->http == NULL ? (struct http_load){0} : http_load(service->http);
+    struct http_load load = {0};
+    if (service->http != NULL) {
+        load = http_load(service->http);
+    }
     struct metrics_facts facts = {
         .uptime_ms = now_ms - service->opened_ms,
         .storage = &storage,
