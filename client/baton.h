@@ -192,6 +192,9 @@ struct baton_ending {
     const char *message; /* shown with the run; cut to 1 KiB */
     /* How long to go on trying after the lock's deadline: a late success still prevents another attempt. */
     uint64_t overtime_ms;
+    /* Asked on the caller's thread after each timeout of the client. True ends the report with BATON_UNAVAILABLE. */
+    bool (*gives_up)(const void *context);
+    const void *context;
     uint64_t reserved[8];
 };
 

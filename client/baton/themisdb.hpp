@@ -13,15 +13,16 @@
 #define BATON_THEMISDB_HPP
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <cstdio>
 #include <iterator>
-#include <system_error>
-#include <thread>
+#include <set>
 
 #include "baton.hpp"
 #include "baton/themisdb_cron.hpp"
+#include "baton/themisdb_reports.hpp"
+#include "baton/themisdb_zone.hpp"
 
 namespace baton::themisdb
 {
@@ -35,8 +36,10 @@ struct Options {
     std::uint64_t attempts = 1;       // starts per firing
     std::uint64_t timeoutMs = 700;    // of each request, over all endpoints
     std::uint64_t minTtlMs = 30000;   // shorter TTLs are raised, so that a lock survives a leader election
-    // Gets warnings and errors, but no skips: the orchestrator logs those. Called on any thread, one at a time, and must not
-    // throw. Default: standard error.
+    std::uint64_t lateMs = 86400000;  // how long after a firing's minute a job that isn't forced still belongs to it
+    std::uint64_t shutdownMs = 5000;  // how long the destructor, or exit, waits for results that are still unsent
+    // Gets warnings and errors, but no skips: the orchestrator logs those. Called on any thread, one at a time, until the
+    // orchestrator is destroyed, and must not throw. Default: standard error.
     std::function<void(baton_level level, const char *line)> log;
 };
 
@@ -55,8 +58,15 @@ struct Plan {
     std::string name;
     std::string cron;       // in baton's dialect; empty: no timetable
     std::string occurrence; // empty: a plain lock
+    bool isLate = false;    // the job started after its firing's minute, so it may come from triggerNow
     std::int64_t ttlMs = 0;
 };
+
+// Bounded, so that adding it to a time point cannot overflow.
+inline std::chrono::milliseconds durationOf(std::uint64_t ms)
+{
+    return std::chrono::milliseconds(std::min<std::uint64_t>(ms, UINT32_MAX));
+}
 
 // The scheduler retries a schedule throughout its minute, so equal lines are logged once a minute.
 class Log
@@ -73,15 +83,9 @@ class Log
         for (auto seen = recent_.begin(); seen != recent_.end();) {
             seen = now - seen->second > std::chrono::minutes(1) ? recent_.erase(seen) : std::next(seen);
         }
-        if (sink_ && recent_.emplace(line, now).second) {
+        if (recent_.emplace(line, now).second) {
             sink_(level, line.c_str());
         }
-    }
-
-    void close()
-    {
-        const std::lock_guard<std::mutex> guard(mutex_);
-        sink_ = nullptr;
     }
 
   private:
@@ -95,13 +99,13 @@ class Log
     std::map<std::string, std::chrono::steady_clock::time_point> recent_;
 };
 
-// The locks of one node. It knows nothing of the orchestrator, which a report that waits out an outage may outlive.
-class Locks : public std::enable_shared_from_this<Locks>
+// The locks of one node. It knows nothing of the orchestrator, which is being destroyed while the last reports are sent.
+class Locks
 {
   public:
     Locks(std::string endpoints, const Options &options)
         : log(options.log), options_(options), zone_(options.timezone.empty() ? localZone() : options.timezone),
-          lock_(std::move(endpoints), options.nodeId, lockOptions())
+          lock_(std::move(endpoints), options.nodeId, lockOptions()), reports_(durationOf(options.shutdownMs))
     {
     }
 
@@ -125,21 +129,12 @@ class Locks : public std::enable_shared_from_this<Locks>
     // Waits for the response for one timeout. After that the report continues in the background.
     void report(const std::string &name, const Ending &ending)
     {
-        std::unique_lock<std::mutex> guard(mutex_);
-        cancels_[name] = nullptr;
-        std::thread sender;
-        try {
-            sender = std::thread([self = shared_from_this(), name, ending] { self->send(name, ending); });
-        } catch (const std::system_error &) {
-            guard.unlock();
-            lock_.release(name, ending.outcome);
-            forget(name);
-            return;
+        {
+            const std::lock_guard<std::mutex> guard(mutex_);
+            cancels_[name] = nullptr;
         }
-        const bool isSent = forgotten_.wait_for(guard, std::chrono::milliseconds(options_.timeoutMs),
-                                                [&] { return cancels_.count(name) == 0; });
-        guard.unlock();
-        isSent ? sender.join() : sender.detach();
+        reports_.run([this, name, ending](const std::atomic<bool> &isOver) { send(name, ending, isOver); },
+                     durationOf(options_.timeoutMs));
     }
 
     const DistributedLock &lock() const
@@ -219,6 +214,12 @@ class Locks : public std::enable_shared_from_this<Locks>
             lines.emplace_back(BATON_WARNING, subject + "missed firings aren't recorded, because the local time zone "
                                                         "has no name: set Options::timezone");
         }
+        if (const std::string code = result.code;
+            plan.isLate && (code == "occurrence_done" || code == "attempts_exhausted")) {
+            lines.emplace_back(BATON_WARNING, subject + "skipped a late or manual job, because the firing " +
+                                                  plan.occurrence +
+                                                  " has run: use triggerNow with force to run it again");
+        }
         if (result.status == BATON_INVALID && lines.empty()) {
             lines.emplace_back(BATON_ERROR, subject + result.text);
         }
@@ -239,13 +240,15 @@ class Locks : public std::enable_shared_from_this<Locks>
         return std::string("(none: ") + (result.status == BATON_REFUSED ? result.code : result.text) + ")";
     }
 
-    void send(const std::string &name, const Ending &ending)
+    void send(const std::string &name, const Ending &ending, const std::atomic<bool> &isOver)
     {
         baton_ending details{};
         details.outcome = ending.outcome;
         details.reason = ending.reason;
         details.message = ending.message.c_str();
         details.overtime_ms = reportOvertimeMs;
+        details.gives_up = [](const void *flag) { return static_cast<const std::atomic<bool> *>(flag)->load(); };
+        details.context = &isOver;
         lock_.report(name, details);
         const baton_result &result = DistributedLock::lastResult();
         if (result.status != BATON_OK && std::string(result.code) != "lock_lost") {
@@ -258,30 +261,33 @@ class Locks : public std::enable_shared_from_this<Locks>
     {
         const std::lock_guard<std::mutex> guard(mutex_);
         cancels_.erase(name);
-        forgotten_.notify_all();
     }
 
     const Options options_;
     const std::string zone_;
-    std::mutex mutex_; // guards cancels_, and is held while one of them runs
-    std::condition_variable forgotten_;
+    std::mutex mutex_;                                     // guards cancels_, and is held while one of them runs
     std::map<std::string, std::function<void()>> cancels_; // by lock name, from the acquire to the end of the report
-    DistributedLock lock_;                                 // last, because its threads use the other members
+    DistributedLock lock_;                                 // its threads use the members above
+    Reports reports_;                                      // and these threads use all of them
 };
 
-// The planned instant of a job that started at `startedMs` by this node's clock; empty if there is no firing then. A job that the
-// scheduler dispatches at the very end of its minute starts in the next one.
-inline std::string occurrenceOf(const Cron &cron, std::int64_t startedMs)
+// The planned instant of the newest firing by `startedMs`, if its minute ended less than `lateMs` before.
+inline std::optional<std::time_t> firingOf(const Cron &cron, std::int64_t startedMs, std::uint64_t lateMs)
 {
-    for (const std::int64_t delayMs : {0, 30000}) {
-        const auto minute = static_cast<std::time_t>((startedMs - delayMs) / 60000 * 60);
-        if (cron.matches(minute)) {
-            std::tm utc{};
-            char text[32];
-            return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&minute, &utc))};
+    const std::int64_t earliestMs = startedMs - 60000 - durationOf(lateMs).count();
+    for (std::int64_t atMs = startedMs / 60000 * 60000; atMs > earliestMs; atMs -= 60000) {
+        if (const auto at = static_cast<std::time_t>(atMs / 1000); cron.matches(at)) {
+            return at;
         }
     }
-    return "";
+    return std::nullopt;
+}
+
+inline std::string occurrenceOf(std::time_t firing)
+{
+    std::tm utc{};
+    char text[32];
+    return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&firing, &utc))};
 }
 
 // Declared only, to name the interface that setDistributedLock takes.
@@ -299,27 +305,22 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
   public:
     // Throws std::invalid_argument for an invalid endpoint, node ID, token file or CA file. Makes no connection.
     Lock(Orchestrator &orchestrator, std::string endpoints, const Options &options = {})
-        : orchestrator_(orchestrator), prefix_(options.prefix),
-          locks_(std::make_shared<detail::Locks>(std::move(endpoints), options))
+        : orchestrator_(orchestrator), prefix_(options.prefix), lateMs_(options.lateMs),
+          locks_(std::move(endpoints), options)
     {
-    }
-
-    ~Lock() override
-    {
-        locks_->log.close();
     }
 
     bool tryAcquire(const std::string &key, std::int64_t ttl_ms) override
     {
         const auto schedule = orchestrator_.getSchedule(key);
         if (!schedule) {
-            locks_->log.write(BATON_ERROR, "the orchestrator has no schedule " + key);
+            locks_.log.write(BATON_ERROR, "the orchestrator has no schedule " + key);
             return refuse(key, "(none: unknown schedule)");
         }
-        const auto jobs = activeJobs(orchestrator_, key);
+        const auto jobs = startingJobs(key);
         detail::Plan plan = planOf(*schedule, jobs);
         plan.ttlMs = ttl_ms;
-        const std::string refusal = locks_->acquire(plan, [orchestrator = &orchestrator_, key] {
+        const std::string refusal = locks_.acquire(plan, [orchestrator = &orchestrator_, key] {
             for (const auto &job : activeJobs(*orchestrator, key)) {
                 (void)orchestrator->cancelJob(job.id);
             }
@@ -341,7 +342,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         const auto run = runs_.extract(key);
         guard.unlock();
         if (run) {
-            locks_->report(run.mapped().name, endingOf(key, run.mapped()));
+            noteLeftRunning(key, run.mapped());
+            locks_.report(run.mapped().name, endingOf(key, run.mapped()));
         }
     }
 
@@ -354,12 +356,12 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         }
         guard.unlock();
         const auto schedule = orchestrator_.getSchedule(key);
-        return schedule ? locks_->lock().getHolderNodeId(nameOf(*schedule)) : "";
+        return schedule ? locks_.lock().getHolderNodeId(nameOf(*schedule)) : "";
     }
 
     std::string nodeId() const override
     {
-        return locks_->lock().nodeId();
+        return locks_.lock().nodeId();
     }
 
     // The fencing token of the schedule's running job; 0 if this node doesn't hold the lock.
@@ -367,7 +369,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     {
         const std::lock_guard<std::mutex> guard(mutex_);
         const auto run = runs_.find(key);
-        return run != runs_.end() ? locks_->lock().token(run->second.name) : 0;
+        return run != runs_.end() ? locks_.lock().token(run->second.name) : 0;
     }
 
   private:
@@ -388,6 +390,27 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return jobs;
     }
 
+    // The job that asks for the lock is among these.
+    auto startingJobs(const std::string &key) const
+    {
+        auto jobs = activeJobs(orchestrator_, key);
+        const std::lock_guard<std::mutex> guard(mutex_);
+        const auto hasEnded = [this](const auto &job) { return leftRunning_.count(job.id) != 0; };
+        jobs.erase(std::remove_if(jobs.begin(), jobs.end(), hasEnded), jobs.end());
+        return jobs;
+    }
+
+    // After a task's exception, the orchestrator lists the job as running for good.
+    void noteLeftRunning(const std::string &key, const Run &run)
+    {
+        for (const auto &job : activeJobs(orchestrator_, key)) {
+            if (std::find(run.jobs.begin(), run.jobs.end(), job.id) != run.jobs.end()) {
+                const std::lock_guard<std::mutex> guard(mutex_);
+                leftRunning_.insert(job.id);
+            }
+        }
+    }
+
     // PREFIX TENANT:NAME. A colon in the tenant is encoded, so that no two pairs have the same lock.
     template <class Schedule> std::string nameOf(const Schedule &schedule) const
     {
@@ -398,19 +421,23 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return name + ':' + schedule.name;
     }
 
-    // A job that is forced, or starts when its schedule doesn't fire, comes from triggerNow and gets a plain lock.
-    template <class Schedule, class Jobs> detail::Plan planOf(const Schedule &schedule, const Jobs &jobs) const
+    // Nothing tells a delayed job of the scheduler from one of triggerNow, so both belong to the last firing. A job that is
+    // forced, or whose schedule is disabled, can only be manual and gets a plain lock.
+    template <class Schedule, class Jobs> detail::Plan planOf(const Schedule &schedule, const Jobs &jobs)
     {
         detail::Plan plan;
         plan.name = nameOf(schedule);
         const auto cron = detail::Cron::parse(schedule.cron_expression);
         if (!cron) {
-            locks_->log.write(BATON_WARNING, "schedule " + scheduleOf(plan.name) + ": cannot name the firings of \"" +
-                                                 schedule.cron_expression + "\", so a late node may repeat one");
-        } else if (jobs.empty() || !jobs.front().forced) {
+            locks_.log.write(BATON_WARNING, "schedule " + scheduleOf(plan.name) + ": cannot name the firings of \"" +
+                                                schedule.cron_expression + "\", so a late node may repeat one");
+        } else if (schedule.enabled && (jobs.empty() || !jobs.front().forced)) {
             const std::int64_t startedMs = jobs.empty() ? std::time(nullptr) * 1000LL : jobs.front().started_at_ms;
-            plan.occurrence = detail::occurrenceOf(*cron, startedMs);
-            plan.cron = plan.occurrence.empty() ? "" : cron->translated();
+            if (const auto firing = detail::firingOf(*cron, startedMs, lateMs_)) {
+                plan.occurrence = detail::occurrenceOf(*firing);
+                plan.cron = cron->translated();
+                plan.isLate = startedMs / 1000 - *firing >= 60;
+            }
         }
         return plan;
     }
@@ -462,9 +489,11 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
 
     Orchestrator &orchestrator_;
     const std::string prefix_;
-    const std::shared_ptr<detail::Locks> locks_;
-    mutable std::mutex mutex_; // guards the two maps; never held during a request or a call of the orchestrator
+    const std::uint64_t lateMs_;
+    detail::Locks locks_;
+    mutable std::mutex mutex_; // guards what follows; never held during a request or a call of the orchestrator
     std::map<std::string, Run> runs_;
+    std::set<std::string> leftRunning_;                   // IDs of jobs
     mutable std::map<std::string, std::string> refusals_; // until getHolderNodeId has returned them
 };
 

@@ -8,10 +8,7 @@
 #include <array>
 #include <cctype>
 #include <charconv>
-#include <cstdlib>
 #include <ctime>
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <optional>
 #include <set>
@@ -142,26 +139,6 @@ class Cron
     std::vector<std::string> texts_;
     std::array<std::set<int>, 6> values_;
 };
-
-// The name of the zone that localtime uses; empty if it has none.
-inline std::string localZone()
-{
-    const char *variable = std::getenv("TZ");
-    std::string zone = variable != nullptr ? variable + (variable[0] == ':' ? 1 : 0) : "/etc/localtime";
-    std::error_code error;
-    if (!zone.empty() && zone[0] == '/') {
-        const bool exists = std::filesystem::exists(zone, error);
-        const std::string path = std::filesystem::is_symlink(zone, error) && zone.find("zoneinfo/") == std::string::npos
-                                     ? std::filesystem::read_symlink(zone, error).string()
-                                     : zone;
-        const std::size_t at = path.find("zoneinfo/");
-        zone = !exists ? "UTC" : at != std::string::npos ? path.substr(at + sizeof "zoneinfo") : "";
-        if (zone.empty() && !(std::ifstream("/etc/timezone") >> zone)) {
-            return "";
-        }
-    }
-    return zone.empty() || zone == "Etc/UTC" || zone == "UTC0" ? "UTC" : zone;
-}
 
 } // namespace baton::themisdb::detail
 

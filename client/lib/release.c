@@ -52,14 +52,15 @@ static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, con
 }
 
 /* Each round is a call of its own, so that the pauses between attempts stay short however long the outage is. */
-static enum baton_status send_until(struct baton *client, const char *path, uint64_t until_ns,
-                                    struct baton_result *result)
+static enum baton_status send_until(struct baton *client, const char *path, const struct baton_ending *ending,
+                                    uint64_t until_ns, struct baton_result *result)
 {
     for (;;) {
         struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
         enum baton_status status = baton_call(client, &call, NULL, result);
         uint64_t now_ns = deadline_now_ns();
-        if (status != BATON_UNAVAILABLE || now_ns >= until_ns) {
+        if (status != BATON_UNAVAILABLE || now_ns >= until_ns ||
+            (ending->gives_up != NULL && ending->gives_up(ending->context))) {
             return status;
         }
         client_pause(client, now_ns + ROUND_PAUSE_MS * NS_PER_MS);
@@ -78,10 +79,11 @@ static enum baton_status send_ending(const struct baton_lock *lock, const struct
     const struct baton_ending plain = {.outcome = ending->outcome == BATON_ENDED ? BATON_SUCCEEDED : ending->outcome};
     write_path(path, lock, ending);
     write_path(plain_path, lock, &plain);
-    enum baton_status status = send_until(lock->client, path, until_ns, result);
+    enum baton_status status = send_until(lock->client, path, ending, until_ns, result);
     bool is_refused_form = status == BATON_REFUSED && (result->http_status == 400 || result->http_status == 414);
-    return is_refused_form && strcmp(path, plain_path) != 0 ? send_until(lock->client, plain_path, until_ns, result)
-                                                            : status;
+    return is_refused_form && strcmp(path, plain_path) != 0
+               ? send_until(lock->client, plain_path, ending, until_ns, result)
+               : status;
 }
 
 static enum baton_status release(struct baton_lock *lock, const struct baton_ending *ending, bool persists,

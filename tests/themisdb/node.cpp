@@ -1,5 +1,5 @@
 // One database node for test_themisdb.py. It reads JSON lines: its configuration and schedule, then one line per job, then one
-// per task of that job. It prints events as JSON lines, and exits at the end of its input.
+// per task of that job. It prints events as JSON lines. At the end of its input it destroys the orchestrator, or calls exit.
 #include <baton/themisdb.hpp>
 
 #include <jansson.h>
@@ -71,12 +71,15 @@ void serve(const Input &config)
     options.log = logLine;
     options.timeoutMs = config.number("timeout_ms") != 0 ? config.number("timeout_ms") : options.timeoutMs;
     options.minTtlMs = config.number("min_ttl_ms") != 0 ? config.number("min_ttl_ms") : options.minTtlMs;
+    options.lateMs = config.number("late_ms") != 0 ? config.number("late_ms") : options.lateMs;
+    options.shutdownMs = config.number("shutdown_ms") != 0 ? config.number("shutdown_ms") : options.shutdownMs;
     const auto lock = baton::themisdb::attach(orchestrator, config.text("endpoints"), options);
 
     MaintenanceScheduleEntry entry;
     entry.name = config.text("name");
     entry.tenant_id = config.text("tenant");
     entry.cron_expression = config.text("cron");
+    entry.enabled = !config.flag("disabled");
     entry.lock_ttl_ms = config.number("ttl_ms");
     const std::string schedule = orchestrator.createSchedule(entry);
     const auto task = [&] { return runTask(orchestrator, schedule, lock->token(schedule)); };
@@ -93,6 +96,10 @@ void serve(const Input &config)
         const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
         emit(
             json_pack("{ss ss sf}", "event", "job", "state", states[static_cast<int>(state)], "seconds", took.count()));
+    }
+    emit(json_pack("{ss}", "event", "stopping"));
+    if (config.flag("calls_exit")) {
+        std::exit(0);
     }
 }
 

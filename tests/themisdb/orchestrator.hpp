@@ -2,6 +2,7 @@
 // - each copy of a schedule has a random ID, which is the lock's key;
 // - it locks before it checks the window, asks for the holder after each refusal, and releases without a result;
 // - a cancellation is noticed between tasks, and leaves last_run_state stale, or "success" if it came during the last task;
+// - a task's exception releases the lock, and leaves the job running for good;
 // - no mutex is held while the lock is called, and none is recursive.
 #pragma once
 
@@ -20,16 +21,17 @@ namespace themis::maintenance
 
 struct IDistributedLock {
     virtual ~IDistributedLock() = default;
-    virtual bool tryAcquire(const std::string &key, std::int64_t ttl_ms) = 0;
+    [[nodiscard]] virtual bool tryAcquire(const std::string &key, std::int64_t ttl_ms) = 0;
     virtual void release(const std::string &key) = 0;
-    virtual std::string getHolderNodeId(const std::string &key) const = 0;
-    virtual std::string nodeId() const = 0;
+    [[nodiscard]] virtual std::string getHolderNodeId(const std::string &key) const = 0;
+    [[nodiscard]] virtual std::string nodeId() const = 0;
 };
 
 enum class MaintenanceJobState { PENDING, RUNNING, SUCCEEDED, FAILED, CANCELLED, SKIPPED };
 
 struct MaintenanceScheduleEntry {
     std::string id, name, tenant_id, cron_expression, last_run_state, last_job_id;
+    bool enabled = true;
     std::int64_t lock_ttl_ms = 0;
 };
 
@@ -118,7 +120,7 @@ class Orchestrator
         }
         try {
             isInWindow ? runTasks(job, tasks) : finish(job, State::SKIPPED, "not in the window");
-        } catch (const std::exception &) { // it leaves the job running, and its lock guard releases
+        } catch (const std::exception &) {
         }
         lock_->release(job.schedule_id);
         return getJob(job.id)->state;

@@ -3,6 +3,7 @@
 import datetime
 import pathlib
 import re
+import shutil
 
 import harness
 import ledger
@@ -12,13 +13,15 @@ from fixtures import FaultyProxy, closed_url, outcomes, revoke, runs, shared_nod
 from harness import check, equal, unique, wait_for
 
 CRON, PLANNED = ledger.daily()
+ZONEINFO = pathlib.Path("/usr/share/zoneinfo")
 
 
 class Database(Process):
     """A node with one schedule. The timeout is raised, so that a busy machine causes no skip."""
 
-    def __init__(self, name, node="db-a", zone="UTC", **config):
-        super().__init__([str(pathlib.Path(harness.BATOND).parents[2] / "tests/themisdb/themisdb_node")], {"TZ": zone})
+    def __init__(self, name, node="db-a", zone="UTC", zoneinfo=ZONEINFO, prefix=(), **config):
+        program = pathlib.Path(harness.BATOND).parents[2] / "tests/themisdb/themisdb_node"
+        super().__init__([*prefix, str(program)], {"TZ": str(zone), "TZDIR": str(zoneinfo)})
         self.jobs = 0
         defaults = {"endpoints": url(shared_node()), "tenant": "acme", "cron": CRON, "ttl_ms": 60000, "timeout_ms": 20000}
         self.send(**{**defaults, "name": name, "node": node, **config})
@@ -116,17 +119,47 @@ def test_a_job_outside_its_window_leaves_the_firing_open():
     equal(outcomes(shared_node(), schedule), ["succeeded", "abandoned"], "runs")
 
 
-def test_manual_jobs_take_a_plain_lock():
+def occurrences(schedule):
+    """Oldest first."""
+    return [run["occurrence"] for run in reversed(runs(shared_node(), schedule))]
+
+
+def test_a_late_job_belongs_to_its_firing():
     name, schedule = new_schedule()
     with Database(name, "db-a") as a, Database(name, "db-b") as b:
-        a.run("succeeded")
+        a.run("succeeded", PLANNED + 600)
+        for delay in (0, 91, 3600, 86399):
+            b.run("skipped", PLANNED + delay)
+        (line,) = b.logged("warning", "error")
+        check(ledger.name(PLANNED) in line and "force" in line, line)
+    equal(occurrences(schedule), [ledger.name(PLANNED)], "occurrences")
+
+
+def test_manual_jobs_take_a_plain_lock():
+    name, schedule = new_schedule()
+    with Database(name, "db-a", late_ms=60000) as a, Database(name, "db-b", disabled=True) as b:
+        b.run("succeeded")
+        equal(ledger.timetable(shared_node(), schedule).status, 404, "the timetable of a disabled schedule")
+        a.run("succeeded", PLANNED + 119)
         a.run("succeeded", forced=True)
-        a.fire(PLANNED + 3600)
+        a.fire(PLANNED + 120)
         a.wait("task")
-        b.run("skipped", PLANNED + 3600)
+        b.run("skipped")
         a.send()
         a.ends("succeeded")
-    equal([run["occurrence"] for run in runs(shared_node(), schedule)], [None, None, ledger.name(PLANNED)], "occurrences")
+    equal(occurrences(schedule), [None, ledger.name(PLANNED), None, None], "occurrences")
+
+
+def test_a_job_that_threw_does_not_name_later_ones():
+    for forced, first in ((False, ledger.name(PLANNED - 86400)), (True, None)):
+        name, schedule = new_schedule()
+        with Database(name) as database:
+            database.fire(PLANNED - 86400, forced=forced)
+            database.send(throw=True)
+            database.ends("running")
+            database.run("succeeded")
+            database.run("skipped")
+        equal(occurrences(schedule), [first, ledger.name(PLANNED)], "occurrences")
 
 
 def test_cron_is_read_as_themisdb_reads_it():
@@ -143,7 +176,7 @@ def test_cron_is_read_as_themisdb_reads_it():
         ("5/20,7 1-9/3 * * *", "5/20,7 1-9/3 * * *", saturday + 45 * 60, saturday + 65 * 60),
     ):
         name, schedule = new_schedule()
-        with Database(name, zone="Asia/Tokyo", cron=cron) as database:
+        with Database(name, zone="Asia/Tokyo", cron=cron, late_ms=1) as database:
             database.run("succeeded", fires + 20)
             database.run("succeeded", does_not)
         equal([run["occurrence"] for run in runs(shared_node(), schedule)], [None, ledger.name(fires)], f"firings of {cron}")
@@ -152,6 +185,47 @@ def test_cron_is_read_as_themisdb_reads_it():
     with Database(unique("odd"), cron="0 4 L * *") as database:
         database.run("succeeded")
         check("cannot name the firings" in database.logged("warning")[0], str(database))
+
+
+def image(name, rules):
+    """A zone database whose only zone has the rules of another, and a `localtime` beside it that links to that zone."""
+    root = pathlib.Path(harness.ROOT, unique("image"))
+    (root / "zoneinfo" / name).parent.mkdir(parents=True)
+    shutil.copy(ZONEINFO / rules, root / "zoneinfo" / name)
+    (root / "localtime").symlink_to(f"zoneinfo/{name}")
+    return {"zone": root / "localtime", "zoneinfo": root / "zoneinfo"}
+
+
+def declared_zone(**setup):
+    """None if there is no timetable, in which case the log has to say why."""
+    name, schedule = new_schedule()
+    with Database(name, cron="* * * * *", **setup) as database:
+        database.run("succeeded")
+    equal(occurrences(schedule), [ledger.name(PLANNED)], "occurrences")
+    zone = ledger.timetable(shared_node(), schedule).json.get("timezone")
+    equal(sum("Options::timezone" in line for line in database.logged("warning")), int(zone is None), f"warnings in {database}")
+    return zone
+
+
+def test_the_zone_is_declared_only_if_its_rules_apply():
+    tokyo = image("Asia/Tokyo", "Asia/Tokyo")
+    for setup, zone in (
+        (tokyo, "Asia/Tokyo"),
+        (image("Etc/UTC", "Asia/Tokyo"), None),  # after cp ZONE /etc/localtime, which writes through the link
+        (image("Asia/Tokyo", "Etc/UTC"), "UTC"),
+        ({**tokyo, "zone": image("Asia/Tokyo", "Europe/Berlin")["zone"]}, None),
+        ({**tokyo, "zone": "Europe/Berlin"}, "UTC"),  # without the zone's file, the C library uses UTC
+        ({"zone": "XYZ-3:17"}, None),
+        ({"zone": f":{ZONEINFO}/Europe/Berlin"}, "Europe/Berlin"),
+    ):
+        equal(declared_zone(**setup), zone, f"the zone for {setup}")
+
+
+def test_a_zone_that_is_mounted_over_another_does_not_get_its_name():
+    marks.require_root()
+    setup = image("Asia/Tokyo", "Asia/Tokyo")
+    mount = ["unshare", "--mount", "sh", "-c", 'mount --bind "$0" "$TZ" && exec "$1"', str(ZONEINFO / "Europe/Berlin")]
+    equal(declared_zone(prefix=mount, **setup), None, "the zone")
 
 
 def test_any_ttl_is_accepted():
@@ -225,20 +299,48 @@ def test_a_lock_is_renewed_until_an_outage_cancels_the_job():
     check("succeeded" not in outcomes(shared_node(), schedule), "a cancelled job is recorded as a success")
 
 
-@marks.takes(7)
+@marks.takes(4)
 def test_release_does_not_wait_for_the_end_of_an_outage():
-    for ends_before_exit in (True, False):
-        name, schedule = new_schedule()
-        with FaultyProxy(shared_node()) as proxy:
-            with Database(name, endpoints=proxy.url, ttl_ms=3600000, timeout_ms=3000) as database:
-                database.fire()
-                database.wait("task")
-                proxy.fault = "reset"
-                database.send()
-                database.ends("succeeded")
-                if ends_before_exit:
-                    proxy.fault = None
-                    wait_for(lambda schedule=schedule: outcomes(shared_node(), schedule) == ["succeeded"], "the report")
+    name, schedule = new_schedule()
+    with FaultyProxy(shared_node()) as proxy, Database(name, endpoints=proxy.url, timeout_ms=3000) as database:
+        database.fire()
+        database.wait("task")
+        proxy.fault = "reset"
+        database.send()
+        database.ends("succeeded")
+        proxy.fault = None
+        wait_for(lambda: outcomes(shared_node(), schedule) == ["succeeded"], "the report")
+
+
+def stop_in_an_outage(**config):
+    """Two nodes stop with a result unsent: one waits for the end of the outage, and the other gives up."""
+    (name, schedule), (other_name, _) = new_schedule(), new_schedule()
+    with FaultyProxy(shared_node()) as proxy:
+        config = {"endpoints": proxy.url, "timeout_ms": 3000, **config}
+        patient, hasty = Database(name, shutdown_ms=600000, **config), Database(other_name, shutdown_ms=1, **config)
+        for database in (patient, hasty):
+            database.fire()
+            database.wait("task")
+        proxy.fault = "reset"
+        for database in (patient, hasty):
+            database.send()
+            database.process.stdin.close()
+        patient.wait("stopping")
+        hasty.wait_exit()
+        proxy.fault = None
+        patient.wait_exit()
+    equal((outcomes(shared_node(), schedule), patient.logged("error")), (["succeeded"], []), "the result")
+    check(any("the result wasn't recorded" in line for line in hasty.logged("error")), str(hasty))
+
+
+@marks.takes(7)
+def test_the_destructor_waits_for_an_unsent_result():
+    stop_in_an_outage()
+
+
+@marks.takes(7)
+def test_exit_waits_for_an_unsent_result():
+    stop_in_an_outage(calls_exit=True)
 
 
 def test_mistakes_are_reported_as_what_they_are():
