@@ -5,22 +5,23 @@
 
 #include "agent/agent.h"
 #include "baton.h"
+#include "lib/result.h"
 
 static void log_skip(struct agent *agent, enum log_level level, const char *schedule, const char *occurrence,
                      enum outcome_skip reason, const char *text)
 {
     static const char *const sentences[SKIP_KINDS] = {
-        [SKIP_UNAVAILABLE] = "lock service unavailable: ",
         [SKIP_MISSED] = "this node missed it",
         [SKIP_WINDOW_OVER] = "the job no longer fits into its window",
         [SKIP_STILL_RUNNING] = "the previous firing is still running on this host",
     };
+    const char *sentence = reason == SKIP_UNAVAILABLE ? result_outage_prefix(text) : sentences[reason];
     char message[BATON_NAME_MAX + 640];
     if (strncmp(text, "schedule ", 9) == 0 && strstr(text, " skipped ") != NULL) { /* the service's own sentence */
         (void)snprintf(message, sizeof message, "%s", text);
     } else {
         (void)snprintf(message, sizeof message, "schedule %s skipped — %s%s", schedule,
-                       sentences[reason] != NULL ? sentences[reason] : "", reason != SKIP_WINDOW_OVER ? text : "");
+                       sentence != NULL ? sentence : "", reason != SKIP_WINDOW_OVER ? text : "");
     }
     log_event(&agent->log, level, message, "schedule", schedule, "occurrence", occurrence, "reason",
               outcome_skip_names[reason], NULL);
@@ -43,8 +44,10 @@ void firing_log_unavailable(struct agent *agent, struct job_state *job_state, co
 {
     job_state->lacks_service = true;
     (void)snprintf(job_state->why, sizeof job_state->why, "%s", text);
-    log_event(&agent->log, LOG_INFO, "lock service unavailable, the job waits for it", "schedule", job_state->schedule,
-              "occurrence", occurrence, "reason", text, NULL);
+    bool is_outage = !result_text_blames_endpoints(text);
+    log_event(&agent->log, is_outage ? LOG_INFO : LOG_ERROR,
+              is_outage ? "lock service unavailable, the job waits for it" : "invalid endpoint, the job keeps trying",
+              "schedule", job_state->schedule, "occurrence", occurrence, "reason", text, NULL);
 }
 
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text)

@@ -116,6 +116,9 @@ void outcome_read(const char *status_file, int wait_status, struct outcome *outc
                                 .attempts_left = -1};
     if (json_is_object(status)) {
         outcome_parse(status, outcome);
+        if (outcome->skip == SKIP_INVALID && result_text_blames_endpoints(outcome->text)) {
+            outcome->skip = SKIP_UNAVAILABLE; /* the agent keeps trying while the firing may start */
+        }
     } else if (WIFEXITED(wait_status) && WEXITSTATUS(wait_status) == EXIT_USAGE) {
         *outcome = (struct outcome){.skip = SKIP_INVALID, .exit_code = -1};
         (void)snprintf(outcome->text, sizeof outcome->text, "baton run rejected a setting: see its error message");

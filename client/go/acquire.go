@@ -17,6 +17,7 @@ type acquisition struct {
 	body       requestBody
 	defaultTTL bool
 	waitUntil  instant
+	standby    time.Duration // how long to wait for another host's attempt; 0 once that wait has begun
 }
 
 // errGrantEnded means that nothing ran under a grant, so that a new request is safe.
@@ -29,7 +30,10 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 		return nil, nil, err
 	}
 	body.Holder = c.holder
-	a := acquisition{c.newSession(), id, body, job.TTL == 0, now() + job.Wait}
+	a := acquisition{c.newSession(), id, body, job.TTL == 0, now() + job.Wait, time.Hour}
+	if job.Window != 0 {
+		a.standby = shortest(job.Window, time.Hour)
+	}
 	granted, skip, err := a.try(ctx)
 	if err == errGrantEnded {
 		granted, skip, err = a.try(ctx)
@@ -46,6 +50,10 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 
 func (a *acquisition) try(ctx context.Context) (*lease, *Skip, error) {
 	r, err := a.ask(ctx)
+	if err == nil && a.body.Standby && a.standby > 0 && r.canTakeOver() {
+		a.waitUntil, a.standby = longest(a.waitUntil, now()+a.standby), 0
+		r, err = a.ask(ctx)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -80,6 +88,7 @@ func (a *acquisition) ask(ctx context.Context) (*response, error) {
 		return nil, unavailable("no random idempotency key: %v", err)
 	}
 	body := a.body
+	body.Standby = body.Standby && a.waitUntil > now()
 	send := func() (*response, error) {
 		sent := body // A hedged attempt may still be reading the previous one.
 		return a.call(ctx, request{method: http.MethodPost, path: "/locks/" + a.id, body: &sent, key: hex.EncodeToString(key[:]), waitUntil: a.waitUntil})

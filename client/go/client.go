@@ -60,6 +60,7 @@ func (Secret) MarshalText() ([]byte, error) { return []byte("[redacted]"), nil }
 type Client struct {
 	endpoints []string
 	preferred atomic.Int32 // index of the endpoint that responded last
+	reached   atomic.Bool  // some endpoint has been the service
 	holder    string
 	timeout   time.Duration
 	token     func() string

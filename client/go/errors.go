@@ -9,7 +9,7 @@ import (
 
 // The kinds of errors, for errors.Is.
 var (
-	// ErrInvalid is a bad argument or configuration, including an untrusted certificate.
+	// ErrInvalid is a bad argument or configuration, including wrong endpoints and an untrusted certificate.
 	ErrInvalid = errors.New("invalid argument")
 	// ErrDenied means that the API token is missing, unknown or not allowed to take this lock.
 	ErrDenied = errors.New("access denied")

@@ -17,7 +17,8 @@ const (
 type target struct {
 	index     int
 	notBefore instant
-	failure   *failure
+	failure   failure // of its last attempt
+	drops     int
 }
 
 type attempt struct {
@@ -54,7 +55,7 @@ func (s *session) call(ctx context.Context, req request) (*response, error) {
 	c.patience = shortest(hedgeAfter, shortest(timeout/3, timeout/time.Duration(len(s.endpoints))))
 	first := int(s.preferred.Load())
 	for i := range s.endpoints {
-		c.targets = append(c.targets, &target{index: (first + i) % len(s.endpoints)})
+		c.targets = append(c.targets, &target{index: (first + i) % len(s.endpoints), failure: failure{why: "no response"}})
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -67,19 +68,20 @@ func (s *session) call(ctx context.Context, req request) (*response, error) {
 }
 
 func (c *call) step(ctx context.Context) (*response, error) {
-	next, allFailed := c.targets[0], true
+	next := c.targets[0]
 	for _, t := range c.targets {
 		if t.notBefore < next.notBefore {
 			next = t
 		}
-		allFailed = allFailed && t.failure != nil
 	}
 	startAt := next.notBefore
 	if len(c.open) > 0 {
 		startAt = longest(startAt, c.hedgeAt)
 	}
+	// An unknown name may be a pod that is being replaced, so it is retried until the deadline.
+	futile := !c.anyFailedBy(outage, dropped, unknownName)
 	switch {
-	case now() >= c.deadline, len(c.open) == 0 && (startAt >= c.deadline || allFailed && c.misconfigured()):
+	case now() >= c.deadline, len(c.open) == 0 && (startAt >= c.deadline || futile):
 		return nil, c.err()
 	case now() < startAt:
 		return c.await(ctx, shortest(startAt, c.deadline)), nil
@@ -96,6 +98,8 @@ func (c *call) start(ctx context.Context, t *target) {
 		c.drop(c.open[1]) // On a slow cluster, the oldest attempt is the first to get a response.
 	}
 	req, continued, finished := c.request, c.continued, c.finished
+	// A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
+	req.probesTLS = t.drops == 1 || t.failure.cause == wrongEndpoint
 	var onContinue func()
 	if wait := c.waitUntil - now(); wait > 0 {
 		body := *req.body
@@ -148,9 +152,13 @@ func (c *call) await(ctx context.Context, until instant) *response {
 	case a := <-c.finished:
 		if wasOpen := c.drop(a); a.response != nil {
 			c.preferred.Store(int32(a.target.index))
+			c.reached.Store(true)
 			return a.response
 		} else if wasOpen {
-			a.target.failure = a.failure
+			a.target.failure = *a.failure
+			if a.failure.cause == dropped {
+				a.target.drops++
+			}
 			a.target.notBefore = now() + longest(backoff(c.failures/len(c.targets)), a.failure.retryAfter)
 			c.failures++
 			c.queueCheck, c.hedgeAt = 0, 0
@@ -170,28 +178,29 @@ func (c *call) hasWaiters(ctx context.Context) bool {
 	return err == nil && r.Waiting > 0
 }
 
-// misconfigured is false while some endpoint is a node that has no leader yet, so that the retries continue.
-func (c *call) misconfigured() (wrong bool) {
+func (c *call) anyFailedBy(causes ...cause) bool {
 	for _, t := range c.targets {
-		if t.failure != nil && t.failure.fromNode {
-			return false
+		for _, wanted := range causes {
+			if t.failure.cause == wanted {
+				return true
+			}
 		}
-		wrong = wrong || t.failure != nil && t.failure.misconfigured
 	}
-	return wrong
+	return false
 }
 
+// err is an outage unless every endpoint is wrong. Names that have led to the service before are not wrong.
 func (c *call) err() error {
 	reasons := make([]string, len(c.targets))
 	for _, t := range c.targets {
-		why := "no response"
-		if t.failure != nil {
-			why = t.failure.why
-		}
-		reasons[t.index] = c.endpoints[t.index] + ": " + why
+		reasons[t.index] = c.endpoints[t.index] + ": " + t.failure.why
 	}
-	if c.misconfigured() {
-		return invalid("endpoint %s", strings.Join(reasons, "; "))
+	text := strings.Join(reasons, "; ")
+	switch {
+	case c.anyFailedBy(outage, dropped), c.anyFailedBy(unknownName) && c.reached.Load():
+		return unavailable("%s", text)
+	case c.anyFailedBy(wrongEndpoint, unknownName):
+		return invalid("endpoint %s", text)
 	}
-	return unavailable("%s", strings.Join(reasons, "; "))
+	return &Error{Kind: ErrDenied, Message: "endpoint " + text}
 }

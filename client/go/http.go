@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -22,9 +23,10 @@ const maxResponseBytes = 4 << 20
 type request struct {
 	method, path string
 	body         *requestBody
-	key          string        // the idempotency key
+	key          string        // the idempotency key, which only an acquire has
 	timeout      time.Duration // if shorter than the client's
 	waitUntil    instant
+	probesTLS    bool // if the connection is dropped, find out whether the server expects TLS
 }
 
 // response is a decision of the service, with the fields of all the bodies that this package reads.
@@ -42,6 +44,10 @@ type response struct {
 	MinimumMs                        int64 `json:"minimum_ms"`
 	MaximumMs                        int64 `json:"maximum_ms"`
 	BelowFloor                       bool  `json:"below_floor"`
+	SameOccurrence                   bool  `json:"same_occurrence"`
+	AttemptsLeft                     int   `json:"attempts_left"`
+	RetryDelay                       bool  `json:"retry_delay"`
+	Standby                          *bool
 	Ahead, Unplanned                 bool
 	Run                              struct{ Outcome string }
 	Timetable                        struct {
@@ -59,23 +65,37 @@ func (r *response) detail() string {
 	return strings.NewReplacer("minimum_ms", ms(r.MinimumMs), "maximum_ms", ms(r.MaximumMs), "remaining_ms", ms(r.RemainingMs)).Replace(r.Detail)
 }
 
+func (r *response) canTakeOver() bool {
+	return r.status == http.StatusConflict && (r.RetryDelay || r.SameOccurrence && r.AttemptsLeft > 0) && (r.Standby == nil || *r.Standby)
+}
+
 func (r *response) err() error {
 	kind := ErrInvalid
 	switch r.status {
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests:
 		kind = ErrDenied
-	case http.StatusConflict, http.StatusInsufficientStorage:
+	case http.StatusInsufficientStorage:
 		kind = ErrUnavailable
 	}
 	return &Error{Kind: kind, Code: r.Code, Message: r.detail()}
 }
 
+// cause is why an attempt failed.
+type cause int
+
+const (
+	outage  cause = iota
+	dropped       // a plain connection ended without a response, as at a TLS port
+	unknownName
+	wrongEndpoint
+	wrongCredentials
+)
+
 // failure is an attempt without a decision. Another attempt may succeed.
 type failure struct {
-	why           string
-	retryAfter    time.Duration
-	misconfigured bool
-	fromNode      bool
+	why        string
+	retryAfter time.Duration
+	cause      cause
 }
 
 // session holds the connections of one run.
@@ -150,20 +170,48 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	sentAt := now()
 	incoming, err := s.transport.RoundTrip(outgoing) // follows no redirects
 	if err != nil {
-		return nil, failureOf(err)
+		failed := failureOf(err, outgoing)
+		if failed.cause == dropped && req.probesTLS && speaksTLS(ctx, outgoing.URL) {
+			failed = &failure{why: "the server expects TLS: use https://", cause: wrongEndpoint}
+		}
+		return nil, failed
 	}
 	defer incoming.Body.Close()
-	return readResponse(incoming, sentAt)
+	return readResponse(incoming, req, sentAt)
 }
 
-func failureOf(err error) *failure {
+func failureOf(err error, outgoing *http.Request) *failure {
+	proxy, _ := http.ProxyFromEnvironment(outgoing)
+	var lookup *net.DNSError
+	var network *net.OpError
 	switch {
-	case isTLSMistake(err):
-		return &failure{why: fmt.Sprintf("TLS failed (%v): check the scheme, the host name and CAFile", err), misconfigured: true}
+	case errors.As(err, new(tls.RecordHeaderError)):
+		return &failure{why: "the server does not speak TLS: use http://", cause: wrongEndpoint}
+	case isUntrusted(err):
+		return &failure{why: fmt.Sprintf("untrusted certificate (%v): check the host name and CAFile", err), cause: wrongEndpoint}
 	case strings.Contains(err.Error(), "malformed HTTP"): // net/http has no type for it
-		return &failure{why: "the response is not HTTP: is baton at this address?", misconfigured: true}
+		return &failure{why: "the response is not HTTP: is baton at this address?", cause: wrongEndpoint}
+	case proxy != nil:
+	case errors.As(err, &lookup) && lookup.IsNotFound:
+		return &failure{why: "the host name does not resolve", cause: unknownName}
+	case outgoing.URL.Scheme == "http" && !(errors.As(err, &network) && network.Op == "dial"):
+		return &failure{why: "the connection ended without a response: " + err.Error(), cause: dropped}
 	}
 	return &failure{why: err.Error()}
+}
+
+// speaksTLS tries a handshake. Nothing is sent over the connection, so any certificate will do.
+func speaksTLS(ctx context.Context, endpoint *url.URL) bool {
+	port := endpoint.Port()
+	if port == "" {
+		port = "80"
+	}
+	dialer := tls.Dialer{Config: &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}}
+	conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(endpoint.Hostname(), port))
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil || isUntrusted(err)
 }
 
 // isOtherServer tells whether a response that is not baton's comes from another web server, and not from a proxy during an outage.
@@ -178,13 +226,12 @@ func isOtherServer(incoming *http.Response) bool {
 	}
 }
 
-func isTLSMistake(err error) bool {
+func isUntrusted(err error) bool {
 	return errors.As(err, new(x509.UnknownAuthorityError)) || errors.As(err, new(x509.HostnameError)) ||
-		errors.As(err, new(x509.CertificateInvalidError)) || errors.As(err, new(x509.SystemRootsError)) ||
-		errors.As(err, new(tls.RecordHeaderError))
+		errors.As(err, new(x509.CertificateInvalidError)) || errors.As(err, new(x509.SystemRootsError))
 }
 
-func readResponse(incoming *http.Response, sentAt instant) (*response, *failure) {
+func readResponse(incoming *http.Response, req request, sentAt instant) (*response, *failure) {
 	content, err := io.ReadAll(io.LimitReader(incoming.Body, maxResponseBytes))
 	if err != nil {
 		return nil, &failure{why: err.Error()}
@@ -194,16 +241,19 @@ func readResponse(incoming *http.Response, sentAt instant) (*response, *failure)
 	isJSON := json.Unmarshal(content, r) == nil
 	isProblem := isJSON && r.Code != ""
 	switch {
+	case req.key != "" && isJSON && (status/100 == 2 && r.ScheduleID == "" || status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
+		return nil, &failure{why: fmt.Sprintf("HTTP %d for an acquire: is baton at this address and path?", status), cause: wrongEndpoint}
 	case isJSON && status/100 == 2, isProblem && (status/100 == 4 || status == http.StatusInsufficientStorage):
 		return r, nil
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		return &response{status: status, Detail: fmt.Sprintf("a proxy responded with HTTP %d", status)}, nil
+		return nil, &failure{why: fmt.Sprintf("a proxy or another server responded with HTTP %d", status), cause: wrongCredentials}
 	case !isProblem:
 		r.Detail = fmt.Sprintf("unexpected HTTP %d response: is baton at this address?", status)
 	}
 	seconds, _ := strconv.ParseUint(incoming.Header.Get("Retry-After"), 10, 16)
-	return nil, &failure{
-		why: r.Detail, retryAfter: time.Duration(seconds) * time.Second,
-		misconfigured: !isProblem && isOtherServer(incoming), fromNode: isProblem,
+	failed := &failure{why: r.Detail, retryAfter: time.Duration(seconds) * time.Second}
+	if !isProblem && isOtherServer(incoming) {
+		failed.cause = wrongEndpoint
 	}
+	return nil, failed
 }

@@ -14,18 +14,20 @@ const currentFiring = "@firing"
 type Job struct {
 	// Name is any text. EscapeName turns it into the schedule ID.
 	Name string
-	// TTL is how long the lock outlives a dead holder; a live one renews it.
+	// TTL is how long the lock outlives a dead holder; a live one renews it. At least a second.
 	// Default: one minute, or what the schedule's policy requires.
 	TTL time.Duration
 	// Wait is how long to wait for the lock instead of skipping, at most an hour.
-	// With Attempts above 1, the host stands by to take over.
 	Wait time.Duration
 	// Cron says when the job fires. Each firing then succeeds at most once, and the service records missed ones.
 	Cron string
 	// Timezone is the IANA time zone of Cron. Default: the host's.
 	Timezone string
 	// Attempts is the number of starts per firing of Cron, on any host. Default: 1.
+	// Above 1, a host waits for another's attempt, for up to Window or an hour, and takes over if it fails.
 	Attempts int
+	// NoStandby skips instead of waiting for another host's attempt.
+	NoStandby bool
 	// Window is how long after its planned instant a firing may start. Default: until the next one.
 	Window time.Duration
 	// RetryDelay is the minimum time between two attempts.
@@ -84,7 +86,7 @@ func (job Job) prepare() (id string, body requestBody, err error) {
 		return "", body, invalid("job %s: %s", id, problem)
 	}
 	body = requestBody{TTLMs: job.TTL.Milliseconds(), Occurrence: job.Occurrence, Provisional: true}
-	body.Standby = job.Wait > 0 && job.Attempts > 1
+	body.Standby = job.Attempts > 1 && !job.NoStandby
 	if job.TTL == 0 {
 		body.TTLMs = time.Minute.Milliseconds()
 	}
@@ -109,8 +111,8 @@ func (job Job) problem() string {
 		}
 	}
 	switch {
-	case job.TTL != 0 && job.TTL < 100*time.Millisecond:
-		return "TTL must be at least 100ms"
+	case job.TTL != 0 && job.TTL < time.Second:
+		return "TTL must be at least a second"
 	case job.Wait > time.Hour:
 		return "Wait must be at most an hour"
 	case job.Attempts < 0:

@@ -11,7 +11,6 @@
 #include "lib/lock.h"
 #include "lib/random.h"
 #include "lib/result.h"
-#include "lib/retry.h"
 
 enum { LEGACY_MEMORY_MS = 60000 }; /* an upgrade of the service is noticed after so long */
 
@@ -36,6 +35,7 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
     const char *occurrence = json_string_value(json_object_get(body, "occurrence"));
     bool may_downgrade = occurrence == NULL || strcmp(occurrence, BATON_FIRING) != 0;
     call->body = body;
+    call->is_acquire = true;
     uint64_t begin_ns = deadline_now_ns();
     if (may_downgrade && begin_ns < client->is_legacy_until_ns) {
         (void)acquire_body_downgrade(body);
@@ -232,8 +232,12 @@ void acquire_log(const struct baton *client, const struct baton_request *request
         client_say(client, BATON_DEBUG, "schedule %s skipped — %s", request->schedule, result->text);
         return;
     case BATON_UNAVAILABLE:
-        client_say(client, BATON_WARNING, "schedule %s skipped — lock service unavailable: %s", request->schedule,
-                   result->text);
+        if (result_blames_endpoints(result)) {
+            client_say(client, BATON_ERROR, "schedule %s cannot run: %s", request->schedule, result->text);
+        } else {
+            client_say(client, BATON_WARNING, "schedule %s skipped — lock service unavailable: %s", request->schedule,
+                       result->text);
+        }
         return;
     }
 }
@@ -266,18 +270,16 @@ static bool try_once(struct baton *client, const struct baton_request *request, 
     return asks_again;
 }
 
-/* A rejected token, request or certificate is neither a skip nor an outage: it needs a correction. */
+/* A rejected token, request or endpoint is neither a skip nor an outage: it needs a correction. */
 static void conclude(const struct baton *client, const struct baton_request *request, struct baton_result *result)
 {
-    bool is_untrusted = result->status == BATON_UNAVAILABLE && retry_distrusts_all(client);
-    bool is_rejected = result->status == BATON_REFUSED && result->http_status != 409;
-    if (is_untrusted) {
-        result->status = BATON_INVALID;
-    }
-    if (is_untrusted || is_rejected) {
+    if (result->status == BATON_REFUSED && result->http_status != 409) {
         client_say(client, BATON_ERROR, "schedule %s cannot run: %s", request->schedule, result->text);
     } else {
         acquire_log(client, request, result);
+    }
+    if (result_blames_endpoints(result)) {
+        result->status = BATON_INVALID;
     }
 }
 

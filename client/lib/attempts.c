@@ -119,8 +119,10 @@ static void finish(struct attempts *attempts, struct attempt *attempt)
     if (verdict == VERDICT_ANSWERED) {
         abandon_others(attempts, NULL); /* first, so that its endpoint ends up as the good one */
     }
-    attempts->is_over = !retry_go_on(attempts->plan, attempt->at, verdict, exchange) ||
-                        (!attempts->call->is_for_held_lock && retry_is_futile(attempts->plan));
+    attempts->is_over = !retry_go_on(attempts->plan, attempt->at, verdict, exchange);
+    if (!attempts->is_over && attempts->n_open == 0) {
+        attempts->is_over = retry_is_futile(attempts->plan);
+    }
 }
 
 /* A delete's 404 may be the work of an older attempt whose response is still on its way. Returns how much longer to wait for
@@ -197,7 +199,8 @@ static void start(struct attempts *attempts)
         .exchange = {.method = call->method,
                      .path = call->path,
                      .body = body,
-                     .idempotency_key = call->idempotency_key},
+                     .idempotency_key = call->idempotency_key,
+                     .is_acquire = call->is_acquire},
         .sent_ns = deadline_now_ns(),
         .is_open = true,
     };

@@ -15,11 +15,12 @@
 #include "lib/secret.h"
 
 /* Nobody decided: why, and what the last one said, as far as it is the contract's. */
-static enum baton_status unavailable(const struct retry_plan *plan, const json_t *answer, struct baton_result *result)
+static enum baton_status unavailable(struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     char why[sizeof result->text];
+    bool are_wrong = result != NULL && retry_finds_all_wrong(plan);
     retry_explain(plan, why, sizeof why);
-    (void)result_set(result, BATON_UNAVAILABLE, "%s", why);
+    (void)result_set(result, BATON_UNAVAILABLE, "%s%s", are_wrong ? RESULT_INVALID_ENDPOINT : "", why);
     if (result != NULL) {
         const char *code = result_code(answer);
         result->http_status = plan->http_status;
@@ -29,7 +30,7 @@ static enum baton_status unavailable(const struct retry_plan *plan, const json_t
 }
 
 /* What became of the call, in `result`. */
-static enum baton_status conclude(const struct retry_plan *plan, const json_t *answer, struct baton_result *result)
+static enum baton_status conclude(struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     if (!plan->is_answered) {
         return unavailable(plan, answer, result);
@@ -81,6 +82,7 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     plan.may_repeat = call->may_repeat;
     plan.may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
     plan.is_one_round = call->is_one_round;
+    plan.is_for_held_lock = call->is_for_held_lock;
     json_t *got = try_relay(&plan, call, timeout_ms);
     got = got != NULL ? got : attempts_run(&plan, call);
     enum baton_status status = conclude(&plan, got, result);
@@ -123,7 +125,7 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
     do {
         exchange =
             (struct exchange){.method = "GET", .path = path, .headers = headers, .take = take, .context = context};
-    } while (retry_pause(&plan) && attempt_stream(&plan, &exchange, &answer));
+    } while (retry_pause(&plan) && attempt_stream(&plan, &exchange, &answer) && !retry_is_futile(&plan));
     enum baton_status status = conclude(&plan, answer, result);
     json_decref(answer);
     return status;

@@ -22,6 +22,7 @@ struct baton_call {
     /* Renews or releases a held lock: a bad token file counts as a failed attempt and is read again, since the lock is at
      * stake. Other calls fail with BATON_INVALID. */
     bool is_for_held_lock;
+    bool is_acquire;   /* a 404 then means a wrong endpoint */
     bool is_one_round; /* no endpoint responds twice: for questions about the nodes themselves */
     uint64_t
         first_sent_ns; /* out: CLOCK_BOOTTIME before the first attempt that may have taken effect; 0: there was none */
@@ -29,7 +30,8 @@ struct baton_call {
 };
 
 /* BATON_OK: a 2xx, and *answer is its JSON object, to be decref'd. Else `result` is filled as baton.h says, and *answer is
- * the problem when there was one, or NULL. `answer` may be NULL. What isn't JSON comes through baton_call_stream. */
+ * the problem when there was one, or NULL. `answer` may be NULL. What isn't JSON comes through baton_call_stream.
+ * Wrong endpoints are BATON_UNAVAILABLE here, so that a standby keeps trying: see result_blames_endpoints. */
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result);
 

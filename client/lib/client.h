@@ -33,7 +33,8 @@ struct endpoint {
 struct baton {
     struct endpoint endpoints[CLIENT_ENDPOINTS_MAX];
     size_t n_endpoints;
-    size_t current; /* the one that is asked first */
+    size_t current;           /* the one that is asked first */
+    bool has_reached_service; /* some endpoint has decided a call */
     char holder[BATON_NAME_MAX + 1];
     char *token_file;
     struct secret_pipe piped_secret;
@@ -80,5 +81,13 @@ void endpoints_close(struct baton *client);
 
 /* The next call begins at the leader, when it is one of the endpoints and hasn't failed lately. */
 void endpoints_follow(struct baton *client, const char *leader);
+
+enum probe { PROBE_UNKNOWN, PROBE_YES, PROBE_NO };
+
+/* Whether the endpoint's port completes a TLS handshake. Nothing is sent over the connection. */
+enum probe endpoint_speaks_tls(const struct endpoint *endpoint, uint64_t timeout_ms);
+
+/* Whether the resolver says that the endpoint's host doesn't exist. libcurl doesn't tell that from a temporary failure. */
+enum probe endpoint_is_unknown(const struct endpoint *endpoint, uint64_t timeout_ms);
 
 #endif

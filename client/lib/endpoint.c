@@ -1,10 +1,17 @@
-/* Endpoints: where the service is, as the user wrote it, and which of them is asked first. */
+/* Endpoints: where the service is, as the user wrote it, which of them is asked first, and probes of failed ones. */
+#include <netdb.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "lib/client.h"
+#include "lib/curl_options.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
 
@@ -56,6 +63,9 @@ static const char *parts_complaint(const struct url_parts *parts)
     if (strcmp(parts->scheme, "http") != 0 && strcmp(parts->scheme, "https") != 0) {
         return "only http and https are supported";
     }
+    if (strtol(parts->port, NULL, 10) == 0 || strpbrk(parts->host, " ;") != NULL || strchr(parts->path, ' ') != NULL) {
+        return "it has port 0, a space or a semicolon; separate endpoints with commas";
+    }
     if (parts->user != NULL) {
         return "a URL must not contain a secret: put it into a token file";
     }
@@ -93,8 +103,11 @@ static bool endpoint_parse(struct endpoint *endpoint, const char *text, struct b
         return false;
     }
     struct url_parts parts = {0};
-    bool lacks_slash = !has_scheme && strstr(text, ":/") != NULL; /* "http:/host" would be the host "http" */
-    if (!lacks_slash && curl_url_set(url, CURLUPART_URL, whole, CURLU_NON_SUPPORT_SCHEME) == CURLUE_OK) {
+    /* "http:/host" and "http//host" would be the host "http" */
+    bool is_mistyped =
+        !has_scheme && (strstr(text, ":/") != NULL || strncasecmp(text, "http//", strlen("http//")) == 0 ||
+                        strncasecmp(text, "https//", strlen("https//")) == 0);
+    if (!is_mistyped && curl_url_set(url, CURLUPART_URL, whole, CURLU_NON_SUPPORT_SCHEME) == CURLUE_OK) {
         char *port = NULL;
         if (!has_scheme && curl_url_get(url, CURLUPART_PORT, &port, 0) == CURLUE_NO_PORT) {
             (void)curl_url_set(url, CURLUPART_PORT, DEFAULT_PORT, 0);
@@ -163,4 +176,93 @@ void endpoints_follow(struct baton *client, const char *leader)
             return;
         }
     }
+}
+
+/* ---- probes ---- */
+
+enum probe endpoint_speaks_tls(const struct endpoint *endpoint, uint64_t timeout_ms)
+{
+    char url[CLIENT_URL_MAX + sizeof "https://:65535"];
+    (void)snprintf(url, sizeof url, "https://%s", endpoint->address);
+    CURL *easy = curl_easy_init();
+    if (easy == NULL) {
+        return PROBE_UNKNOWN;
+    }
+    (void)curl_easy_setopt(easy, CURLOPT_URL, url);
+    (void)curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, 1L);
+    (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+    (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+    (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
+    (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)timeout_ms);
+    if (endpoint->is_loopback) {
+        (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
+    }
+    CURLcode end = curl_easy_perform(easy);
+    curl_easy_cleanup(easy);
+    return end == CURLE_OK ? PROBE_YES : end == CURLE_OPERATION_TIMEDOUT ? PROBE_UNKNOWN : PROBE_NO;
+}
+
+/* getaddrinfo has no timeout, so it runs on a thread that owns this and may outlive the probe. */
+struct lookup {
+    int reply; /* a socket for one byte: the enum probe */
+    char host[CLIENT_URL_MAX];
+};
+
+static void *lookup_run(void *context)
+{
+    struct lookup *lookup = context;
+    struct addrinfo *addresses = NULL;
+    int error = getaddrinfo(lookup->host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &addresses);
+    if (error == 0) {
+        freeaddrinfo(addresses);
+    }
+    unsigned char probe = error == EAI_NONAME ? PROBE_YES : PROBE_NO;
+#ifdef EAI_NODATA
+    probe = error == EAI_NODATA ? PROBE_YES : probe;
+#endif
+    (void)send(lookup->reply, &probe, 1, MSG_NOSIGNAL);
+    (void)close(lookup->reply);
+    free(lookup);
+    return NULL;
+}
+
+/* True: the thread owns `reply`. It takes none of the program's signals. */
+static bool lookup_start(const struct endpoint *endpoint, int reply)
+{
+    struct lookup *lookup = malloc(sizeof *lookup);
+    if (lookup == NULL) {
+        return false;
+    }
+    lookup->reply = reply;
+    (void)snprintf(lookup->host, sizeof lookup->host, "%.*s", (int)strcspn(endpoint->address, ":"), endpoint->address);
+    pthread_t thread;
+    sigset_t all;
+    sigset_t before;
+    (void)sigfillset(&all);
+    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    bool has_started = pthread_create(&thread, NULL, lookup_run, lookup) == 0;
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    if (!has_started) {
+        free(lookup);
+        return false;
+    }
+    (void)pthread_detach(thread);
+    return true;
+}
+
+enum probe endpoint_is_unknown(const struct endpoint *endpoint, uint64_t timeout_ms)
+{
+    int ends[2];
+    unsigned char probe = PROBE_UNKNOWN;
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+        return PROBE_UNKNOWN;
+    }
+    if (!lookup_start(endpoint, ends[1])) {
+        (void)close(ends[1]);
+    } else if (poll(&(struct pollfd){.fd = ends[0], .events = POLLIN}, 1, (int)timeout_ms) == 1) {
+        (void)recv(ends[0], &probe, 1, 0);
+    }
+    (void)close(ends[0]);
+    return (enum probe)probe;
 }

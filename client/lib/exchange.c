@@ -46,11 +46,14 @@ static void take_header(struct exchange *exchange, const char *line)
 {
     const char *seconds = header_value(line, "Retry-After:");
     const char *leader = header_value(line, "Baton-Leader:");
+    const char *type = header_value(line, "Content-Type:");
     if (seconds != NULL) {
         unsigned long after = strtoul(seconds, NULL, 10);
         exchange->retry_after_ms = after < 1000000 ? after * 1000 : 0;
     } else if (leader != NULL) {
         (void)snprintf(exchange->leader, sizeof exchange->leader, "%.*s", (int)strcspn(leader, " \t"), leader);
+    } else if (type != NULL) {
+        exchange->has_other_type = strcasestr(type, "json") == NULL;
     } else if (line[0] == 0) {
         take_status(exchange);
     }
@@ -291,6 +294,8 @@ static void explain(const struct baton *client, struct exchange *exchange)
         why = exchange->may_have_arrived ? "no response in time" : "no connection in time";
     } else if (exchange->end == CURLE_WRITE_ERROR) {
         why = "the response is too large";
+    } else if (exchange->end == CURLE_COULDNT_RESOLVE_HOST) {
+        why = "the lookup of the host name failed";
     } else if (exchange->end == CURLE_COULDNT_CONNECT && system_error != 0) {
         why = strerror((int)system_error);
     }

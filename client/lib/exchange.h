@@ -18,6 +18,14 @@ enum {
     EXCHANGE_WHY_BYTES = 384,
 };
 
+/* What a failed exchange says about its endpoint. */
+enum fault {
+    FAULT_OUTAGE,
+    FAULT_DROPPED,    /* a plain connection ended without a response: a TLS port, or a load balancer with a dead node */
+    FAULT_UNRESOLVED, /* the name doesn't exist, or the resolver has failed */
+    FAULT_WRONG,      /* another server, another protocol, or an untrusted certificate */
+};
+
 struct exchange {
     /* what is asked */
     const char *method;
@@ -29,6 +37,7 @@ struct exchange {
     uint64_t total_ms;           /* 0: it may last, but not be silent */
     uint64_t head_ms;            /* exchange_run gives up when nothing has come by then; 0: no such bound */
     uint64_t continue_ms;        /* sends "Expect: 100-continue", and holds the body back at most so long; 0: no */
+    bool is_acquire;
     bool needs_new_connection;
     bool closes_connection;
     const struct exchange *yields_to; /* exchange_run gives up when that one has ended; may be NULL */
@@ -42,6 +51,8 @@ struct exchange {
     uint64_t heard_ns;       /* when bytes came last; 0: never */
     bool was_stopped;        /* `take` said so */
     uint64_t retry_after_ms; /* 0: not said */
+    bool has_other_type;     /* a Content-Type that isn't JSON */
+    enum fault fault;        /* set by response_judge */
     char leader[CLIENT_URL_MAX];
     char *bytes; /* the body, with a zero behind it, or NULL */
     size_t len;

@@ -1,8 +1,61 @@
 #include "lib/response.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "lib/result.h"
+
+static void blame_endpoint(struct exchange *exchange, const char *why)
+{
+    (void)snprintf(exchange->why, sizeof exchange->why, "%s", why);
+    exchange->fault = FAULT_WRONG;
+}
+
+/* libcurl has only the TLS back end's words for it: OpenSSL's two, and GnuTLS's two. */
+static bool got_plain_text(const struct exchange *exchange)
+{
+    static const char *const phrases[] = {"wrong version number", "packet length too long", "unexpected TLS packet",
+                                          "illegal or unsupported version"};
+    for (size_t i = 0; exchange->end == CURLE_SSL_CONNECT_ERROR && i < sizeof phrases / sizeof phrases[0]; i++) {
+        if (strstr(exchange->detail, phrases[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_transfer(struct exchange *exchange)
+{
+    const CURLcode end = exchange->end;
+    bool is_dropped = end == CURLE_GOT_NOTHING || end == CURLE_RECV_ERROR || end == CURLE_SEND_ERROR;
+    if (end == CURLE_PEER_FAILED_VERIFICATION || end == CURLE_SSL_CACERT_BADFILE) {
+        exchange->fault = FAULT_WRONG;
+    } else if (got_plain_text(exchange)) {
+        blame_endpoint(exchange, "the server does not speak TLS: use http://");
+    } else if (exchange->heard_ns == 0 && exchange->may_have_arrived &&
+               (end == CURLE_UNSUPPORTED_PROTOCOL || end == CURLE_WEIRD_SERVER_REPLY)) {
+        blame_endpoint(exchange, "the response isn't HTTP: is the lock service at this address?");
+    } else if (end == CURLE_COULDNT_RESOLVE_HOST) {
+        exchange->fault = FAULT_UNRESOLVED;
+    } else if (is_dropped && exchange->heard_ns == 0 &&
+               strncmp(exchange->endpoint->url, "http:", strlen("http:")) == 0) {
+        exchange->fault = FAULT_DROPPED;
+    }
+}
+
+/* Whether a status without a baton error code comes from another web server, and not from a proxy during an outage. */
+static bool is_other_server(int status)
+{
+    return (status < 500 && status != 408 && status != 429) || status == 501;
+}
+
+/* Valid JSON that no node sends for an acquire at its own path. */
+static bool is_misdirected(const struct exchange *exchange, const json_t *answer)
+{
+    const int status = exchange->http_status;
+    return exchange->is_acquire && json_is_object(answer) &&
+           (status == 404 || status == 405 || (status == 200 && json_object_get(answer, "schedule_id") == NULL));
+}
 
 /* A problem by its meaning: 503 changed nothing, 507 is decided, and any other 5xx may be anything. */
 static enum verdict judge_problem(struct exchange *exchange, const json_t *answer)
@@ -13,6 +66,7 @@ static enum verdict judge_problem(struct exchange *exchange, const json_t *answe
     if (code == NULL) { /* a proxy, or another service at this port */
         (void)snprintf(exchange->why, sizeof exchange->why,
                        "HTTP status %d without a baton error code: is the lock service at this address?", status);
+        exchange->fault = is_other_server(status) ? FAULT_WRONG : FAULT_OUTAGE;
         return status / 100 == 4 ? VERDICT_UNCHANGED : VERDICT_DOUBTFUL;
     }
     if (status / 100 == 4 || status == 507) {
@@ -25,7 +79,12 @@ static enum verdict judge_problem(struct exchange *exchange, const json_t *answe
 enum verdict response_judge(struct exchange *exchange, const json_t *answer)
 {
     if (exchange->end != CURLE_OK) {
+        judge_transfer(exchange);
         return exchange->may_have_arrived ? VERDICT_DOUBTFUL : VERDICT_UNCHANGED;
+    }
+    if (is_misdirected(exchange, answer)) {
+        blame_endpoint(exchange, "it serves no locks: is the lock service at this address and path?");
+        return VERDICT_UNCHANGED;
     }
     if (exchange->http_status / 100 != 2) {
         return judge_problem(exchange, answer);
@@ -33,7 +92,9 @@ enum verdict response_judge(struct exchange *exchange, const json_t *answer)
     if (json_is_object(answer)) {
         return VERDICT_ANSWERED;
     }
-    (void)snprintf(exchange->why, sizeof exchange->why, "its response isn't the expected JSON");
+    (void)snprintf(exchange->why, sizeof exchange->why,
+                   "its response isn't the expected JSON: is the lock service at this address?");
+    exchange->fault = exchange->has_other_type ? FAULT_WRONG : FAULT_OUTAGE;
     return VERDICT_DOUBTFUL;
 }
 

@@ -15,7 +15,7 @@ enum verdict {
 /* Parses and frees the body of an exchange that has ended. To be decref'd; NULL: there is no JSON. */
 json_t *response_take_json(struct exchange *exchange);
 
-/* Unless it is VERDICT_ANSWERED, `exchange->why` has the reason. */
+/* Unless it is VERDICT_ANSWERED, `exchange->why` has the reason and `exchange->fault` its kind. */
 enum verdict response_judge(struct exchange *exchange, const json_t *answer);
 
 #endif

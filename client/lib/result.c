@@ -20,6 +20,21 @@ enum baton_status result_set(struct baton_result *result, enum baton_status stat
     return status;
 }
 
+bool result_text_blames_endpoints(const char *text)
+{
+    return strncmp(text, RESULT_INVALID_ENDPOINT, strlen(RESULT_INVALID_ENDPOINT)) == 0;
+}
+
+bool result_blames_endpoints(const struct baton_result *result)
+{
+    return result->status == BATON_UNAVAILABLE && result_text_blames_endpoints(result->text);
+}
+
+const char *result_outage_prefix(const char *text)
+{
+    return result_text_blames_endpoints(text) ? "" : "lock service unavailable: ";
+}
+
 const char *result_code(const json_t *answer)
 {
     const char *code = json_string_value(json_object_get(answer, "code"));

@@ -14,6 +14,15 @@ enum baton_status result_set(struct baton_result *result, enum baton_status stat
 /* From a problem of the contract: BATON_HELD or BATON_REFUSED. */
 enum baton_status result_set_problem(struct baton_result *result, int http_status, const json_t *problem);
 
+#define RESULT_INVALID_ENDPOINT "invalid endpoint: "
+
+/* Whether a BATON_UNAVAILABLE is due to wrong endpoints. Its text then begins with RESULT_INVALID_ENDPOINT. */
+bool result_blames_endpoints(const struct baton_result *result);
+bool result_text_blames_endpoints(const char *text);
+
+/* What to write before the text of a BATON_UNAVAILABLE: "lock service unavailable: ", or nothing for wrong endpoints. */
+const char *result_outage_prefix(const char *text);
+
 /* The `code` of a problem; NULL when `answer` isn't one. Lives as long as `answer`. */
 const char *result_code(const json_t *answer);
 

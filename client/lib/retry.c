@@ -15,6 +15,7 @@ enum {
     PATIENCE_MOST_MS = 1000,
     ATTEMPTS_LEAST = 3, /* that fit into any time-out: one endpoint may stand for a cluster */
     DOUBLINGS_MOST = 4,
+    DROPS_BEFORE_PROBE = 2, /* one is ordinary behind a load balancer */
 };
 
 void retry_begin(struct retry_plan *plan, struct baton *client, struct retry_times times)
@@ -100,6 +101,10 @@ static void blame(struct retry_plan *plan, size_t at, const struct exchange *exc
     client->endpoints[at].failed_ns = deadline_now_ns();
     client->current = client->current == at ? (at + 1) % client->n_endpoints : client->current;
     memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
+    if (plan->findings[at].fault != exchange->fault) {
+        plan->findings[at] = (struct finding){.fault = exchange->fault};
+    }
+    plan->findings[at].count++;
 }
 
 /* A load balancer accepts a connection and drops it when the node behind it is dead. */
@@ -128,6 +133,7 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     if (plan->is_answered) {
         client->endpoints[at].failed_ns = 0;
         client->current = at;
+        client->has_reached_service = true;
         endpoints_follow(client, exchange->leader);
         return false;
     }
@@ -146,19 +152,68 @@ void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchang
     }
 }
 
-bool retry_distrusts_all(const struct baton *client)
+static size_t count_faults(const struct retry_plan *plan, enum fault fault)
 {
-    for (size_t i = 0; i < client->n_endpoints; i++) {
-        if (!client->endpoints[i].was_untrusted) {
+    size_t count = 0;
+    for (size_t i = 0; i < plan->client->n_endpoints; i++) {
+        count += plan->findings[i].fault == fault;
+    }
+    return count;
+}
+
+/* A result is kept: a probe after each attempt could always take the turn of a load balancer's one live node. */
+static void probe(struct retry_plan *plan, size_t at)
+{
+    struct finding *finding = &plan->findings[at];
+    const struct endpoint *endpoint = &plan->client->endpoints[at];
+    uint64_t left_ms = deadline_left_ms(plan->deadline_ns, deadline_now_ns());
+    left_ms = left_ms < PATIENCE_MOST_MS ? left_ms : PATIENCE_MOST_MS;
+    if (finding->is_wrong != PROBE_UNKNOWN || left_ms == 0 || atomic_load(&plan->client->stopping)) {
+        return;
+    }
+    finding->count = 0;
+    finding->is_wrong = finding->fault == FAULT_DROPPED ? endpoint_speaks_tls(endpoint, left_ms)
+                                                        : endpoint_is_unknown(endpoint, left_ms);
+}
+
+/* Nothing is probed while some endpoint is known to be merely down. Names that have led to the service before aren't wrong. */
+static bool are_all_wrong(struct retry_plan *plan, unsigned drops_before_probe)
+{
+    if (plan->is_for_held_lock || count_faults(plan, FAULT_OUTAGE) > 0 ||
+        (plan->client->has_reached_service && count_faults(plan, FAULT_UNRESOLVED) > 0)) {
+        return false;
+    }
+    for (size_t i = 0; i < plan->client->n_endpoints; i++) {
+        const struct finding *finding = &plan->findings[i];
+        if (finding->fault == FAULT_UNRESOLVED ||
+            (finding->fault == FAULT_DROPPED && finding->count >= drops_before_probe)) {
+            probe(plan, i);
+        }
+        if (finding->fault != FAULT_WRONG && finding->is_wrong != PROBE_YES) {
             return false;
         }
     }
     return true;
 }
 
-bool retry_is_futile(const struct retry_plan *plan)
+bool retry_finds_all_wrong(struct retry_plan *plan)
 {
-    return rounds_failed(plan) >= ATTEMPTS_LEAST && retry_distrusts_all(plan->client);
+    return are_all_wrong(plan, 1);
+}
+
+bool retry_is_futile(struct retry_plan *plan)
+{
+    return !plan->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) && rounds_failed(plan) >= ATTEMPTS_LEAST &&
+           count_faults(plan, FAULT_UNRESOLVED) == 0;
+}
+
+static const char *reason(const struct retry_plan *plan, size_t at)
+{
+    if (plan->findings[at].is_wrong != PROBE_YES) {
+        return plan->why[at];
+    }
+    return plan->findings[at].fault == FAULT_DROPPED ? "the server expects TLS: use https://"
+                                                     : "the host name does not resolve";
 }
 
 void retry_explain(const struct retry_plan *plan, char *text, size_t size)
@@ -168,7 +223,7 @@ void retry_explain(const struct retry_plan *plan, char *text, size_t size)
     for (size_t i = 0; i < plan->client->n_endpoints && len < size; i++) {
         if (plan->why[i][0] != 0) {
             len += (size_t)snprintf(text + len, size - len, "%s%s: %s", len == 0 ? "" : "; ",
-                                    plan->client->endpoints[i].url, plan->why[i]);
+                                    plan->client->endpoints[i].url, reason(plan, i));
         }
     }
     if (len == 0) {

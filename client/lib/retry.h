@@ -6,6 +6,13 @@
 #include "lib/exchange.h"
 #include "lib/response.h"
 
+/* How the latest attempts at an endpoint have failed. */
+struct finding {
+    enum fault fault;
+    unsigned count;      /* in a row, since a probe last ran out of time */
+    enum probe is_wrong; /* for the faults that take a probe to tell */
+};
+
 struct retry_plan {
     struct baton *client;
     uint64_t deadline_ns;   /* of the whole call */
@@ -14,12 +21,14 @@ struct retry_plan {
     bool may_repeat;        /* after any failure */
     bool may_overlap;       /* while there is no response */
     bool is_one_round;      /* an endpoint that responds, or refuses the connection, isn't asked again */
+    bool is_for_held_lock;  /* every failure counts as an outage */
     size_t failures;
     size_t next;                                        /* where to look for the next endpoint */
     bool is_answered;                                   /* the last attempt decided */
     int http_status;                                    /* of the newest answer; 0: none came */
     uint64_t not_before_ns[CLIENT_ENDPOINTS_MAX];       /* 0: not asked yet */
     char why[CLIENT_ENDPOINTS_MAX][EXCHANGE_WHY_BYTES]; /* what is wrong with each */
+    struct finding findings[CLIENT_ENDPOINTS_MAX];
 };
 
 struct retry_times {
@@ -46,11 +55,12 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
 /* Records an abandoned attempt. Only one that `was_overdue` counts against its endpoint. */
 void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchange *exchange, bool was_overdue);
 
-/* Whether each endpoint's certificate was rejected in its last attempt: a mistake in the setup rather than an outage. */
-bool retry_distrusts_all(const struct baton *client);
+/* After the last attempt: whether every endpoint is wrong, as opposed to down. May probe them, within the call's time. */
+bool retry_finds_all_wrong(struct retry_plan *plan);
 
-/* Likewise, after enough attempts to get past one bad node behind a load balancer. */
-bool retry_is_futile(const struct retry_plan *plan);
+/* Likewise between attempts, after enough of them to get past one bad node behind a load balancer. Never for an unknown host
+ * name, which may be that of a pod that is being replaced. */
+bool retry_is_futile(struct retry_plan *plan);
 
 /* "URL: why; URL: why" */
 void retry_explain(const struct retry_plan *plan, char *text, size_t size);

@@ -9,6 +9,18 @@
 
 enum { PAGE_LOCKS = 500 };
 
+static enum baton_status get(struct baton *client, const char *path, json_t **answer, struct baton_result *result)
+{
+    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
+    struct baton_result own;
+    result = result != NULL ? result : &own;
+    (void)baton_call(client, &call, answer, result);
+    if (result_blames_endpoints(result)) {
+        result->status = BATON_INVALID;
+    }
+    return result->status;
+}
+
 /* Tells of one holder. False: it isn't one. */
 static bool tell(const json_t *lock, baton_each *each, void *context)
 {
@@ -50,9 +62,8 @@ enum baton_status baton_show(struct baton *client, const char *schedule, baton_e
                           "first");
     }
     (void)snprintf(path, sizeof path, "/locks/%s", schedule);
-    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     json_t *answer = NULL;
-    enum baton_status status = baton_call(client, &call, &answer, result);
+    enum baton_status status = get(client, path, &answer, result);
     if (status == BATON_OK) {
         status = tell_all(json_object_get(answer, "holders"), each, context, result);
     }
@@ -67,9 +78,8 @@ static enum baton_status list_page(struct baton *client, const char *prefix, cha
     char path[2 * 3 * BATON_NAME_MAX + 80];
     (void)snprintf(path, sizeof path, "/locks?limit=%d%s%s%s%s", PAGE_LOCKS, prefix[0] != 0 ? "&prefix=" : "", prefix,
                    after[0] != 0 ? "&after=" : "", after);
-    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     json_t *answer = NULL;
-    enum baton_status status = baton_call(client, &call, &answer, result);
+    enum baton_status status = get(client, path, &answer, result);
     if (status == BATON_OK) {
         status = tell_all(json_object_get(answer, "locks"), each, context, result);
     }

@@ -23,9 +23,9 @@ export interface ClientOptions {
 }
 
 export interface LockOptions {
-    /** The lock is renewed, so this is how long it outlives a dead holder. Default: 60 s, or what the policy requires. */
+    /** The lock is renewed, so this is how long it outlives a dead holder. At least 1 s. Default: 60 s, or what the policy requires. */
     ttlMs?: number;
-    /** Wait up to this long (at most an hour) instead of skipping. With `attempts` above 1, stand by to take over. */
+    /** Wait up to this long (at most an hour) instead of skipping. */
     waitMs?: number;
     /** When the job fires. Each firing then succeeds at most once, and the service records missed ones. */
     cron?: string;
@@ -37,6 +37,8 @@ export interface LockOptions {
     windowMs?: number;
     /** Minimum time between two attempts. */
     retryDelayMs?: number;
+    /** Wait for another host's attempt, for up to `windowMs` or an hour, and take over if it fails. Default: if `attempts` is above 1. */
+    standby?: boolean;
     /** Identifies the firing, preferably by its planned instant. Default: the current firing of `cron`, if given. */
     occurrence?: string | Date;
     /** Cancels the acquire, and is forwarded to `Lock.signal`. */
@@ -91,7 +93,7 @@ export class BatonError extends Error {
     /** The service's error code, if it sent one. */
     readonly code: string | undefined;
 }
-/** A bad argument or configuration, including an untrusted certificate. */
+/** A bad argument or configuration, including wrong endpoints and an untrusted certificate. */
 export class InvalidError extends BatonError {}
 /** The API token is missing, unknown or not allowed to take this lock. */
 export class DeniedError extends BatonError {}

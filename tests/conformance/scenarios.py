@@ -241,9 +241,10 @@ def test_invalid_arguments(driver):
             rejected(driver.start(proxy.url, name), about="name|schedule")
         rejected(driver.start(proxy.url, "job", holder="two words"), about="holder")
         rejected(driver.start(proxy.url, "job", token_file=f"{harness.ROOT}/absent"), about="token")
-        call = driver.start(proxy.url, "job", token_file=write("hunter2\nX-Second: line\n"))
-        rejected(call, about="token")
-        check("hunter2" not in str(call), f"the token is shown: {call}")
+        for text in ("hunter2\nX-Second: line\n", "hunter2 more", ""):
+            call = driver.start(proxy.url, "job", token_file=write(text))
+            rejected(call, about="token")
+            check("hunter2" not in str(call), f"the token is shown: {call}")
         equal(proxy.connections, 0, "connections")
 
 

@@ -7,7 +7,9 @@ import inspect
 import pathlib
 from collections.abc import Callable, Iterator
 
+import endpoint_scenarios
 import marks
+import package_scenarios
 import scenarios
 from call import Driver
 
@@ -15,7 +17,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[1]
 
 
-def register(module: dict, command: Callable[[], list[str]]) -> None:
+def register(module: dict, command: Callable[[], list[str]], is_package: bool = True) -> None:
     """Defines a test in `module` for each scenario. `command` returns the command line of the language's driver."""
     command = functools.cache(command)
 
@@ -26,9 +28,10 @@ def register(module: dict, command: Callable[[], list[str]]) -> None:
         test.__module__ = module["__name__"]
         return marks.takes(marks.of(scenario).seconds)(test)
 
-    for name, scenario in inspect.getmembers(scenarios, inspect.isfunction):
-        if name.startswith("test_") and scenario.__module__ == scenarios.__name__:
-            module[name] = as_test(scenario)
+    for source in (scenarios, endpoint_scenarios, *([package_scenarios] if is_package else [])):
+        for name, scenario in inspect.getmembers(source, inspect.isfunction):
+            if name.startswith("test_") and scenario.__module__ == source.__name__:
+                module[name] = as_test(scenario)
 
 
 @contextlib.contextmanager

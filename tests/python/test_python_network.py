@@ -10,8 +10,8 @@ from call import Driver
 from certificates import Issuer
 from client_setups import Balancer
 from clients import wait_waiting
-from fixtures import shared_node, url
-from harness import Cluster, check, unique
+from fixtures import url
+from harness import Cluster, check
 from python_setup import PYTHON
 from test_client_tls import https_node
 
@@ -42,10 +42,6 @@ def test_https_through_a_proxy():
         driver.start(node.url, "job", env, ca_file=str(issuer.certificate)).finish()
         check(proxy.connections == connections, "a loopback endpoint used the proxy")
     node.kill()
-
-
-def test_https_to_a_plain_port_is_invalid():
-    driver.start(url(shared_node()).replace("http:", "https:"), unique("job")).finish("invalid")
 
 
 @marks.long

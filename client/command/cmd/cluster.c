@@ -6,6 +6,7 @@
 
 #include "command/api/request.h"
 #include "command/cmd/command.h"
+#include "lib/result.h"
 
 enum {
     ENDPOINTS_MAX = 32, /* as many as the library takes */
@@ -23,7 +24,7 @@ static enum baton_status health_ask(struct baton *client, json_t **answer, struc
         *answer = NULL;
     }
     if (result->status == BATON_OK && *answer == NULL) {
-        (void)snprintf(result->text, sizeof result->text, "the endpoint isn't baton");
+        (void)snprintf(result->text, sizeof result->text, RESULT_INVALID_ENDPOINT "the server isn't baton");
         result->status = BATON_UNAVAILABLE;
     }
     return result->status;
@@ -75,6 +76,9 @@ int command_health(int argc, char **argv)
     json_t *health = NULL;
     struct baton_result result;
     enum baton_status status = health_ask(request.client, &health, &result);
+    if (result_blames_endpoints(&result) && common_exit(&result) == EXIT_USAGE) {
+        request_fail(&request, EXIT_UNAVAILABLE); /* for a health check, that is an unreachable node */
+    }
     if (health == NULL) {
         request_report_error(&request, &result, NULL);
     } else if (request.common.json) {

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "command/format/phrase.h"
+#include "common/errors.h"
+#include "common/global_options.h"
 
 /* A sentence is the phrase of some fields of the problem between two texts. */
 struct sentence {
@@ -55,6 +57,6 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
         (void)snprintf(text, size, "%s%s%s", sentence->before, middle, sentence->after);
         return;
     }
-    (void)snprintf(text, size, "%s%s", result->status == BATON_UNAVAILABLE ? "the lock service is unavailable: " : "",
-                   result->text);
+    bool is_outage = common_exit(result) == EXIT_UNAVAILABLE;
+    (void)snprintf(text, size, "%s%s", is_outage ? "the lock service is unavailable: " : "", result->text);
 }

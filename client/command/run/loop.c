@@ -61,8 +61,8 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
     if (is_outage ? !goes_on : is_new) {
         acquire_log(run->client, &loop->ask.request, result);
     } else if (is_new && run->common.log_level <= BATON_WARNING) {
-        command_complain("schedule %s: lock service unavailable, still trying: %s", run->options.schedule,
-                         result->text);
+        command_complain("schedule %s: %sstill trying: %s", run->options.schedule,
+                         result_blames_endpoints(result) ? "" : "lock service unavailable, ", result->text);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "command/run/run.h"
 #include "common/errors.h"
 #include "lib/call.h"
+#include "lib/result.h"
 
 /* The answers that are part of everyday life: the job runs elsewhere, has run, or isn't to run now. */
 static bool is_skip(const struct baton_result *result)
@@ -54,7 +55,7 @@ void run_refuse(struct run *run, const struct baton_result *result)
     if (status == 401 || status == 403 || status == 429) {
         report->outcome = "denied";
         report->exit_code = EXIT_DENIED;
-    } else if (!came_late && (result->status == BATON_INVALID ||
+    } else if (!came_late && (result->status == BATON_INVALID || result_blames_endpoints(result) ||
                               (result->status == BATON_REFUSED && status >= 400 && status < 500))) {
         report->outcome = "invalid";
         report->exit_code = EXIT_USAGE;

@@ -5,7 +5,7 @@ const { now } = require("./clock.js");
 const { DeniedError, InvalidError, LockLostError, UnavailableError } = require("./errors.js");
 const { call } = require("./failover.js");
 const { Lease } = require("./lease.js");
-const { FIRING, acquireBody } = require("./request.js");
+const { FIRING, MAX_WAIT_MS, acquireBody } = require("./request.js");
 
 const SKIPS = ["lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down"];
 
@@ -20,7 +20,15 @@ function errorOf({ status, body }) {
     if ([401, 403, 429].includes(status)) {
         return new DeniedError(detailOf(body), body.code);
     }
-    return new (status === 409 || status === 507 ? UnavailableError : InvalidError)(detailOf(body), body.code);
+    if (status === 507) {
+        return new UnavailableError(`lock service unavailable: ${detailOf(body)}`, body.code);
+    }
+    return new InvalidError(detailOf(body), body.code);
+}
+
+/** @param {any} refusal */
+function canTakeOver(refusal) {
+    return (refusal.retry_delay || (refusal.same_occurrence && refusal.attempts_left > 0)) && refusal.standby !== false;
 }
 
 /**
@@ -60,6 +68,8 @@ class Acquisition {
         this.options = options;
         this.timetableIsOptional = timetableIsOptional;
         this.waitUntil = now() + (options.waitMs ?? 0);
+        this.mayStandBy = options.standby ?? (options.attempts ?? 1) > 1;
+        this.standsBy = false;
     }
 
     /** @returns {Promise<Lease | import("../index").Skipped>} */
@@ -73,7 +83,12 @@ class Acquisition {
     }
 
     async attempt() {
-        const response = await this.send();
+        let response = await this.send();
+        if (this.mayStandBy && !this.standsBy && response.status === 409 && canTakeOver(response.body)) {
+            this.standsBy = true;
+            this.waitUntil = Math.max(this.waitUntil, now() + Math.min(this.options.windowMs ?? Infinity, MAX_WAIT_MS));
+            response = await this.send();
+        }
         const { status, body } = response;
         const lease = status < 300 ? new Lease(this.connections, this.id, response) : undefined;
         if (body.timetable?.status === "invalid" && !this.timetableIsOptional) {
@@ -95,7 +110,7 @@ class Acquisition {
 
     async send() {
         const request = { method: "POST", path: `/locks/${this.id}`, key: randomUUID(), waitUntil: this.waitUntil, signal: this.options.signal };
-        let body = this.body;
+        let body = { ...this.body, standby: (this.mayStandBy && this.waitUntil > now()) || undefined };
         let response = await call(this.connections, { ...request, body });
         if (response.body.code === "unknown_field") {
             if (body.occurrence === FIRING) {

@@ -182,6 +182,7 @@ function configure(options) {
         endpoints: endpoints.split(",").map((text) => parseEndpoint(text.trim())),
         /** Index of the endpoint that responded last. */
         preferred: 0,
+        hasReachedService: false,
         holder,
         timeoutMs,
         token: tokenSource(options),

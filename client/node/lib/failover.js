@@ -4,7 +4,7 @@
 // node costs a second and a slow cluster still gets to respond. Every request of this package is safe to repeat.
 
 const { backoffMs, now } = require("./clock.js");
-const { InvalidError, UnavailableError } = require("./errors.js");
+const { DeniedError, InvalidError, UnavailableError } = require("./errors.js");
 
 const HEDGE_AFTER_MS = 1000;
 const MAX_OPEN = 4;
@@ -44,7 +44,7 @@ class Call {
         this.deadline = this.waitUntil + timeoutMs;
         this.patienceMs = Math.min(HEDGE_AFTER_MS, timeoutMs / Math.max(3, config.endpoints.length));
         const all = config.endpoints.map((endpoint, index) => ({
-            endpoint, index, notBefore: 0, failure: /** @type {Failure | undefined} */ (undefined),
+            endpoint, index, notBefore: 0, drops: 0, failure: /** @type {Failure | undefined} */ (undefined),
         }));
         this.targets = [...all.slice(config.preferred), ...all.slice(0, config.preferred)];
     }
@@ -71,9 +71,9 @@ class Call {
         this.dueAt = now();
         const target = this.targets.reduce((best, other) => (other.notBefore < best.notBefore ? other : best));
         const startAt = Math.max(target.notBefore, this.open.size > 0 ? this.hedgeAt : 0);
-        const allFailed = this.targets.every(({ failure }) => failure);
-        const misconfigured = allFailed && this.isMisconfigured();
-        if (now() >= this.deadline || (this.open.size === 0 && (startAt >= this.deadline || misconfigured))) {
+        // An unknown name may be a pod that is being replaced, so it is retried until the deadline.
+        const isFutile = this.targets.every(({ failure }) => failure?.wrong && failure.wrong !== "name");
+        if (now() >= this.deadline || (this.open.size === 0 && (startAt >= this.deadline || isFutile))) {
             throw this.error();
         }
         if (now() < startAt) {
@@ -97,22 +97,26 @@ class Call {
         const attempt = new AbortController();
         const waitMs = Math.floor(this.waitUntil - now());
         const request = waitMs > 0 ? { ...this.request, body: { ...this.request.body, wait_ms: waitMs } } : this.request;
+        // A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
+        const probesTls = target.drops === 1 || target.failure?.wrong === "endpoint";
         const onContinue = waitMs > this.patienceMs ? () => this.expectSilence(FIRST_QUEUE_CHECK_MS) : undefined;
         this.open.add(attempt);
         this.queueCheckMs = 0;
         this.hedgeAt = now() + this.patienceMs;
         target.notBefore = now() + this.patienceMs * this.targets.length;
         this.connections.config.preferred = (target.index + 1) % this.targets.length;
-        void this.connections.send(target.endpoint, request, attempt.signal, onContinue).then((result) => {
+        void this.connections.send(target.endpoint, { ...request, probesTls }, attempt.signal, onContinue).then((result) => {
             if (!this.open.delete(attempt)) {
                 return;
             }
             if ("status" in result) {
                 this.response ??= result;
                 this.connections.config.preferred = target.index;
+                this.connections.config.hasReachedService = true;
             } else {
                 const rounds = Math.floor(this.failures++ / this.targets.length);
                 target.failure = result;
+                target.drops += result.dropped ? 1 : 0;
                 target.notBefore = now() + Math.max(backoffMs(rounds), result.retryAfterMs ?? 0);
                 this.hedgeAt = this.queueCheckMs = 0;
             }
@@ -143,14 +147,14 @@ class Call {
         return response?.body.waiting > 0 && this.queueCheckMs > 0;
     }
 
-    /** One wrong endpoint does not end the retries while another is a node that has no leader yet. */
-    isMisconfigured() {
-        return this.targets.some(({ failure }) => failure?.misconfigured) && !this.targets.some(({ failure }) => failure?.fromNode);
-    }
-
+    /** It is an outage unless every endpoint is wrong. Names that have led to the service before are not wrong. */
     error() {
         const reasons = this.targets.map(({ endpoint, failure }) => `${endpoint.url.origin}: ${failure?.why ?? "no response"}`).join("; ");
-        return this.isMisconfigured() ? new InvalidError(`invalid endpoint: ${reasons}`) : new UnavailableError(`lock service unavailable: ${reasons}`);
+        const wrongs = this.targets.map(({ failure }) => failure?.wrong);
+        if (wrongs.includes(undefined) || (wrongs.includes("name") && this.connections.config.hasReachedService)) {
+            return new UnavailableError(`lock service unavailable: ${reasons}`);
+        }
+        return new (wrongs.every((wrong) => wrong === "credentials") ? DeniedError : InvalidError)(`invalid endpoint: ${reasons}`);
     }
 }
 

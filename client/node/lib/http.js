@@ -4,23 +4,32 @@
 
 const http = require("node:http");
 const https = require("node:https");
+const net = require("node:net");
+const tls = require("node:tls");
 const { now } = require("./clock.js");
 const { messageOf } = require("./errors.js");
 const { TunnelAgent, through } = require("./proxy.js");
 
 const MAX_RESPONSE_BYTES = 4 << 20;
 const CONTINUE_TIMEOUT_MS = 500;
-const TLS_MISCONFIGURED = /CERT|UNABLE_TO_VERIFY|INVALID_CA|INVALID_PURPOSE|wrong.version.number|packet.length.too.long/i;
+const UNTRUSTED = /CERT|UNABLE_TO_VERIFY|INVALID_CA|INVALID_PURPOSE/i;
+const NOT_TLS = /wrong.version.number|packet.length.too.long/i;
 
 /**
  * @typedef {object} Request
  * @property {string} method
  * @property {string} path
  * @property {object} [body]
- * @property {string} [key] the idempotency key
+ * @property {string} [key] the idempotency key, which only an acquire has
+ * @property {boolean} [probesTls] if the connection is dropped, find out whether the server expects TLS
  *
  * @typedef {{status: number, body: any, sentAt: number}} Response a decision of the service
- * @typedef {{why: string, retryAfterMs?: number, misconfigured?: boolean, fromNode?: boolean}} Failure another attempt may succeed
+ *
+ * @typedef {object} Failure another attempt may succeed
+ * @property {string} why
+ * @property {number} [retryAfterMs]
+ * @property {"endpoint" | "name" | "credentials"} [wrong] absent for an outage
+ * @property {boolean} [dropped] a plain connection ended without a response, as at a TLS port
  */
 
 /**
@@ -34,10 +43,11 @@ function isOtherServer(status, contentType) {
 
 /**
  * @param {http.IncomingMessage} message
+ * @param {Request} request
  * @param {number} sentAt
  * @returns {Promise<Response | Failure>}
  */
-async function readResponse(message, sentAt) {
+async function readResponse(message, request, sentAt) {
     const chunks = [];
     let size = 0;
     for await (const chunk of message) {
@@ -55,32 +65,62 @@ async function readResponse(message, sentAt) {
     const status = message.statusCode ?? 0;
     const isProblem = typeof body?.code === "string";
     if (status < 300 ? body && typeof body === "object" : isProblem && status >= 400 && (status < 500 || status === 507)) {
+        if (request.key && (status < 300 ? !body.schedule_id : status === 404 || status === 405)) {
+            return { why: `HTTP ${status} for an acquire: is baton at this address and path?`, wrong: "endpoint" };
+        }
         return { status, body, sentAt };
     }
     if (status === 401 || status === 403) {
-        return { status, body: { detail: `a proxy responded with HTTP ${status}` }, sentAt };
+        return { why: `a proxy or another server responded with HTTP ${status}`, wrong: "credentials" };
     }
     return {
         why: isProblem ? String(body.detail ?? body.code) : `unexpected HTTP ${status} response: is baton at this address?`,
         retryAfterMs: Number(message.headers["retry-after"]) * 1000 || 0,
-        misconfigured: !isProblem && isOtherServer(status, message.headers["content-type"] ?? ""),
-        fromNode: isProblem,
+        wrong: !isProblem && isOtherServer(status, message.headers["content-type"] ?? "") ? "endpoint" : undefined,
     };
 }
 
 /**
  * @param {any} error
+ * @param {{url: URL, proxy?: URL}} endpoint
  * @returns {Failure}
  */
-function failureOf(error) {
+function failureOf(error, { url, proxy }) {
     const why = messageOf(error).trim();
-    if (TLS_MISCONFIGURED.test(error.code === "EPROTO" ? error.message : error.code)) {
-        return { why: `TLS failed (${why}): check the scheme, the host name and caFile`, misconfigured: true };
+    const cause = error.code === "EPROTO" ? error.message : error.code;
+    if (NOT_TLS.test(cause)) {
+        return { why: "the server does not speak TLS: use http://", wrong: "endpoint" };
+    }
+    if (UNTRUSTED.test(cause)) {
+        return { why: `untrusted certificate (${why}): check the host name and caFile`, wrong: "endpoint" };
     }
     if (error.code === "HPE_INVALID_CONSTANT") {
-        return { why: "the response is not HTTP: is baton at this address?", misconfigured: true };
+        return { why: "the response is not HTTP: is baton at this address?", wrong: "endpoint" };
     }
-    return { why };
+    if (error.code === "ENOTFOUND" && !proxy) {
+        return { why: "the host name does not resolve", wrong: "name" };
+    }
+    return { why, dropped: ["ECONNRESET", "EPIPE"].includes(error.code) && url.protocol === "http:" && !proxy };
+}
+
+/**
+ * Tries a handshake. Nothing is sent over the connection, so any certificate will do.
+ * @param {URL} url
+ * @param {AbortSignal} signal
+ * @returns {Promise<boolean>}
+ */
+function speaksTls(url, signal) {
+    const host = url.hostname.replace(/^\[|\]$/g, "");
+    return new Promise((resolve) => {
+        const socket = tls.connect({ host, port: Number(url.port || 80), servername: net.isIP(host) ? undefined : host });
+        const end = (/** @type {boolean} */ result) => {
+            resolve(result);
+            socket.destroy();
+        };
+        signal.addEventListener("abort", () => end(false));
+        socket.on("secureConnect", () => end(true)).on("close", () => end(false));
+        socket.on("error", () => end(Boolean(socket.authorizationError)));
+    });
 }
 
 /** The connections of one guarded call. */
@@ -121,9 +161,15 @@ class Connections {
             const timer = onContinue ? setTimeout(finish, CONTINUE_TIMEOUT_MS).unref() : void finish();
             signal.addEventListener("abort", () => outgoing.destroy());
             outgoing.on("continue", finish).on("continue", () => onContinue?.());
-            outgoing.on("response", (message) => resolve(readResponse(message, sentAt)));
+            outgoing.on("response", (message) => resolve(readResponse(message, request, sentAt)));
             outgoing.on("error", reject).on("close", () => clearTimeout(timer));
-        }).catch(failureOf);
+        }).catch(async (error) => {
+            const failure = failureOf(error, endpoint);
+            if (failure.dropped && request.probesTls && !signal.aborted && (await speaksTls(url, signal))) {
+                return { why: "the server expects TLS: use https://", wrong: "endpoint" };
+            }
+            return failure;
+        });
     }
 
     close() {

@@ -6,8 +6,9 @@ const fs = require("node:fs");
 const { checkInteger, checkKeys } = require("./config.js");
 const { InvalidError } = require("./errors.js");
 
-const OPTIONS = ["ttlMs", "waitMs", "cron", "timezone", "attempts", "windowMs", "retryDelayMs", "occurrence", "signal"];
+const OPTIONS = ["ttlMs", "waitMs", "cron", "timezone", "attempts", "windowMs", "retryDelayMs", "standby", "occurrence", "signal"];
 const FIRING = "@firing";
+const MAX_WAIT_MS = 3_600_000;
 
 /** @param {string} name */
 function escapeName(name) {
@@ -25,8 +26,8 @@ function escapeName(name) {
 /** @param {import("../index").LockOptions} options */
 function checkOptions(options) {
     checkKeys(options, OPTIONS);
-    checkInteger("ttlMs", options.ttlMs, 100);
-    checkInteger("waitMs", options.waitMs, 0, 3_600_000);
+    checkInteger("ttlMs", options.ttlMs, 1000);
+    checkInteger("waitMs", options.waitMs, 0, MAX_WAIT_MS);
     checkInteger("attempts", options.attempts, 1);
     checkInteger("windowMs", options.windowMs, 1);
     checkInteger("retryDelayMs", options.retryDelayMs, 0);
@@ -34,6 +35,9 @@ function checkOptions(options) {
         if (options[key] !== undefined && (typeof options[key] !== "string" || options[key] === "")) {
             throw new InvalidError(`${key} must be a non-empty string`);
         }
+    }
+    if (options.standby !== undefined && typeof options.standby !== "boolean") {
+        throw new InvalidError("standby must be true or false");
     }
     if (options.signal !== undefined && typeof options.signal?.throwIfAborted !== "function") {
         throw new InvalidError("signal must be an AbortSignal");
@@ -96,8 +100,7 @@ function acquireBody(holder, options) {
         occurrence: occurrenceOf(options),
         timetable: timetableOf(options),
         provisional: /** @type {true | undefined} */ (true),
-        standby: (Boolean(options.waitMs) && (options.attempts ?? 1) > 1) || undefined,
     };
 }
 
-module.exports = { FIRING, acquireBody, checkOptions, escapeName };
+module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName };

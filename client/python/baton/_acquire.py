@@ -13,6 +13,7 @@ from ._session import Session
 
 DEFAULT_TTL_MS = 60000
 MAX_LAPSED_GRANTS = 3
+SKIPS = ("lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down")
 FLAG_WARNINGS = {
     "below_floor": "is rejected because it is older than the service's retained history; it may not have run. Check this host's clock",
     "ahead": "is more than an hour ahead of the service's clock. Check this host's clock",
@@ -69,7 +70,7 @@ class Acquisition:
             self.standing_by = True
             self.wait_until = max(self.wait_until, now() + self.request.standby_limit)
             response = self._ask(key)
-        if response.code == "grant_ended" and run_outcome(response) in ("abandoned", "expired"):
+        if response.code == "grant_ended":
             return None
         lease = Lease(self.config, self.request.schedule, response.body) if response.status < 300 else None
         try:
@@ -95,7 +96,8 @@ class Acquisition:
     def _send(self, key: str) -> Response:
         body: Json = {"holder": self.config.holder, "ttl_ms": self.ttl_ms, "occurrence": self.request.occurrence}
         if not self.legacy:
-            body.update(provisional=True, timetable=self.request.timetable, standby=self.standing_by or None)
+            stands_by = self.request.standby and self.wait_until > now()
+            body.update(provisional=True, timetable=self.request.timetable, standby=stands_by or None)
         message = Message("POST", self.path, {name: value for name, value in body.items() if value is not None}, key)
         return self.session.call(message, self.config.timeout, max(0, self.wait_until - now()), self._is_queued)
 
@@ -114,11 +116,11 @@ class Acquisition:
         timetable = response.body.get("timetable") or {}
         if timetable.get("status") == "invalid":
             raise InvalidArgument(f"schedule {self.request.schedule}: invalid timetable: {timetable.get('detail')}", "no_timetable")
-        if response.status not in (201, 409) or response.code == "idempotency_conflict":
+        if response.status != 201 and response.code not in SKIPS:
             raise response.error()
         for warning in _warnings(self.request, response):
             log.warning("schedule %s: %s", self.request.schedule, warning)
-        if response.status == 409:
+        if response.code in SKIPS:
             holder = response.body.get("holder") if response.code == "lock_held" else None
             detail = f"lock held by peer {holder}" if holder else response.detail
             skip = Skip(self.request.schedule, str(response.code), detail, holder)

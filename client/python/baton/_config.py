@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import codecs
+import contextlib
 import functools
 import math
 import os
@@ -127,6 +128,7 @@ class Config:
         texts = endpoints.split(",") if isinstance(endpoints, str) else endpoints
         self.endpoints = [Endpoint.parse(text.strip()) for text in texts or [""]]
         self.preferred = 0  # the index of the endpoint that responded last
+        self.has_reached_service = False
 
         self.holder = (_variable("BATON_HOLDER") or socket.gethostname()) if holder is None else holder
         if not re.fullmatch(r"[!-~]{1,256}", self.holder):
@@ -150,8 +152,11 @@ class Config:
             self.tls_context()
 
     def token(self) -> str | None:
-        """Reads the token file again, so that it can be rotated."""
-        return self._token if self._token_file is None else _read_token(self._token_file)
+        """Reads the token file again, so that it can be rotated. A half-written file yields the last good value."""
+        if self._token_file is not None:
+            with contextlib.suppress(InvalidArgument):
+                self._token = _read_token(self._token_file)
+        return self._token
 
     def tls_context(self) -> ssl.SSLContext:
         """Reloads the CA file when it has changed."""

@@ -22,6 +22,7 @@ from ._errors import AccessDenied, BatonError, InvalidArgument, Unavailable, Unt
 Json = dict[str, Any]
 MAX_RESPONSE_BYTES = 1 << 20
 CONTINUE_TIMEOUT = 0.5
+NO_SUCH_HOST = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
 
 
 def now() -> float:
@@ -35,7 +36,7 @@ class Message:
     method: str
     path: str
     body: Json | None = None
-    key: str | None = None
+    key: str | None = None  # only an acquire has one
 
 
 @dataclass(frozen=True)
@@ -59,9 +60,13 @@ class Response:
     def error(self) -> BatonError:
         if self.status in (401, 403, 429):
             return AccessDenied(self.detail, self.code)
-        if self.status in (404, 405):
-            return InvalidArgument("the service has no such path: check the path of the endpoint URL", self.code)
-        return (InvalidArgument if self.status in (400, 413, 422) else BatonError)(self.detail, self.code)
+        if self.status == 507:
+            return Unavailable(f"lock service unavailable: {self.detail}", self.code)
+        return InvalidArgument(self.detail, self.code)
+
+
+class UnknownHost(InvalidArgument):
+    """A typo, or a pod that is being replaced. It is retried until the timeout."""
 
 
 class Connection(http.client.HTTPConnection):
@@ -72,6 +77,7 @@ class Connection(http.client.HTTPConnection):
         super().__init__(self.endpoint.host, self.endpoint.port)
         self.default_port = 443 if self.endpoint.scheme == "https" else 80
         self.prefix = self.endpoint.path
+        self.is_proxied = False
         self.proxy_headers: dict[str, str] = {}
         self._turn = turn
         self._handle: socket.socket | None = None  # a duplicate, because TLS takes over the original
@@ -87,6 +93,7 @@ class Connection(http.client.HTTPConnection):
 
     def connect(self) -> None:
         proxy = self.endpoint.proxy()
+        self.is_proxied = proxy is not None
         if proxy is None:
             self._dial(self.host, self.port)
         else:
@@ -100,6 +107,16 @@ class Connection(http.client.HTTPConnection):
         if self.endpoint.scheme == "https":
             self.sock = self.config.tls_context().wrap_socket(self.sock, server_hostname=self.host)
 
+    def speaks_tls(self) -> bool:
+        """Tries a handshake on a new connection. Nothing is sent over it, so any certificate will do."""
+        self.close()
+        try:
+            self._dial(self.host, self.port)
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(self.sock, server_hostname=self.host).close()
+        except OSError as error:
+            return isinstance(error, ssl.SSLCertVerificationError)
+        return True
+
     def _dial(self, host: str | None, port: int) -> None:
         """Each retry starts at another of the host's addresses, in case one is silent."""
         addresses = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
@@ -109,6 +126,8 @@ class Connection(http.client.HTTPConnection):
                 with self._mutex:
                     if self._aborted:
                         raise ConnectionAbortedError
+                    if self._handle is not None:
+                        self._handle.close()
                     self.sock = socket.socket(family, kind, protocol)
                     self._handle = self.sock.dup()
                 self.sock.settimeout(None)
@@ -134,9 +153,11 @@ class Connection(http.client.HTTPConnection):
 
 
 class Exchange(threading.Thread):
-    def __init__(self, connection: Connection, message: Message, wait: float, notify: Callable[[], None]) -> None:
+    def __init__(self, connection: Connection, message: Message, wait: float, notify: Callable[[], None], probes_tls: bool) -> None:
         super().__init__(name="baton-request", daemon=True)
         self.connection, self.message, self.wait, self.notify = connection, message, wait, notify
+        self.probes_tls = probes_tls  # if the connection is dropped
+        self.was_dropped = False  # a plain connection ended without a response, as at a TLS port
         self.sent = now()
         self.accepted = False  # a live server has this waiting request
         self.retry_after = 0.0
@@ -149,19 +170,28 @@ class Exchange(threading.Thread):
             result = self._receive()
         except BatonError as error:
             result = error
-        except ssl.SSLCertVerificationError as error:
-            result = UntrustedCertificate(f"untrusted certificate ({error.verify_message}): check the host name, and ca_file or BATON_CA_FILE")
         except (OSError, ValueError, http.client.HTTPException) as error:
-            if isinstance(error, ssl.SSLError) and error.reason == "WRONG_VERSION_NUMBER":
-                result = InvalidArgument("the server does not speak TLS: use http://")
-            elif type(error) is http.client.BadStatusLine and not "HTTP/".startswith(str(error)[:5]):
-                result = InvalidArgument("the response is not HTTP: is the lock service at this address?")
-            else:
-                result = Unavailable(str(error) or type(error).__name__)
+            result = self._classify(error)
         if not isinstance(result, Response):
             self.connection.close()
         self.result = result
         self.notify()
+
+    def _classify(self, error: Exception) -> BatonError:
+        if isinstance(error, ssl.SSLCertVerificationError):
+            return UntrustedCertificate(f"untrusted certificate ({error.verify_message}): check the host name, and ca_file or BATON_CA_FILE")
+        if isinstance(error, ssl.SSLError) and error.reason == "WRONG_VERSION_NUMBER":
+            return InvalidArgument("the server does not speak TLS: use http://")
+        if type(error) is http.client.BadStatusLine and not "HTTP/".startswith(str(error)[:5]):
+            return InvalidArgument("the response is not HTTP: is the lock service at this address?")
+        endpoint = self.connection.endpoint
+        if isinstance(error, socket.gaierror) and error.errno in NO_SUCH_HOST and not self.connection.is_proxied:
+            kind = Unavailable if self.connection.config.has_reached_service else UnknownHost
+            return kind("the host name does not resolve")
+        self.was_dropped = isinstance(error, (ConnectionResetError, BrokenPipeError)) and endpoint.scheme == "http"
+        if self.was_dropped and self.probes_tls and not self.connection.is_proxied and self.connection.speaks_tls():
+            return InvalidArgument("the server expects TLS: use https://")
+        return Unavailable(str(error) or type(error).__name__)
 
     def _send(self) -> None:
         connection, message = self.connection, self.message
@@ -199,6 +229,8 @@ class Exchange(threading.Thread):
         except ValueError:
             body = None
         if isinstance(body, dict) and (status // 100 == 2 or isinstance(body.get("code"), str)):
+            if self.message.key and (status in (404, 405) or (status < 300 and "schedule_id" not in body)):
+                return InvalidArgument(f"HTTP status {status} for an acquire: is the lock service at this address and path?")
             if status < 500 or status == 507:
                 return Response(status, body, self.sent)
             return Unavailable(str(body.get("detail") or body["code"]), body["code"])

@@ -8,8 +8,8 @@ import random
 from collections.abc import Callable
 
 from ._config import Config
-from ._errors import BatonError, Unavailable
-from ._exchange import Connection, Exchange, Message, Response, now
+from ._errors import BatonError, InvalidArgument, Unavailable
+from ._exchange import Connection, Exchange, Message, Response, UnknownHost, now
 
 MAX_OPEN = 4
 MAX_PATIENCE = 1.0
@@ -64,6 +64,7 @@ class _Call:
         self.started = 0
         self.open: list[Exchange] = []
         self.failures: dict[int, BatonError] = {}
+        self.drops = [0] * self.count
         self.not_before = [0.0] * self.count
         self.hedge_at = 0.0
         self.check_at = now() + WAIT_CHECK_INTERVAL
@@ -107,7 +108,9 @@ class _Call:
         if self.started:  # the next call should not begin at an endpoint that has failed
             self.config.preferred = index
         left = self.wait_until - now()
-        exchange = Exchange(connection, self.message, left if left >= 0.001 else 0, self.session.wake)
+        # A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
+        probes_tls = self.drops[index] == 1 or isinstance(self.failures.get(index), InvalidArgument)
+        exchange = Exchange(connection, self.message, left if left >= 0.001 else 0, self.session.wake, probes_tls)
         exchange.start()
         self.open.append(exchange)
         self.first, self.started = index + 1, self.started + 1
@@ -120,7 +123,7 @@ class _Call:
         self.open.remove(exchange)
         connection, result = exchange.connection, exchange.result
         if isinstance(result, Response):
-            self.config.preferred = connection.index
+            self.config.preferred, self.config.has_reached_service = connection.index, True
             self.session.idle = connection
             if connection.sock is None:  # the server has closed it
                 self.session.close()
@@ -128,19 +131,22 @@ class _Call:
         connection.abort()
         assert result is not None
         self.failures[connection.index] = result
+        self.drops[connection.index] += exchange.was_dropped
         pause = min(2.0, 0.1 * 2 ** min(5, (self.started - 1) // self.count)) * random.uniform(0.5, 1.5)
         self.not_before[connection.index] = now() + max(pause, exchange.retry_after)
         self.hedge_at = 0
-        if len(self.failures) == self.count and not self.open and (error := self.misconfiguration()):
+        may_resolve = any(isinstance(failure, UnknownHost) for failure in self.failures.values())
+        if not self.open and not may_resolve and (error := self.misconfiguration()):
             raise error
         return None
 
     def misconfiguration(self) -> BatonError | None:
-        """An error that retries cannot fix, unless some endpoint has proved to be a node of the service."""
-        if any(error.code for error in self.failures.values()):
+        """The error if every endpoint is wrong. One that is merely down may still serve the call."""
+        kinds = {type(error) for error in self.failures.values()}
+        if len(self.failures) < self.count or Unavailable in kinds:
             return None
-        wrong = next((error for error in self.failures.values() if not isinstance(error, Unavailable)), None)
-        return wrong and type(wrong)(self.explain())
+        kind = kinds.pop() if len(kinds) == 1 and UnknownHost not in kinds else InvalidArgument
+        return kind(f"invalid endpoint: {self.explain()}")
 
     def explain(self) -> str:
         return "; ".join(f"{endpoint}: {self.failures.get(index, 'no response')}" for index, endpoint in enumerate(self.config.endpoints))

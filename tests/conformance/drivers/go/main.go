@@ -25,6 +25,7 @@ type call struct {
 	TTLMs                                               time.Duration `json:"ttl_ms"`
 	WaitMs                                              time.Duration `json:"wait_ms"`
 	Attempts                                            int
+	Standby                                             *bool
 }
 
 type jobError struct{ error }
@@ -77,6 +78,7 @@ func run(c call) (baton.Result, error) {
 	return client.Run(context.Background(), baton.Job{
 		Name: c.Name, TTL: c.TTLMs * time.Millisecond, Wait: c.WaitMs * time.Millisecond,
 		Occurrence: c.Occurrence, Cron: c.Cron, Timezone: c.Timezone, Attempts: c.Attempts,
+		NoStandby: c.Standby != nil && !*c.Standby,
 	}, job)
 }
 

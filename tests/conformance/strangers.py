@@ -1,0 +1,99 @@
+"""Servers that a client may meet in place of a node, or on its way to one."""
+
+import contextlib
+import http.server
+import pathlib
+import socket
+import socketserver
+import struct
+import threading
+
+import harness
+import marks
+from client_setups import with_mount
+
+
+def response(status: int, content_type: str, body: str) -> bytes:
+    return f"HTTP/1.1 {status} X\r\nContent-Type: {content_type}\r\nContent-Length: {len(body)}\r\nConnection: close\r\n\r\n{body}".encode()
+
+
+def problem(status: int, code: str) -> bytes:
+    return response(status, "application/problem+json", f'{{"code": "{code}", "detail": "It is {code}."}}')
+
+
+RESPONSES = {
+    **{str(status): response(status, "text/html", "<p>hello") for status in (200, 301, 401, 404, 501, 502)},
+    "json": response(200, "application/json", '{"ok": true}'),
+    "ssh": b"SSH-2.0-Example 1\r\n",
+    "close": b"",
+    "no-leader": problem(503, "no_leader"),
+    "frozen": problem(409, "frozen"),
+    "unheard-of": problem(409, "unheard_of"),
+    "capacity": problem(507, "capacity"),
+}
+
+
+class WebHandler(http.server.BaseHTTPRequestHandler):
+    server: "WebServer"
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["Content-Length"] or 0))
+        names, count = self.path.split("/")[1].split("+"), self.server.paths.count(self.path)
+        self.server.paths.append(self.path)
+        with contextlib.suppress(OSError):
+            self.wfile.write(RESPONSES[names[min(count, len(names) - 1)]])
+
+    do_GET = do_POST
+
+    def log_message(self, *_: object, **__: object) -> None:
+        pass
+
+
+class WebServer(http.server.ThreadingHTTPServer):
+    """The path lists the RESPONSES, as in /502+frozen/. The last one repeats."""
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), WebHandler)
+        self.paths: list[str] = []
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def __exit__(self, *_: object) -> None:
+        self.shutdown()
+        self.server_close()
+
+
+class NameHandler(socketserver.DatagramRequestHandler):
+    server: "NameServer"
+
+    def handle(self) -> None:
+        header, labels = self.rfile.read(12), []
+        while length := self.rfile.read(1)[0]:
+            labels.append(self.rfile.read(length).decode())
+        wants_ipv4 = self.rfile.read(4)[:2] == b"\0\1"
+        name, question = ".".join(labels), self.packet[12 : self.rfile.tell()]
+        code = 0 if name in self.server.known else 2 if labels[0] == "servfail" else 3  # NOERROR, SERVFAIL, NXDOMAIN
+        record = struct.pack("!HHHIH4s", 0xC00C, 1, 1, 0, 4, socket.inet_aton("127.0.0.1")) if code == 0 and wants_ipv4 else b""
+        self.wfile.write(header[:2] + struct.pack("!5H", 0x8180 | code, 1, bool(record), 0, 0) + question + record)
+        self.server.asked.add(name)
+
+
+class NameServer(socketserver.UDPServer):
+    """The only DNS server of a command that starts with `prefix`. The `known` names are 127.0.0.1, and servfail.* fails temporarily."""
+
+    def __init__(self) -> None:
+        marks.require_root()
+        address = "127.53.{}.{}".format(*divmod(harness.free_port(), 256))  # the port is fixed, so the address is unique
+        super().__init__((address, 53), NameHandler)
+        self.known: set[str] = set()
+        self.asked: set[str] = set()
+        self.prefix: list[str] = []
+        for target, text in (("/etc/resolv.conf", f"nameserver {address}\nsearch .\n"), ("/etc/nsswitch.conf", "hosts: files dns\n")):
+            source = pathlib.Path(harness.ROOT, harness.unique("etc"))
+            source.write_text(text, encoding="ascii")
+            self.prefix += with_mount(str(source), target)
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def __exit__(self, *_: object) -> None:
+        self.shutdown()
+        self.server_close()

@@ -1,0 +1,66 @@
+"""The `baton` program tells a wrong endpoint from an outage as the libraries do (endpoint_scenarios.py)."""
+
+import pathlib
+import signal
+import subprocess
+
+import harness
+import ledger
+import marks
+from endpoint_scenarios import tls_node
+from fixtures import shared_node, url
+from harness import check, equal, unique, wait_for
+from program import UNAVAILABLE, USAGE, Client, at_once
+from strangers import NameServer, WebServer
+
+RUN = ("run", "job", "--ttl", "1m", "--", "true")
+
+
+@marks.takes(2)
+def test_a_wrong_endpoint_is_a_usage_error() -> None:
+    """The timeout is longer than the test waits. `baton health` keeps the exit code that health checks expect."""
+    node = tls_node()
+    with WebServer() as server:
+        causes = {
+            url(node): "use https://",
+            url(shared_node()).replace("http:", "https:"): "use http://",
+            f"https://127.0.0.1:{node.http_port}": "unknown CA",
+            f"{server.url}/404": "at this address",
+        }
+
+        def is_named(case: tuple[str, tuple[str, ...]]) -> None:
+            endpoint, command = case
+            said = Client(BATON_ENDPOINT=endpoint, BATON_TIMEOUT="100s").refused(*command, code=UNAVAILABLE if command == ("health",) else USAGE)
+            check("invalid endpoint" in said and causes[endpoint] in said and "unavailable" not in said, f"{command}: {said}")
+
+        at_once(is_named, [(endpoint, command) for endpoint in causes for command in (RUN, ("list",), ("watch",), ("health",))])
+    node.kill()
+
+
+def start(prefix: list[str], endpoint: str, *arguments: str) -> tuple[subprocess.Popen[bytes], pathlib.Path]:
+    """Returns the process, and the file with its output."""
+    log, environment = pathlib.Path(harness.ROOT, unique("log")), Client(BATON_ENDPOINT=endpoint, BATON_TIMEOUT="2s").environment
+    with log.open("wb") as file:
+        process = subprocess.Popen([*prefix, harness.BATON, *arguments], env=environment, stdout=file, stderr=file, start_new_session=True)
+    harness.PROCESSES.append(process)
+    return process, log
+
+
+@marks.takes(5)
+def test_standbys_outlast_an_unknown_host_name() -> None:
+    endpoint, name = f"pod.invalid:{shared_node().http_port}", unique("job")
+    config, ran = pathlib.Path(harness.ROOT, unique("config")), pathlib.Path(harness.ROOT, unique("ran"))
+    config.write_text(f"listen: 127.0.0.1:{harness.free_port()}\njobs:\n  - {{schedule: {name}-agent, every: 3s, command: [touch, {ran}]}}\n", encoding="ascii")
+    with NameServer() as names:
+        plain, plain_log = start(names.prefix, endpoint, *RUN)
+        standby, log = start(names.prefix, endpoint, "run", name, "--cron", ledger.daily()[0], "--timezone", "UTC", "--attempts", "2", "--", "true")
+        agent, agent_log = start(names.prefix, endpoint, "agent", "--config", str(config))
+        equal(plain.wait(40), USAGE, "the exit code without --attempts")
+        for file in (plain_log, log, agent_log):
+            wait_for(lambda file=file: "the host name does not resolve" in file.read_text(), "the cause is named")
+        check("unavailable" not in plain_log.read_text() + log.read_text(), plain_log.read_text() + log.read_text())
+        names.known.add("pod.invalid")
+        equal(standby.wait(40), 0, "the exit code with --attempts")
+        wait_for(ran.exists, "the agent runs its job")
+        agent.send_signal(signal.SIGTERM)
+        agent.wait(40)
