@@ -120,6 +120,9 @@ bool body_parse(struct slice body, struct arena *arena, struct api_request *requ
     if (body.len == 0 && (row->kind == COMMAND_TRANSFER || row->kind == COMMAND_TRIGGER)) {
         return true; /* their bodies are optional */
     }
+    if (row->kind == COMMAND_RENEW_BATCH && renewals_scan(body, arena, &request->command.renew_batch)) {
+        return true;
+    }
     struct arena tree;
     arena_init(&tree, 0);
     unsigned max_values = request->route == API_ACQUIRE_BATCH ? LIMIT_BATCH_JSON_VALUES : LIMIT_JSON_VALUES;

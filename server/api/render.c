@@ -5,9 +5,12 @@
 
 #include "base/limits.h"
 
+#define USUAL_RESULT_BYTES 256u
+
 /* In order: a lock, without metadata as nothing of it has changed, or a problem. */
 static void render_results(const struct api_request *request, const struct outcome *outcome, struct json_writer *json)
 {
+    buffer_reserve(json->text, outcome->n_results * USUAL_RESULT_BYTES);
     json_begin(json, "results", '[');
     for (size_t i = 0; i < outcome->n_results; i++) {
         const struct outcome *result = &outcome->results[i];

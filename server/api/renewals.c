@@ -1,8 +1,10 @@
-/* renewals: the array that a batch of renewals is. */
-#include <stdlib.h>
+/* renewals: parses the body of POST /renew. */
+#include <string.h>
 
 #include "api/field.h"
 #include "base/limits.h"
+
+/* ---- from jansson's tree ---- */
 
 static bool take_renewal(const struct given *given, size_t i, struct renew_command *renewal)
 {
@@ -23,45 +25,19 @@ static bool take_renewal(const struct given *given, size_t i, struct renew_comma
     return true;
 }
 
-/* By token and schedule, then by place. Tokens rarely repeat, so most comparisons need no look at a name. */
-static int compare_renewals(const void *a, const void *b)
-{
-    const struct renew_command *x = *(const struct renew_command *const *)a;
-    const struct renew_command *y = *(const struct renew_command *const *)b;
-    if (x->token != y->token) {
-        return x->token < y->token ? -1 : 1;
-    }
-    int order = slice_compare(x->schedule_id, y->schedule_id);
-    return order != 0 ? order : (x > y) - (x < y);
-}
-
-static bool is_same(const struct renew_command *x, const struct renew_command *y)
-{
-    return x->token == y->token && slice_equal(x->schedule_id, y->schedule_id);
-}
-
-/* The same grant twice would have two answers that contradict each other. Sorted, so that n of them take n log n steps. */
+/* The same grant twice would get two results that contradict each other. */
 static bool refuse_twice(const struct given *given, const struct renew_batch_command *batch)
 {
-    const struct renew_command **sorted = arena_alloc(given->arena, batch->n_renewals * sizeof *sorted);
-    if (sorted == NULL) {
-        return refuse_member(given, API_INVALID_FIELD, given->row->name,
-                             "The body has too much content: send a smaller request.");
+    size_t first;
+    size_t second;
+    if (!renew_batch_find_repeat(batch, &first, &second)) {
+        return true;
     }
-    for (size_t i = 0; i < batch->n_renewals; i++) {
-        sorted[i] = &batch->renewals[i];
-    }
-    qsort(sorted, batch->n_renewals, sizeof *sorted, compare_renewals);
-    for (size_t i = 1; i < batch->n_renewals; i++) {
-        if (is_same(sorted[i - 1], sorted[i])) {
-            struct given item = *given;
-            item.place = (struct field_place){given->row->name, (size_t)(sorted[i] - batch->renewals)};
-            return refuse_member(&item, API_INVALID_FIELD, NULL,
-                                 "This item repeats the schedule and token of %s[%zu]: send each grant once.",
-                                 given->row->name, (size_t)(sorted[i - 1] - batch->renewals));
-        }
-    }
-    return true;
+    struct given item = *given;
+    item.place = (struct field_place){given->row->name, second};
+    return refuse_member(&item, API_INVALID_FIELD, NULL,
+                         "This item repeats the schedule and token of %s[%zu]: send each grant once.", given->row->name,
+                         first);
 }
 
 bool take_renewals(const struct given *given)
@@ -84,4 +60,135 @@ bool take_renewals(const struct given *given)
     const struct renew_batch_command batch = {.renewals = renewals, .n_renewals = n};
     request_set(given->request, given->row->at, &batch, sizeof batch);
     return refuse_twice(given, &batch);
+}
+
+/* ---- the fast path ----
+ * jansson needs longer to parse 1,000 renewals than the lock table needs to apply them. This recognizes only valid batches without
+ * escapes, nulls, fractions or exponents. Anything else goes to jansson, which also reports every error. */
+
+struct scanner {
+    const uint8_t *at;
+    const uint8_t *end;
+};
+
+static void skip_spaces(struct scanner *in)
+{
+    while (in->at < in->end && (*in->at == ' ' || *in->at == '\n' || *in->at == '\r' || *in->at == '\t')) {
+        in->at++;
+    }
+}
+
+/* Consumes spaces, and `text` if it follows. */
+static inline bool consume(struct scanner *in, const char *text)
+{
+    size_t len = strlen(text);
+    skip_spaces(in);
+    if ((size_t)(in->end - in->at) < len || memcmp(in->at, text, len) != 0) {
+        return false;
+    }
+    in->at += len;
+    return true;
+}
+
+/* The alphabet of an id has no backslash, so a string with an escape fails here. */
+static bool scan_id(struct scanner *in, struct slice *id)
+{
+    if (slice_is_present(*id) || !consume(in, ":") || !consume(in, "\"")) {
+        return false;
+    }
+    const uint8_t *quote = memchr(in->at, '"', (size_t)(in->end - in->at));
+    if (quote == NULL) {
+        return false;
+    }
+    *id = (struct slice){.base = in->at, .len = (size_t)(quote - in->at)};
+    in->at = quote + 1;
+    return schedule_id_is_valid(*id);
+}
+
+/* `number` is 0 unless the field came before. */
+static bool scan_number(struct scanner *in, uint64_t *number)
+{
+    if (*number != 0 || !consume(in, ":")) {
+        return false;
+    }
+    skip_spaces(in);
+    const uint8_t *first = in->at;
+    while (in->at < in->end && *in->at >= '0' && *in->at <= '9') {
+        in->at++;
+    }
+    return number_parse((struct slice){.base = first, .len = (size_t)(in->at - first)}, LIMIT_NUMBER_MAX, number);
+}
+
+static bool scan_field(struct scanner *in, struct renew_command *renewal)
+{
+    if (consume(in, "\"schedule_id\"")) {
+        return scan_id(in, &renewal->schedule_id);
+    }
+    if (consume(in, "\"token\"")) {
+        return scan_number(in, &renewal->token);
+    }
+    return consume(in, "\"ttl_ms\"") && scan_number(in, &renewal->ttl_ms);
+}
+
+static bool scan_renewal(struct scanner *in, struct renew_command *renewal)
+{
+    *renewal = (struct renew_command){0};
+    if (!consume(in, "{")) {
+        return false;
+    }
+    do {
+        if (!scan_field(in, renewal)) {
+            return false;
+        }
+    } while (consume(in, ","));
+    renewal->has_ttl = renewal->ttl_ms != 0;
+    return consume(in, "}") && slice_is_present(renewal->schedule_id) && renewal->token != 0;
+}
+
+/* Returns the number of renewals, whose ids point into the body, or 0. */
+static size_t scan_body(struct scanner *in, struct renew_command renewals[LIMIT_RENEWALS])
+{
+    size_t n = 0;
+    if (!consume(in, "{") || !consume(in, "\"locks\"") || !consume(in, ":") || !consume(in, "[")) {
+        return 0;
+    }
+    do {
+        if (n == LIMIT_RENEWALS || !scan_renewal(in, &renewals[n++])) {
+            return 0;
+        }
+    } while (consume(in, ","));
+    bool is_closed = consume(in, "]") && consume(in, "}");
+    skip_spaces(in);
+    return is_closed && in->at == in->end ? n : 0;
+}
+
+static bool copy_batch(const struct renew_batch_command *found, struct arena *arena, struct renew_batch_command *batch)
+{
+    struct renew_command *renewals = arena_alloc(arena, found->n_renewals * sizeof *renewals);
+    if (renewals == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < found->n_renewals; i++) {
+        renewals[i] = found->renewals[i];
+        renewals[i].schedule_id = arena_copy(arena, found->renewals[i].schedule_id);
+        if (!slice_is_present(renewals[i].schedule_id)) {
+            return false;
+        }
+    }
+    *batch = (struct renew_batch_command){.renewals = renewals, .n_renewals = found->n_renewals};
+    return true;
+}
+
+bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_command *batch)
+{
+    if (body.len == 0) {
+        return false;
+    }
+    struct renew_command renewals[LIMIT_RENEWALS];
+    struct scanner in = {.at = body.base, .end = body.base + body.len};
+    const struct renew_batch_command found = {.renewals = renewals, .n_renewals = scan_body(&in, renewals)};
+    size_t first;
+    size_t second;
+    return found.n_renewals > 0 && !renew_batch_find_repeat(&found, &first, &second) &&
+           copy_batch(&found, arena, batch);
 }

@@ -59,6 +59,11 @@ json_t *body_load(struct slice body, const char *array, unsigned max_values, str
  * its member `array` or that one's items (NULL: none). `root` was loaded from `body`. */
 void whole_numbers_to_integers(json_t *root, struct slice body, const char *array);
 
+/* ---- renewals.c ---- */
+
+/* Fills `batch` from a valid body in the usual form. False says nothing about the body: parse it with body_load. */
+bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_command *batch) MUST_CHECK;
+
 /* ---- body.c ---- */
 
 /* Fills request->command from the body, which routes without fields must not have. */

@@ -1,6 +1,4 @@
 /* What the contract allows in a command, and in the policy of one. */
-#include <stdlib.h>
-
 #include "codec/wire.h"
 #include "core/model/feature_version.h"
 
@@ -63,19 +61,8 @@ static bool renew_is_valid(const struct renew_command *renew)
            optional_printable_is_valid(renew->bound_holder, LIMIT_NAME_BYTES);
 }
 
-static int compare_renewals(const void *a, const void *b)
-{
-    const struct renew_command *const *left = a;
-    const struct renew_command *const *right = b;
-    if ((*left)->token != (*right)->token) {
-        return (*left)->token < (*right)->token ? -1 : 1;
-    }
-    return slice_compare((*left)->schedule_id, (*right)->schedule_id);
-}
-
 static bool renew_batch_is_valid(const struct renew_batch_command *batch)
 {
-    const struct renew_command *sorted[LIMIT_RENEWALS];
     if (batch->n_renewals < 1 || batch->n_renewals > LIMIT_RENEWALS ||
         !optional_printable_is_valid(batch->bound_holder, LIMIT_NAME_BYTES)) {
         return false;
@@ -84,15 +71,10 @@ static bool renew_batch_is_valid(const struct renew_batch_command *batch)
         if (!renew_is_valid(&batch->renewals[i]) || slice_is_present(batch->renewals[i].bound_holder)) {
             return false;
         }
-        sorted[i] = &batch->renewals[i];
     }
-    qsort(sorted, batch->n_renewals, sizeof sorted[0], compare_renewals);
-    for (size_t i = 1; i < batch->n_renewals; i++) {
-        if (compare_renewals(&sorted[i - 1], &sorted[i]) == 0) {
-            return false;
-        }
-    }
-    return true;
+    size_t first;
+    size_t second;
+    return !renew_batch_find_repeat(batch, &first, &second);
 }
 
 bool policy_is_valid(const struct policy *policy)

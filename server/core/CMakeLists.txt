@@ -31,6 +31,7 @@ baton_room(core
         model/occurrence_memory.c
         model/outcome.c
         model/permit.c
+        model/renew_batch.c
         model/schedule.c
         model/schedule_pack.c
         model/timetable.c

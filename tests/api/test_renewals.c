@@ -192,7 +192,7 @@ static void a_request_with_less_memory_is_refused(void **state)
     (void)state;
     char *body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
     const struct api_input input = {.method = slice_of("POST"), .path = slice_of("/renew"), .body = slice_of(body)};
-    const size_t whole = LIMIT_RENEWALS * (sizeof(struct renew_command) + LIMIT_NAME_BYTES + 1 + sizeof(void *));
+    const size_t whole = LIMIT_RENEWALS * (sizeof(struct renew_command) + LIMIT_NAME_BYTES + 1);
     static const size_t limits[] = {1, 1000, 45000, 200000};
     for (size_t i = 0; i <= sizeof limits / sizeof limits[0]; i++) {
         bool enough = i == sizeof limits / sizeof limits[0];
@@ -342,6 +342,73 @@ static void random_damage_never_crashes(void **state)
     }
 }
 
+static void assert_same_batch(const struct renew_batch_command *a, const struct renew_batch_command *b)
+{
+    assert_int_equal(a->n_renewals, b->n_renewals);
+    for (size_t i = 0; i < a->n_renewals; i++) {
+        assert_true(slice_equal(a->renewals[i].schedule_id, b->renewals[i].schedule_id));
+        assert_int_equal(a->renewals[i].token, b->renewals[i].token);
+        assert_int_equal(a->renewals[i].has_ttl, b->renewals[i].has_ttl);
+        assert_int_equal(a->renewals[i].ttl_ms, b->renewals[i].ttl_ms);
+    }
+}
+
+/* Returns whether the fast path takes the body. If so, jansson must agree; a byte order mark in front leads there. */
+static bool scan_and_compare(struct slice body)
+{
+    struct arena arena;
+    struct buffer marked;
+    struct renew_batch_command scanned;
+    arena_init(&arena, 0);
+    buffer_init(&marked);
+    buffer_append_slice(&marked, slice_of("\xef\xbb\xbf"));
+    buffer_append_slice(&marked, body);
+    assert_false(renewals_scan(buffer_slice(&marked), &arena, &scanned));
+    bool is_taken = renewals_scan(body, &arena, &scanned);
+    if (is_taken) {
+        const struct api_input input = {
+            .method = slice_of("POST"), .path = slice_of("/renew"), .body = buffer_slice(&marked)};
+        struct parsed parsed;
+        parsed_input(&parsed, &input);
+        assert_true(parsed.ok);
+        assert_same_batch(&scanned, &parsed.request.command.renew_batch);
+        parsed_close(&parsed);
+    }
+    buffer_close(&marked);
+    arena_close(&arena);
+    return is_taken;
+}
+
+/* Every prefix, and every body in which one byte is replaced, inserted or removed. */
+static void the_fast_path_agrees_with_jansson(void **state)
+{
+    (void)state;
+    static const char batch[] =
+        " {\"locks\" :\t[{\"schedule_id\": \"a\", \"token\": 1},\r\n{\"token\":9007199254740991,"
+        "\"ttl_ms\":50,\"schedule_id\":\"b.c\"} , {\"schedule_id\":\"a\",\"token\":3 } ]}\n";
+    const size_t len = sizeof batch - 1;
+    uint8_t edited[sizeof batch];
+    size_t n_taken = 0;
+    assert_true(scan_and_compare(slice_of(batch)));
+    for (size_t at = 0; at < len; at++) {
+        assert_int_equal(scan_and_compare((struct slice){(const uint8_t *)batch, at}), at == len - 1);
+        memcpy(edited, batch, at);
+        memcpy(edited + at, batch + at + 1, len - at - 1);
+        n_taken += scan_and_compare((struct slice){edited, len - 1});
+        for (unsigned byte = 0; byte <= UINT8_MAX; byte++) {
+            edited[at] = (uint8_t)byte;
+            memcpy(edited + at + 1, batch + at + 1, len - at - 1);
+            n_taken += scan_and_compare((struct slice){edited, len});
+            memcpy(edited + at + 1, batch + at, len - at);
+            n_taken += scan_and_compare((struct slice){edited, len + 1});
+        }
+    }
+    assert_true(n_taken > 2 * len);
+    char *longest = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
+    assert_true(scan_and_compare(slice_of(longest)));
+    free(longest);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -357,6 +424,7 @@ int main(void)
         cmocka_unit_test(so_many_values_are_parsed_and_not_one_more),
         cmocka_unit_test(texts_are_not_counted),
         cmocka_unit_test(random_damage_never_crashes),
+        cmocka_unit_test(the_fast_path_agrees_with_jansson),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -318,6 +318,9 @@ struct apply_context {
 /* 60, 3600 and 86400 for "@minute", "@hour" and "@day"; 0 for any other occurrence. */
 uint32_t occurrence_period_s(struct slice occurrence);
 
+/* Finds the first renewal that repeats the schedule and token of an earlier one. */
+bool renew_batch_find_repeat(const struct renew_batch_command *batch, size_t *first, size_t *second);
+
 /* The first field, by its name in the contract, that is out of its range; NULL: none is. */
 const char *policy_field_out_of_range(const struct policy *policy);
 
