@@ -69,11 +69,17 @@ void answer_headers_fill(struct answer_headers *headers, struct service *service
     }
 }
 
-static void exchange_send(struct service *service, struct exchange *exchange, const struct api_answer *answer)
+/* A large body is moved, not copied. */
+static void exchange_send(struct service *service, struct exchange *exchange, struct api_answer *answer)
 {
+    const size_t large_bytes = 16384;
     struct answer_headers headers;
     answer_headers_fill(&headers, service, answer);
-    exchange_answer(exchange, answer->status, headers.list, headers.n, buffer_slice(&answer->body));
+    if (answer->body.len >= large_bytes) {
+        exchange_answer_large(exchange, answer->status, headers.list, headers.n, &answer->body);
+    } else {
+        exchange_answer(exchange, answer->status, headers.list, headers.n, buffer_slice(&answer->body));
+    }
 }
 
 void request_count_answer(const struct request *request, unsigned status)
@@ -119,7 +125,7 @@ void request_note_admin(const struct request *request, unsigned status)
     subscribers_admin(service->subscribers, &request->parsed, &call);
 }
 
-static void request_send(struct request *request, const struct api_answer *answer)
+static void request_send(struct request *request, struct api_answer *answer)
 {
     if (request->batch != NULL) {
         acquire_batch_keep_result(request, buffer_slice(&answer->body));

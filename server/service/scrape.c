@@ -76,15 +76,6 @@ static struct lock_table *table_to_tell(const struct service *service)
     return status.role == REPLICA_LEADER ? service_table(service) : NULL;
 }
 
-static void scrape_send(struct request *request, struct api_answer *answer)
-{
-    struct answer_headers headers;
-    answer_headers_fill(&headers, request->service, answer);
-    request_count_answer(request, answer->status);
-    exchange_answer_large(request->exchange, answer->status, headers.list, headers.n, &answer->body);
-    request_release(request);
-}
-
 /* Takes `text`, and leaves it empty. */
 static void scrape_answer(struct request *request, const struct schedule_metrics *schedules, struct scrape_text *text)
 {
@@ -138,7 +129,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     answer.body = text->bytes;
     *text = (struct scrape_text){0};
     metrics_render(service->metrics, &facts, &answer);
-    scrape_send(request, &answer);
+    request_answer(request, &answer);
 }
 
 /* ---- portions ---- */
