@@ -148,7 +148,9 @@ void service_record_event(struct service *service, const struct event *event)
     subscribers_record(service->subscribers, event);
     if (service->reports_firings) {
         metrics_count_event(service->metrics, event);
-        firing_log_event(&service->firing_log, service->options.log, event, loop_mono_ms(service->options.loop));
+        if (firing_log_wants(event)) {
+            firing_log_event(&service->firing_log, service->options.log, event, loop_mono_ms(service->options.loop));
+        }
     }
 }
 

@@ -44,11 +44,13 @@ static void log_mismatch(const struct log *log, const struct mismatch_event *mis
     }
 }
 
+bool firing_log_wants(const struct event *event)
+{
+    return event->kind == EVENT_MISSED || event->kind == EVENT_FAILED || event->kind == EVENT_MISMATCH;
+}
+
 void firing_log_event(struct firing_log *state, const struct log *log, const struct event *event, uint64_t now_ms)
 {
-    if (event->kind != EVENT_MISSED && event->kind != EVENT_FAILED && event->kind != EVENT_MISMATCH) {
-        return;
-    }
     firing_log_flush(state, log, now_ms);
     if (state->warnings++ == 0) {
         state->began_ms = now_ms;

@@ -15,7 +15,8 @@ struct firing_log {
     uint64_t warnings; /* in it, logged or not; 0: no minute has begun */
 };
 
-/* Other kinds of events are ignored. */
+bool firing_log_wants(const struct event *event);
+/* Only for an event that it wants. */
 void firing_log_event(struct firing_log *state, const struct log *log, const struct event *event, uint64_t now_ms);
 /* Ends the minute if it is over. Call it often. */
 void firing_log_flush(struct firing_log *state, const struct log *log, uint64_t now_ms);

@@ -100,6 +100,8 @@ static int compare_due_probe(const void *unused, const void *probe, uint64_t due
 
 static const struct ordered_order order_of_dues = {.compare = compare_dues, .compare_probe = compare_due_probe};
 
+#define RECENT_IDS 8192u
+
 void index_open(struct lock_table *table)
 {
     struct table_index *index = &table->index;
@@ -111,6 +113,8 @@ void index_open(struct lock_table *table)
     ordered_init(&index->due, &order_of_dues, NULL);
     ordered_init(&index->holdings, &order_of_holdings, table);
     index->holder_seed = (uintptr_t)table;
+    index->recent = calloc(RECENT_IDS, sizeof *index->recent);
+    CHECK(index->recent != NULL);
 }
 
 void index_close(struct lock_table *table)
@@ -123,6 +127,7 @@ void index_close(struct lock_table *table)
     ordered_close(&index->triggered);
     ordered_close(&index->due);
     ordered_close(&index->holdings);
+    free(index->recent);
 }
 
 /* ---- holders ---- */
@@ -295,8 +300,17 @@ void index_remove(struct lock_table *table, const struct table_node *node)
 
 struct table_node *table_find(const struct lock_table *table, struct slice id)
 {
+    uint32_t *recent = &table->index.recent[checksum_64(id.base, id.len) % RECENT_IDS];
+    const struct schedule *cached = *recent == 0 ? NULL : table_schedule_at(table, *recent - 1);
+    if (cached != NULL && slice_equal(schedule_id(cached), id)) {
+        return table_node(table, *recent - 1);
+    }
     uint64_t slot;
-    return ordered_find(&table->index.by_id, &id, &slot) ? table_node(table, (uint32_t)slot) : NULL;
+    if (!ordered_find(&table->index.by_id, &id, &slot)) {
+        return NULL;
+    }
+    *recent = (uint32_t)slot + 1;
+    return table_node(table, (uint32_t)slot);
 }
 
 /* Schedules whose ids begin with `prefix`; counting may stop once there are `enough`. */

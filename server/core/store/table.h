@@ -172,8 +172,8 @@ struct table_index {
     struct ordered triggered;
     struct ordered due;
     struct ordered holdings;
-    uint64_t
-        holder_seed; /* the table's address, so that clients can't choose colliding names; no result depends on it */
+    uint32_t *recent;     /* a cache of `by_id`: slot + 1 by the hash of an id; may be stale */
+    uint64_t holder_seed; /* the table's address, so that clients can't choose colliding names; affects no result */
 };
 
 /* Whoever listens, and the number of the entry's next event. */
