@@ -11,20 +11,20 @@
 #define ERROR_TABLE(X)                                                                                                 \
     X(NONE, "success")                                                                                                 \
     X(NO_MEMORY, "out of memory")                                                                                      \
-    X(IO, "the disk failed")                                                                                           \
-    X(NO_SPACE, "no space is left on the disk")                                                                        \
+    X(IO, "disk I/O error")                                                                                            \
+    X(NO_SPACE, "no space left on the disk")                                                                           \
     X(CORRUPT, "acknowledged data is damaged or missing")                                                              \
     X(FOREIGN, "the data belongs to another node or cluster")                                                          \
     X(VERSION, "the data was written by another version")                                                              \
-    X(NOT_FOUND, "it does not exist")                                                                                  \
-    X(EXISTS, "it exists already")                                                                                     \
-    X(LOCKED, "another process uses it")                                                                               \
-    X(INVALID, "the input is not well formed")                                                                         \
-    X(TOO_BIG, "the input is over its bound")                                                                          \
-    X(NETWORK, "the network failed")                                                                                   \
-    X(REFUSED, "the other side refused")                                                                               \
-    X(BUSY, "it is under way already")                                                                                 \
-    X(CANCELED, "it was cancelled because the program is stopping")
+    X(NOT_FOUND, "not found")                                                                                          \
+    X(EXISTS, "already exists")                                                                                        \
+    X(LOCKED, "in use by another process")                                                                             \
+    X(INVALID, "malformed input")                                                                                      \
+    X(TOO_BIG, "input too large")                                                                                      \
+    X(NETWORK, "network error")                                                                                        \
+    X(REFUSED, "rejected by the peer")                                                                                 \
+    X(BUSY, "already in progress")                                                                                     \
+    X(CANCELED, "cancelled by shutdown")
 
 enum error {
 #define X(name, text) ERROR_##name,

@@ -39,10 +39,10 @@ enum replica_exit { REPLICA_EXIT_FAILURE = 1, REPLICA_EXIT_DATA = 65 };
 
 /* What a node that was removed says when it hears of it, and at each start. */
 #define REPLICA_REMOVED_SENTENCE                                                                                       \
-    "this node was removed from the cluster, which went on without it: its data directory is of no more use; to let "  \
-    "it join again as a new member, give it an empty one and --join URL"
+    "this node was removed from the cluster, so its data directory is obsolete; to join again as a new member, "       \
+    "start it with an empty data directory and --join URL"
 
-#define REPLICA_ROLLED_BACK_ADVICE "put its current data directory back, or start it with an empty one and --join URL"
+#define REPLICA_ROLLED_BACK_ADVICE "restore its current data directory, or start it with an empty one and --join URL"
 
 struct replica_options {
     const struct loop *loop;
