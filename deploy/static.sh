@@ -130,6 +130,7 @@ build_program() {
     PKG_CONFIG_PATH=${PKG_CONFIG_PATH:+$PKG_CONFIG_PATH:}$libraries/lib/pkgconfig \
         cmake --fresh -S "$root" -B "$work/cmake" -G Ninja --log-level=WARNING -DBATON_STATIC=ON -DCMAKE_BUILD_TYPE=Release \
         -DCMAKE_C_FLAGS_RELEASE='-O2 -DNDEBUG'
+    rm -f "$work/cmake/client/command/baton" # ninja doesn't notice a replaced library such as libc.a
     cmake --build "$work/cmake" --target baton
     strip -o "$work/baton" "$work/cmake/client/command/baton"
 }
@@ -174,10 +175,15 @@ END
 
 download_sources() (
     update_sources
-    mkdir -p "$work/sources" && cd "$work/sources"
-    # shellcheck disable=SC2046 # a list of words
-    apt_sources apt-get source --download-only --only-source $(linked_sources) || {
-        echo 'static.sh: the mirror has only current versions: upgrade the packages above, and run this again' >&2
+    rm -rf "$work/sources" && mkdir "$work/sources" && cd "$work/sources"
+    missing=
+    for source in $(linked_sources); do
+        apt_sources apt-get source --download-only --only-source "$source" >/dev/null || missing="$missing $source"
+    done
+    [ -z "$missing" ] || {
+        echo "static.sh: build/static/sources is incomplete: the mirror did not provide$missing." >&2
+        echo "Get the missing ones from https://snapshot.debian.org/, or run this again after:" >&2
+        echo "    apt-get update && apt-get install --only-upgrade $(linked_packages | xargs)" >&2
         exit 1
     }
 )
