@@ -11,6 +11,7 @@ import marks
 from call import Process
 from fixtures import FaultyProxy, closed_url, outcomes, revoke, runs, shared_node, url
 from harness import check, equal, unique, wait_for
+from strangers import NameServer, WebServer
 
 CRON, PLANNED = ledger.daily()
 ZONEINFO = pathlib.Path("/usr/share/zoneinfo")
@@ -351,3 +352,22 @@ def test_mistakes_are_reported_as_what_they_are():
         database.run("skipped")
     (line,) = database.logged("warning", "error")
     check("1 to 256" in line and "unavailable" not in str(database), str(database))
+
+
+def check_wrong_endpoint(endpoint, cause, **setup):
+    with Database(unique("vacuum"), endpoints=endpoint, **setup) as database:
+        database.run("skipped")
+    (line,) = database.logged("warning", "error")
+    check(cause in line and cause in database.peers()[0] and "unavailable" not in str(database), str(database))
+
+
+def test_a_wrong_endpoint_is_not_an_outage():
+    check_wrong_endpoint(url(shared_node()).replace("http:", "https:"), "use http://")
+    with WebServer() as server:
+        check_wrong_endpoint(f"{server.url}/404", "at this address")
+
+
+@marks.takes(3)
+def test_an_unknown_host_is_not_an_outage():
+    with NameServer() as names:
+        check_wrong_endpoint("typo.invalid", "does not resolve", prefix=names.prefix, timeout_ms=2500)
