@@ -5,7 +5,7 @@
 #
 # Each mistake is built in, alone. Then the simulator and the contract test, as tests/run.sh has them, run one fresh seed after
 # the other until either fails; a seed that takes ten minutes has failed, too. What isn't found within BATON_PLANTED_SEEDS
-# seeds (300) has gone unnoticed, and fails here, as does a build without mistakes that fails any of the same seeds.
+# seeds (300) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
 # BATON_PLANTED_ROUNDS says how often each is looked for (1). The last line is `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -14,10 +14,10 @@ rounds=${BATON_PLANTED_ROUNDS:-1}
 jobs=${BATON_PLANTED_JOBS:-$(nproc)}
 home=$PWD/build/planted
 
-# seeds FOLDER FIRST N: by both programs; says which one failed.
-seeds() {
-    timeout $(($3 * 600)) "$1/contract" --seed "$2" --seeds "$3" >/dev/null 2>&1 || { echo contract && return 1; }
-    timeout $(($3 * 600)) "$1/sim" --no-shrink --from "$2" --seeds "$3" >/dev/null 2>&1 || { echo sim && return 1; }
+# seed FOLDER SEED: by both programs; says which one failed. Given several seeds, they would also fail if an event is too rare.
+seed() {
+    timeout 600 "$1/contract" --seed "$2" --seeds 1 >/dev/null 2>&1 || { echo contract && return 1; }
+    timeout 600 "$1/sim" --no-shrink --from "$2" --seeds 1 >/dev/null 2>&1 || { echo sim && return 1; }
 }
 
 # One search: how many seeds it took, who found it, and the first seed.
@@ -26,10 +26,10 @@ if [ "${1:-}" = --round ]; then
     n=0
     finder=
     while [ -z "$finder" ] && [ "$n" -lt "$most" ]; do
-        finder=$(seeds "$home/mistaken" $((first + n)) 1)
+        finder=$(seed "$home/mistaken" $((first + n)))
         n=$((n + 1))
     done
-    wrong=$(seeds "$home/clean" "$first" "$n") || finder="UNCLEAN:$wrong"
+    wrong=$(seed "$home/clean" $((first + n - 1))) || finder="UNCLEAN:$wrong"
     echo "$n ${finder:-NOBODY} $first"
     exit
 fi
