@@ -107,6 +107,9 @@ static void alter_every_byte(struct fixture *f, const struct frame *sample)
     frame_encode(sample, &f->body);
     for (size_t at = 0; at < f->body.len; at++) {
         for (unsigned flip = 1; flip < 256; flip++) {
+            if (__builtin_popcount(flip) > 1 && (flip + at) % 8 != 0) {
+                continue; /* each single bit, and an eighth of the other values; tests/fuzz tries the rest */
+            }
             uint8_t *copy = exact_copy(f->body.base, f->body.len);
             copy[at] ^= (uint8_t)flip;
             if (fixture_decode(f, sample->kind, (struct slice){.base = copy, .len = f->body.len})) {

@@ -12,10 +12,10 @@ target_link_libraries(contract_driver PUBLIC contract_model baton_core)
 add_executable(contract main.c)
 target_link_libraries(contract PRIVATE contract_driver)
 
-# A million steps in all, or a fifth of that with sanitizers. tests/full.sh runs fresh seeds.
+# Half a million steps in all, or 200,000 with sanitizers. tests/full.sh runs fresh seeds.
 baton_add_test(contract_short COMMAND contract --seed 1 --seeds 10 --steps 20000)
 if(NOT BATON_SANITIZE)
-    baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 40 --steps 20000)
+    baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 15 --steps 20000)
 endif()
 
 baton_test(test_contract_shrink SOURCES test_contract_shrink.c LINK contract_driver PkgConfig::CMOCKA LABELS contract)

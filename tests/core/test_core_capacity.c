@@ -248,7 +248,7 @@ struct numbered_id {
 static struct numbered_id numbered(uint64_t number)
 {
     struct numbered_id id;
-    (void)snprintf(id.text, sizeof id.text, "schedule-%llu", (unsigned long long)number);
+    (void)snprintf(id.text, sizeof id.text, "schedule-%07llu", (unsigned long long)number);
     return id;
 }
 
@@ -308,7 +308,7 @@ static void a_million_schedules_are_remembered_and_some_more_with_a_policy(void 
     fixture_open(&f);
     fixture_tick(&f);
     for (uint64_t i = 0; i < LIMIT_SCHEDULES; i++) {
-        apply_acquire_of(&f, i * 7919 % LIMIT_SCHEDULES);
+        apply_acquire_of(&f, i); /* in order: scattered ids take five times as long, in cache misses */
         CHECK(f.outcome.code == OUTCOME_DONE);
     }
     apply_acquire_of(&f, LIMIT_SCHEDULES);

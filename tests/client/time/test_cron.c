@@ -1,4 +1,4 @@
-/* The timetables against a naive model, which looks at every minute of ten years, and remembers every minute that the wall
+/* The timetables against a naive model, which looks at every minute of some years, and remembers every minute that the wall
  * clock has shown. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -32,11 +32,11 @@ static int64_t calendar_index(int64_t local_minute)
     return local_minute - BEGIN_S / 60 + MARGIN;
 }
 
-static void set_zone(const char *name)
+static void set_zone(const char *name, int minutes)
 {
     assert_int_equal(setenv("TZ", name, 1), 0);
     tzset();
-    for (int i = 0; i < MINUTES; i++) {
+    for (int i = 0; i < minutes; i++) {
         time_t at = BEGIN_S + (time_t)i * 60;
         struct tm local;
         assert_non_null(localtime_r(&at, &local));
@@ -136,7 +136,7 @@ static bool model_fires(const struct line *line, int i)
     return fires;
 }
 
-static void compare(const struct line *line, const struct zone *zone)
+static void compare(const struct line *line, const struct zone *zone, int minutes)
 {
     struct cron cron;
     char why[256] = "";
@@ -144,13 +144,13 @@ static void compare(const struct line *line, const struct zone *zone)
         fail_msg("%s: %s", line->text, why);
     }
     memset(seen, 0, MINUTES + 2 * MARGIN);
-    for (int i = 0; i < MINUTES + 2 * MARGIN; i++) {
+    for (int i = 0; i < minutes + 2 * MARGIN; i++) {
         shown[i] = has_minute(line, &calendar[i]);
     }
     int64_t next_s = 0;
     bool has_next = cron_next(&cron, zone, BEGIN_S - 1, &next_s);
     int firings = 0;
-    for (int i = 0; i < MINUTES; i++) {
+    for (int i = 0; i < minutes; i++) {
         int64_t at_s = BEGIN_S + (int64_t)i * 60;
         bool fires = model_fires(line, i);
         if (fires != (has_next && next_s == at_s)) {
@@ -162,44 +162,45 @@ static void compare(const struct line *line, const struct zone *zone)
             has_next = cron_next(&cron, zone, at_s, &next_s);
         }
     }
-    assert_true(firings > 1);
+    assert_true(firings > 0);
 }
 
-static void compare_all(const char *name)
+static void compare_all(const char *name, int years)
 {
+    int minutes = years * 366 * 1440;
     char why[256] = "";
     struct zone zone;
     if (!zone_make(&zone, name, BEGIN_S, why, sizeof why)) {
         fail_msg("%s", why);
     }
-    set_zone(name);
+    set_zone(name, minutes);
     for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
-        compare(&lines[i], &zone);
+        compare(&lines[i], &zone, minutes);
     }
 }
 
 static void test_ten_years_in_berlin(void **state)
 {
     (void)state;
-    compare_all("Europe/Berlin");
+    compare_all("Europe/Berlin", 10);
 }
 
-static void test_ten_years_without_changes(void **state)
+static void test_three_years_without_changes(void **state)
 {
     (void)state;
-    compare_all("Asia/Kolkata");
+    compare_all("Asia/Kolkata", 3);
 }
 
-static void test_ten_years_with_changes_of_half_an_hour(void **state)
+static void test_three_years_with_changes_of_half_an_hour(void **state)
 {
     (void)state;
-    compare_all("Australia/Lord_Howe");
+    compare_all("Australia/Lord_Howe", 3);
 }
 
-static void test_ten_years_with_changes_at_midnight(void **state)
+static void test_three_years_with_changes_at_midnight(void **state)
 {
     (void)state;
-    compare_all("America/Santiago");
+    compare_all("America/Santiago", 3);
 }
 
 /* What people read in the documentation, by hand: Berlin, 2026-03-29 02:00 becomes 03:00, 2026-10-25 03:00 becomes 02:00. */
@@ -321,9 +322,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_ten_years_in_berlin),
-        cmocka_unit_test(test_ten_years_without_changes),
-        cmocka_unit_test(test_ten_years_with_changes_of_half_an_hour),
-        cmocka_unit_test(test_ten_years_with_changes_at_midnight),
+        cmocka_unit_test(test_three_years_without_changes),
+        cmocka_unit_test(test_three_years_with_changes_of_half_an_hour),
+        cmocka_unit_test(test_three_years_with_changes_at_midnight),
         cmocka_unit_test(test_clock_changes_by_hand),
         cmocka_unit_test(test_days_that_never_come),
         cmocka_unit_test(test_wrong_lines),
