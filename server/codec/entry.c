@@ -59,7 +59,8 @@ bool entry_commands_add(struct entry_commands *commands, const struct command *c
     part.commands = one;
     size_t before = commands->bytes.len;
     wire_append(&part.base, &commands->bytes);
-    if (entry_overhead() + commands->bytes.len > LIMIT_ENTRY_BYTES) {
+    size_t len = entry_overhead() + commands->bytes.len;
+    if (len > LIMIT_ENTRY_BYTES || (commands->limit_bytes != 0 && before > 0 && len > commands->limit_bytes)) {
         commands->bytes.len = before;
         return false;
     }

@@ -27,8 +27,9 @@ struct entry {
 struct entry_commands {
     struct buffer bytes;
     uint32_t rules_version; /* the newest that any of them needs; 0 without one */
+    size_t limit_bytes;     /* of the entry, if less than LIMIT_ENTRY_BYTES; else 0 */
 };
-/* False, and nothing is added, when the entry might become longer than LIMIT_ENTRY_BYTES; a first one always fits. CHECKs that
+/* False, and nothing is added, when the entry might become longer than its limit; a first one always fits. CHECKs that
  * the command keeps to the contract's rules (names, lengths, ranges): one that doesn't would stop every node that reads it. */
 bool entry_commands_add(struct entry_commands *commands, const struct command *command) MUST_CHECK;
 /* What an entry without commands takes, at most. */

@@ -154,11 +154,12 @@ struct storage_append {
 };
 
 /* Appends at `first_index`. An index that exists already truncates the log there first; one beyond the next index is a
- * bug (CHECK), as is an entry over LIMIT_ENTRY_BYTES. Never fails and never calls back before it returns. Writing starts
+ * bug (CHECK), as is an entry over storage_entry_limit. Never fails and never calls back before it returns. Writing starts
  * when storage_flush is called or at the end of the loop turn, so that AppendEntries reach the streams first. */
 void storage_append(struct storage *storage, struct storage_append *append, uint64_t first_index,
                     const struct storage_entry *entries, size_t n_entries);
 void storage_flush(struct storage *storage);
+size_t storage_entry_limit(const struct storage *storage);  /* LIMIT_ENTRY_BYTES, or less with small segments */
 uint64_t storage_next_index(const struct storage *storage); /* of what was submitted */
 
 /* ---- snapshots ----

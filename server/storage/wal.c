@@ -26,6 +26,12 @@ static uint64_t record_limit(const struct storage *storage)
     return room < LIMIT_RECORD_BYTES ? room : LIMIT_RECORD_BYTES;
 }
 
+size_t storage_entry_limit(const struct storage *storage)
+{
+    size_t room = (size_t)record_limit(storage) - STORAGE_RECORD_HEADER_BYTES - STORAGE_ENTRY_HEADER_BYTES;
+    return room < LIMIT_ENTRY_BYTES ? room : LIMIT_ENTRY_BYTES;
+}
+
 static bool entries_queued(const struct storage *storage)
 {
     return storage->queue.first != NULL;
@@ -181,7 +187,7 @@ static struct plan log_plan(const struct storage *storage)
         for (; i < append->n_entries; i++) {
             size_t more = STORAGE_ENTRY_HEADER_BYTES + append->entries[i].data.len;
             if (storage_record_bytes(plan.payload + more) > record_limit(storage)) {
-                CHECK(plan.count > 0); /* one entry always fits: LIMIT_ENTRY_BYTES */
+                CHECK(plan.count > 0); /* one entry always fits: storage_entry_limit */
                 return plan;
             }
             plan.payload += more;

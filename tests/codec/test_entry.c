@@ -181,6 +181,19 @@ static size_t command_size(const struct command *command)
     return size;
 }
 
+static void a_lower_limit_refuses_all_but_the_first_command(void **state)
+{
+    (void)state;
+    const struct command noop = {.kind = COMMAND_NOOP};
+    struct entry_commands commands = {.limit_bytes = 1};
+    assert_true(entry_commands_add(&commands, &noop));
+    assert_false(entry_commands_add(&commands, &noop));
+    commands.limit_bytes = entry_overhead() + 2 * commands.bytes.len;
+    assert_true(entry_commands_add(&commands, &noop));
+    assert_false(entry_commands_add(&commands, &noop));
+    buffer_close(&commands.bytes);
+}
+
 static void a_command_that_does_not_fit_leaves_no_trace(void **state)
 {
     struct fixture *f = *state;
@@ -476,6 +489,7 @@ int main(void)
         TEST(an_entry_filled_by_its_sizes_fits_its_bound_and_its_memory),
         TEST(an_entry_filled_with_what_rules_2_added_fits_them_as_well),
         TEST(the_longest_batch_of_renewals_fits_an_entry),
+        TEST(a_lower_limit_refuses_all_but_the_first_command),
         TEST(a_command_that_does_not_fit_leaves_no_trace),
         TEST(an_entry_over_its_bound_aborts_its_proposer),
         TEST(a_memory_bound_that_is_too_small_is_refused),

@@ -327,6 +327,7 @@ static bool propose(struct replica *replica)
         return false;
     }
     packing.batch = batch_new(replica);
+    packing.commands.limit_bytes = storage_entry_limit(replica->options.storage);
     for (size_t i = 0; i < n_ticks; i++) {
         CHECK(packing_add(replica, &packing, &ticks[i], &(struct item){0}));
     }
