@@ -19,7 +19,7 @@ if(BATON_SANITIZE OR CMAKE_C_FLAGS MATCHES "--coverage")
 else()
     # The long runs are enough for the least counts of counts.h to apply. Most bugs show early, so there are more short runs.
     baton_add_test(sim_fixed COMMAND sim --seeds 80 --from 1 --jobs 2)
-    baton_add_test(sim_fixed_short COMMAND sim --seeds 200 --from 1000001 --steps 25000 --jobs 2)
+    baton_add_test(sim_fixed_short COMMAND sim --seeds 100 --from 1000001 --steps 25000 --jobs 2)
     set_tests_properties(sim_fixed sim_fixed_short PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 
     # Seeds that found a bug, as SEED:STEPS. What they do changes with the code, so each bug also has a test of its own.

@@ -182,6 +182,18 @@ static void split(struct cluster *cluster)
     mend_in(cluster, rng_between(&cluster->rng, 50, 6000) * SIM_MS);
 }
 
+static void isolate(struct cluster *cluster, const struct member *member, uint64_t ns)
+{
+    for (unsigned other = 0; other < MEMBERS; other++) {
+        if (other != member->node->index) {
+            sim_network_block(&cluster->world, member->node->index, other, true);
+            sim_network_block(&cluster->world, other, member->node->index, true);
+        }
+    }
+    cluster->counts.partitions++;
+    mend_in(cluster, ns);
+}
+
 /* Long enough for the others to notice, and to write over what it will lack. */
 static void leave_behind(struct cluster *cluster, struct member *member)
 {
@@ -194,14 +206,7 @@ static void leave_behind(struct cluster *cluster, struct member *member)
         }
         return;
     }
-    for (unsigned other = 0; other < MEMBERS; other++) {
-        if (other != member->node->index) {
-            sim_network_block(&cluster->world, member->node->index, other, true);
-            sim_network_block(&cluster->world, other, member->node->index, true);
-        }
-    }
-    cluster->counts.partitions++;
-    mend_in(cluster, ns);
+    isolate(cluster, member, ns);
 }
 
 static void slow_line(struct cluster *cluster)
@@ -295,6 +300,16 @@ static void stand_still(struct cluster *cluster, struct member *member)
     cluster->counts.long_pauses++;
 }
 
+/* It resumes cut off from the others, and accepts requests as leader although they have elected another. */
+static void depose(struct cluster *cluster, struct member *leader)
+{
+    uint64_t ns = rng_between(&cluster->rng, 800, 2000) * SIM_MS;
+    sim_node_pause(leader->node, ns);
+    isolate(cluster, leader, ns + SIM_S);
+    say(cluster, "pauses and isolates", leader);
+    cluster->counts.pauses++;
+}
+
 /* Its volume is gone: an empty one is in its place. */
 static void wipe(struct cluster *cluster, struct member *member)
 {
@@ -334,6 +349,8 @@ static void strike_once(struct cluster *cluster)
         crash(cluster, member, draw_death(cluster));
     } else if (die < 210) {
         crash_all(cluster);
+    } else if (die < 240 && leader != NULL) {
+        depose(cluster, leader);
     } else if (die < 420) {
         arm(cluster, member);
     } else if (die < 460) {
