@@ -146,11 +146,7 @@ static void end(struct agent *agent)
     sync_close(agent->sync);
     link_close(agent->link);
     spawner_close(&agent->spawner);
-    for (int i = 0; i < agent->job_state_count; i++) {
-        job_state_close(agent->job_states[i]);
-        free(agent->job_states[i]);
-    }
-    free((void *)agent->job_states);
+    agent_free_job_states(agent);
     config_close(agent->config);
     if (agent->directory != NULL) {
         (void)rmdir(agent->directory);

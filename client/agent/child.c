@@ -65,7 +65,7 @@ void child_start(struct agent *agent, struct job_state *job_state, struct firing
     *child = (struct child){.next = agent->children,
                             .job_state = job_state,
                             .firing = firing,
-                            .config = config_retain(agent->config),
+                            .config = config_retain(agent_config_of(agent, job_state)),
                             .job = job_state->job,
                             .progress_fd = -1};
     agent->children = child;
@@ -264,11 +264,12 @@ void children_compare(struct agent *agent)
 {
     for (struct child *child = agent->children; child != NULL; child = child->next) {
         const struct config_job *job = child->job_state->job;
-        if (job != NULL && !launch_is_same(child->config, child->job, agent->config, job)) {
+        struct config *config = agent_config_of(agent, child->job_state);
+        if (job != NULL && !launch_is_same(child->config, child->job, config, job)) {
             child->is_outdated = true;
         } else if (job != NULL && child->firing->phase != FIRING_RUNNING) { /* on_failure may be another */
             config_close(child->config);
-            child->config = config_retain(agent->config);
+            child->config = config_retain(config);
             child->job = job;
         }
     }

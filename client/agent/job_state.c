@@ -5,6 +5,7 @@
 #include <string.h>
 
 enum { RESTART_FIRST_MS = 1000, RESTART_MOST_MS = 30000, SECOND_MS = 1000, YEAR_S = 366 * 86400 };
+enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is withdrawn */
 
 static int64_t smaller(int64_t a, int64_t b)
 {
@@ -267,12 +268,27 @@ enum job_state_step job_state_next(struct job_state *job_state, const struct mom
     return step;
 }
 
+/* It ends before the next planned instant, which the ledger would record as missed. */
+uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
+{
+    int64_t left_ms = 0;
+    for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
+        if (firing->phase != FIRING_RUNNING && !firing->is_cancelled) {
+            left_ms = larger(left_ms, firing->ends_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms);
+        }
+    }
+    return (uint64_t)left_ms;
+}
+
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now)
 {
     if (job_state->job == NULL) {
         return UINT64_MAX;
     }
     int64_t wake_ms = job_state->has_next ? job_state->next_s * SECOND_MS - now->wall_ms : INT64_MAX;
+    if (job_state->former != NULL) {
+        wake_ms = (int64_t)job_state_retirement_ms(job_state, now);
+    }
     for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
         if (firing->phase == FIRING_DELAYED) {
             wake_ms = smaller(wake_ms, (int64_t)firing->start_at_ms - (int64_t)now->boot_ms);

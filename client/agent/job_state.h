@@ -30,6 +30,7 @@ struct job_state {
     char *schedule;
     const struct config_job *job; /* borrowed; NULL: it left the configuration, and only its processes remain */
     const char *holder;           /* borrowed; who draws the delay */
+    struct config *former;        /* retained by reload.c: the owner of `job` while an edited line retires; else NULL */
     bool has_next;
     int64_t next_s;
     int64_t dealt_from_s;   /* firings that followed one another, and were dealt with one by one, … */
@@ -77,6 +78,9 @@ struct job_state_action {
 
 enum job_state_step job_state_next(struct job_state *job_state, const struct moment *now,
                                    struct job_state_action *action);
+
+/* How long a firing that doesn't run here yet may still keep its edited line in force; 0: none does. */
+uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 
 /* How long job_state_next has nothing to say unless something happens. */
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now);

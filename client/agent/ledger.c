@@ -45,9 +45,9 @@ void ledger_declare(struct agent *agent)
         return;
     }
     json_t *timetables = json_object();
-    for (int i = 0; i < config->job_count; i++) {
-        const struct config_job *job = &config->jobs[i];
-        if (json_object_set_new(timetables, job->schedule, timetable_render(job, config->holder)) != 0) {
+    for (int i = 0; i < agent->job_state_count; i++) {
+        const struct config_job *job = agent->job_states[i]->job;
+        if (job != NULL && json_object_set_new(timetables, job->schedule, timetable_render(job, config->holder)) != 0) {
             json_decref(timetables);
             baton_close(client);
             give_up(agent, "out of memory");

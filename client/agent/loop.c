@@ -50,7 +50,7 @@ static void take_time(struct agent *agent)
     }
     config_refresh_zones(agent->config, now.wall_ms / 1000);
     for (int i = 0; i < agent->job_state_count; i++) {
-        if (agent->job_states[i]->job == NULL || set_ms > -1000) {
+        if (agent->job_states[i]->job == NULL || agent->job_states[i]->former != NULL || set_ms > -1000) {
             continue;
         }
         if (set_ms < -JOB_STATE_STEP_MS) {
@@ -152,6 +152,7 @@ static int work(struct agent *agent)
     if (agent->stops || agent->now.forward_ms > AGENT_GATHER_MS || agent->now.boot_ms >= agent->gather_until_ms) {
         take_due(agent);
     }
+    agent_end_retirements(agent);
     children_drain(agent); /* first, so that no grant starts what is no longer wanted */
     acquisitions_take_responses(agent);
     uint64_t timeout_ms = sooner(LOOK_MOST_MS, sooner(children_ask(agent), hooks_tend(agent, false)));

@@ -20,9 +20,23 @@ struct job_state *agent_find_job_state(const struct agent *agent, const char *sc
 static void job_state_free(struct job_state *job_state)
 {
     if (job_state != NULL) {
+        config_close(job_state->former);
         job_state_close(job_state);
         free(job_state);
     }
+}
+
+void agent_free_job_states(struct agent *agent)
+{
+    for (int i = 0; i < agent->job_state_count; i++) {
+        job_state_free(agent->job_states[i]);
+    }
+    free((void *)agent->job_states);
+}
+
+struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state)
+{
+    return job_state->former != NULL ? job_state->former : agent->config;
 }
 
 static struct job_state *job_state_new(const char *schedule)
@@ -70,10 +84,58 @@ static bool may_be_renamed(const struct agent *agent, const struct config_job *j
     return agent->format != CONFIG_YAML && (agent->config != NULL || sync_is_new_schedule(agent->sync, job->schedule));
 }
 
+static void remove_job(struct job_state *job_state)
+{
+    config_close(job_state->former);
+    job_state->former = NULL;
+    job_state->job = NULL;
+    job_state->holder = NULL;
+}
+
+static bool has_same_service(const struct config *a, const struct config *b)
+{
+    return strcmp(a->holder, b->holder) == 0 &&
+           strcmp(a->endpoints != NULL ? a->endpoints : "", b->endpoints != NULL ? b->endpoints : "") == 0;
+}
+
+/* An edited line's new id starts with the next firing. So its former id retires: it plans nothing more, but keeps its job and
+ * its timetable for the firings that were due. */
+static void retire_or_remove(const struct agent *agent, struct job_state *job_state, const struct config *config,
+                             bool may_be_edited)
+{
+    struct config *own = agent_config_of(agent, job_state);
+    if (job_state->job == NULL || (job_state->former == NULL && !may_be_edited) || !has_same_service(own, config) ||
+        job_state_retirement_ms(job_state, &agent->now) == 0) {
+        remove_job(job_state);
+    } else if (job_state->former == NULL) {
+        job_state->former = config_retain(own);
+        job_state->has_next = false;
+    }
+}
+
+void agent_end_retirements(struct agent *agent)
+{
+    bool has_removed = false;
+    for (int i = agent->config->job_count; i < agent->job_state_count; i++) {
+        struct job_state *job_state = agent->job_states[i];
+        if (job_state->former != NULL && job_state_retirement_ms(job_state, &agent->now) == 0) {
+            remove_job(job_state);
+            has_removed = true;
+        }
+    }
+    if (has_removed) {
+        agent->gather_until_ms = 0;
+        ledger_declare(agent);
+    }
+}
+
 /* Firings that are under way stay, whatever has changed. */
 static void give_job(const struct agent *agent, struct job_state *job_state, const struct config *config,
                      const struct config_job *job)
 {
+    if (job_state->former != NULL) {
+        remove_job(job_state);
+    }
     const struct config_job *old = job_state->job;
     job_state->job = job;
     job_state->holder = config->holder;
@@ -102,15 +164,17 @@ bool agent_take_config(struct agent *agent, struct config *config)
     if (job_states == NULL) {
         return false;
     }
+    bool may_have_edits = false;
     for (int i = 0; i < config->job_count; i++) {
+        bool is_new = job_states[i]->job == NULL || job_states[i]->former != NULL;
+        may_have_edits = may_have_edits || (is_new && agent->format != CONFIG_YAML);
         give_job(agent, job_states[i], config, &config->jobs[i]);
     }
     int count = config->job_count;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
         if (job_state->holder != config->holder) { /* it was given no job */
-            job_state->job = NULL;
-            job_state->holder = NULL;
+            retire_or_remove(agent, job_state, config, may_have_edits);
             job_states[count++] = job_state;
         }
     }

@@ -133,6 +133,26 @@ def test_an_edited_line_does_not_repeat_its_firing():
     equal([line for line in lines_of(out) if line != "tick"], ["old"], "the runs of the edited line")
 
 
+def test_a_line_that_is_edited_before_its_start_keeps_its_firing():
+    out = pathlib.Path(harness.ROOT, unique("out"))
+    head = "# baton defaults: listen=off log_level=debug\n"
+    path = write_crontab(f"{head}# baton: wait=1m\n0 3 * * * echo old >>{out}\n")
+    old = baton("agent", "--crontab", path, "--check").stdout.split()[0]
+    node = shared_cluster().leader()
+    token = node.acquire(old).json["token"]
+    offset_s = 86400 + 3 * 3600 + 1 - time.time() % 86400
+    with Host("host", ["--crontab", str(path)], shared_cluster().nodes, offset_s, {"TZ": "UTC"}) as host:
+        wait_for(lambda: node.status(old).json["waiting"] == 1, "the firing waits")
+        for edit in (1, 2):
+            path.write_text(f"{head}0 3 * * * echo new-{edit} >>{out}\n", encoding="utf-8")
+            host.process.send_signal(signal.SIGHUP)
+            wait_for(lambda edit=edit: host.log.count("configuration reloaded") == edit, "the reload")
+        node.release(old, token, "abandoned")
+        wait_for(lambda: lines_of(out), "the firing runs")
+        wait_for(lambda: node.request("GET", f"/schedules/{old}/timetable").status == 404, "the old timetable is withdrawn")
+    equal(lines_of(out), ["old"], "the runs of the edited line")
+
+
 def test_a_new_id_plans_from_now_after_a_reload_and_after_a_restart():
     out, state = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("state"))
     state.mkdir()
