@@ -5,6 +5,8 @@
 
 #include "agent/child.h"
 #include "lib/acquire_body.h"
+#include "lib/deadline.h"
+#include "lib/result.h"
 
 enum {
     POLLING_MS = 10000,
@@ -277,6 +279,16 @@ static void take_problem(struct agent *agent, struct child *child)
     }
 }
 
+/* On an overloaded host a grant can wait for its process until it is worthless. Starting one anyway would make the next
+ * grant lapse too, and every host would start a process for the same firing. */
+static bool has_lapsed(const struct link_request *request)
+{
+    const json_t *grant = request->item.reply.response;
+    uint64_t remaining_ms;
+    return json_is_true(json_object_get(grant, "provisional")) && result_number(grant, "remaining_ms", &remaining_ms) &&
+           (deadline_now_ns() - request->ended_ns) / NS_PER_MS > remaining_ms;
+}
+
 /* May free the child, and `request` with it. */
 static void take_response(struct agent *agent, struct link_request *request)
 {
@@ -284,9 +296,10 @@ static void take_response(struct agent *agent, struct link_request *request)
     json_t *response = request->item.reply.response;
     json_decref(request->item.body);
     child->acquisition.is_asking = false;
-    if (request->end == LINK_SENT && request->item.reply.result.status == BATON_OK) {
+    bool is_granted = request->end == LINK_SENT && request->item.reply.result.status == BATON_OK;
+    if (is_granted && !has_lapsed(request)) {
         hand_over(agent, child, response);
-    } else if (child->was_drained || request->end == LINK_UNSENT) {
+    } else if (is_granted || child->was_drained || request->end == LINK_UNSENT) {
         /* acquisition_tend goes on */
     } else if (request->end == LINK_UNSUPPORTED) {
         hand_over(agent, child, NULL);

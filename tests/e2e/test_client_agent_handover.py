@@ -3,12 +3,13 @@
 import os
 import resource
 import signal
+import time
 
 from client_setups import Balancer
-from harness import equal, wait_for
+from harness import check, equal, wait_for
 from test_client_agent import Agent, fresh, nodes
 from test_client_agent_batches import batches, spawner
-from test_client_agent_firings import ON_TIME, nightly, reload, stop, wait_state
+from test_client_agent_firings import ON_TIME, THREE, nightly, reload, stop, wait_state
 
 
 def trigger(schedule):
@@ -41,6 +42,30 @@ def test_a_grant_is_found_again_after_a_failed_start():
             os.kill(frozen, signal.SIGKILL)
         wait_state(schedule, "succeeded", occurrence)
         equal(len(batches(proxy)), 2, "the number of keys for two firings")
+        stop(agent)
+
+
+def test_grants_that_lapse_in_a_backlog_get_no_process():
+    """An overloaded host would spend its time on firings that other hosts have taken over."""
+    first, late = fresh(), [fresh() for _ in range(12)]
+    with Balancer([nodes()[0].http_port]) as proxy:
+        agent = Agent([nightly(first)], endpoints=[proxy.url], at=ON_TIME)
+        wait_state(first, "succeeded")
+        frozen = spawner(agent)
+        os.kill(frozen, signal.SIGSTOP)
+        try:
+            reload(agent, [nightly(schedule) for schedule in (first, *late)])
+            wait_for(lambda: nodes()[0].status(late[0]).json["holders"], "the locks are granted")
+            wait_for(lambda: not any(nodes()[0].status(schedule).json["holders"] for schedule in late), "the grants lapse", pause=0.1)
+            for schedule in late[1:]:
+                nodes()[0].release(schedule, nodes()[0].acquire(schedule, occurrence=THREE).json["token"], "succeeded")
+            time.sleep(1)  # the agent counts from when the response arrived
+        finally:
+            os.kill(frozen, signal.SIGCONT)
+        wait_state(late[0], "succeeded")
+        agent.wait_log("reason=occurrence_done", len(late) - 1)
+        confirmed = [schedule for schedule in late[1:] if f"/locks/{schedule}/renew".encode() in proxy.requests]
+        check(len(confirmed) <= 1, f"only the start that was under way has a process: {confirmed}")
         stop(agent)
 
 

@@ -14,6 +14,7 @@ enum {
     HURRY_MS = 1000,
     PING_MS = 40000, /* and up to a third more. Nodes close a connection that is idle for 120 s, proxies after 60 s */
     UNSUPPORTED_MS = 60000, /* an upgrade of the service is noticed after so long */
+    BACKLOG_MOST = 64,      /* responses that the loop hasn't taken. More grants would only lapse behind them */
     WAITER_STACK_BYTES = 1 << 20,
 };
 
@@ -21,6 +22,7 @@ enum {
 struct queue {
     struct link_request *first;
     struct link_request *last;
+    size_t count;
 };
 
 struct link {
@@ -67,12 +69,14 @@ static void queue_push(struct queue *queue, struct link_request *request)
     request->next = NULL;
     *(queue->first != NULL ? &queue->last->next : &queue->first) = request;
     queue->last = request;
+    queue->count++;
 }
 
 static struct link_request *queue_pop(struct queue *queue)
 {
     struct link_request *request = queue->first;
     queue->first = request != NULL ? request->next : NULL;
+    queue->count -= request != NULL;
     return request;
 }
 
@@ -96,6 +100,7 @@ static bool queue_remove(struct queue *queue, const struct link_request *request
     }
     *at = request->next;
     queue->last = queue->last == request ? before : queue->last;
+    queue->count--;
     return true;
 }
 
@@ -104,6 +109,7 @@ static void finish_all(struct link *link, struct queue *requests, enum link_end 
 {
     for (struct link_request *request = requests->first; request != NULL; request = request->next) {
         request->end = end;
+        request->ended_ns = deadline_now_ns();
     }
     (void)pthread_mutex_lock(&link->mutex);
     queue_move(requests, &link->done);
@@ -188,7 +194,7 @@ static bool take_over(struct link *link, struct queue *batch)
     }
     relays_add(&link->relays, link->new_sockets);
     link->new_sockets = NULL;
-    for (int i = 0; i < ACQUIRE_BATCH_MAX && link->queued.first != NULL; i++) {
+    for (int i = 0; i < ACQUIRE_BATCH_MAX && link->queued.first != NULL && link->done.count < BACKLOG_MOST; i++) {
         queue_push(batch, queue_pop(&link->queued));
     }
     atomic_store(&link->give_up_ms, 0);
@@ -397,6 +403,9 @@ struct link_request *link_take(struct link *link)
     struct link_request *request = queue_pop(&link->done);
     if (link->done.first == NULL) {
         (void)eventfd_read(link->news, &count);
+    }
+    if (link->done.count == BACKLOG_MOST - 1 && link->queued.first != NULL) {
+        (void)eventfd_write(link->wake, 1);
     }
     (void)pthread_mutex_unlock(&link->mutex);
     if (request != NULL && request->waiter != NULL) {

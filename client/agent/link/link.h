@@ -22,6 +22,7 @@ struct link_request {
     struct acquire_item item;
     void *context;
     enum link_end end;
+    uint64_t ended_ns; /* CLOCK_BOOTTIME */
     /* private */
     struct link *link;
     struct link_request *next;
