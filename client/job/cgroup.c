@@ -9,14 +9,24 @@
 
 enum { NAMES_TRIED = 100 };
 
-/* Where cgroup v2 is mounted, and which part of it. A line: "ID PARENT MAJOR:MINOR ROOT MOUNT_POINT … - cgroup2 …". */
-static bool find_mount(char root[PATH_MAX], char mount[PATH_MAX])
+/* Where cgroup v2 is mounted, and which part of it. */
+struct mount {
+    char root[PATH_MAX];
+    char point[PATH_MAX];
+};
+
+static struct mount prepared;
+static enum { MOUNT_UNKNOWN, MOUNT_FOUND, MOUNT_NONE } prepared_state;
+
+/* A line: "ID PARENT MAJOR:MINOR ROOT MOUNT_POINT … - cgroup2 …". */
+static bool find_mount(struct mount *mount)
 {
     char line[2 * PATH_MAX];
     bool found = false;
     FILE *file = fopen("/proc/self/mountinfo", "re");
     while (file != NULL && !found && fgets(line, sizeof line, file) != NULL) {
-        found = strstr(line, " - cgroup2 ") != NULL && sscanf(line, "%*s %*s %*s %4095s %4095s", root, mount) == 2;
+        found = strstr(line, " - cgroup2 ") != NULL &&
+                sscanf(line, "%*s %*s %*s %4095s %4095s", mount->root, mount->point) == 2;
     }
     if (file != NULL) {
         (void)fclose(file);
@@ -46,20 +56,25 @@ static int open_in(const struct cgroup *cgroup, const char *name)
     return open(path, O_WRONLY | O_CLOEXEC);
 }
 
+void cgroup_prepare(void)
+{
+    prepared_state = find_mount(&prepared) ? MOUNT_FOUND : MOUNT_NONE;
+}
+
 void cgroup_open(struct cgroup *cgroup)
 {
-    char root[PATH_MAX];
-    char mount[PATH_MAX];
+    struct mount found;
+    const struct mount *mount = prepared_state == MOUNT_FOUND ? &prepared : &found;
     char own[PATH_MAX];
     *cgroup = (struct cgroup){.join = -1, .kill = -1};
-    if (!find_mount(root, mount) || !find_own(own)) {
+    if (prepared_state == MOUNT_NONE || (mount == &found && !find_mount(&found)) || !find_own(own)) {
         return;
     }
-    size_t part = strcmp(root, "/") == 0 ? 0 : strlen(root);
-    const char *below = strncmp(own, root, part) == 0 ? own + part : own;
+    size_t part = strcmp(mount->root, "/") == 0 ? 0 : strlen(mount->root);
+    const char *below = strncmp(own, mount->root, part) == 0 ? own + part : own;
     bool made = false;
     for (int i = 0; i < NAMES_TRIED && !made; i++) {
-        int length = snprintf(cgroup->path, sizeof cgroup->path, "%s%s%sbaton-%ld-%d", mount, below,
+        int length = snprintf(cgroup->path, sizeof cgroup->path, "%s%s%sbaton-%ld-%d", mount->point, below,
                               strcmp(below, "/") == 0 ? "" : "/", (long)getpid(), i);
         made = length < (int)sizeof cgroup->path && mkdir(cgroup->path, 0755) == 0;
         if (!made && errno != EEXIST) {

@@ -5,9 +5,21 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
-enum { ARGUMENTS_BEGIN = 48, ARGUMENTS_END = 49 }; /* fields of /proc/self/stat */
+enum { ARGUMENTS_BEGIN = 48, ARGUMENTS_END = 49 };      /* fields of /proc/self/stat */
+enum { RANGE_CLOSE = 0, RANGE_CLOSE_ON_EXEC = 1 << 2 }; /* flags of close_range */
+
+/* Much cheaper than a look at /proc/self/fd. False: before Linux 5.11, or in a sandbox that doesn't know the call. */
+static bool range_apply(unsigned first, unsigned last, unsigned flags)
+{
+#ifdef SYS_close_range
+    return first > last || syscall(SYS_close_range, first, last, flags) == 0;
+#else
+    return false;
+#endif
+}
 
 static void restore_signals(const struct job_heritage *heritage)
 {
@@ -19,12 +31,30 @@ static void restore_signals(const struct job_heritage *heritage)
     (void)sigprocmask(SIG_SETMASK, &heritage->blocked, NULL);
 }
 
-/* Libraries don't mark all of theirs: libcurl its socket pairs, for one. */
+static bool is_inherited(const struct job_heritage *heritage, unsigned file)
+{
+    return file >= JOB_FILES || (heritage->files[file / 64] >> (file % 64) & 1) != 0;
+}
+
 static void close_on_exec_unless_inherited(void *context, int file)
 {
-    const struct job_heritage *heritage = context;
-    if (file < JOB_FILES && (heritage->files[file / 64] >> (file % 64) & 1) == 0) {
+    if (!is_inherited(context, (unsigned)file)) {
         (void)fcntl(file, F_SETFD, FD_CLOEXEC);
+    }
+}
+
+/* Libraries don't mark all of theirs: libcurl its socket pairs, for one. */
+static void close_others_on_exec(const struct job_heritage *heritage)
+{
+    bool is_done = true;
+    for (unsigned first = 0, file = 0; is_done && file <= JOB_FILES; file++) {
+        if (is_inherited(heritage, file)) {
+            is_done = first == file || range_apply(first, file - 1, RANGE_CLOSE_ON_EXEC);
+            first = file + 1;
+        }
+    }
+    if (!is_done) {
+        (void)tree_each_number("/proc/self/fd", close_on_exec_unless_inherited, (void *)heritage);
     }
 }
 
@@ -41,7 +71,7 @@ void process_become(const struct guard_setup *setup, pid_t guard)
     die_with(guard);
     cgroup_join(&setup->cgroup);
     restore_signals(setup->options.heritage);
-    (void)tree_each_number("/proc/self/fd", close_on_exec_unless_inherited, (void *)setup->options.heritage);
+    close_others_on_exec(setup->options.heritage);
     if (setup->options.user != NULL) {
         if (!user_become(setup->options.user)) {
             atomic_store(&setup->shared->exec_error, errno);
@@ -77,20 +107,38 @@ static void close_unless_kept(void *context, int file)
     }
 }
 
+static bool close_between_kept(const int *kept, size_t count)
+{
+    for (unsigned first = STDERR_FILENO + 1;;) {
+        unsigned next = ~0u; /* the lowest that is kept from `first` on */
+        for (size_t i = 0; i < count; i++) {
+            next = (unsigned)kept[i] >= first && (unsigned)kept[i] < next ? (unsigned)kept[i] : next;
+        }
+        bool is_closed = range_apply(first, next - 1, RANGE_CLOSE);
+        if (!is_closed || next == ~0u) {
+            return is_closed;
+        }
+        first = next + 1;
+    }
+}
+
 void process_close_but(const int *kept, size_t count)
 {
     int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
     for (int file = 0; file <= STDERR_FILENO && nowhere >= 0; file++) {
         (void)dup2(nowhere, file);
     }
-    (void)tree_each_number("/proc/self/fd", close_unless_kept, &(struct kept){kept, count});
+    if (!close_between_kept(kept, count)) {
+        (void)tree_each_number("/proc/self/fd", close_unless_kept, &(struct kept){kept, count});
+    }
 }
 
-/* The kernel shows the memory where the arguments were when the program began. */
-void process_rename(const char *name)
+/* The kernel shows the memory where the arguments were when the program began. Zero: not known. */
+static uintptr_t bounds[2];
+
+void process_prepare(void)
 {
     char text[1024];
-    (void)prctl(PR_SET_NAME, name);
     int file = open("/proc/self/stat", O_RDONLY | O_CLOEXEC);
     ssize_t got = file < 0 ? -1 : read(file, text, sizeof text - 1);
     if (file >= 0) {
@@ -100,13 +148,20 @@ void process_rename(const char *name)
         return;
     }
     text[got] = 0;
-    uintptr_t bounds[2] = {0, 0};
     const char *field = strrchr(text, ')');
     for (int number = 2; field != NULL && number < ARGUMENTS_END; number++) {
         field = strchr(field + 1, ' ');
         if (field != NULL && number + 1 >= ARGUMENTS_BEGIN) {
             bounds[number + 1 - ARGUMENTS_BEGIN] = strtoul(field, NULL, 10);
         }
+    }
+}
+
+void process_rename(const char *name)
+{
+    (void)prctl(PR_SET_NAME, name);
+    if (bounds[0] == 0) {
+        process_prepare();
     }
     if (bounds[0] == 0 || bounds[1] <= bounds[0] + strlen(name)) {
         return;

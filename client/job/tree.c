@@ -44,7 +44,7 @@ static void look_close(struct tree_look *look)
 bool tree_open(struct tree *tree)
 {
     *tree = (struct tree){0};
-    if (access("/proc/self/stat", R_OK) != 0) {
+    if (access("/proc/self", R_OK) != 0) {
         return false;
     }
     if (!look_open(&tree->now) || !look_open(&tree->before)) {

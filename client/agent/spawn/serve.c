@@ -1,9 +1,11 @@
 /* The spawner's own process, and the first steps of each process that it starts. */
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -12,6 +14,7 @@
 #include "agent/spawn/spawner.h"
 #include "baton.h"
 #include "command/cmd/command.h"
+#include "job/job.h"
 
 enum { SOCKET_FD = PROCESS_FIRST_FD };
 
@@ -146,6 +149,10 @@ static void warm_up(void)
     (void)baton_open(NULL, &client, NULL);
     baton_close(client);
     tzset();
+    job_prepare();
+#ifdef M_ARENA_MAX
+    (void)mallopt(M_ARENA_MAX, 1); /* else the thread that renews the lock maps a heap of its own */
+#endif
 }
 
 bool spawner_is_invoked(int argc, char **argv)
@@ -158,6 +165,7 @@ int spawner_serve(char **argv)
     char *first = argv[-1]; /* the program's name */
     const struct title title = {first, (size_t)(argv[2] + strlen(argv[2]) + 1 - first)};
     title_set(title, (char *[]){(char[]){"baton-spawner"}, NULL});
+    (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
     sigset_t drain;
     (void)sigemptyset(&drain);
     (void)sigaddset(&drain, SIGUSR2);

@@ -159,9 +159,10 @@ static bool open_user(struct run *run)
 }
 
 /* OPTIONS_GO_ON, or the exit code. */
-static int run_open(struct run *run)
+static int run_open(struct run *run, bool is_agents)
 {
-    if (run->options.status_file != NULL && !run_status_prepare(run->options.status_file)) {
+    /* The agent has just checked its directory, and never repeats a name. */
+    if (run->options.status_file != NULL && !is_agents && !run_status_prepare(run->options.status_file)) {
         return EXIT_OUTPUT;
     }
     if (!firing_open(&run->firing, &run->options) || !open_user(run)) {
@@ -194,9 +195,9 @@ static int run_command(int argc, char **argv, int relay)
 {
     struct run run = {.options = RUN_OPTIONS_UNSET, .control = CONTROL_CLOSED, .report = {.command_exit_code = -1}};
     open_standard_streams();
-    job_heritage_get(&run.heritage);
+    (relay >= 0 ? job_heritage_get_standard : job_heritage_get)(&run.heritage);
     int code = parse(argc, argv, &run.options, &run.common);
-    code = code == OPTIONS_GO_ON ? run_open(&run) : code;
+    code = code == OPTIONS_GO_ON ? run_open(&run, relay >= 0) : code;
     if (code == OPTIONS_GO_ON && relay >= 0) {
         handover_receive(relay, &run.handover);
         run.control.is_draining = run.handover.is_drained;

@@ -16,11 +16,15 @@ struct attempt {
     struct job *job;       /* NULL between two starts */
     int news;              /* eventfd: `told` has changed */
     _Atomic unsigned told; /* bit N: enum baton_event N */
+    uint64_t keep_ms;      /* when to start the library's thread; 0: it runs */
     uint64_t stopped_ms;   /* when it was first asked to stop; 0: it wasn't */
 };
 
 /* Some ask twice for one stop: `timeout` sends its signal to its child and to the group that this is in. */
 enum { AGAIN_MS = 1000 };
+
+/* An agent's job that ends this soon costs no thread. Its lock must last so much longer that no renewal is late. */
+enum { UNKEPT_MS = 100, UNKEPT_LEAST_LEFT_MS = 10000 };
 
 /* Asked again, the command has no more time. */
 static void stop(struct attempt *attempt)
@@ -75,9 +79,22 @@ static void hear_signals(struct attempt *attempt)
     }
 }
 
-/* Returns when there is news, at the latest after `timeout_ms` unless that is -1. */
+static bool keep(struct attempt *attempt)
+{
+    bool is_kept = baton_keep(attempt->run->grant.lock, take_event, attempt) == BATON_OK;
+    attempt->keep_ms = is_kept ? 0 : run_boot_ms() + UNKEPT_MS;
+    return is_kept;
+}
+
+/* Returns when there is news, at the latest after `timeout_ms` unless that is -1. If the thread can never be started, the
+ * guards end the command at the lock's deadline. */
 static void hear(struct attempt *attempt, int timeout_ms)
 {
+    uint64_t now_ms = run_boot_ms();
+    if (attempt->keep_ms != 0 && (now_ms < attempt->keep_ms || !keep(attempt))) {
+        int left_ms = (int)(attempt->keep_ms - now_ms);
+        timeout_ms = timeout_ms >= 0 && timeout_ms < left_ms ? timeout_ms : left_ms;
+    }
     struct pollfd watched[] = {
         {.fd = attempt->run->control.events, .events = POLLIN},
         {.fd = attempt->news, .events = POLLIN},
@@ -204,7 +221,11 @@ bool run_attempt(struct run *run)
 {
     struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
     bool may_repeat = false;
-    if (attempt.news >= 0 && baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
+    if (run->handover.key[0] != 0 &&
+        baton_lock_left_ms(run->grant.lock) >= UNKEPT_LEAST_LEFT_MS + run->grant.stop_times.kill_after_ms) {
+        attempt.keep_ms = run_boot_ms() + UNKEPT_MS;
+    }
+    if (attempt.news >= 0 && (attempt.keep_ms != 0 || keep(&attempt))) {
         may_repeat = supervise(&attempt);
     } else {
         struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
