@@ -19,6 +19,7 @@ add_library(baton_agent STATIC
     ledger.c
     link/link.c
     link/relays.c
+    link/renewals.c
     log.c
     loop.c
     outcome.c

@@ -37,6 +37,7 @@ struct link {
     struct relay_socket *new_sockets;
     struct baton *next_client;
     bool is_reconfigured;
+    bool is_backlog_seen; /* the thread waits for `done` to empty */
     bool is_closing;
 
     /* the loop's */
@@ -197,6 +198,7 @@ static bool take_over(struct link *link, struct queue *batch)
     for (int i = 0; i < ACQUIRE_BATCH_MAX && link->queued.first != NULL && link->done.count < BACKLOG_MOST; i++) {
         queue_push(batch, queue_pop(&link->queued));
     }
+    link->relays.is_launching = link->is_backlog_seen = link->done.first != NULL;
     atomic_store(&link->give_up_ms, 0);
     bool goes_on = !link->is_closing;
     (void)pthread_mutex_unlock(&link->mutex);
@@ -217,7 +219,7 @@ static void relay_and_wait(struct link *link)
     }
     uint64_t timeout_ms = relays_work(&link->relays, client, now_ms());
     client->wake_fds[1] = (struct curl_waitfd){.fd = link->relays.events, .events = CURL_WAIT_POLLIN};
-    client->n_wake_fds = relays_have_room(&link->relays) ? 2 : 1;
+    client->n_wake_fds = 2;
     client_turn(client, timeout_ms);
 }
 
@@ -404,7 +406,8 @@ struct link_request *link_take(struct link *link)
     if (link->done.first == NULL) {
         (void)eventfd_read(link->news, &count);
     }
-    if (link->done.count == BACKLOG_MOST - 1 && link->queued.first != NULL) {
+    bool is_awaited = link->done.first == NULL ? link->is_backlog_seen : link->done.count == BACKLOG_MOST - 1;
+    if (request != NULL && is_awaited) {
         (void)eventfd_write(link->wake, 1);
     }
     (void)pthread_mutex_unlock(&link->mutex);
