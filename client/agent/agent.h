@@ -20,7 +20,7 @@
 struct child; /* child.h */
 struct hook;  /* hook.c */
 
-enum { AGENT_GATHER_MS = 100 }; /* firings that come due within this time after a request share the next one */
+enum { AGENT_GATHER_MS = 100 }; /* firings that come due within at most this time after a request share the next one */
 
 struct agent {
     const char *path; /* of the configuration */
@@ -45,6 +45,8 @@ struct agent {
     struct link *link;
     struct spawner spawner;
     uint64_t gather_until_ms; /* CLOCK_BOOTTIME */
+    uint64_t gather_ms;       /* how long that was after the last request */
+    uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
     bool stops;
     bool drains;      /* while it stops: running commands get their `drain` */
     uint64_t stop_ms; /* CLOCK_BOOTTIME of the last signal to stop */

@@ -13,6 +13,9 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+/* After so many, a longer delay gives no other host a turn. It would only leave this one idle, and then start all jobs late. */
+enum { UNRIVALLED_RUNS = 64 };
+
 /* ---- start ---- */
 
 static void progress_close(struct agent *agent, struct child *child)
@@ -151,6 +154,9 @@ void child_take_refusal(struct agent *agent, struct child *child, const struct o
             firing_log_refusal(agent, job_state, child->firing->occurrence, refusal);
         }
     }
+    if (!outcome_is_dropped(refusal)) {
+        agent->unrivalled_runs = 0;
+    }
     child->refusal = *refusal;
     if (refusal->skip == SKIP_LOCK_HELD && !refusal->is_same_occurrence &&
         job_state_count(job_state, FIRING_RUNNING) > 0) {
@@ -172,6 +178,9 @@ static void take_started(struct agent *agent, struct child *child, const json_t 
               child->firing->occurrence, "token", token, "attempt", attempt, NULL);
     child->job_state->lacks_service = false;
     job_state_started(child->job_state, child->firing);
+    if (++agent->unrivalled_runs > UNRIVALLED_RUNS) {
+        child->job_state->recent_runs = 0;
+    }
 }
 
 static void end_attempt(struct agent *agent, struct child *child, const struct outcome *outcome)

@@ -17,6 +17,11 @@ enum { LOOK_MOST_MS = 30000 };
 
 /* ---- time ---- */
 
+static uint64_t sooner(uint64_t a_ms, uint64_t b_ms)
+{
+    return a_ms < b_ms ? a_ms : b_ms;
+}
+
 struct moment moment_now(void)
 {
     struct timespec wall;
@@ -63,6 +68,17 @@ static void take_time(struct agent *agent)
 
 /* ---- starts and ends ---- */
 
+/* The first pauses of a burst are shorter, since the host has nothing to start yet. */
+static void gather(struct agent *agent)
+{
+    if (agent->now.boot_ms < agent->gather_until_ms) {
+        return;
+    }
+    bool is_first = agent->now.boot_ms >= agent->gather_until_ms + AGENT_GATHER_MS;
+    agent->gather_ms = is_first ? AGENT_GATHER_MS / 4 : sooner(2 * agent->gather_ms, AGENT_GATHER_MS);
+    agent->gather_until_ms = agent->now.boot_ms + agent->gather_ms;
+}
+
 static void start_due(struct agent *agent, struct job_state *job_state)
 {
     struct job_state_action action;
@@ -71,7 +87,7 @@ static void start_due(struct agent *agent, struct job_state *job_state)
             firing_log_drop(agent, job_state, action.occurrence, action.reason, action.text);
         } else {
             child_start(agent, job_state, action.firing);
-            agent->gather_until_ms = agent->now.boot_ms + AGENT_GATHER_MS;
+            gather(agent);
         }
     }
 }
@@ -126,11 +142,6 @@ static void take_signals(struct agent *agent)
             agent->gather_until_ms = 0; /* firings of a removed job are cancelled before any grant is taken */
         }
     }
-}
-
-static uint64_t sooner(uint64_t a_ms, uint64_t b_ms)
-{
-    return a_ms < b_ms ? a_ms : b_ms;
 }
 
 static uint64_t until_due_ms(const struct agent *agent)
