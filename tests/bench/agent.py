@@ -15,12 +15,14 @@ import systems
 from harness import STARTED, Cluster, Node, check, equal, free_port, unique, wait_for
 
 STAMP = ["/bin/date", "+%s.%N"]
-START_PERIODS_S = {100: 3, 500: 6, 1000: 10}  # by the number of jobs, of which an agent takes 1,000
+START_PERIODS_S = {50: 2, 500: 5}  # by the number of jobs
 SKIP_JOBS = (1, 50, 500)
 JUDGED_JOBS = 500
+TENFOLD_JOBS = 5000
 OTHER_ROUNDS = 2  # at most, for the other sizes
 RIVAL_RUNS_S = 0.7
 STANDBY_S = 5  # by then the agent has asked twice more
+LAST_STANDBY_S = 13  # by then it has given up
 
 Figures = dict[str, list[float]]
 
@@ -73,9 +75,14 @@ def shell_loop_s(count: int) -> float:
     return max(map(float, stamps.split())) - began_s
 
 
-def one_start(agent: Agent, count: int, period_s: int) -> dict[str, float]:
-    """From the planned instant, so it includes the delay of 400 to 500 ms of a host that ran the last firing."""
-    due_s = (int(time.time() + 0.1) // period_s + 1) * period_s
+def daily_at(due_s: int) -> dict[str, str]:
+    due = time.gmtime(due_s)
+    return {"cron": f"{due.tm_sec} {due.tm_min} {due.tm_hour} * * *"}
+
+
+def one_start(agent: Agent, count: int, due_s: int) -> dict[str, float]:
+    """From the planned instant, so it includes the agent's random delay."""
+    check(time.time() < due_s, "the agent wasn't ready in time: the machine is too busy")
     sleep_until(due_s - 0.1)
     cpu_s = agent.cpu_s()
     sleep_until(due_s + 0.5)
@@ -89,7 +96,7 @@ def starts(nodes: list[Node], count: int, rounds: int, period_s: int) -> Iterato
     with contextlib.closing(Agent(nodes, [unique("job") for _ in range(count)], {"every": f"{period_s}s"})) as agent:
         wait_for(lambda: agent.count("runs_total") >= count, "the firing before its start has run", 120, pause=0.2)
         for _ in range(rounds):
-            yield one_start(agent, count, period_s)
+            yield one_start(agent, count, (int(time.time() + 0.1) // period_s + 1) * period_s)
 
 
 def write_s(node: Node) -> float:
@@ -102,17 +109,16 @@ def write_s(node: Node) -> float:
 def one_skip(nodes: list[Node], count: int) -> dict[str, float]:
     """Another host runs each job for a moment. The agent is refused, stands by, and learns that the firing is done."""
     due_s = int(3 + 4 * count * write_s(nodes[0]) + time.time())  # a lock and a timetable for each job, with time to spare
-    due = time.gmtime(due_s)
-    occurrence = time.strftime("%Y-%m-%dT%H:%M:%SZ", due)
+    occurrence = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(due_s))
     tokens = {name: nodes[0].acquire(name, occurrence=occurrence).json["token"] for name in map(unique, ["job"] * count)}
-    with contextlib.closing(Agent(nodes, list(tokens), {"cron": f"{due.tm_sec} {due.tm_min} {due.tm_hour} * * *"})) as agent:
+    with contextlib.closing(Agent(nodes, list(tokens), daily_at(due_s))) as agent:
         check(time.time() < due_s - 0.05, "the agent wasn't ready in time: the machine is too busy")
         sleep_until(due_s - 0.05)
         cpu_s = agent.cpu_s()
         sleep_until(due_s + RIVAL_RUNS_S)
         for name, token in tokens.items():
             nodes[0].release(name, token, "succeeded")
-        sleep_until(due_s + STANDBY_S)
+        sleep_until(due_s + STANDBY_S if count <= JUDGED_JOBS else max(due_s + LAST_STANDBY_S, time.time() + 1))
         cpu_s = agent.cpu_s() - cpu_s
         equal((agent.count("skips_total"), agent.count("runs_total")), (count, 0), "skips and runs")
     return {"agent_us": cpu_s * 1e6 / count, "process_us": skips.cost(skips.skipped_run(skips.DYNAMIC, nodes[0]), 50)["cpu_us"]}
@@ -140,3 +146,19 @@ def measure_skips(rounds: int) -> dict[str, Figures]:
         cluster.start()
         return {str(count): figures_of([one_skip(cluster.nodes, count) for _ in range(rounds_of(count, rounds))])
                 for count in SKIP_JOBS}  # fmt: skip
+
+
+def measure_tenfold_starts() -> dict[str, Figures]:
+    """A single firing, and the first of its jobs."""
+    STARTED.clear()
+    with Cluster() as cluster:
+        nodes = cluster.start().nodes
+        due_s = int(3 + 3 * TENFOLD_JOBS * write_s(nodes[0]) + time.time())
+        with contextlib.closing(Agent(nodes, [unique("job") for _ in range(TENFOLD_JOBS)], daily_at(due_s))) as agent:
+            return {str(TENFOLD_JOBS): figures_of([one_start(agent, TENFOLD_JOBS, due_s)])}
+
+
+def measure_tenfold_skips() -> dict[str, Figures]:
+    STARTED.clear()
+    with Cluster() as cluster:
+        return {str(TENFOLD_JOBS): figures_of([one_skip(cluster.start().nodes, TENFOLD_JOBS)])}

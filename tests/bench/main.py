@@ -24,7 +24,8 @@ import storm
 import systems
 import timetables
 
-PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "profile", "agent-starts", "agent-skips", "run-skips", *storm.SCENES)
+PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "profile", "agent-starts", "agent-skips", "agent-starts-10x",
+         "agent-skips-10x", "run-skips", *storm.SCENES)
 
 
 def parse():
@@ -74,6 +75,8 @@ def main():
         "profile": shares.measure,
         "agent-starts": lambda: agent.measure_starts(options.rounds),
         "agent-skips": lambda: agent.measure_skips(options.rounds),
+        "agent-starts-10x": agent.measure_tenfold_starts,
+        "agent-skips-10x": agent.measure_tenfold_skips,
         "run-skips": lambda: skips.measure(options.rounds),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }
