@@ -201,7 +201,7 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
             "once, and one more signal, a second later, kills them.",
         .example = "baton agent --config /etc/baton/agent.yaml\n"
                    "baton agent --crontab /etc/baton/crontab --system --check",
-        .exits = "78   FILE is wrong",
+        .exits = "78   FILE is invalid",
         .options = entries,
     };
     struct arguments arguments;

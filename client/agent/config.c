@@ -111,7 +111,7 @@ static bool read_client(struct reader *reader)
     const struct config_raw *raw = config->raw;
     config->endpoints = raw->endpoints != NULL ? endpoints_join(raw) : NULL;
     if (raw->endpoints != NULL && config->endpoints == NULL) {
-        return config_complain(reader, 0, "there is no memory for it");
+        return config_complain(reader, 0, "out of memory");
     }
     config->token_file = raw->token_file;
     config->ca_file = raw->ca_file;
@@ -127,7 +127,7 @@ static bool read_client(struct reader *reader)
     }
     config->holder = strdup(baton_holder(client));
     baton_close(client);
-    return config->holder != NULL || config_complain(reader, 0, "there is no memory for it");
+    return config->holder != NULL || config_complain(reader, 0, "out of memory");
 }
 
 /* libcyaml reads null as the text "null", which every host would then have as its holder. */
@@ -187,7 +187,7 @@ static bool read_config(struct reader *reader)
     config->jobs = calloc(config->raw->jobs_count + 1, sizeof *config->jobs);
     config->zones = calloc(config->raw->jobs_count + 1, sizeof *config->zones);
     if (config->jobs == NULL || config->zones == NULL) {
-        return config_complain(reader, 0, "there is no memory for it");
+        return config_complain(reader, 0, "out of memory");
     }
     if (!read_top(reader)) {
         return false;
@@ -262,7 +262,7 @@ struct config *config_load(const char *path, enum config_format format, int64_t 
 {
     struct reader reader = {.path = path, .now_s = now_s, .why = why, .config = calloc(1, sizeof *reader.config)};
     size_t len;
-    (void)config_complain(&reader, 0, "there is no memory for it"); /* unless something better is said */
+    (void)config_complain(&reader, 0, "out of memory"); /* unless something better is said */
     uint8_t *text = file_read(&reader, &len);
     bool is_right = text != NULL && reader.config != NULL &&
                     (format == CONFIG_YAML ? load(&reader, text, len)

@@ -64,7 +64,7 @@ static bool read_variables(struct reader *reader, int mapping, struct config_job
             return config_complain(reader, line, "environment: names that start with BATON_ are reserved");
         }
         if (!config_set_variable(job, name, value)) {
-            return config_complain(reader, line, "environment: there is no memory for it");
+            return config_complain(reader, line, "environment: out of memory");
         }
     }
     return true;
@@ -77,7 +77,7 @@ static bool read_environment(struct reader *reader, int node, struct config_job 
                        outline_get(&reader->outline, node, "environment")};
     job->environment = calloc(1, sizeof *job->environment);
     if (job->environment == NULL) {
-        return config_complain(reader, 0, "there is no memory for it");
+        return config_complain(reader, 0, "out of memory");
     }
     for (int i = 0; i < 2; i++) {
         if (mappings[i] != 0 && !outline_is_mapping(&reader->outline, mappings[i])) {
@@ -153,7 +153,7 @@ static bool words_copy(struct reader *reader, const char *const *words, size_t c
         (*list)[i] = strdup(words[i]);
         is_copied = (*list)[i] != NULL;
     }
-    return is_copied || config_complain(reader, 0, "there is no memory for it");
+    return is_copied || config_complain(reader, 0, "out of memory");
 }
 
 /* As in a crontab, the job's own SHELL chooses the shell, and the agent's doesn't. */

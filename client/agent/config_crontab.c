@@ -147,10 +147,10 @@ static void warn_of_variable(struct reader *reader, const struct crontab_item *i
 {
     if (strcmp(item->name, "MAILTO") == 0 && item->value[0] != 0) {
         config_warn(reader, item->line,
-                    "MAILTO sends no mail: output goes to the agent's log. To be told of failures, use "
+                    "MAILTO sends no mail: output goes to the agent's log. To be notified of failures, use "
                     "# baton defaults: on_failure='LINE', or the alerts for missed and failed firings");
     } else if (strcmp(item->name, "RANDOM_DELAY") == 0) {
-        config_warn(reader, item->line, "RANDOM_DELAY delays nothing: use # baton defaults: jitter=DURATION");
+        config_warn(reader, item->line, "RANDOM_DELAY has no effect: use # baton defaults: jitter=DURATION");
     } else if (strncmp(item->name, "BATON_", strlen("BATON_")) == 0) {
         config_warn(reader, item->line,
                     "%.60s reaches only the jobs: for the agent, set it in the agent's environment, or use a comment "
@@ -176,7 +176,7 @@ static void put_jobs(struct translation *translation)
             has_jobs = true;
         } else if (item->kind == CRONTAB_JOB) {
             config_warn(reader, item->line,
-                        "@reboot is ignored: a boot is no firing that hosts share. Keep the line in cron, or use a "
+                        "@reboot is ignored: hosts do not share a boot time. Keep the line in cron, or use a "
                         "systemd unit; for one host at a time, wrap it in baton run");
         }
         if (item->kind == CRONTAB_JOB || item->kind == CRONTAB_DISABLED) {

@@ -82,7 +82,7 @@ static bool read_zone(struct reader *reader, struct setting setting, const struc
     char why[256];
     struct zone *zone = malloc(sizeof *zone);
     if (zone == NULL || !zone_make(zone, name, reader->now_s, why, sizeof why)) {
-        const char *reason = zone == NULL ? "there is no memory for it" : why;
+        const char *reason = zone == NULL ? "out of memory" : why;
         free(zone);
         return config_complain(reader, setting.line, "%s: %s", setting.key, reason);
     }
@@ -111,7 +111,7 @@ static bool read_schedule(struct reader *reader, int node, int index)
     if (!is_name) {
         return config_complain(
             reader, line,
-            "schedule: \"%.60s\" isn't 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - with a letter or digit in front", name);
+            "schedule: \"%.60s\" isn't 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit", name);
     }
     if (outline_is_null(&reader->outline, outline_get(&reader->outline, node, "schedule"))) {
         config_warn(reader, line, "schedule: the schedule is named \"%s\": quote the name if that is meant", name);
@@ -121,7 +121,7 @@ static bool read_schedule(struct reader *reader, int node, int index)
             int other = outline_line(&reader->outline, outline_item(&reader->outline, reader->jobs, i), "schedule");
             return config_complain(
                 reader, line,
-                "schedule \"%.60s\" has a job already, in line %d: two jobs of one schedule would take each "
+                "schedule \"%.60s\" already has a job, in line %d: two jobs of one schedule would take each "
                 "other's firings",
                 name, config_line(reader, other));
         }

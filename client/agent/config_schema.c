@@ -148,7 +148,7 @@ static int explain_key(struct outline *outline, const struct account *account, b
     const char *key = account_key(account);
     const char *nearest = is_unknown ? nearest_key(account, key) : NULL;
     if (!is_unknown) {
-        (void)snprintf(why, why_size, "\"%.60s\" is there twice", key);
+        (void)snprintf(why, why_size, "\"%.60s\" appears twice", key);
     } else if (nearest != NULL) {
         (void)snprintf(why, why_size, "there is no \"%.60s\" here: is \"%s\" meant?", key, nearest);
     } else {

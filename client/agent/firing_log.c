@@ -46,8 +46,8 @@ void firing_log_unavailable(struct agent *agent, struct job_state *job_state, co
     (void)snprintf(job_state->why, sizeof job_state->why, "%s", text);
     bool is_outage = !result_text_blames_endpoints(text);
     log_event(&agent->log, is_outage ? LOG_INFO : LOG_ERROR,
-              is_outage ? "lock service unavailable, the job waits for it" : "invalid endpoint, the job keeps trying",
-              "schedule", job_state->schedule, "occurrence", occurrence, "reason", text, NULL);
+              is_outage ? "lock service unavailable, retrying" : "invalid endpoint, the job keeps trying", "schedule",
+              job_state->schedule, "occurrence", occurrence, "reason", text, NULL);
 }
 
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text)

@@ -103,7 +103,7 @@ void hook_start(struct agent *agent, const struct config *config, const struct c
         running += strcmp(other->schedule, job->schedule) == 0;
     }
     if (running >= HOOKS_PER_SCHEDULE) {
-        warn(agent, job->schedule, occurrence, "it wasn't started: too many earlier ones still run");
+        warn(agent, job->schedule, occurrence, "not started: too many earlier ones are still running");
         return;
     }
     char why[256] = "out of memory";
@@ -130,7 +130,7 @@ static void report(struct agent *agent, const struct hook *hook, int wait_status
                    : code == PROCESS_NOT_EXECUTABLE ? ": not executable"
                                                     : "");
     if (code != 0) {
-        warn(agent, hook->schedule, hook->occurrence, hook->was_killed ? "it ran too long, and was killed" : why);
+        warn(agent, hook->schedule, hook->occurrence, hook->was_killed ? "killed after its time limit" : why);
     }
 }
 

@@ -240,7 +240,7 @@ static enum job_state_step wind_up(struct job_state *job_state, struct job_state
 {
     for (struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
         if (!firing_has_child(firing)) {
-            return drop(job_state, firing, SKIP_OTHER, "its job left the configuration", action);
+            return drop(job_state, firing, SKIP_OTHER, "its job was removed from the configuration", action);
         }
         firing->is_cancelled = true;
     }

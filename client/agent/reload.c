@@ -236,7 +236,7 @@ void agent_reload(struct agent *agent)
     if (config != NULL && !agent_take_config(agent, config)) {
         config_close(config);
         config = NULL;
-        (void)snprintf(why, sizeof why, "there is no memory for it");
+        (void)snprintf(why, sizeof why, "out of memory");
     }
     if (config == NULL) {
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);

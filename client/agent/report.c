@@ -163,27 +163,26 @@ static const struct family families[] = {
     {"last_outcome", "gauge", "1 for the outcome of the last run on this host.", print_last_outcome},
     {"last_success_timestamp_seconds", "gauge", "Unix time of the last successful run on this host.",
      print_last_success},
-    {"last_run_duration_seconds", "gauge", "How long the command ran last, all attempts together.",
-     print_last_duration},
+    {"last_run_duration_seconds", "gauge", "Duration of the last run, including retries.", print_last_duration},
 };
 
 static void print_agent(FILE *out, const struct agent *agent)
 {
-    (void)fprintf(
-        out,
-        "# HELP baton_agent_build_info The version that runs.\n"
-        "# TYPE baton_agent_build_info gauge\n"
-        "baton_agent_build_info{version=\"%s\"} 1\n"
-        "# HELP baton_agent_start_time_seconds When the agent was started.\n"
-        "# TYPE baton_agent_start_time_seconds gauge\n"
-        "baton_agent_start_time_seconds %" PRId64 "\n"
-        "# HELP baton_agent_config_last_reload_successful 0 while the file is refused and an old one in force.\n"
-        "# TYPE baton_agent_config_last_reload_successful gauge\n"
-        "baton_agent_config_last_reload_successful %d\n"
-        "# HELP baton_agent_config_loaded_timestamp_seconds When the configuration in force was read.\n"
-        "# TYPE baton_agent_config_loaded_timestamp_seconds gauge\n"
-        "baton_agent_config_loaded_timestamp_seconds %" PRId64 "\n",
-        BATON_VERSION, agent->began.wall_ms / 1000, agent->refused[0] == 0, agent->loaded_s);
+    (void)fprintf(out,
+                  "# HELP baton_agent_build_info The running version.\n"
+                  "# TYPE baton_agent_build_info gauge\n"
+                  "baton_agent_build_info{version=\"%s\"} 1\n"
+                  "# HELP baton_agent_start_time_seconds When the agent was started.\n"
+                  "# TYPE baton_agent_start_time_seconds gauge\n"
+                  "baton_agent_start_time_seconds %" PRId64 "\n"
+                  "# HELP baton_agent_config_last_reload_successful 0 while the file is rejected and the previous one "
+                  "is active.\n"
+                  "# TYPE baton_agent_config_last_reload_successful gauge\n"
+                  "baton_agent_config_last_reload_successful %d\n"
+                  "# HELP baton_agent_config_loaded_timestamp_seconds When the active configuration was loaded.\n"
+                  "# TYPE baton_agent_config_loaded_timestamp_seconds gauge\n"
+                  "baton_agent_config_loaded_timestamp_seconds %" PRId64 "\n",
+                  BATON_VERSION, agent->began.wall_ms / 1000, agent->refused[0] == 0, agent->loaded_s);
 }
 
 static char *metrics_render(const struct agent *agent)

@@ -104,7 +104,7 @@ static enum MHD_Result handle(void *context, struct MHD_Connection *connection, 
         return MHD_YES;
     }
     if (!web->answer(web->context, url, &page)) {
-        return reply_text(connection, MHD_HTTP_NOT_FOUND, "There are /health and /metrics.\n");
+        return reply_text(connection, MHD_HTTP_NOT_FOUND, "Available paths: /health and /metrics.\n");
     }
     return reply(connection, &page);
 }

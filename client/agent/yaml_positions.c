@@ -97,7 +97,7 @@ bool outline_load(struct outline *outline, const uint8_t *text, size_t len, stru
         return false;
     }
     if (yaml_parser_initialize(&parser) == 0) {
-        (void)snprintf(why, why_size, "there is no memory to read it");
+        (void)snprintf(why, why_size, "out of memory");
         return false;
     }
     yaml_parser_set_input_string(&parser, text, len);

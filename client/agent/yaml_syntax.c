@@ -231,7 +231,7 @@ int syntax_explain(const yaml_parser_t *failed, const uint8_t *text, size_t len,
 {
     const struct cursor start = {.text = text, .len = len, .encoding = failed->encoding, .line = 1};
     if (failed->problem == NULL) {
-        (void)snprintf(why, why_size, "there is no memory to read it");
+        (void)snprintf(why, why_size, "out of memory");
         return 0;
     }
     if (failed->error == YAML_READER_ERROR) {

@@ -217,7 +217,7 @@ bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *cront
         size_t line_len = strcspn(line, "\n");
         parser.line++;
         if (line + line_len < end && line[line_len] == 0) {
-            return fail(&parser, "the line has a zero byte: save the file as UTF-8, not UTF-16");
+            return fail(&parser, "the line contains a NUL byte: save the file as UTF-8, not UTF-16");
         }
         line[line_len > 0 && line[line_len - 1] == '\r' ? line_len - 1 : line_len] = 0;
         if (strchr(line, '\r') != NULL) {

@@ -339,7 +339,7 @@ def test_without_a_service_nothing_runs_until_it_is_there():
             [at_once("later", margin="30s"), job("never", every="3s", margin="30s")],
             endpoints=[f"http://127.0.0.1:{node.http_port}"], env={"BATON_TIMEOUT": "300ms"}, at=LATE,
         )  # fmt: skip
-        agent.wait_log("lock service unavailable, the job waits for it")
+        agent.wait_log("lock service unavailable, retrying")
         agent.wait_log("schedule never skipped — lock service unavailable: ")
         equal(agent.lines, [], "firings")
         equal(json.loads(agent.page("/health"))["status"], "degraded", "health")
@@ -354,7 +354,7 @@ def test_a_lock_whose_answer_was_lost_is_found_again():
     gate.is_mute.set()
     on_time = job(schedule, every="1h", window="50m")  # a catch-up would wait for the response to its declaration
     agent = Agent([on_time], endpoints=[f"http://127.0.0.1:{gate.port}"], env={"BATON_TIMEOUT": "500ms"}, at="2027-03-01 05:00:01")
-    agent.wait_log("lock service unavailable, the job waits for it")
+    agent.wait_log("lock service unavailable, retrying")
     wait_for(lambda: nodes()[0].status(schedule).json["held"], "the lock was granted all the same")
     gate.is_mute.clear()
     agent.wait_lines()

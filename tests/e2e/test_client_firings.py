@@ -122,14 +122,14 @@ def test_a_firing_past_its_window_is_a_warning_unless_it_ran():
     equal((late.wait(), late.out, late.err), (0, "", ""), "catching up with a firing that ran")
 
 
-def test_waiting_in_vain_is_a_warning():
+def test_a_wait_that_times_out_is_a_warning():
     schedule = fresh()
     node().acquire(schedule, holder="peer", occurrence="older")
     run = Run(node(), schedule, "echo", "ran", options=[*YEARLY, "--attempts", "2"])
     equal((run.wait(), run.out, run.err), (0, "", ""), "without a window an older run is an ordinary skip")
     run = Run(node(), schedule, "echo", "ran", options=[*YEARLY, "--wait", "1500ms"])
     equal((run.wait(), run.out, run.status["code"]), (0, "", "lock_held"), run.err)
-    check("warning" in run.err and "in vain" in run.err, run.err)
+    check("warning" in run.err and "the wait timed out" in run.err, run.err)
 
 
 def test_likely_mistakes_are_warned_of():

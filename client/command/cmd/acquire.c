@@ -63,8 +63,8 @@ static json_t *body_of(struct request *request, const struct wanted *wanted)
         json_error_t error;
         json_t *metadata = json_loads(wanted->metadata, JSON_REJECT_DUPLICATES, &error);
         if (!json_is_object(metadata)) {
-            command_complain("--metadata wants a JSON object such as {\"pid\": 4711}%s%s", metadata == NULL ? ": " : "",
-                             metadata == NULL ? error.text : "");
+            command_complain("--metadata requires a JSON object such as {\"pid\": 4711}%s%s",
+                             metadata == NULL ? ": " : "", metadata == NULL ? error.text : "");
             json_decref(metadata);
             json_decref(body);
             return NULL;
@@ -154,7 +154,7 @@ static void acquire(struct request *request, const char *schedule, const struct 
     json_t *lock = ask(request, &asked, body);
     const json_t *number = json_object_get(lock, "token");
     if (lock != NULL && (!json_is_integer(number) || json_integer_value(number) <= 0)) {
-        command_complain("the answer has no token: check --endpoint");
+        command_complain("the response has no token: check --endpoint");
         request_fail(request, EXIT_UNAVAILABLE);
     }
     if (request->code != 0) {

@@ -37,8 +37,8 @@ static const char example[] = "baton run nightly --cron '0 3 * * *' --attempts 3
 static const char exits[] = "     what COMMAND exits with, or 128 + the signal that ended it\n"
                             "0    also when the lock was refused, unless -E says otherwise\n"
                             "76   the lock was lost or revoked, and COMMAND was stopped\n"
-                            "76   …, or the lock of this --key ended before its answer came\n"
-                            "77   denied: the token is missing, unknown or too weak\n"
+                            "76   …, or the lock of this --key expired before its response arrived\n"
+                            "77   denied: the API token is missing, unknown or lacks permission\n"
                             "124  COMMAND was stopped after --max-runtime\n"
                             "125  the service can't be reached, and COMMAND didn't run\n"
                             "126  COMMAND can't be executed\n"
@@ -72,7 +72,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          "@firing, by the service's timetable",
          .text = &options->occurrence, .variable = occurrence_variable},
         {"kubernetes-job", 0, "NAME",
-         "the Job of a CronJob, whose name tells the firing; a\nmanual Job takes a plain lock",
+         "the Job of a CronJob, whose name identifies the firing; a\nmanual Job takes a plain lock",
          .text = &options->kubernetes_job, .variable = "BATON_KUBERNETES_JOB"},
         {"ttl", 0, "DUR",
          "how long the lock lasts without renewal (default: estimate\nand margin, else 1m with --cron, --every or "
@@ -83,7 +83,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"margin", 0, "DUR", "added to the estimate (default: the policy's, or 30s)",
          .duration_ms = &options->margin_ms, .variable = "BATON_MARGIN"},
         {"key", 0, "TEXT",
-         "an idempotency key: asked again with it after exit code 125,\na lock whose answer was lost is found",
+         "an idempotency key: a retry with it after exit code 125\nrecovers a lock whose response was lost",
          .text = &options->key, .variable = "BATON_KEY"},
         {"wait", 0, "DUR", "wait for the lock at most so long (default: don't)", .duration_ms = &options->wait_ms,
          .variable = "BATON_WAIT"},
@@ -95,7 +95,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .variable = "BATON_SIGNAL"},
         {"skip-exit-code", 'E', "N", "exit with N when the lock was refused (default: 0)",
          .number = &options->skip_exit_code, .variable = "BATON_SKIP_EXIT_CODE"},
-        {"status-file", 0, "FILE", "write there what became of it, as JSON", .text = &options->status_file,
+        {"status-file", 0, "FILE", "write the outcome to FILE as JSON", .text = &options->status_file,
          .variable = "BATON_STATUS_FILE"},
         {"user", 'u', "USER", "run COMMAND as USER, with its groups, HOME, USER and\nLOGNAME (needs root)",
          .text = &options->user},
@@ -103,7 +103,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"clean-environment", 0, NULL, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
         {"input-fd", 0, "N", "a file that is COMMAND's input, rewound for each start", .number = &options->input_fd},
-        {"progress-fd", 0, "N", "write events there as JSON lines; SIGUSR2 then drains",
+        {"progress-fd", 0, "N", "write events to N as JSON lines; SIGUSR2 then drains",
          .number = &options->progress_fd},
         {"standby", 0, NULL, "stand by as with --attempts, without setting their number", .flag = &options->standby},
         {"keep-timetable", 0, NULL, "don't replace a different timetable in the service",

@@ -243,7 +243,7 @@ static void conclude_refused(struct loop *loop)
     bool has_waited_in_vain = loop->has_waited && !is_plain(run) && standby_is_blocked(result) &&
                               (result->facts & BATON_ENOUGH_STANDBYS) == 0;
     if (has_waited_in_vain) {
-        run_warn(run, "schedule %s: firing %s wasn't run, after waiting in vain: %s", run->options.schedule,
+        run_warn(run, "schedule %s: firing %s did not run, because the wait timed out: %s", run->options.schedule,
                  loop->ask.request.occurrence, result->text);
     } else if (strcmp(result->code, "outside_window") == 0) {
         run_warn(run, "schedule %s: not run: %s", run->options.schedule, result->text);

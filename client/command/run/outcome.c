@@ -97,7 +97,7 @@ static void explain(struct run *run, const struct job_result *result)
     case JOB_STOPPED:
         (void)snprintf(text, RUN_TEXT_BYTES, "%s was stopped: %s", command,
                        run->grant.is_revoked ? "its lock was revoked"
-                       : was_signalled       ? "baton run was told to stop"
+                       : was_signalled       ? "baton run received a stop signal"
                                              : "one of its supervisors was killed");
         break;
     case JOB_MAX_RUNTIME:

@@ -202,20 +202,20 @@ static void test_errors_have_place_and_cause(void **state)
         {"\nCRON_TZ=Mars/Base\n\n@daily a", ":2: timezone: there is no time zone"},
         {"# baton: attemptz=3\n\n@daily a", ":1: there is no \"attemptz\" here: is \"attempts\" meant?"},
         {"\n# baton: attempts=many\n\n@daily a", ":2: attempts: \"many\""},
-        {"# baton: attempts=2\n# baton: attempts=3\n@daily a", "\"attempts\" is there twice"},
+        {"# baton: attempts=2\n# baton: attempts=3\n@daily a", "\"attempts\" appears twice"},
         {"# baton: attempts\n@daily a", ":1: \"attempts\" isn't KEY=VALUE"},
         {"# baton: on_failure='x\n@daily a", ":1: on_failure: the value begins with a quote"},
         {"# baton: shell=b\n@daily a", ":1: shell: the job's line is its command"},
         {"# baton: window=1m estimate=1h\n@daily a", ":2: job \"cron.a-"},
         {"\n\n# baton: schedule=x\n@daily a\n# baton: schedule=x\n@daily b",
-         ":5: schedule \"x\" has a job already, in line 3"},
+         ":5: schedule \"x\" already has a job, in line 3"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_null(load_bytes(cases[i][0], strlen(cases[i][0]), CONFIG_CRONTAB));
         assert_has(why, cases[i][1]);
     }
     assert_null(load_bytes("\n@\0d\0", 5, CONFIG_CRONTAB));
-    assert_has(why, ":2: the line has a zero byte");
+    assert_has(why, ":2: the line contains a NUL byte");
 }
 
 static void test_the_user_column(void **state)

@@ -1,4 +1,4 @@
-# 6: "every" is there twice
+# 6: "every" appears twice
 holder: node-a
 jobs:
   - schedule: a
