@@ -56,12 +56,12 @@ resumes() {
 }
 
 # tests/full.sh itself, in a repository of its own. The steps coverage and planted only record their runs, and planted fails
-# until it is mended.
+# until it is mended. On request it kills the whole run.
 make_repository() {
     mkdir -p repository/tests/planted && cp "$root/tests/full.sh" "$root/tests/steps.sh" repository/tests || return
     printf '#!/bin/sh\n' >repository/tests/deps.sh
     printf '#!/bin/sh\necho coverage >>../runs\n' >repository/tests/coverage.sh
-    printf '#!/bin/sh\necho planted >>../runs\ntest -e ../planted-mended\n' >repository/tests/planted/run.sh
+    printf '#!/bin/sh\necho planted >>../runs\n[ ! -e ../interrupt ] || kill -s KILL 0\ntest -e ../planted-mended\n' >repository/tests/planted/run.sh
     chmod -R +x repository/tests
     echo build >repository/.gitignore
     git -C repository init -q && git -C repository add . &&
@@ -74,7 +74,7 @@ full_runs() {
     expected=$2
     shift 2
     : >runs
-    repository/tests/full.sh "$@"
+    setsid -w repository/tests/full.sh "$@"
     [ $? -eq "$status" ] && [ "$(xargs <runs)" = "$expected" ]
 }
 
@@ -97,6 +97,15 @@ full_sees_changes() {
     touch repository/new.c && full_runs 0 'coverage planted' coverage planted
 }
 
+full_resumes_after_a_kill() {
+    touch interrupt && ! setsid -w repository/tests/full.sh --restart coverage planted &&
+        rm interrupt && full_runs 0 planted coverage planted
+}
+
+full_goes_on_after_a_failure() {
+    rm planted-mended && full_runs 1 'planted coverage' --restart planted coverage
+}
+
 tiers_have_every_step() {
     "$root/tests/run.sh" --list | awk '/^  / { print $1 }' | sort -u >listed
     awk '$1 == "step" { print $2 }' "$root/tests/run.sh" | sort | diff - listed
@@ -114,5 +123,7 @@ check 'every step of tests/run.sh is in a tier' tiers_have_every_step
 check 'tests/full.sh resumes after a failure' full_resumes
 check 'tests/full.sh --restart STEP keeps the results of other steps' full_restarts
 check 'tests/full.sh starts over when the sources change' full_sees_changes
+check 'tests/full.sh resumes after it was killed' full_resumes_after_a_kill
+check 'tests/full.sh runs the steps behind one that fails' full_goes_on_after_a_failure
 check 'a step gets the packages of the steps that it needs' installs_for_earlier_steps
 checks_end
