@@ -1,0 +1,274 @@
+/* The bounds of timetables, ledgers, reports and downtime: in images that are loaded, and in commands. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "core/model/permit.h"
+#include "firings.h"
+#include "specimen.h"
+
+#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+
+/* ---- images ---- */
+
+static struct firing_image records[FIRINGS_MAX + 1];
+static struct declarer_image declarers[LIMIT_DECLARERS + 1];
+
+/* The ledger, newest first, and the runs, oldest first. */
+enum { TRIGGER, RANGE, SHOWN };
+enum { ENDED, LIVE };
+
+static void specimen_open(struct specimen *specimen)
+{
+    struct fixture *f = &specimen->f;
+    struct schedule_image *image = &specimen->image;
+    *specimen = (struct specimen){0};
+    firings_open_with(f, MINUTELY);
+    firings_tick_at(f, 0);
+    firings_run(f, 0, RUN_FAILED);
+    expect_code(firings_trigger(f, "k"), OUTCOME_DONE);
+    (void)fixture_grant(f, (struct ask){.ttl_ms = MINUTE_MS});
+    specimen_take(specimen);
+    assert_int_equal(image->n_firings, 2);
+    records[TRIGGER] = image->firings[0];
+    records[TRIGGER].planned_s = records[TRIGGER].first_s = T0_S + 180;
+    records[RANGE] = (struct firing_image){.planned_s = T0_S + 120,
+                                           .first_s = T0_S + 60,
+                                           .count = 2,
+                                           .state = FIRING_MISSED,
+                                           .reason = FIRING_REASON_FROZEN};
+    records[SHOWN] = image->firings[1];
+    image->firings = records;
+    image->n_firings = 3;
+    declarers[0] = declarers[1] = image->timetable.declarers[0];
+    image->timetable.declarers = declarers;
+}
+
+/* The first `n_ahead` are ahead. */
+static int fill_ledger(struct schedule_image *image, size_t n_ahead, size_t n_others)
+{
+    const struct firing_image model = records[SHOWN];
+    image->n_firings = n_ahead + n_others;
+    for (size_t i = 0; i < image->n_firings; i++) {
+        records[i] = model;
+        records[i].planned_s = records[i].first_s = T0_S - 60 * (int64_t)i;
+        records[i].is_ahead = i < n_ahead;
+    }
+    return 0;
+}
+
+#define TIMETABLE (image->timetable)
+#define DOWNTIME  (specimen->numbers.downtime)
+#define NOW_MS    (specimen->numbers.now_ms)
+#define UNPLANNED(occurrence, holder)                                                                                  \
+    (TIMETABLE.unplanned_occurrence = (occurrence), TIMETABLE.unplanned_holder = (holder))
+#define OUTAGE(at, lost) (DOWNTIME.n_outages = 1, DOWNTIME.outages[0] = (struct outage){(at), (lost)})
+
+#define HOSTILE(X)                                                                                                     \
+    X(no_attempts, TIMETABLE.definition.max_attempts = 0)                                                              \
+    X(negative_cursor, TIMETABLE.next_s = -1)                                                                          \
+    X(negative_idle_time, TIMETABLE.idle_since_s = -1)                                                                 \
+    X(too_many_declarers, TIMETABLE.n_declarers = LIMIT_DECLARERS + 1)                                                 \
+    X(declarer_twice, TIMETABLE.n_declarers = 2)                                                                       \
+    X(declarer_too_long, declarers[0].name = long_slice(LIMIT_NAME_BYTES + 1))                                         \
+    X(declarer_seen_never, declarers[0].seen_wall_ms = INT64_MAX)                                                      \
+    X(time_of_no_change, TIMETABLE.changed_ms = 1)                                                                     \
+    X(wall_time_of_no_change, TIMETABLE.changed_wall_ms = 1)                                                           \
+    X(changed_in_the_future, (TIMETABLE.has_changed = true, TIMETABLE.changed_ms = NOW_MS + 1))                        \
+    X(changed_never, (TIMETABLE.has_changed = true, TIMETABLE.changed_wall_ms = INT64_MAX))                            \
+    X(unplanned_holder_alone, UNPLANNED(NOTHING, TEXT("h")))                                                           \
+    X(unplanned_occurrence_alone, UNPLANNED(TEXT("o"), NOTHING))                                                       \
+    X(unplanned_occurrence_too_long, UNPLANNED(long_slice(LIMIT_OCCURRENCE_BYTES + 1), TEXT("h")))                     \
+    X(exit_code_of_no_run, records[RANGE].exit_code = 1)                                                               \
+    X(exit_of_no_run, records[RANGE].has_exit_code = true)                                                             \
+    X(run_without_holder, records[SHOWN].holder = NOTHING)                                                             \
+    X(run_started_never, records[SHOWN].started_wall_ms = INT64_MAX)                                                   \
+    X(run_ended_never, records[SHOWN].ended_wall_ms = INT64_MAX)                                                       \
+    X(exit_code_without_exit, records[SHOWN].exit_code = 1)                                                            \
+    X(open_range, records[RANGE].state = FIRING_OPEN)                                                                  \
+    X(empty_range, records[RANGE].count = 0)                                                                           \
+    X(endless_range, records[RANGE].count = UINT64_MAX)                                                                \
+    X(triggered_range, records[RANGE].trigger = 1)                                                                     \
+    X(range_with_key, records[RANGE].trigger_key = 1)                                                                  \
+    X(range_ahead, records[RANGE].is_ahead = true)                                                                     \
+    X(claimed_range, records[RANGE].is_claimed = true)                                                                 \
+    X(key_of_no_trigger, records[SHOWN].trigger_key = 1)                                                               \
+    X(future_trigger, records[TRIGGER].trigger = specimen->numbers.next_token)                                         \
+    X(trigger_ahead, records[TRIGGER].is_ahead = true)                                                                 \
+    X(negative_window, records[SHOWN].window_end_ms = -1)                                                              \
+    X(too_many_ahead, fill_ledger(image, LIMIT_AHEAD_FIRINGS + 1, 0))                                                  \
+    X(too_many_records, fill_ledger(image, 0, LIMIT_FIRINGS + 1))                                                      \
+    X(too_many_of_both, fill_ledger(image, LIMIT_AHEAD_FIRINGS, LIMIT_FIRINGS + 1))                                    \
+    X(unconfirmed_failure, runs[ENDED].is_unconfirmed = true)                                                          \
+    X(named_without_occurrence, runs[LIVE].is_named = true)                                                            \
+    X(report_of_live_run, runs[LIVE].report.has_exit_code = true)                                                      \
+    X(empty_message, runs[ENDED].report.message = long_slice(0))                                                       \
+    X(message_too_long, runs[ENDED].report.message = long_slice(LIMIT_REASON_BYTES + 1))                               \
+    X(reported_code_without_exit, runs[ENDED].report.exit_code = 1)                                                    \
+    X(reported_revocation, runs[ENDED].report.failure = FIRING_REASON_REVOKED)                                         \
+    X(unknown_outcome, runs[ENDED].outcome = (enum run_outcome)(RUN_ENDED + 1))                                        \
+    X(time_of_no_anchor, DOWNTIME = ((struct downtime){.anchor_ms = 1}))                                               \
+    X(wall_time_of_no_anchor, DOWNTIME = ((struct downtime){.anchor_wall_ms = 1}))                                     \
+    X(outage_without_anchor, DOWNTIME = ((struct downtime){.n_outages = 1}))                                           \
+    X(future_anchor, DOWNTIME.anchor_ms = NOW_MS + 1)                                                                  \
+    X(anchored_never, DOWNTIME.anchor_wall_ms = INT64_MAX)                                                             \
+    X(too_many_outages, DOWNTIME.n_outages = LIMIT_OUTAGES + 1)                                                        \
+    X(future_outage, OUTAGE(NOW_MS, OUTAGE_MIN_MS))                                                                    \
+    X(outage_too_short, OUTAGE(0, OUTAGE_MIN_MS - 1))                                                                  \
+    X(outage_too_long, OUTAGE(0, LIMIT_NUMBER_MAX + 1))
+HOSTILE(CHANGE_DEFINE)
+
+static void images_out_of_bounds_are_refused(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {HOSTILE(CHANGE_ROW)};
+    expect_hostile(specimen_open, changes, COUNT(changes));
+}
+
+static void old_specimen_open(struct specimen *specimen)
+{
+    *specimen = (struct specimen){0};
+    fixture_open(&specimen->f);
+    (void)fixture_run(&specimen->f, "x", RUN_FAILED);
+    specimen_take(specimen);
+}
+
+#define TOO_NEW(X)                                                                                                     \
+    X(old_timetable, image->has_timetable = true)                                                                      \
+    X(old_ledger, (image->firings = records, image->n_firings = 1))                                                    \
+    X(old_unconfirmed_run, runs[0].is_unconfirmed = true)                                                              \
+    X(old_named_run, runs[0].is_named = true)                                                                          \
+    X(old_report, runs[0].report.has_exit_code = true)                                                                 \
+    X(old_exit_code, runs[0].report.exit_code = 1)                                                                     \
+    X(old_ended_run, runs[0].outcome = RUN_ENDED)                                                                      \
+    X(old_late_end, runs[0].late_outcome = RUN_ENDED)                                                                  \
+    X(old_agreement, specimen->numbers.wall_is_agreed = true)                                                          \
+    X(old_anchor, DOWNTIME.has_anchor = true)                                                                          \
+    X(old_new_leader, DOWNTIME.has_new_leader = true)
+TOO_NEW(CHANGE_DEFINE)
+
+static void an_older_feature_version_has_none_of_it(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {TOO_NEW(CHANGE_ROW)};
+    expect_hostile(old_specimen_open, changes, COUNT(changes));
+}
+
+/* ---- commands ---- */
+
+static void expect_invalid(struct fixture *f, const struct command *command, const char *field)
+{
+    expect_code(fixture_apply(f, command), OUTCOME_INVALID_FIELD);
+    assert_string_equal(f->outcome.field, field);
+}
+
+/* A copy of the command `valid` with one change. */
+#define EXPECT_INVALID(field, change)                                                                                  \
+    do {                                                                                                               \
+        struct command command = valid;                                                                                \
+        (void)(change);                                                                                                \
+        expect_invalid(&f, &command, field);                                                                           \
+    } while (0)
+#define PUT        (command.put_timetable)
+#define DEFINITION (PUT.declaration.definition)
+
+static void a_declaration_out_of_bounds_names_the_field(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    const struct command valid = firings_put_command(&f, "h1", (struct declaration){.definition = every(MINUTELY)});
+    EXPECT_INVALID("schedule_id", PUT.schedule_id = long_slice(0));
+    EXPECT_INVALID("schedule_id", PUT.schedule_id = long_slice(LIMIT_NAME_BYTES + 1));
+    EXPECT_INVALID("holder", PUT.holder = long_slice(LIMIT_NAME_BYTES + 1));
+    EXPECT_INVALID("cron", (DEFINITION.every_ms = 0, DEFINITION.cron = long_slice(0)));
+    EXPECT_INVALID("every_ms", DEFINITION.every_ms = 1500);
+    EXPECT_INVALID("every_ms", DEFINITION.every_ms = LIMIT_WINDOW_MS + 1000);
+    EXPECT_INVALID("retry_delay_ms", DEFINITION.retry_delay_ms = LIMIT_WINDOW_MS + 1);
+    EXPECT_INVALID("timezone", PUT.facts.declared_next_s = -1);
+    EXPECT_INVALID("timezone", PUT.facts.declared_next_s = FIRING_NEVER_S + 1);
+    expect_code(fixture_apply(&f, &valid), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void a_trigger_out_of_bounds_is_refused(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    const struct command valid = {.kind = COMMAND_TRIGGER,
+                                  .trigger = {.schedule_id = TEXT("job"), .idempotency_key = TEXT("k")}};
+    EXPECT_INVALID("idempotency_key", command.trigger.idempotency_key = NOTHING);
+    EXPECT_INVALID("idempotency_key", command.trigger.idempotency_key = long_slice(LIMIT_OCCURRENCE_BYTES + 1));
+    EXPECT_INVALID("actor", command.trigger.actor = long_slice(LIMIT_NAME_BYTES + 1));
+    EXPECT_INVALID("reason", command.trigger.reason = long_slice(LIMIT_REASON_BYTES + 1));
+    f.wall_ahead_ms = -1 - (int64_t)f.now_ms;
+    expect_code(fixture_apply(&f, &valid), OUTCOME_NOT_READY);
+    f.wall_ahead_ms = FIRING_NEVER_S * 1000 - (int64_t)f.now_ms;
+    expect_code(fixture_apply(&f, &valid), OUTCOME_NOT_READY);
+    fixture_close(&f);
+}
+
+static void an_acquire_cannot_ask_for_opposites(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    const struct command valid = firings_acquire_command(&f, (struct firing_ask){.wants_firing = true});
+    EXPECT_INVALID("occurrence", command.acquire.occurrence = TEXT("x"));
+    EXPECT_INVALID("occurrence", command.acquire.is_endless = true);
+    EXPECT_INVALID("provisional", (command.acquire.wants_firing = false, command.acquire.is_endless = true,
+                                   command.acquire.is_provisional = true));
+    fixture_close(&f);
+}
+
+static void an_acquire_cannot_declare_as_an_admin(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    for (int is_admin = 0; is_admin < 2; is_admin++) {
+        struct declaration declaration = {.definition = every(MINUTELY), .is_admin = is_admin};
+        declaration.definition.is_enforced = !is_admin;
+        const struct command command = firings_acquire_command(&f, (struct firing_ask){.declaration = &declaration});
+        (void)fixture_apply(&f, &command);
+        assert_false(lock_table_plan(f.table, TEXT("job"), &(struct timetable_plan){0}));
+        expect_code(fixture_try(&f, "x"), OUTCOME_LOCK_HELD);
+        assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, NULL));
+    }
+    fixture_close(&f);
+}
+
+static void a_lock_token_changes_timetables_but_not_as_an_admin(void **state)
+{
+    (void)state;
+    const struct slice prefix = TEXT("j");
+    const struct permit permit = {.role = PERMIT_LOCK, .prefixes = &prefix, .n_prefixes = 1};
+    for (int is_admin = 0; is_admin < 2; is_admin++) {
+        const struct command commands[] = {
+            {.kind = COMMAND_PUT_TIMETABLE,
+             .put_timetable = {.schedule_id = TEXT("job"), .holder = TEXT("h"), .declaration.is_admin = is_admin}},
+            {.kind = COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("job"), TEXT("h"), is_admin}},
+        };
+        for (size_t i = 0; i < COUNT(commands); i++) {
+            assert_int_equal(permit_refuse(&permit, &commands[i]) != NULL, is_admin);
+        }
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(images_out_of_bounds_are_refused),
+        cmocka_unit_test(an_older_feature_version_has_none_of_it),
+        cmocka_unit_test(a_declaration_out_of_bounds_names_the_field),
+        cmocka_unit_test(a_trigger_out_of_bounds_is_refused),
+        cmocka_unit_test(an_acquire_cannot_ask_for_opposites),
+        cmocka_unit_test(an_acquire_cannot_declare_as_an_admin),
+        cmocka_unit_test(a_lock_token_changes_timetables_but_not_as_an_admin),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
