@@ -1,7 +1,6 @@
-# What somebody should look at, for Prometheus. docs/operations/monitoring.md has a paragraph for each alert: what it means, what to look
-# at, what to do.
+# Prometheus alert rules. docs/operations/monitoring.md has a runbook entry for each alert.
 #
-# severity `critical`: jobs stand still now, or one more failure away from it. `warning`: look at it today.
+# Severity `critical`: no jobs start, or one more failure would stop them. `warning`: look into it today.
 #
 # The rules rely on two labels of the nodes: job="baton", and `cluster`, which may be missing where there is only one. The
 # runbook_url of each is a path in baton's repository; put the address of your copy in front of it:
@@ -28,7 +27,7 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            Prometheus hears of no node of {{ with $labels.cluster }}cluster {{ . }}{{ else }}baton{{ end }}: either none runs, or its
+            Prometheus scrapes no node of {{ with $labels.cluster }}cluster {{ . }}{{ else }}baton{{ end }}: either none runs, or its
             configuration, token or certificates are wrong
           runbook_url: docs/operations/monitoring.md#batonnotwatched
 
@@ -41,7 +40,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Only {{ $value }} voters of cluster {{ $labels.cluster }} are up: when one more fails, no lock is granted"
+          summary: "Only {{ $value }} voters of cluster {{ $labels.cluster }} are up: one more failure loses the quorum"
           runbook_url: docs/operations/monitoring.md#batonquorumatrisk
 
       - alert: BatonMemberRolledBack
@@ -63,7 +62,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The leader of cluster {{ $labels.cluster }} has heard nothing of {{ $labels.peer }} for {{ $value | humanizeDuration }}"
+          summary: "The leader of cluster {{ $labels.cluster }} has had no contact with {{ $labels.peer }} for {{ $value | humanizeDuration }}"
           runbook_url: docs/operations/monitoring.md#batonmemberunreachable
 
       # An upgrade of three nodes, one after the other, is three changes at most.
@@ -83,7 +82,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Cluster {{ $labels.cluster }} refuses {{ $value | humanizePercentage }} of all requests for reasons of its own"
+          summary: "Cluster {{ $labels.cluster }} fails {{ $value | humanizePercentage }} of all requests with a server error"
           runbook_url: docs/operations/monitoring.md#batonrequestsfailing
 
       # One burst is enough: a night's jobs come all at once, and aren't tried again. This counter is there from the start, other than
@@ -93,7 +92,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has no room, and refused {{ $value | humanize }} locks in 15 minutes: their jobs didn't run"
+          summary: "Cluster {{ $labels.cluster }} is at capacity and refused {{ $value | humanize }} locks in 15 minutes: their jobs didn't run"
           runbook_url: docs/operations/monitoring.md#batonlocksrefused
 
   - name: baton-node
@@ -106,7 +105,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} for the slowest hundredth of its writes to the log"
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} for a WAL write (p99)"
           runbook_url: docs/operations/monitoring.md#batondiskslow
 
       - alert: BatonDiskVerySlow
@@ -115,7 +114,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Every write to the log of {{ $labels.instance }} is slow: a failover may take up to 10 s"
+          summary: "Every WAL write of {{ $labels.instance }} is slow: a failover may take up to 10 s"
           runbook_url: docs/operations/monitoring.md#batondiskveryslow
 
       - alert: BatonDiskFilling
@@ -133,7 +132,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full, and it leads: no new lock is granted"
+          summary: "The disk of {{ $labels.instance }} is full, and it is the leader: no new lock is granted"
           runbook_url: docs/operations/monitoring.md#batondiskfull
 
       - alert: BatonCertificateExpiring
@@ -142,7 +141,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The certificate of {{ $labels.instance }} is good for {{ $value | humanizeDuration }} only"
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook_url: docs/operations/monitoring.md#batoncertificateexpiring
 
       - alert: BatonClockOff
@@ -173,7 +172,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has used {{ $value | humanizePercentage }} of what it can remember"
+          summary: "Cluster {{ $labels.cluster }} has used {{ $value | humanizePercentage }} of its capacity"
           runbook_url: docs/operations/monitoring.md#batonnearcapacity
 
       # A node forgets when it is started again, Prometheus doesn't. A cluster that isn't a day old yet is left alone.
@@ -185,7 +184,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Nobody has taken a backup of cluster {{ $labels.cluster }} for more than a day"
+          summary: "No backup was taken of cluster {{ $labels.cluster }} for more than a day"
           runbook_url: docs/operations/monitoring.md#batonbackupstale
 
   # By name for schedules that have a policy.
@@ -207,7 +206,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.schedule }} fails: {{ $value }} runs one after the other, and none has succeeded since"
+          summary: "{{ $labels.schedule }} fails: {{ $value }} consecutive runs without a success"
           runbook_url: docs/operations/monitoring.md#batonschedulefailing
 
       # By name where that is known; else only that there was one.
@@ -228,7 +227,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A run of {{ $labels.schedule }} still goes on, and its lock is about to end"
+          summary: "A run of {{ $labels.schedule }} is still in progress, and its lock is about to expire"
           runbook_url: docs/operations/monitoring.md#batonlockneardeadline
 
       - alert: BatonEstimateTooShort
@@ -237,7 +236,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.schedule }} takes longer than its estimate: its lock may end before the job does"
+          summary: "{{ $labels.schedule }} takes longer than its estimate: its lock may expire before the job ends"
           runbook_url: docs/operations/monitoring.md#batonestimatetooshort
 
       - alert: BatonForcedRelease
@@ -245,7 +244,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Somebody freed a lock by force through {{ $labels.instance }}: make sure that its job is dead"
+          summary: "A lock was force-released through {{ $labels.instance }}: make sure that its job has stopped"
           runbook_url: docs/operations/monitoring.md#batonforcedrelease
 
       - alert: BatonFreezeTooLong

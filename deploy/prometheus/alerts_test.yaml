@@ -62,7 +62,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: c}
             exp_annotations:
-              summary: "Prometheus hears of no node of cluster c: either none runs, or its configuration, token or certificates are wrong"
+              summary: "Prometheus scrapes no node of cluster c: either none runs, or its configuration, token or certificates are wrong"
               runbook_url: docs/operations/monitoring.md#batonnotwatched
 
   - name: one has died, and one is cut off from the leader
@@ -97,7 +97,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: baton}
             exp_annotations:
-              summary: "Prometheus hears of no node of baton: either none runs, or its configuration, token or certificates are wrong"
+              summary: "Prometheus scrapes no node of baton: either none runs, or its configuration, token or certificates are wrong"
               runbook_url: docs/operations/monitoring.md#batonnotwatched
 
   - name: of three voters two are left, of five four, and one cluster has one only
@@ -124,7 +124,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: three}
             exp_annotations:
-              summary: "Only 2 voters of cluster three are up: when one more fails, no lock is granted"
+              summary: "Only 2 voters of cluster three are up: one more failure loses the quorum"
               runbook_url: docs/operations/monitoring.md#batonquorumatrisk
 
   - name: n3 is cut off, and so has heard of nobody
@@ -149,7 +149,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, peer: n3}
             exp_annotations:
-              summary: "The leader of cluster c has heard nothing of n3 for 4m 0s"
+              summary: "The leader of cluster c has had no contact with n3 for 4m 0s"
               runbook_url: docs/operations/monitoring.md#batonmemberunreachable
 
   - name: one cluster is upgraded, and another one changes its leader each minute
@@ -187,7 +187,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: bad}
             exp_annotations:
-              summary: "Cluster bad refuses 25% of all requests for reasons of its own"
+              summary: "Cluster bad fails 25% of all requests with a server error"
               runbook_url: docs/operations/monitoring.md#batonrequestsfailing
 
   - name: a hundred jobs of one moment are refused, and elsewhere somebody else has the lock
@@ -210,7 +210,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: full}
             exp_annotations:
-              summary: "Cluster full has no room, and refused 100 locks in 15 minutes: their jobs didn't run"
+              summary: "Cluster full is at capacity and refused 100 locks in 15 minutes: their jobs didn't run"
               runbook_url: docs/operations/monitoring.md#batonlocksrefused
       - eval_time: 30m
         alertname: BatonLocksRefused
@@ -240,7 +240,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, instance: n1}
             exp_annotations:
-              summary: "n1 needs 235ms for the slowest hundredth of its writes to the log"
+              summary: "n1 needs 235ms for a WAL write (p99)"
               runbook_url: docs/operations/monitoring.md#batondiskslow
 
   - name: every write of n2 is slow
@@ -259,7 +259,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, instance: n2}
             exp_annotations:
-              summary: "Every write to the log of n2 is slow: a failover may take up to 10 s"
+              summary: "Every WAL write of n2 is slow: a failover may take up to 10 s"
               runbook_url: docs/operations/monitoring.md#batondiskveryslow
 
   - name: n2 knows of a member that was rolled back
@@ -320,7 +320,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: c, instance: n1}
             exp_annotations:
-              summary: "The disk of n1 is full, and it leads: no new lock is granted"
+              summary: "The disk of n1 is full, and it is the leader: no new lock is granted"
               runbook_url: docs/operations/monitoring.md#batondiskfull
 
   - name: one certificate is good for ten days, the other one for a month
@@ -336,7 +336,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, instance: n1}
             exp_annotations:
-              summary: "The certificate of n1 is good for 10d 0h 0m 0s only"
+              summary: "The certificate of n1 expires in 10d 0h 0m 0s"
               runbook_url: docs/operations/monitoring.md#batoncertificateexpiring
 
   - name: much state, many schedules, and little of both
@@ -360,11 +360,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: large}
             exp_annotations:
-              summary: "Cluster large has used 90% of what it can remember"
+              summary: "Cluster large has used 90% of its capacity"
               runbook_url: docs/operations/monitoring.md#batonnearcapacity
           - exp_labels: {severity: warning, cluster: many}
             exp_annotations:
-              summary: "Cluster many has used 85% of what it can remember"
+              summary: "Cluster many has used 85% of its capacity"
               runbook_url: docs/operations/monitoring.md#batonnearcapacity
 
   # ---- schedules ----
@@ -401,7 +401,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, schedule: nightly}
             exp_annotations:
-              summary: "nightly fails: 3 runs one after the other, and none has succeeded since"
+              summary: "nightly fails: 3 consecutive runs without a success"
               runbook_url: docs/operations/monitoring.md#batonschedulefailing
 
   - name: a lock with a policy expires, one without, and none
@@ -454,7 +454,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, schedule: nightly}
             exp_annotations:
-              summary: "A run of nightly still goes on, and its lock is about to end"
+              summary: "A run of nightly is still in progress, and its lock is about to expire"
               runbook_url: docs/operations/monitoring.md#batonlockneardeadline
       - eval_time: 16m
         alertname: BatonEstimateTooShort
@@ -464,7 +464,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, schedule: nightly}
             exp_annotations:
-              summary: "nightly takes longer than its estimate: its lock may end before the job does"
+              summary: "nightly takes longer than its estimate: its lock may expire before the job ends"
               runbook_url: docs/operations/monitoring.md#batonestimatetooshort
 
   - name: a lock is freed by force through n2
@@ -480,7 +480,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, instance: n2}
             exp_annotations:
-              summary: "Somebody freed a lock by force through n2: make sure that its job is dead"
+              summary: "A lock was force-released through n2: make sure that its job has stopped"
               runbook_url: docs/operations/monitoring.md#batonforcedrelease
       - eval_time: 35m
         alertname: BatonForcedRelease
@@ -655,7 +655,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c}
             exp_annotations:
-              summary: "Cluster c has used 90% of what it can remember"
+              summary: "Cluster c has used 90% of its capacity"
               runbook_url: docs/operations/monitoring.md#batonnearcapacity
 
   - name: the service returns from an outage long after a window has ended

@@ -1,4 +1,4 @@
-/* rules_steered: core's rules for a cluster of several builds in one process. Linked in front of core, whose own rules.c then
+/* rules_steered: core's rules for a cluster of several builds in one process. Linked in front of core, whose own feature_version.c then
  * isn't taken. `rules_steered_newest` is what the build knows whose code runs now; cluster.c sets it. Setting a policy
  * needs rules 2; what is granted under is the same in all. */
 #ifndef BATON_TESTS_REPLICA_RULES_STEERED_H

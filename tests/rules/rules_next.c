@@ -1,6 +1,6 @@
 /* Rules as a later version might have them, for a second build of batond that differs in nothing else: version 5 has a
  * longer default margin, and setting a policy needs it; 1 to 4 are as they ship. tests/e2e/test_rules.py runs both builds in one cluster. Linked
- * before the core library, whose own rules.c then isn't taken. */
+ * before the core library, whose own feature_version.c then isn't taken. */
 #include "core/model/feature_version.h"
 
 #include "base/limits.h"

@@ -1,4 +1,4 @@
-# Each value is explained here; README.md tells how they belong together. A key that isn't here is refused (values.schema.json).
+# README.md has a table of these values. Unknown keys are rejected (values.schema.json).
 
 image:
   repository: localhost/baton # where you pushed the image of deploy/Dockerfile
@@ -6,21 +6,21 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: [] # names of Secrets
 
-# How many nodes.
+# The number of nodes.
 replicas: 3
 
 # The membership follows the replica count however it changes: helm rollback, kubectl scale. This needs a Role that may get and
 # update the scale of the StatefulSet. If false, scale down only with helm upgrade.
 syncMembership: true
 
-# How many of them found the cluster together at the first start: 1 or 3. Never change it afterwards.
+# The number of nodes that bootstrap the cluster: 1 or 3. Never change it afterwards.
 founders: 3
 
-# Set `replicas` to fewer, and a Job removes the surplus nodes from the cluster before their pods go. How many there were, helm asks
-# Kubernetes; whoever renders without a cluster (GitOps) says it here.
+# When `replicas` is lowered, a Job removes the surplus nodes from the cluster before their pods are deleted. Helm reads the previous
+# count from Kubernetes; set it here when rendering without cluster access (GitOps).
 scaleDownFrom: 0
 
-# Names of Secrets that exist already: the chart makes none, and takes no secret as a value.
+# Names of existing Secrets: the chart creates none, and takes no secret as a value.
 clusterKey:
   secretName: baton-cluster-key # by which nodes know each other. Its key: cluster-key. Empty: not used, needs tls.betweenNodes
 tokens:
@@ -29,10 +29,10 @@ tls:
   secretName: "" # certificates. Its keys: tls.crt, tls.key, ca.crt. Empty: plain HTTP
   betweenNodes: true # by these certificates, too
 
-# Without tokens whoever reaches the service may do everything. Say that you mean it.
+# Required to run without tokens, which gives full access to any client that reaches the service.
 insecure: false
 
-# More of batond's settings, as in its --help: {BATON_LOG_FORMAT: json}
+# Other batond settings, as listed by its --help: {BATON_LOG_FORMAT: json}
 settings: {}
 
 storage:
@@ -55,18 +55,18 @@ service:
   port: 7420
   annotations: {}
 
-# How many nodes may be taken away at once by whoever drains machines.
+# Allows one eviction at a time.
 podDisruptionBudget:
   enabled: true
 
-# Nodes on machines of their own: `required` leaves a pod unscheduled rather than beside another one; `preferred`; `none`.
+# Pod anti-affinity by host: `required` leaves a pod unscheduled rather than share a host; `preferred`; `none`.
 spread: preferred
-# Nodes in several zones, where machines have this label. Empty: not looked at.
+# The label by which pods are spread over zones. Empty: zones are ignored.
 zoneKey: topology.kubernetes.io/zone
 
 networkPolicy:
   enabled: true
-  # Who may use the service: a list of NetworkPolicyPeer. Empty: everybody.
+  # Allowed clients, as a list of NetworkPolicyPeer. Empty: all.
   clients: []
   # The egress that syncMembership needs: the API server's ports, and its addresses as a list of NetworkPolicyPeer. Empty: any.
   apiServerPorts: [443, 6443, 8443]
@@ -85,7 +85,7 @@ prometheusRule:
   enabled: false
   labels: {}
 
-# Pods that do nothing but wait, so that files can be looked at, restored and recovered: docs/operations/kubernetes.md.
+# Pods idle, so that their data can be inspected, restored or recovered: docs/operations/kubernetes.md.
 maintenance: false
 
 # For every pod of the chart. Only the nodes get affinity.podAntiAffinity.
