@@ -106,7 +106,7 @@ func setting(value, variable string) string {
 	if value != "" {
 		return value
 	}
-	return os.Getenv(variable)
+	return strings.Trim(os.Getenv(variable), "\ufeff \t\r\n") // as an env file may leave them
 }
 
 func isWord(text string, limit int) bool {
@@ -116,7 +116,7 @@ func isWord(text string, limit int) bool {
 func parseEndpoints(list []string) ([]string, error) {
 	joined := strings.Join(list, ",")
 	if len(list) == 0 {
-		if joined = os.Getenv("BATON_ENDPOINT"); joined == "" {
+		if joined = setting("", "BATON_ENDPOINT"); joined == "" {
 			joined = "http://127.0.0.1:7420"
 		}
 	}
@@ -161,7 +161,7 @@ func parseEndpoint(text string) (string, bool) {
 }
 
 func timeoutOf(config Config) (time.Duration, error) {
-	timeout, text := config.Timeout, os.Getenv("BATON_TIMEOUT")
+	timeout, text := config.Timeout, setting("", "BATON_TIMEOUT")
 	if timeout == 0 && text == "" {
 		return 10 * time.Second, nil
 	}

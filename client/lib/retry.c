@@ -100,6 +100,9 @@ static void blame(struct retry_plan *plan, size_t at, const struct exchange *exc
     struct baton *client = plan->client;
     client->endpoints[at].failed_ns = deadline_now_ns();
     client->current = client->current == at ? (at + 1) % client->n_endpoints : client->current;
+    if (plan->findings[at].fault == FAULT_WRONG && exchange->end == CURLE_SSL_CONNECT_ERROR) {
+        return; /* a plain port rejects a handshake or just closes it, depending on its random bytes */
+    }
     memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
     if (plan->findings[at].fault != exchange->fault) {
         plan->findings[at] = (struct finding){.fault = exchange->fault};

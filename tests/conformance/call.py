@@ -95,7 +95,7 @@ class Driver:
     def __init__(self, command: Sequence[str]) -> None:
         self.command = command
 
-    def start(self, endpoints: str, name: str, env: dict[str, str] | None = None, **fields: object) -> Call:
+    def start(self, endpoints: str | None, name: str, env: dict[str, str] | None = None, **fields: object) -> Call:
         """A field that is None is left out."""
         fields = {"endpoints": endpoints, "name": name, "holder": "node-a", "ttl_ms": 120000, "timeout_ms": 100000, **fields}
         call = Call(self.command, env)

@@ -8,7 +8,7 @@ from call import Driver
 from clients import wait_waiting
 from fixtures import closed_url, outcomes, shared_node, url, without_margin
 from harness import Cluster, equal, unique
-from scenarios import rejected, write
+from scenarios import holders, rejected, write
 from strangers import WebServer
 from test_tokens import TokenFile
 
@@ -45,6 +45,15 @@ def test_the_minimum_ttl_is_a_second(driver: Driver) -> None:
     """Below that, the deadline's allowance for drift does not cover rounding."""
     rejected(driver.start(url(shared_node()), without_margin(shared_node(), "job"), ttl_ms=999), about="ttl")
     driver.start(closed_url(), "job", ttl_ms=1000, timeout_ms=100).finish("unavailable")
+
+
+def test_variables_may_come_from_a_windows_env_file(driver: Driver) -> None:
+    node, name = shared_node(), unique("job")
+    env = {"BATON_ENDPOINT": f"\ufeff{url(node)}\r", "BATON_HOLDER": "host-a \r", "BATON_TIMEOUT": "100s\r", "BATON_TOKEN_FILE": "\r"}
+    call = driver.start(None, name, env, holder=None, timeout_ms=None)
+    token = call.wait("started")["token"]
+    equal(holders(node, name), [("host-a", token)], "holders")
+    call.finish()
 
 
 def test_other_refusals_are_not_skips(driver: Driver) -> None:

@@ -7,6 +7,7 @@ import subprocess
 import harness
 import ledger
 import marks
+from client_setups import recent_libcurl
 from endpoint_scenarios import tls_node
 from fixtures import shared_node, url
 from harness import check, equal, unique, wait_for
@@ -16,8 +17,7 @@ from strangers import NameServer, WebServer
 RUN = ("run", "job", "--ttl", "1m", "--", "true")
 
 
-@marks.takes(2)
-def test_a_wrong_endpoint_is_a_usage_error() -> None:
+def check_usage_errors(**variables: str) -> None:
     """The timeout is longer than the test waits. `baton health` keeps the exit code that health checks expect."""
     node = tls_node()
     with WebServer() as server:
@@ -30,11 +30,23 @@ def test_a_wrong_endpoint_is_a_usage_error() -> None:
 
         def is_named(case: tuple[str, tuple[str, ...]]) -> None:
             endpoint, command = case
-            said = Client(BATON_ENDPOINT=endpoint, BATON_TIMEOUT="100s").refused(*command, code=UNAVAILABLE if command == ("health",) else USAGE)
+            client = Client(BATON_ENDPOINT=endpoint, BATON_TIMEOUT="100s", **variables)
+            said = client.refused(*command, code=UNAVAILABLE if command == ("health",) else USAGE)
             check("invalid endpoint" in said and causes[endpoint] in said and "unavailable" not in said, f"{command}: {said}")
 
-        at_once(is_named, [(endpoint, command) for endpoint in causes for command in (RUN, ("list",), ("watch",), ("health",))])
+        cases = [(endpoint, command) for endpoint in causes for command in (RUN, ("list",), ("watch",))]
+        at_once(is_named, [*cases, (url(node), ("health",)), (f"{server.url}/404", ("health",))])
     node.kill()
+
+
+@marks.takes(2)
+def test_a_wrong_endpoint_is_a_usage_error() -> None:
+    check_usage_errors()
+
+
+@marks.takes(2)
+def test_a_wrong_endpoint_with_a_recent_libcurl() -> None:
+    check_usage_errors(**recent_libcurl())
 
 
 def start(prefix: list[str], endpoint: str, *arguments: str) -> tuple[subprocess.Popen[bytes], pathlib.Path]:

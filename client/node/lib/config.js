@@ -47,6 +47,11 @@ function checkInteger(name, value, min, max = Number.MAX_SAFE_INTEGER) {
     }
 }
 
+/** @param {string} name an environment variable, which an env file may have left with a BOM, blanks or a CR */
+function variable(name) {
+    return process.env[name]?.trim() || undefined;
+}
+
 /** @param {string} text a URL, or a host with an optional port */
 function parseEndpoint(text) {
     if (text.includes("@")) {
@@ -144,7 +149,7 @@ function reloading(path, read) {
 /** @param {import("../index").ClientOptions} options */
 function tokenSource({ token, tokenFile }) {
     if (token === undefined) {
-        return reloading(tokenFile ?? (process.env.BATON_TOKEN_FILE || undefined), readToken);
+        return reloading(tokenFile ?? variable("BATON_TOKEN_FILE"), readToken);
     }
     if (tokenFile !== undefined) {
         throw new InvalidError("set either token or tokenFile, not both");
@@ -170,14 +175,13 @@ function safeLog(logger) {
 /** @param {import("../index").ClientOptions} options */
 function configure(options) {
     checkKeys(options, OPTIONS);
-    const env = process.env;
-    const holder = options.holder ?? (env.BATON_HOLDER || os.hostname());
+    const holder = options.holder ?? variable("BATON_HOLDER") ?? os.hostname();
     if (typeof holder !== "string" || !/^[!-~]{1,256}$/.test(holder)) {
         throw new InvalidError(`holder "${holder}" must be 1 to 256 printable ASCII characters without spaces`);
     }
-    const timeoutMs = options.timeoutMs ?? parseTimeout(env.BATON_TIMEOUT);
+    const timeoutMs = options.timeoutMs ?? parseTimeout(variable("BATON_TIMEOUT"));
     checkInteger("timeoutMs", timeoutMs, 1, 86_400_000);
-    const endpoints = String(options.endpoints ?? (env.BATON_ENDPOINT || "http://127.0.0.1:7420"));
+    const endpoints = String(options.endpoints ?? variable("BATON_ENDPOINT") ?? "http://127.0.0.1:7420");
     return {
         endpoints: endpoints.split(",").map((text) => parseEndpoint(text.trim())),
         /** Index of the endpoint that responded last. */
@@ -186,7 +190,7 @@ function configure(options) {
         holder,
         timeoutMs,
         token: tokenSource(options),
-        ca: reloading(options.caFile ?? (env.BATON_CA_FILE || undefined), readCa),
+        ca: reloading(options.caFile ?? variable("BATON_CA_FILE"), readCa),
         log: safeLog(options.logger ?? defaultLogger),
     };
 }

@@ -149,7 +149,7 @@ class Call {
 
     /** It is an outage unless every endpoint is wrong. Names that have led to the service before are not wrong. */
     error() {
-        const reasons = this.targets.map(({ endpoint, failure }) => `${endpoint.url.origin}: ${failure?.why ?? "no response"}`).join("; ");
+        const reasons = this.targets.map(({ endpoint, failure }) => `${endpoint.url.href.replace(/\/+$/, "")}: ${failure?.why ?? "no response"}`).join("; ");
         const wrongs = this.targets.map(({ failure }) => failure?.wrong);
         if (wrongs.includes(undefined) || (wrongs.includes("name") && this.connections.config.hasReachedService)) {
             return new UnavailableError(`lock service unavailable: ${reasons}`);

@@ -22,6 +22,7 @@ from ._errors import AccessDenied, BatonError, InvalidArgument, Unavailable, Unt
 Json = dict[str, Any]
 MAX_RESPONSE_BYTES = 1 << 20
 CONTINUE_TIMEOUT = 0.5
+PLAIN_TEXT = ("wrong version number", "packet length too long", "record layer failure")  # in a handshake, by OpenSSL version
 NO_SUCH_HOST = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
 
 
@@ -105,7 +106,15 @@ class Connection(http.client.HTTPConnection):
             else:
                 self.prefix, self.proxy_headers = str(self.endpoint), headers
         if self.endpoint.scheme == "https":
+            self._start_tls()
+
+    def _start_tls(self) -> None:
+        try:
             self.sock = self.config.tls_context().wrap_socket(self.sock, server_hostname=self.host)
+        except ssl.SSLError as error:
+            if any(phrase in str(error) for phrase in PLAIN_TEXT):
+                raise InvalidArgument("the server does not speak TLS: use http://") from None
+            raise
 
     def speaks_tls(self) -> bool:
         """Tries a handshake on a new connection. Nothing is sent over it, so any certificate will do."""
@@ -180,8 +189,6 @@ class Exchange(threading.Thread):
     def _classify(self, error: Exception) -> BatonError:
         if isinstance(error, ssl.SSLCertVerificationError):
             return UntrustedCertificate(f"untrusted certificate ({error.verify_message}): check the host name, and ca_file or BATON_CA_FILE")
-        if isinstance(error, ssl.SSLError) and error.reason == "WRONG_VERSION_NUMBER":
-            return InvalidArgument("the server does not speak TLS: use http://")
         if type(error) is http.client.BadStatusLine and not "HTTP/".startswith(str(error)[:5]):
             return InvalidArgument("the response is not HTTP: is the lock service at this address?")
         endpoint = self.connection.endpoint
