@@ -1,4 +1,4 @@
-/* The bounds of timetables, ledgers, reports and downtime: in images that are loaded, and in commands. */
+/* The bounds of timetables, ledgers, reports, downtime and non-expiring grants: in loaded images and in commands. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -157,6 +157,36 @@ static void an_older_feature_version_has_none_of_it(void **state)
     expect_hostile(old_specimen_open, changes, COUNT(changes));
 }
 
+static void endless_specimen_open(struct specimen *specimen)
+{
+    const struct command command = {
+        .kind = COMMAND_ACQUIRE,
+        .acquire = {.schedule_id = TEXT("job"), .holder = TEXT("h"), .idempotency_key = TEXT("k"), .is_endless = true}};
+    *specimen = (struct specimen){0};
+    fixture_open_newest(&specimen->f);
+    expect_code(fixture_apply(&specimen->f, &command), OUTCOME_DONE);
+    specimen_take(specimen);
+}
+
+#define NOT_ENDLESS(X)                                                                                                 \
+    X(endless_too_early, specimen->numbers.rules_version = RULES_VERSION_ENDLESS - 1)                                  \
+    X(endless_but_revoking, (grants[0].is_revoking = true, runs[0].outcome = RUN_REVOKED))                             \
+    X(endless_but_unconfirmed, runs[0].is_unconfirmed = true)                                                          \
+    X(endless_with_ttl, grants[0].ttl_ms = 1)                                                                          \
+    X(endless_with_granted_ttl, grants[0].granted_ttl_ms = 1)                                                          \
+    X(endless_with_estimate, grants[0].estimate_ms = 1)                                                                \
+    X(endless_with_too_long_a_margin, grants[0].margin_ms = grants[0].max_ttl_ms + 1)                                  \
+    X(endless_with_too_long_a_limit, grants[0].max_ttl_ms = LIMIT_TTL_MS + 1)                                          \
+    X(endless_from_the_future, grants[0].granted_ms = runs[0].granted_ms = NOW_MS + 1)
+NOT_ENDLESS(CHANGE_DEFINE)
+
+static void a_grant_without_a_deadline_has_no_other_terms(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {NOT_ENDLESS(CHANGE_ROW)};
+    expect_hostile(endless_specimen_open, changes, COUNT(changes));
+}
+
 /* ---- commands ---- */
 
 static void expect_invalid(struct fixture *f, const struct command *command, const char *field)
@@ -205,6 +235,8 @@ static void a_trigger_out_of_bounds_is_refused(void **state)
     EXPECT_INVALID("idempotency_key", command.trigger.idempotency_key = long_slice(LIMIT_OCCURRENCE_BYTES + 1));
     EXPECT_INVALID("actor", command.trigger.actor = long_slice(LIMIT_NAME_BYTES + 1));
     EXPECT_INVALID("reason", command.trigger.reason = long_slice(LIMIT_REASON_BYTES + 1));
+    f.no_growth = true;
+    expect_code(fixture_apply(&f, &valid), OUTCOME_CAPACITY);
     f.wall_ahead_ms = -1 - (int64_t)f.now_ms;
     expect_code(fixture_apply(&f, &valid), OUTCOME_NOT_READY);
     f.wall_ahead_ms = FIRING_NEVER_S * 1000 - (int64_t)f.now_ms;
@@ -259,6 +291,95 @@ static void a_lock_token_changes_timetables_but_not_as_an_admin(void **state)
     }
 }
 
+static void only_the_exact_name_of_a_trigger_runs_it(void **state)
+{
+    (void)state;
+    static const char *const others[] = {"trigger-01", "trigger-1x", "trigger-2", "trigger-18446744073709551617"};
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    expect_code(firings_trigger(&f, "k"), OUTCOME_DONE);
+    for (size_t i = 0; i < COUNT(others); i++) {
+        (void)fixture_run(&f, others[i], RUN_SUCCEEDED);
+        assert_int_equal(firings_record(&f, 0).record.state, FIRING_OPEN);
+    }
+    (void)fixture_run(&f, "trigger-1", RUN_SUCCEEDED);
+    assert_int_equal(firings_record(&f, 0).record.state, FIRING_SUCCEEDED);
+    fixture_close(&f);
+}
+
+static void a_gap_has_no_more_firings_than_seconds(void **state)
+{
+    (void)state;
+    struct fixture f;
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    firings_open_with(&f, MINUTELY);
+    firings_at(&f, 3600);
+    struct command command = firings_tick_command(&f, instants_s);
+    command.tick.gap_count = 3601;
+    assert_true(fixture_apply(&f, &command)->repeated);
+    expect_ledger(&f, "");
+    fixture_close(&f);
+}
+
+static void a_token_that_needs_a_policy_declares_only_under_one(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    struct command command = firings_put_command(&f, "h1", (struct declaration){.definition = every(MINUTELY)});
+    PUT.needs_policy = true;
+    expect_code(fixture_apply(&f, &command), OUTCOME_FORBIDDEN);
+    fixture_slots(&f, 1);
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void nothing_out_of_bounds_is_answered_without_an_entry(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct outcome outcome;
+    firings_open_with(&f, MINUTELY);
+    (void)fixture_take(&f, "other");
+    const struct command acquire = firings_acquire_command(&f, (struct firing_ask){.is_bare = true});
+    struct apply_context contexts[] = {f.context, f.context, f.context};
+    contexts[0].now_ms--;
+    contexts[1].now_ms = UINT64_MAX;
+    contexts[2].wall_ms = INT64_MAX;
+    assert_true(lock_table_refuses(f.table, &f.context, &acquire.acquire, &outcome));
+    for (size_t i = 0; i < COUNT(contexts); i++) {
+        assert_false(lock_table_refuses(f.table, &contexts[i], &acquire.acquire, &outcome));
+    }
+    struct command command = firings_put_command(&f, "h1", (struct declaration){.definition = every(MINUTELY)});
+    assert_true(lock_table_put_is_unchanged(f.table, &PUT, f.context.wall_ms, &outcome));
+    assert_false(lock_table_put_is_unchanged(f.table, &PUT, INT64_MAX, &outcome));
+    DEFINITION.max_attempts = 0;
+    assert_false(lock_table_put_is_unchanged(f.table, &PUT, f.context.wall_ms, &outcome));
+    fixture_close(&f);
+}
+
+static void expect_answers_only_itself(struct fixture *f, struct command *command, struct slice *schedule_id)
+{
+    assert_false(outcome_answers(&(struct outcome){.code = OUTCOME_DONE}, command));
+    expect_code(fixture_apply(f, command), OUTCOME_DONE);
+    assert_true(outcome_answers(&f->outcome, command));
+    *schedule_id = TEXT("other");
+    assert_false(outcome_answers(&f->outcome, command));
+}
+
+static void an_outcome_of_another_schedule_is_no_answer(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    struct command command = firings_put_command(&f, "h1", (struct declaration){.definition = every(MINUTELY)});
+    expect_answers_only_itself(&f, &command, &PUT.schedule_id);
+    command = (struct command){.kind = COMMAND_TRIGGER,
+                               .trigger = {.schedule_id = TEXT("job"), .idempotency_key = TEXT("k")}};
+    expect_answers_only_itself(&f, &command, &command.trigger.schedule_id);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -269,6 +390,12 @@ int main(void)
         cmocka_unit_test(an_acquire_cannot_ask_for_opposites),
         cmocka_unit_test(an_acquire_cannot_declare_as_an_admin),
         cmocka_unit_test(a_lock_token_changes_timetables_but_not_as_an_admin),
+        cmocka_unit_test(a_grant_without_a_deadline_has_no_other_terms),
+        cmocka_unit_test(only_the_exact_name_of_a_trigger_runs_it),
+        cmocka_unit_test(a_gap_has_no_more_firings_than_seconds),
+        cmocka_unit_test(a_token_that_needs_a_policy_declares_only_under_one),
+        cmocka_unit_test(nothing_out_of_bounds_is_answered_without_an_entry),
+        cmocka_unit_test(an_outcome_of_another_schedule_is_no_answer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
