@@ -93,3 +93,14 @@ uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t w
     free(bytes);
     return NULL;
 }
+
+uint8_t *zone_file_read_path(const char *path, struct tzif *tzif)
+{
+    size_t len = 0;
+    uint8_t *bytes = read_file(path, &len);
+    if (bytes != NULL && !tzif_parse(bytes, len, tzif)) {
+        free(bytes);
+        return NULL;
+    }
+    return bytes;
+}

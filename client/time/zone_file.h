@@ -11,4 +11,7 @@
  * file's bytes, which `tzif` borrows and the caller frees. NULL: `why` says what is wrong. */
 uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size);
 
+/* The same for the file at `path`. NULL: it is missing or damaged. */
+uint8_t *zone_file_read_path(const char *path, struct tzif *tzif);
+
 #endif

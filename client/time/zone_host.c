@@ -3,9 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "time/zone.h"
+#include "time/zone_file.h"
 
 #define LOCALTIME "/etc/localtime"
 
@@ -31,13 +33,37 @@ static bool keep(const char *found, char name[ZONE_NAME_BYTES])
     return true;
 }
 
+/* Whether the zone `name` has other offsets in the coming year than the file at `path`. That happens in containers: cp and bind
+ * mounts replace the rules of /etc/localtime, but leave its link to Etc/UTC and /etc/timezone as they are. */
+static bool is_stale(const char *name, const char *path)
+{
+    const int64_t week_s = 604800;
+    const int64_t now_s = time(NULL);
+    struct zone named;
+    struct tzif used;
+    char why[256];
+    uint8_t *bytes = zone_make(&named, name, now_s, why, sizeof why) ? zone_file_read_path(path, &used) : NULL;
+    bool differs = false;
+    for (int64_t at_s = now_s; bytes != NULL && !differs && at_s <= now_s + 52 * week_s; at_s += week_s) {
+        int64_t until_s;
+        differs = tzif_offset(&used, at_s, &until_s) != zone_offset(&named, at_s);
+    }
+    free(bytes);
+    return differs;
+}
+
+static bool keep_for(const char *path, const char *found, char name[ZONE_NAME_BYTES])
+{
+    return keep(found, name) && !is_stale(name, path);
+}
+
 /* The link's own target first: it has the name that the administrator chose. */
 static bool name_of_file(const char *path, char name[ZONE_NAME_BYTES])
 {
     char target[PATH_MAX] = "";
-    return keep(name_in_path(path), name) ||
-           (readlink(path, target, sizeof target - 1) > 0 && keep(name_in_path(target), name)) ||
-           (realpath(path, target) != NULL && keep(name_in_path(target), name));
+    return keep_for(path, name_in_path(path), name) ||
+           (readlink(path, target, sizeof target - 1) > 0 && keep_for(path, name_in_path(target), name)) ||
+           (realpath(path, target) != NULL && keep_for(path, name_in_path(target), name));
 }
 
 static bool name_in_etc_timezone(char name[ZONE_NAME_BYTES])
@@ -50,7 +76,7 @@ static bool name_in_etc_timezone(char name[ZONE_NAME_BYTES])
     bool is_read = fgets(line, sizeof line, file) != NULL;
     (void)fclose(file);
     line[strcspn(line, " \t\r\n")] = 0;
-    return is_read && keep(line, name);
+    return is_read && keep_for(LOCALTIME, line, name);
 }
 
 static bool name_of_system(char name[ZONE_NAME_BYTES], char *why, size_t why_size)
@@ -62,8 +88,8 @@ static bool name_of_system(char name[ZONE_NAME_BYTES], char *why, size_t why_siz
         return true;
     }
     (void)snprintf(why, why_size,
-                   "this host's time zone has no name: " LOCALTIME " is no link into zoneinfo/, and "
-                   "there is no /etc/timezone");
+                   "this host's time zone has no name: neither the link " LOCALTIME " nor /etc/timezone names "
+                   "the zone that is in use");
     return false;
 }
 

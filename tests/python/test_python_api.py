@@ -1,10 +1,11 @@
 """Runs api_cases.py, which needs a main thread and a process of its own for signals and forks."""
 
 import pathlib
+import shutil
 
 from call import Process
 from fixtures import shared_node, url
-from python_setup import PACKAGE, PYTHON
+from python_setup import PACKAGE, PYTHON, directory
 
 
 def run_cases(name):
@@ -22,3 +23,18 @@ def test_the_asyncio_api():
 
 def test_the_apscheduler_executor():
     run_cases("Scheduler")
+
+
+def test_a_link_to_utc_with_other_rules_is_not_utc():
+    """As after `cp ZONE /etc/localtime` or a bind mount, which both follow the link."""
+    root = directory()
+    (root / "zoneinfo").mkdir()
+    shutil.copy("/usr/share/zoneinfo/Pacific/Chatham", root / "zoneinfo/UTC")
+    (root / "localtime").symlink_to("zoneinfo/UTC")
+    script = """
+import baton, unittest
+with unittest.TestCase().assertRaisesRegex(baton.InvalidArgument, "pass timezone="):
+    baton.Client().lock("job", cron="0 3 * * *")
+"""
+    env = {"PYTHONPATH": str(PACKAGE), "BATON_ENDPOINT": url(shared_node()), "TZ": str(root / "localtime")}
+    Process([*PYTHON, "-c", script], env).wait_exit()

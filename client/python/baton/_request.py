@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+import zoneinfo
 from datetime import datetime, timedelta, timezone, tzinfo
 from pathlib import Path
 
@@ -37,6 +38,16 @@ def zone_name(zone: str | tzinfo) -> str:
     return "UTC" if name in ("Etc/UTC", "UTC0") else name
 
 
+def _is_stale(name: str) -> bool:
+    """In containers, cp and bind mounts replace the rules of /etc/localtime, but leave its link to Etc/UTC and /etc/timezone."""
+    try:
+        zone = timezone.utc if name == "UTC" else zoneinfo.ZoneInfo(name)
+    except (OSError, ValueError, zoneinfo.ZoneInfoNotFoundError):
+        return False  # the service checks the name
+    instants = (datetime.now(timezone.utc) + timedelta(weeks=week) for week in range(53))
+    return any(at.astimezone(zone).utcoffset() != at.astimezone().utcoffset() for at in instants)
+
+
 def _host_zone() -> str:
     setting = os.environ.get("TZ", "/etc/localtime").removeprefix(":")
     if not setting.startswith("/"):
@@ -44,11 +55,12 @@ def _host_zone() -> str:
     if os.name == "posix" and not os.path.exists(setting):
         return "UTC"  # as in the C library
     link = os.readlink(setting) if os.path.islink(setting) else setting
-    for path in (setting, link, os.path.realpath(setting)):
-        if "zoneinfo/" in path:
-            return zone_name(path)
-    with contextlib.suppress(OSError, IndexError):
-        return zone_name(Path("/etc/timezone").read_text("utf-8").split()[0])
+    names = [path for path in (setting, link, os.path.realpath(setting)) if "zoneinfo/" in path]
+    with contextlib.suppress(OSError):
+        names += Path("/etc/timezone").read_text("utf-8").split()[:1]
+    for name in map(zone_name, names):
+        if not _is_stale(name):
+            return name
     raise InvalidArgument("this host's time zone has no IANA name: pass timezone=")
 
 

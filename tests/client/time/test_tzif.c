@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -140,6 +142,32 @@ static void test_the_host_zone_follows_tz_only_if_asked(void **state)
     assert_non_null(strstr(why, "TZ=/dev/null"));
 }
 
+/* As after `cp ZONE /etc/localtime` or a bind mount, which both follow the link. */
+static void test_a_link_to_utc_with_other_rules_is_not_utc(void **state)
+{
+    (void)state;
+    char root[] = "/tmp/baton-zone-XXXXXX";
+    char folder[64];
+    char file[64];
+    char link[64];
+    char name[ZONE_NAME_BYTES];
+    char why[256];
+    assert_non_null(mkdtemp(root));
+    (void)snprintf(folder, sizeof folder, "%s/zoneinfo", root);
+    (void)snprintf(file, sizeof file, "%s/zoneinfo/UTC", root);
+    (void)snprintf(link, sizeof link, "%s/localtime", root);
+    assert_int_equal(mkdir(folder, 0700), 0);
+    assert_int_equal(symlink("/usr/share/zoneinfo/Europe/London", file), 0);
+    assert_int_equal(symlink("zoneinfo/UTC", link), 0);
+    libc_use(link);
+    bool is_named = zone_host_name(true, name, why, sizeof why);
+    assert_int_equal(unlink(link) | unlink(file), 0);
+    assert_int_equal(rmdir(folder), 0);
+    assert_int_equal(rmdir(root), 0);
+    assert_true(is_named);
+    assert_string_equal(name, "Europe/London");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -148,6 +176,7 @@ int main(void)
         cmocka_unit_test(test_permanent_summer_time),
         cmocka_unit_test(test_wrong_rules_are_refused),
         cmocka_unit_test(test_the_host_zone_follows_tz_only_if_asked),
+        cmocka_unit_test(test_a_link_to_utc_with_other_rules_is_not_utc),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
