@@ -18,6 +18,8 @@
 #include "samples.h"
 
 enum { OPEN_MAX = 10000, PORTS_MAX = 7, BURST = 256, READ_BYTES = 4096, PATIENCE_MS = 60000 };
+/* Hosts have processors of their own, so a handshake must not wait for thousands of other hosts' key shares. */
+enum { TLS_BURST = 16 };
 #define FIRST_SOURCE 0x7f010001u /* 127.1.0.1 */
 
 enum stage { STAGE_HANDSHAKE, STAGE_SEND, STAGE_RECEIVE, STAGE_DONE };
@@ -191,8 +193,9 @@ static bool may_open(const struct storm *storm)
 
 static void storm_run(struct storm *storm)
 {
+    const unsigned burst = storm->credentials != NULL ? TLS_BURST : BURST;
     while (storm->n_done < storm->n_hosts) {
-        for (unsigned i = 0; i < BURST && may_open(storm); i++) {
+        for (unsigned i = 0; i < burst && may_open(storm); i++) {
             host_open(storm);
         }
         struct epoll_event events[BURST];
