@@ -58,7 +58,7 @@
 /* Connections accepted in one turn of the loop. Past it: the rest is accepted in the next turn. */
 #define LIMIT_HTTP_ACCEPTS         64u
 /* The same, when a TLS handshake begins with each. Past it: the same. */
-#define LIMIT_HTTP_GREETINGS       4u
+#define LIMIT_HTTP_GREETINGS       2u
 /* Clients of HTTPS that haven't asked for anything yet. Past it: the next one is accepted when one of these asks, or closes;
  * one that has had a second gives way. */
 #define LIMIT_HTTP_SILENT          256u

@@ -15,6 +15,11 @@
 #define GREETING_MS     1000u
 /* How often a server without room looks for a connection to evict. */
 #define EVICT_LOOK_MS   5u
+/* A storm begins when so many clients wait to be accepted at once, and lasts until that hasn't happened for STORM_MS. Meanwhile the
+ * server accepts every GATHER_MS. */
+#define STORM_ARRIVALS  32u
+#define STORM_MS        500u
+#define GATHER_MS       4u
 
 static void listening_ready(uv_poll_t *poll, int status, int events)
 {
@@ -127,10 +132,22 @@ static bool server_make_room_for_handshake(struct http_server *server)
            reserve_evict_from(server, CONNECTION_GREETING, GREETING_MS, 1) > 0;
 }
 
-static void server_look_again_soon(struct http_server *server)
+static void server_accept_again_in(struct http_server *server, uint64_t delay_ms)
 {
     server->accept_paused = true;
-    server->accept_resume_ms = server_now_ms(server) + EVICT_LOOK_MS;
+    server->accept_resume_ms = server_now_ms(server) + delay_ms;
+}
+
+/* A server that keeps up with a storm would wake for every few clients, and so would the members that decide their requests. */
+static void server_gather_in_storm(struct http_server *server, size_t n_arrivals)
+{
+    uint64_t now_ms = server_now_ms(server);
+    if (n_arrivals >= STORM_ARRIVALS) {
+        server->storm_end_ms = now_ms + STORM_MS;
+    }
+    if (n_arrivals > 0 && !server->acceptable && !server->accept_paused && now_ms < server->storm_end_ms) {
+        server_accept_again_in(server, GATHER_MS);
+    }
 }
 
 void server_accept(struct http_server *server)
@@ -145,16 +162,17 @@ void server_accept(struct http_server *server)
     for (unsigned i = 0; server->acceptable && !server->accept_paused && i < most; i++) {
         if (server_is_full(server)) {
             if (server->options.reserve > 0 && !server_make_room(server, most)) {
-                server_look_again_soon(server);
+                server_accept_again_in(server, EVICT_LOOK_MS);
             }
             break;
         }
         if (!server_make_room_for_handshake(server)) {
-            server_look_again_soon(server);
+            server_accept_again_in(server, EVICT_LOOK_MS);
         } else if (!server_accept_one(server, &arrivals)) {
             break;
         }
     }
+    server_gather_in_storm(server, arrivals.n);
     server_welcome(server, &arrivals);
     server_watch_listening(server);
 }

@@ -34,9 +34,10 @@ struct http_server {
     bool has_completed; /* that run has ended an exchange */
     bool hung_up;       /* the descriptor for hang-ups and first bytes is readable */
     bool acceptable;    /* the listening socket is readable */
-    bool accept_paused; /* out of descriptors or memory, until accept_resume_ms */
+    bool accept_paused; /* until accept_resume_ms */
     bool quiesced;
     uint64_t accept_resume_ms;
+    uint64_t storm_end_ms;
     uint64_t accept_said_ms; /* when the log was told last; 0: never */
     size_t n_connections;
     size_t n_queued[CONNECTION_QUEUES]; /* of these, in each place */

@@ -76,20 +76,29 @@ static void server_schedule(struct http_server *server)
     }
 }
 
+/* While a TLS handshake waits for its client, MHD always asks to run at once, and each run retries that handshake. It then gets
+ * its next run in the next turn, after the members' messages, unless the server closes. */
+static bool server_wants_another_round(const struct http_server *server)
+{
+    MHD_UNSIGNED_LONG_LONG left_ms;
+    if (server->n_queued[CONNECTION_GREETING] > 0 && server->closed == NULL) {
+        return false;
+    }
+    return server->wanted ||
+           (server_may_have_work(server) && MHD_get_timeout(server->daemon, &left_ms) == MHD_YES && left_ms == 0);
+}
+
 static void server_run(struct http_server *server)
 {
     CHECK(!server->running);
     server->running = true;
-    MHD_UNSIGNED_LONG_LONG left_ms;
     unsigned rounds = 0;
     do {
         server->wanted = false;
         server->has_completed = false;
         library_run(server);
         rounds++;
-    } while (rounds < LIMIT_HTTP_ROUNDS &&
-             (server->wanted ||
-              (server_may_have_work(server) && MHD_get_timeout(server->daemon, &left_ms) == MHD_YES && left_ms == 0)));
+    } while (rounds < LIMIT_HTTP_ROUNDS && server_wants_another_round(server));
     server->running = false;
 }
 

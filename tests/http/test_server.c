@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "harness.h"
+#include "http/server.h"
 
 #define GET  "GET / HTTP/1.1\r\nHost: h\r\n\r\n"
 #define PARK "GET /park HTTP/1.1\r\nHost: h\r\n\r\n"
@@ -311,6 +312,41 @@ static void who_connect_first_and_then_ask_at_once_are_shared_out_too(void **sta
     harness_close(&harness);
 }
 
+/* Whether the server stopped accepting for a moment after it had taken `n` clients that connected together. */
+static bool pauses_after(struct harness *harness, struct client *clients, size_t n)
+{
+    size_t before = http_connections(harness->server);
+    for (size_t i = 0; i < n; i++) {
+        client_open(&clients[i], harness);
+        assert_int_equal(send(clients[i].fd, GET, strlen(GET), 0), strlen(GET));
+    }
+    WAIT_FOR(harness, http_connections(harness->server) == before + n);
+    bool has_paused = harness->server->accept_resume_ms != 0;
+    for (size_t i = 0; i < n; i++) {
+        WAIT_FOR(harness, client_answers(&clients[i]) == 1);
+    }
+    return has_paused;
+}
+
+static void only_a_storm_is_accepted_at_intervals(void **state)
+{
+    (void)state;
+    static struct client clients[2 * LIMIT_HTTP_ACCEPTS];
+    const size_t n = sizeof clients / sizeof clients[0];
+    const size_t storm = LIMIT_HTTP_ACCEPTS - 1;
+    struct harness harness;
+    harness_open(&harness, NULL);
+    for (size_t i = 0; i < LIMIT_HTTP_ACCEPTS; i += 8) {
+        assert_false(pauses_after(&harness, &clients[i], 8));
+    }
+    assert_true(pauses_after(&harness, &clients[LIMIT_HTTP_ACCEPTS], storm));
+    (void)pauses_after(&harness, &clients[n - 1], 1); /* a straggler is served too */
+    for (size_t i = 0; i < n; i++) {
+        client_close(&clients[i]);
+    }
+    harness_close(&harness);
+}
+
 static size_t count_logged(const struct harness *harness, const char *text)
 {
     size_t n = 0;
@@ -372,6 +408,7 @@ int main(void)
         cmocka_unit_test(what_is_asked_while_it_closes_is_not_taken),
         cmocka_unit_test(past_its_connections_others_wait_for_a_place),
         cmocka_unit_test(crowds_are_shared_out_over_turns),
+        cmocka_unit_test(only_a_storm_is_accepted_at_intervals),
         cmocka_unit_test(who_connect_first_and_then_ask_at_once_are_shared_out_too),
         cmocka_unit_test(out_of_descriptors_it_neither_spins_nor_stops),
     };
