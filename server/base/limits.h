@@ -297,6 +297,8 @@
 #define LIMIT_PEER_CHUNK_QUEUE_BYTES      (5u * LIMIT_FRAME_CHUNK_BYTES)
 /* Bytes given to the network ahead of the kernel. Past it: the rest stays in the queues, sorted by urgency. */
 #define LIMIT_PEER_SEND_AHEAD_BYTES       (256u * 1024u)
+/* Milliseconds for which entries wait for a follower that the quorum doesn't need. Past it: they are sent. */
+#define LIMIT_PEER_DEFER_MS               4u
 /* Connections of strangers, and of members that haven't proved it yet. Past it: the oldest is closed. */
 #define LIMIT_PEER_HALF_OPEN              64u
 /* Milliseconds for a handshake. Past it: the connection is closed. */

@@ -118,6 +118,8 @@ void peer_ask_founding(struct peer *peer, const struct frame_founding_question *
 /* Queues a frame (copied). False: the stream isn't up, or its queue is full, and nothing was sent. Raft messages keep
  * their order and go ahead of operations, which go ahead of snapshot chunks. */
 bool peer_send(struct peer *peer, const struct frame *frame) MUST_CHECK;
+/* The same, but the frame waits for the next one that peer_send queues, for LIMIT_PEER_DEFER_MS at most. */
+bool peer_send_deferred(struct peer *peer, const struct frame *frame) MUST_CHECK;
 /* When a frame leaves: AppendEntries with entries are handed to the network inside peer_send, so that they go before the
  * local disk write of the same entries; all else leaves at the end of this loop turn (by loop_post, in the order in which
  * posts were made), in one write for each class. This hands over what waits now. Calls nobody. */

@@ -119,6 +119,8 @@ struct peer {
      * kernel has taken, and a stall is when that stands still. */
     struct queue queue;
     struct post flush;
+    struct timer *defer_timer;
+    bool defer_armed;
     struct timer *stall_timer;
     bool stall_armed;
     uint64_t handed;

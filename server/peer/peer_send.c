@@ -4,6 +4,7 @@
  * with entries, and what waits before them, leave at once: there is one of them in a turn, and the local disk write that
  * is submitted later in the same turn must not come first. The network gets at most LIMIT_PEER_SEND_AHEAD_BYTES more than the kernel has taken; the rest waits
  * here, where a vote can still overtake a snapshot. When the network has sent all it has, it says `drained`, and gets more.
+ * Deferred frames wait in the same queue, for a timer or the next frame that isn't deferred.
  *
  * A stall: something waits, and the kernel has taken nothing for stall_ms. The kernel's own buffer comes before that; what
  * is in there and isn't acknowledged is TCP_USER_TIMEOUT's business. */
@@ -56,19 +57,33 @@ static void stall_look(void *arg)
     set_leave(set);
 }
 
-static void flush_run(struct post *post)
+static void flush_now(void *arg)
 {
-    struct peer *peer = post->data;
+    struct peer *peer = arg;
     struct peer_set *set = peer->set;
     set_enter(set);
     sending_flush(peer);
     set_leave(set);
 }
 
+static void flush_run(struct post *post)
+{
+    flush_now(post->data);
+}
+
+static void defer_end(struct peer *peer)
+{
+    if (peer->defer_armed) {
+        peer->defer_armed = false;
+        loop_timer_stop(peer->set->options.loop, peer->defer_timer);
+    }
+}
+
 void sending_init(struct peer *peer)
 {
     queue_init(&peer->queue, set_is_keyed(peer->set));
     peer->flush = (struct post){.run = flush_run, .data = peer};
+    peer->defer_timer = loop_timer_open(peer->set->options.loop, flush_now, peer);
     peer->stall_timer = loop_timer_open(peer->set->options.loop, stall_look, peer);
 }
 
@@ -76,6 +91,7 @@ void sending_reset(struct peer *peer)
 {
     const struct loop *loop = peer->set->options.loop;
     loop_post_cancel(loop, &peer->flush);
+    defer_end(peer);
     loop_timer_stop(loop, peer->stall_timer);
     peer->stall_armed = false;
     peer->handed = 0;
@@ -85,12 +101,15 @@ void sending_reset(struct peer *peer)
 void sending_close(struct peer *peer)
 {
     sending_reset(peer);
+    loop_timer_close(peer->set->options.loop, peer->defer_timer);
+    peer->defer_timer = NULL;
     loop_timer_close(peer->set->options.loop, peer->stall_timer);
     peer->stall_timer = NULL;
 }
 
 void sending_flush(struct peer *peer)
 {
+    defer_end(peer);
     if (!peer_is_up(peer)) {
         return;
     }
@@ -109,17 +128,39 @@ void sending_flush(struct peer *peer)
     }
 }
 
-bool peer_send(struct peer *peer, const struct frame *frame)
+static bool enqueue(struct peer *peer, const struct frame *frame)
 {
     CHECK(frame->kind >= FRAME_REQUEST_VOTE && frame->kind < FRAME_KINDS);
     if (!peer_is_up(peer) || !queue_add(&peer->queue, frame)) {
         return false;
     }
     stall_arm(peer);
+    return true;
+}
+
+bool peer_send(struct peer *peer, const struct frame *frame)
+{
+    if (!enqueue(peer, frame)) {
+        return false;
+    }
     if (frame->kind == FRAME_APPEND_ENTRIES && frame->append_entries.n_entries > 0) {
         sending_flush(peer); /* the follower's disk is to start before ours */
     } else {
         loop_post(peer->set->options.loop, &peer->flush);
+    }
+    return true;
+}
+
+bool peer_send_deferred(struct peer *peer, const struct frame *frame)
+{
+    if (!enqueue(peer, frame)) {
+        return false;
+    }
+    if (queue_bytes(&peer->queue) >= LIMIT_PEER_SEND_AHEAD_BYTES) {
+        sending_flush(peer);
+    } else if (!peer->defer_armed) {
+        peer->defer_armed = true;
+        loop_timer_start(peer->set->options.loop, peer->defer_timer, LIMIT_PEER_DEFER_MS);
     }
     return true;
 }

@@ -7,6 +7,7 @@ baton_room(replica
         cluster/join.c
         cluster/members.c
         cluster/outbox.c
+        cluster/quorum_first.c
         cluster/reconfigure.c
         cluster/rollback.c
         cluster/unknown_peers.c

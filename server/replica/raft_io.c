@@ -12,6 +12,7 @@
 #include "codec/entry.h"
 #include "replica/cluster/campaign.h"
 #include "replica/cluster/full_disk.h"
+#include "replica/cluster/quorum_first.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/snapshot/install.h"
 #include "replica/snapshot/snapshot.h"
@@ -426,7 +427,9 @@ static void send_message(struct replica *replica, struct raft_message *message)
         break;
     }
     campaign_sent(replica, member, message);
-    if (!peer_send(member->peer, &frame)) {
+    bool is_deferred =
+        message->type == RAFT_APPEND_ENTRIES && quorum_first_defers(replica, member, &message->append_entries);
+    if (!(is_deferred ? peer_send_deferred(member->peer, &frame) : peer_send(member->peer, &frame))) {
         return; /* no stream, or its queue is full: libraft sends it again */
     }
 }
@@ -612,6 +615,9 @@ void raft_side_receive(struct replica *replica, struct member *member, const str
     if (campaign_admits(replica, member, &message)) {
         guards_receive(&replica->guards, &message);
         campaign_received(replica);
+    }
+    if (frame->kind == FRAME_APPEND_ENTRIES_RESULT) {
+        quorum_first_note_result(replica, member);
     }
     replica_after_step(replica);
 }

@@ -33,6 +33,13 @@ struct member_clock {
     uint64_t expires_ns;     /* 0: there is no sample */
 };
 
+/* How a follower keeps up with this leader (cluster/quorum_first.c). */
+struct member_pace {
+    uint64_t sent_ns;         /* of the newest AppendEntries with new entries */
+    raft_index acknowledged;  /* its match index ... */
+    uint64_t acknowledged_ns; /* ... and when it was reached */
+};
+
 /* How suitable a member is as leader, worst first. See cluster/full_disk.h. */
 enum member_fitness {
     MEMBER_UNFIT = -2,          /* it has no disk reserve, or is stopping */
@@ -60,6 +67,7 @@ struct member {
     uint64_t confirmed_round; /* the newest that it has responded to: requests/confirm.h */
     struct member_watermark watermark;
     struct member_clock clock;
+    struct member_pace pace;
     enum ballot ballot;
     struct outbox *outbox;
     struct sending *sending; /* NULL: no snapshot ever went there */
