@@ -7,7 +7,7 @@ import subprocess
 import harness
 import marks
 from disks import big_entries
-from harness import RULES, Cluster, check, check_listed, end_load, equal, run_load, wait_for
+from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, wait_for
 from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
@@ -59,7 +59,12 @@ def under_load(cluster, action):
 def grow_until_snapshot(node):
     """What it writes under the old rules the old program must read."""
     before = snapshots(node)
-    equal(big_entries(node, 70), {200: 70}, "answers")
+    if rules_of(node) > 1:
+        equal(big_entries(node, 70), {200: 70}, "answers")
+    else:  # which has no batches of renewals; the repeats of a granted acquire go through the log
+        body = {"holder": "h" * 250, "ttl_ms": 600000, "occurrence": "o" * 120, "metadata": {"a": "m" * 1000}}
+        count = 15000
+        equal(blast(node.http_port, [post_bytes("/locks/" + "s" * 250, body, "key")] * count), {201: count}, "answers")
     wait_for(lambda: any(name.endswith(".snapshot") for name, _ in snapshots(node) - before), f"{node.name} takes a snapshot", 60)
 
 
