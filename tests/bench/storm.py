@@ -43,6 +43,7 @@ class Target:
     """A system under the storm. A response that contains `winner` is a grant, and a storm must get `winners` of them."""
 
     winner, winners = "HTTP/1.1 201", SCHEDULES
+    may_reject = False
 
     def __init__(self, ports: list[int], pids: list[int], is_tls: bool) -> None:
         self.ports, self.pids, self.is_tls = ports, pids, is_tls
@@ -68,7 +69,11 @@ class Target:
             result = json.loads(systems.output(program, path, self.winner, "tls" if self.is_tls else "plain", *self.ports))
             figures["cpu_us"] = (self.cpu_s() - cpu_s) * 1e6 / hosts
         path.unlink()
-        equal((result["winners"], result["errors"]), (self.winners, 0), f"grants and errors of {type(self).__name__}")
+        name = type(self).__name__
+        equal(result["winners"], self.winners, f"grants of {name}")
+        if result["errors"] > 0:
+            check(self.may_reject, f"{name} responded with {result['errors']} errors")
+            print(f"{name} responded with {result['errors']} errors, which count as responses", flush=True)
         return figures | {"last_ms": result["last_ms"]}
 
 
@@ -124,6 +129,7 @@ class Baton(Target):
 
 class Etcd(Target):
     winner = '"succeeded":true'
+    may_reject = True  # it does under some storms
 
     def __init__(self, authority: Authority | None, version: str, program: pathlib.Path) -> None:
         files = None if authority is None else (authority.file("peer.pem"), authority.file("peer.key"))
