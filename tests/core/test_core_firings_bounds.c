@@ -380,6 +380,95 @@ static void an_outcome_of_another_schedule_is_no_answer(void **state)
     fixture_close(&f);
 }
 
+static void a_refused_acquire_declares_nothing_that_it_may_not(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct outcome outcome;
+    const struct declaration declaration = {.definition = every(MINUTELY)};
+    firings_open(&f);
+    (void)fixture_take(&f, "other");
+    struct command command = firings_acquire_command(&f, (struct firing_ask){.declaration = &declaration});
+    command.acquire.needs_policy = true;
+    expect_code(fixture_apply(&f, &command), OUTCOME_FORBIDDEN);
+    command.acquire.needs_policy = false;
+    command.acquire.holder = long_slice(0);
+    assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, &outcome));
+    expect_invalid(&f, &command, "holder");
+    assert_false(lock_table_plan(f.table, TEXT("job"), &(struct timetable_plan){0}));
+    fixture_close(&f);
+}
+
+/* The leader counted `count` firings from 0 to 120 s, and they are run late, the middle one first. */
+static void run_a_range_of(uint64_t count)
+{
+    struct fixture f;
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    firings_open_with(&f, MINUTELY);
+    firings_at(&f, 170);
+    struct command command = firings_tick_command(&f, instants_s);
+    command.tick.n_instants = 0;
+    command.tick.gap_first_s = T0_S;
+    command.tick.gap_last_s = T0_S + 120;
+    command.tick.gap_count = count;
+    assert_false(fixture_apply(&f, &command)->repeated);
+    firings_run(&f, 60, RUN_SUCCEEDED);
+    firings_run(&f, 120, RUN_SUCCEEDED);
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    expect_ledger(&f, "120 succeeded, 60 succeeded, 0 succeeded");
+    fixture_close(&f);
+}
+
+static void a_range_is_gone_when_all_its_firings_have_run(void **state)
+{
+    (void)state;
+    run_a_range_of(3);
+    run_a_range_of(4);
+}
+
+static void an_enforced_timetable_names_no_grant_without_a_deadline(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.is_enforced = true});
+    struct command command = firings_acquire_command(&f, (struct firing_ask){.is_bare = true});
+    command.acquire.is_endless = true;
+    command.acquire.has_ttl = false;
+    command.acquire.ttl_ms = 0;
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    expect_ledger(&f, "");
+    fixture_close(&f);
+}
+
+static void a_purge_tells_of_a_timetable_only_if_there_was_one(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct command purge = {.kind = COMMAND_PURGE_SCHEDULE, .purge_schedule.schedule_id = TEXT("job")};
+    firings_open_with(&f, MINUTELY);
+    expect_code(fixture_apply(&f, &purge), OUTCOME_DONE);
+    expect_firing_events("timetable gone");
+    fixture_slots(&f, 1);
+    expect_code(fixture_apply(&f, &purge), OUTCOME_DONE);
+    expect_firing_events("");
+    fixture_close(&f);
+}
+
+static void an_older_feature_version_refuses_without_notes(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct outcome outcome;
+    fixture_open(&f);
+    f.wall_is_agreed = true;
+    (void)fixture_take(&f, "other");
+    const struct command command = firings_acquire_command(&f, (struct firing_ask){.occurrence = "x"});
+    assert_true(lock_table_refuses(f.table, &f.context, &command.acquire, &outcome));
+    expect_code(&outcome, OUTCOME_LOCK_HELD);
+    assert_false(outcome.notes.has_attempts_left);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -396,6 +485,11 @@ int main(void)
         cmocka_unit_test(a_token_that_needs_a_policy_declares_only_under_one),
         cmocka_unit_test(nothing_out_of_bounds_is_answered_without_an_entry),
         cmocka_unit_test(an_outcome_of_another_schedule_is_no_answer),
+        cmocka_unit_test(a_refused_acquire_declares_nothing_that_it_may_not),
+        cmocka_unit_test(a_range_is_gone_when_all_its_firings_have_run),
+        cmocka_unit_test(an_enforced_timetable_names_no_grant_without_a_deadline),
+        cmocka_unit_test(a_purge_tells_of_a_timetable_only_if_there_was_one),
+        cmocka_unit_test(an_older_feature_version_refuses_without_notes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
