@@ -17,7 +17,7 @@
 #define EVICT_LOOK_MS   5u
 /* A storm begins when so many clients wait to be accepted at once, and lasts until that hasn't happened for STORM_MS. Meanwhile the
  * server accepts every GATHER_MS. */
-#define STORM_ARRIVALS  32u
+#define STORM_ARRIVALS  16u
 #define STORM_MS        500u
 #define GATHER_MS       4u
 
