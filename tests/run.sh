@@ -71,8 +71,8 @@ steps() {
 # In a tier, the steps that only compute run at a lower priority beside those that mostly wait. The README's tier keeps the
 # priority near normal, so that it also finishes on a busy machine.
 QUICK='build includes modules limits unit-quick e2e-quick'
-DEFAULT='build cluster languages web unit e2e' # those that leave CPU time to the background come first
-DEFAULT_BACKGROUND='model sim'
+DEFAULT='build web languages cluster e2e' # those that leave CPU time to the background come first
+DEFAULT_BACKGROUND='unit model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
 EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi openapi-types licenses alerts chart monitoring
     packages containers kubernetes docs asan-unit asan-e2e'
