@@ -5,6 +5,7 @@
 #if defined(__GLIBC__) && __GLIBC__ * 100 + __GLIBC_MINOR__ >= 234 && !defined(BATON_STATIC)
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <gnu/lib-names.h>
 #include <link.h>
 #include <stdbool.h>
@@ -21,12 +22,18 @@ static struct range {
     uintptr_t end;
 } ranges[RANGES_MAX];
 static size_t range_count;
-static bool are_excluded; /* in this process; a child of fork_lean doesn't have them at all */
+static unsigned long long unloads; /* the loader's count when the ranges were found */
+static bool is_lean;               /* this process lacks them already */
 
 static bool is_needed(const struct dl_phdr_info *object)
 {
     const char *slash = strrchr(object->dlpi_name, '/'); /* the program and the vDSO have no path */
-    return slash == NULL || strcmp(slash + 1, LIBC_SO) == 0 || object->dlpi_addr == getauxval(AT_BASE);
+    if (slash == NULL || object->dlpi_addr == getauxval(AT_BASE)) {
+        return true;
+    }
+    /* The compiler calls the last two for 64-bit operations on 32-bit targets. */
+    return strcmp(slash + 1, LIBC_SO) == 0 || strcmp(slash + 1, LIBGCC_S_SO) == 0 ||
+           strcmp(slash + 1, "libatomic.so.1") == 0;
 }
 
 static struct range range_of(const struct dl_phdr_info *object)
@@ -48,6 +55,7 @@ static int add_object(struct dl_phdr_info *object, size_t size, void *context)
 {
     (void)size;
     (void)context;
+    unloads = object->dlpi_subs;
     if (is_needed(object)) {
         return 0;
     }
@@ -60,28 +68,124 @@ static int add_object(struct dl_phdr_info *object, size_t size, void *context)
     return 0;
 }
 
+static int get_unloads(struct dl_phdr_info *object, size_t size, void *count)
+{
+    (void)size;
+    *(unsigned long long *)count = object->dlpi_subs;
+    return 1;
+}
+
+/* ---- whether the program's calls to libc work without the ranges ---- */
+
 static bool may_be_intercepted(void)
 {
-    return getenv("LD_PRELOAD") != NULL || getenv("LD_AUDIT") != NULL || access("/etc/ld.so.preload", F_OK) == 0 ||
-           dlsym(RTLD_DEFAULT, "__sanitizer_print_stack_trace") != NULL || getauxval(AT_BASE) == 0;
+    return getenv("LD_PRELOAD") != NULL || getenv("LD_AUDIT") != NULL || getenv("LD_PROFILE") != NULL ||
+           access("/etc/ld.so.preload", F_OK) == 0 || dlsym(RTLD_DEFAULT, "__sanitizer_print_stack_trace") != NULL ||
+           getauxval(AT_BASE) == 0;
+}
+
+/* 0: there is no such entry. */
+static uintptr_t dynamic_value(const struct link_map *program, int tag)
+{
+    const ElfW(Dyn) *entry = program->l_ld;
+    while (entry->d_tag != DT_NULL && entry->d_tag != tag) {
+        entry++;
+    }
+    return entry->d_tag == tag ? entry->d_un.d_val : 0;
+}
+
+/* The loader relocates these addresses on most architectures, but not on all. */
+static const void *dynamic_table(const struct link_map *program, int tag)
+{
+    uintptr_t address = dynamic_value(program, tag);
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): an address from the loader
+    return (const void *)(address != 0 && address < program->l_addr ? program->l_addr + address : address);
+}
+
+/* Lazy binding would search the symbol tables of the missing libraries. */
+static bool is_bound(const struct link_map *program)
+{
+    bool is_audited = dynamic_value(program, DT_AUDIT) != 0 || dynamic_value(program, DT_DEPAUDIT) != 0;
+    return !is_audited && (dynamic_value(program, DT_FLAGS_1) & DF_1_NOW) != 0;
+}
+
+static bool is_left_out(const void *address)
+{
+    for (size_t i = 0; i < range_count; i++) {
+        if ((uintptr_t)address >= ranges[i].begin && (uintptr_t)address < ranges[i].end) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A linked library can replace functions of libc, as tcmalloc does with malloc and mremap. The program's imports are the
+ * symbols before the first hashed one. */
+static bool imports_from_libc(const struct link_map *program)
+{
+    const ElfW(Sym) *symbols = dynamic_table(program, DT_SYMTAB);
+    const char *names = dynamic_table(program, DT_STRTAB);
+    const uint32_t *hash = dynamic_table(program, DT_GNU_HASH);
+    void *libc = hash != NULL ? dlopen(LIBC_SO, RTLD_NOW | RTLD_NOLOAD) : NULL;
+    if (libc == NULL) {
+        return false;
+    }
+    bool is_replaced = false;
+    for (uint32_t i = 1; !is_replaced && i < hash[1]; i++) {
+        const char *name = names + symbols[i].st_name;
+        is_replaced = is_left_out(dlsym(RTLD_DEFAULT, name)) && dlsym(libc, name) != NULL;
+    }
+    (void)dlclose(libc);
+    return !is_replaced && hash[1] > 1;
 }
 
 void fork_prepare(void)
 {
-    if (range_count == 0 && !may_be_intercepted()) {
+    struct link_map *program;
+    Dl_info place;
+    if (range_count == 0 && !may_be_intercepted() && dladdr1(ranges, &place, (void **)&program, RTLD_DL_LINKMAP) != 0 &&
+        is_bound(program)) {
         (void)dl_iterate_phdr(add_object, NULL);
+        range_count = imports_from_libc(program) ? range_count : 0;
     }
 }
 
-/* The program is linked with -z now, so the child never looks up a symbol in what it lacks. */
+/* ---- the fork ---- */
+
+/* After a dlclose, a range may hold other memory. */
+static bool are_ranges_current(void)
+{
+    unsigned long long count = 0;
+    (void)dl_iterate_phdr(get_unloads, &count);
+    return count == unloads;
+}
+
+static void advise(int advice)
+{
+    int error = errno;
+    for (size_t i = 0; i < range_count; i++) {
+        // NOLINTNEXTLINE(performance-no-int-to-ptr): an address from the loader
+        (void)madvise((void *)ranges[i].begin, ranges[i].end - ranges[i].begin, advice);
+    }
+    errno = error;
+}
+
 pid_t fork_lean(void)
 {
-    for (size_t i = 0; !are_excluded && i < range_count; i++) {
-        // NOLINTNEXTLINE(performance-no-int-to-ptr): an address from the loader
-        (void)madvise((void *)ranges[i].begin, ranges[i].end - ranges[i].begin, MADV_DONTFORK);
+    if (is_lean) {
+        return _Fork();
     }
-    are_excluded = range_count > 0;
-    return are_excluded ? _Fork() : fork();
+    if (range_count == 0 || !are_ranges_current()) {
+        range_count = 0;
+        return fork();
+    }
+    advise(MADV_DONTFORK);
+    pid_t pid = _Fork();
+    is_lean = pid == 0;
+    if (!is_lean) {
+        advise(MADV_DOFORK); /* for a library that forks, such as a name service module */
+    }
+    return pid;
 }
 
 #else

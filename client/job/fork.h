@@ -6,10 +6,12 @@
 
 #include <sys/types.h>
 
-/* Finds the libraries that can be left out. None, if a preloaded library or a sanitizer may intercept calls to libc. */
+/* Finds the libraries that can be left out. None, if symbols are bound lazily, or if a library or a sanitizer may
+ * intercept calls to libc. */
 void fork_prepare(void);
 
-/* As fork. After fork_prepare, the child has none of those libraries, and no fork handlers run. Async-signal-safe. */
+/* As fork. After fork_prepare, the child has none of those libraries, and no fork handlers run. Such a child may
+ * call it again. */
 pid_t fork_lean(void);
 
 #endif
