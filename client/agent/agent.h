@@ -118,7 +118,7 @@ bool agent_open_web(struct agent *agent, const char *listen_before, char *why, s
 struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule); /* NULL: none */
 /* The configuration that a state's job belongs to. */
 struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state);
-/* Removes the edited crontab lines whose due firings have started or ended. */
+/* Removes the edited crontab lines whose due firings have ended. */
 void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
 /* Forgets the jobs that aren't in the configuration and have no firing left. */

@@ -110,6 +110,15 @@ static void take_failed_launch(struct agent *agent, struct child *child)
     child->line = child->status_file = NULL;
 }
 
+/* From then on a late release does harm: the lock expires although its job has ended, or the next firing finds it held. */
+static uint64_t release_due_ms(const struct agent *agent, const struct child *child, const struct handover *handover)
+{
+    int64_t ttl_ms = json_integer_value(json_object_get(handover->grant, "ttl_ms"));
+    int64_t gap_ms = child->job_state->next_s * 1000 - agent->now.wall_ms;
+    int64_t left_ms = ttl_ms < gap_ms ? ttl_ms : gap_ms;
+    return left_ms > 0 ? agent->now.boot_ms + (uint64_t)left_ms : 0;
+}
+
 bool child_launch(struct agent *agent, struct child *child, const struct handover *handover)
 {
     struct launched launched = {0};
@@ -128,7 +137,7 @@ bool child_launch(struct agent *agent, struct child *child, const struct handove
     (void)epoll_ctl(agent->progress, EPOLL_CTL_ADD, child->progress_fd,
                     &(struct epoll_event){.events = EPOLLIN, .data.ptr = child});
     if (child->config == agent->config) {
-        link_relay(agent->link, launched.relay_fd);
+        link_relay(agent->link, launched.relay_fd, release_due_ms(agent, child, handover));
     } else {
         (void)close(launched.relay_fd); /* its endpoints may be others */
     }
@@ -156,6 +165,7 @@ void child_take_refusal(struct agent *agent, struct child *child, const struct o
     }
     if (!outcome_is_dropped(refusal)) {
         agent->unrivalled_runs = 0;
+        job_state_lost(job_state);
     }
     child->refusal = *refusal;
     if (refusal->skip == SKIP_LOCK_HELD && !refusal->is_same_occurrence &&
@@ -179,7 +189,7 @@ static void take_started(struct agent *agent, struct child *child, const json_t 
     child->job_state->lacks_service = false;
     job_state_started(child->job_state, child->firing);
     if (++agent->unrivalled_runs > UNRIVALLED_RUNS) {
-        child->job_state->recent_runs = 0;
+        job_state_drop_handicap(child->job_state);
     }
 }
 

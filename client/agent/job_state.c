@@ -37,7 +37,7 @@ void job_state_begin(struct job_state *job_state, const struct moment *now)
     int64_t back_ms = larger(on_time_ms(job), job->makes_up ? (int64_t)job->window_ms : 0);
     job_state->has_next = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS,
                                            now->wall_ms / SECOND_MS, &job_state->next_s);
-    if (!job_state->has_next) {
+    if (!job_state->has_next || job_state->next_s <= job_state->since_s) {
         job_state_plan(job_state, now);
     }
 }
@@ -96,6 +96,7 @@ static bool firing_add(struct job_state *job_state, const struct firing *firing,
     **end = *firing;
     (*end)->start_at_ms = now->boot_ms + (uint64_t)larger(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
     job_state->recent_runs <<= 1;
+    job_state->recent_losses <<= 1;
     return true;
 }
 
@@ -271,13 +272,12 @@ enum job_state_step job_state_next(struct job_state *job_state, const struct mom
 /* It ends before the next planned instant, which the ledger would record as missed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
 {
-    int64_t left_ms = 0;
     for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-        if (firing->phase != FIRING_RUNNING && !firing->is_cancelled) {
-            left_ms = larger(left_ms, firing->ends_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms);
+        if (!firing->is_cancelled) {
+            return (uint64_t)larger(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms, 0);
         }
     }
-    return (uint64_t)left_ms;
+    return 0;
 }
 
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now)
@@ -362,6 +362,18 @@ void job_state_started(struct job_state *job_state, struct firing *firing)
     firing->phase = FIRING_RUNNING;
     firing->has_run = true;
     job_state->recent_runs |= 1;
+}
+
+void job_state_lost(struct job_state *job_state)
+{
+    job_state->recent_losses |= 1;
+}
+
+void job_state_drop_handicap(struct job_state *job_state)
+{
+    if (job_state->recent_losses == 0) {
+        job_state->recent_runs = 0;
+    }
 }
 
 void job_state_attempt_ended(struct job_state *job_state, struct firing *firing, const struct outcome *outcome,

@@ -31,6 +31,8 @@ struct job_state {
     const struct config_job *job; /* borrowed; NULL: it left the configuration, and only its processes remain */
     const char *holder;           /* borrowed; who draws the delay */
     struct config *former;        /* retained by reload.c: the owner of `job` while an edited line retires; else NULL */
+    int64_t since_s;              /* firings up to then may have run under another id; 0: none did */
+    bool outlives_timetable;      /* it was removed with firings under way, whose requests may declare it again */
     bool has_next;
     int64_t next_s;
     int64_t dealt_from_s;   /* firings that followed one another, and were dealt with one by one, … */
@@ -38,6 +40,7 @@ struct job_state {
     struct firing *firings; /* owned; oldest first */
     bool is_declared;       /* the service has answered its declaration, if only with a refusal */
     unsigned recent_runs;   /* bit N: this host ran the firing N before the newest */
+    unsigned recent_losses; /* bit N: another host had it */
     char triggers[JOB_STATE_TRIGGERS][FIRING_NAME_BYTES]; /* a ring of those that were taken up */
     unsigned trigger_count;
 
@@ -79,7 +82,7 @@ struct job_state_action {
 enum job_state_step job_state_next(struct job_state *job_state, const struct moment *now,
                                    struct job_state_action *action);
 
-/* How long a firing that doesn't run here yet may still keep its edited line in force; 0: none does. */
+/* How long the firings under way may still keep their edited line in force; 0: no longer. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 
 /* How long job_state_next has nothing to say unless something happens. */
@@ -106,6 +109,9 @@ struct firing *job_state_find(const struct job_state *job_state, const char *occ
 int job_state_count(const struct job_state *job_state, enum firing_phase phase);
 
 void job_state_started(struct job_state *job_state, struct firing *firing);
+void job_state_lost(struct job_state *job_state); /* another host has a firing */
+/* The next firing is not delayed for this host's recent runs, unless another host has had one of the last 32. */
+void job_state_drop_handicap(struct job_state *job_state);
 void job_state_attempt_ended(struct job_state *job_state, struct firing *firing, const struct outcome *outcome,
                              const struct moment *now);
 /* Its process ended too early. True: another one follows, after a growing pause if `is_error`. False: it is too late. */

@@ -46,8 +46,11 @@ void ledger_declare(struct agent *agent)
     }
     json_t *timetables = json_object();
     for (int i = 0; i < agent->job_state_count; i++) {
-        const struct config_job *job = agent->job_states[i]->job;
-        if (job != NULL && json_object_set_new(timetables, job->schedule, timetable_render(job, config->holder)) != 0) {
+        const struct job_state *job_state = agent->job_states[i];
+        if (job_state->job != NULL &&
+            json_object_set_new(timetables, job_state->schedule,
+                                json_pack("{s:o, s:I}", "body", timetable_render(job_state->job, config->holder),
+                                          "since_s", (json_int_t)job_state->since_s)) != 0) {
             json_decref(timetables);
             baton_close(client);
             give_up(agent, "out of memory");

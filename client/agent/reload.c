@@ -79,9 +79,14 @@ static bool has_same_timetable(const struct config_job *a, const struct config_j
 }
 
 /* A new id in a crontab may be an edited line that ran a moment ago under its former id. */
-static bool may_be_renamed(const struct agent *agent, const struct config_job *job)
+static int64_t since_s(const struct agent *agent, const struct config_job *job)
 {
-    return agent->format != CONFIG_YAML && (agent->config != NULL || sync_is_new_schedule(agent->sync, job->schedule));
+    int64_t now_s = agent->now.wall_ms / 1000;
+    if (agent->format == CONFIG_YAML) {
+        return 0;
+    }
+    int64_t saved_s = agent->config != NULL ? now_s : sync_since_s(agent->sync, job->schedule, now_s);
+    return saved_s < now_s ? saved_s : now_s; /* the clock may have been far ahead */
 }
 
 static void remove_job(struct job_state *job_state)
@@ -90,6 +95,7 @@ static void remove_job(struct job_state *job_state)
     job_state->former = NULL;
     job_state->job = NULL;
     job_state->holder = NULL;
+    job_state->outlives_timetable = job_state->outlives_timetable || job_state->firings != NULL;
 }
 
 static bool has_same_service(const struct config *a, const struct config *b)
@@ -140,9 +146,10 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
     job_state->job = job;
     job_state->holder = config->holder;
     job_state->is_declared = false;
-    if (old == NULL && !may_be_renamed(agent, job)) {
+    if (old == NULL) {
+        job_state->since_s = since_s(agent, job);
         job_state_begin(job_state, &agent->now);
-    } else if (old == NULL || !has_same_timetable(old, job)) {
+    } else if (!has_same_timetable(old, job)) {
         job_state_plan(job_state, &agent->now);
     }
 }
@@ -201,6 +208,9 @@ void agent_forget_job_states(struct agent *agent)
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
         if (job_state->job == NULL && job_state->firings == NULL) {
+            if (job_state->outlives_timetable) {
+                sync_withdraw(agent->sync, job_state->schedule);
+            }
             job_state_free(job_state);
         } else {
             agent->job_states[kept++] = job_state;

@@ -153,6 +153,66 @@ def test_a_line_that_is_edited_before_its_start_keeps_its_firing():
     equal(lines_of(out), ["old"], "the runs of the edited line")
 
 
+def failing_line(out, gate):
+    """Its attempts fail as soon as `gate` exists."""
+    return f"# baton: attempts=2\n0 3 * * * echo $BATON_ATTEMPT >>{out}; until [ -e {gate} ]; do sleep 0.02; done; false\n"
+
+
+def test_a_line_that_is_edited_while_it_runs_keeps_its_attempts():
+    out, gate = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("gate"))
+    head = "# baton defaults: listen=off\n"
+    path = write_crontab(head + failing_line(out, gate))
+    offset_s = 86400 + 3 * 3600 + 1 - time.time() % 86400
+    with Host("host", ["--crontab", str(path)], shared_cluster().nodes, offset_s, {"TZ": "UTC"}) as host:
+        wait_for(lambda: lines_of(out), "the job runs")
+        path.write_text(f"{head}0 3 * * * echo new >>{out}\n", encoding="utf-8")
+        host.process.send_signal(signal.SIGHUP)
+        wait_for(lambda: "configuration reloaded" in host.log, "the reload")
+        gate.touch()
+        wait_for(lambda: lines_of(out) == ["1", "2"], "the second attempt")
+
+
+def test_a_line_that_is_removed_while_it_runs_leaves_no_timetable():
+    """After a failure, its process asks for the lock again, and that request declares the timetable."""
+    out, gate = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("gate"))
+    head = f"# baton defaults: listen=off\n0 0 29 2 * true {out}\n"
+    path = write_crontab(head + failing_line(out, gate))
+    old = baton("agent", "--crontab", path, "--check").stdout.splitlines()[-1].split()[0]
+    node = shared_cluster().leader()
+
+    def is_declared():
+        return node.request("GET", f"/schedules/{old}/timetable").status == 200
+
+    offset_s = 86400 + 3 * 3600 + 1 - time.time() % 86400
+    with Host("host", ["--crontab", str(path)], shared_cluster().nodes, offset_s, {"TZ": "UTC"}) as host:
+        wait_for(lambda: lines_of(out) and is_declared(), "the job runs")
+        path.write_text(head, encoding="utf-8")
+        host.process.send_signal(signal.SIGHUP)
+        wait_for(lambda: not is_declared(), "the timetable is withdrawn")
+        host.process.send_signal(signal.SIGSTOP)  # so that the process is faster than the agent
+        try:
+            gate.touch()
+            wait_for(is_declared, "the process asks again")
+        finally:
+            host.process.send_signal(signal.SIGCONT)
+        wait_for(lambda: not is_declared(), "the timetable is withdrawn again")
+
+
+def test_a_restart_after_an_edit_does_not_repeat_the_firing():
+    out, state = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("state"))
+    state.mkdir()
+    head = "# baton defaults: listen=off\n"
+    path = write_crontab(f"{head}0 3 * * * echo old >>{out}\n")
+    offset_s = 86400 + 3 * 3600 + 1 - time.time() % 86400
+    with Host("host", ["--crontab", str(path)], shared_cluster().nodes, offset_s, {"TZ": "UTC", "STATE_DIRECTORY": str(state)}) as host:
+        wait_for(lambda: lines_of(out), "the job runs")
+        for name, apply in (("reload", lambda: host.process.send_signal(signal.SIGHUP)), ("restart", host.restart), ("again", host.restart)):
+            path.write_text(f"{head}0 3 * * * echo new >>{out}\n@every 1s echo {name} >>{out}\n", encoding="utf-8")
+            apply()
+            wait_for(lambda name=name: lines_of(out).count(name) >= 2, "the added line runs")
+            check("new" not in lines_of(out), f"the firing is repeated at the step {name}")
+
+
 def test_a_new_id_plans_from_now_after_a_reload_and_after_a_restart():
     out, state = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("state"))
     state.mkdir()

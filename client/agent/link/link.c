@@ -418,7 +418,7 @@ struct link_request *link_take(struct link *link)
     return request;
 }
 
-void link_relay(struct link *link, int socket)
+void link_relay(struct link *link, int socket, uint64_t release_due_ms)
 {
     struct relay_socket *added = is_spare_descriptor(socket) ? malloc(sizeof *added) : NULL;
     if (added == NULL) {
@@ -426,7 +426,7 @@ void link_relay(struct link *link, int socket)
         return;
     }
     (void)pthread_mutex_lock(&link->mutex);
-    *added = (struct relay_socket){.next = link->new_sockets, .fd = socket};
+    *added = (struct relay_socket){.next = link->new_sockets, .fd = socket, .release_due_ms = release_due_ms};
     link->new_sockets = added;
     (void)pthread_mutex_unlock(&link->mutex);
     (void)eventfd_write(link->wake, 1);

@@ -50,7 +50,8 @@ void link_hurry(struct link *link);
 int link_fd(const struct link *link);              /* readable when there is a request to take */
 struct link_request *link_take(struct link *link); /* NULL: none; never blocks */
 
-/* Relays the calls that arrive on `socket`, which it takes over. Closes it if descriptors are scarce. */
-void link_relay(struct link *link, int socket);
+/* Relays the calls that arrive on `socket`, which it takes over. Closes it if descriptors are scarce. A release is held back
+ * only well before `release_due_ms` (CLOCK_BOOTTIME). */
+void link_relay(struct link *link, int socket, uint64_t release_due_ms);
 
 #endif

@@ -11,6 +11,7 @@
 enum {
     WIDEN_MS = 50, /* the number of connections doubles each time that a backlog has lasted so long */
     BATCH_MAX = 250,
+    RELEASE_SLACK_MS = 1500, /* a release with less time than this is not held back */
 };
 
 /* How long a call may wait for the agent's launches. Well within its caller's patience (lib/relay.c). */
@@ -105,11 +106,12 @@ static struct relay_socket *queue_pop(struct relays *relays, struct relay_queue 
     return NULL;
 }
 
-static enum relay_kind kind_of(const json_t *request)
+static enum relay_kind kind_of(const struct relay_socket *socket)
 {
+    const json_t *request = socket->request;
     const char *method = json_string_value(json_object_get(request, "method"));
     if (method != NULL && strcmp(method, "DELETE") == 0) {
-        return RELAY_RELEASE;
+        return socket->received_ms + RELEASE_SLACK_MS <= socket->release_due_ms ? RELAY_RELEASE : RELAY_OTHER;
     }
     return renewals_can_join(request) ? RELAY_RENEWAL : RELAY_OTHER;
 }
@@ -123,7 +125,7 @@ static void receive_calls(struct relays *relays, uint64_t now_ms)
         socket->request = (events[i].events & EPOLLHUP) == 0 ? relay_receive(socket->fd) : NULL;
         socket->received_ms = now_ms;
         if (socket->request != NULL) {
-            queue_push(&relays->queues[kind_of(socket->request)], socket);
+            queue_push(&relays->queues[kind_of(socket)], socket);
         } else {
             socket_close(relays, socket);
         }

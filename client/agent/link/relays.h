@@ -17,6 +17,7 @@ enum { RELAYS_CONNECTIONS_MAX = 16 };
 struct relay_socket {
     struct relay_socket *next;
     int fd;
+    uint64_t release_due_ms; /* see link_relay */
     /* private */
     struct relay_socket **link;    /* what points to it */
     struct relay_socket *follower; /* in its queue or call */

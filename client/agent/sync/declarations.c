@@ -27,11 +27,12 @@ static bool is_wanted(const json_t *pair, const char *holder, const json_t *time
            json_object_get(timetables, json_string_value(json_array_get(pair, 1))) != NULL;
 }
 
-/* Appends [holder, schedule] for each declaration. */
+/* Appends [holder, schedule, since_s] for each declaration. */
 static void pairs_append(json_t *pairs, const struct declarations *declarations, const char *holder)
 {
     for (size_t i = 0; i < declarations->count; i++) {
-        (void)json_array_append_new(pairs, json_pack("[ss]", holder, declarations->list[i].schedule));
+        const struct declaration *declaration = &declarations->list[i];
+        (void)json_array_append_new(pairs, json_pack("[ssI]", holder, declaration->schedule, declaration->since_s));
     }
 }
 
@@ -69,15 +70,15 @@ void declarations_open(struct sync *sync)
     }
 }
 
-bool sync_is_new_schedule(const struct sync *sync, const char *schedule)
+int64_t sync_since_s(const struct sync *sync, const char *schedule, int64_t now_s)
 {
     for (size_t i = 0; i < json_array_size(sync->saved); i++) {
         const char *listed = json_string_value(json_array_get(json_array_get(sync->saved, i), 1));
         if (listed != NULL && strcmp(listed, schedule) == 0) {
-            return false;
+            return json_integer_value(json_array_get(json_array_get(sync->saved, i), 2));
         }
     }
-    return json_is_array(sync->saved);
+    return json_is_array(sync->saved) ? now_s : 0;
 }
 
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables)
@@ -99,11 +100,26 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     declarations->count = 0;
     for (void *at = json_object_iter(timetables); declarations->list != NULL && at != NULL;
          at = json_object_iter_next(timetables, at)) {
+        const json_t *entry = json_object_iter_value(at);
         declarations->list[declarations->count++] =
-            (struct declaration){.schedule = json_object_iter_key(at), .body = json_object_iter_value(at)};
+            (struct declaration){.schedule = json_object_iter_key(at),
+                                 .body = json_object_get(entry, "body"),
+                                 .since_s = json_integer_value(json_object_get(entry, "since_s"))};
     }
     declarations->paused_until_ms = 0;
     declarations->failures = 0;
+    state_save(sync, holder);
+}
+
+void declarations_withdraw(struct sync *sync, const json_t *schedules)
+{
+    const char *holder = baton_holder(sync->client);
+    for (size_t i = 0; i < json_array_size(schedules); i++) {
+        const char *schedule = json_string_value(json_array_get(schedules, i));
+        if (json_object_get(sync->timetables, schedule) == NULL) {
+            (void)json_array_append_new(sync->declarations.withdrawals, json_pack("[ss]", holder, schedule));
+        }
+    }
     state_save(sync, holder);
 }
 

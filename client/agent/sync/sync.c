@@ -78,21 +78,8 @@ enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer,
 
 /* ---- the thread ---- */
 
-/* Adopts what the loop has handed over. False: the thread is to end. */
-static bool take_over(struct sync *sync)
+static void reconfigure(struct sync *sync, struct baton *client, json_t *timetables)
 {
-    eventfd_t count;
-    (void)pthread_mutex_lock(&sync->mutex);
-    (void)eventfd_read(sync->wake, &count);
-    struct baton *client = sync->next_client;
-    json_t *timetables = sync->next_timetables;
-    bool is_closing = sync->is_closing;
-    sync->next_client = NULL;
-    sync->next_timetables = NULL;
-    (void)pthread_mutex_unlock(&sync->mutex);
-    if (client == NULL) {
-        return !is_closing;
-    }
     feed_reset(sync);
     declarations_replace(sync, baton_holder(client), timetables);
     json_decref(sync->timetables);
@@ -105,6 +92,28 @@ static bool take_over(struct sync *sync)
     atomic_store(&client->stopping, sync->is_closing || sync->next_client != NULL);
     (void)pthread_mutex_unlock(&sync->mutex);
     baton_close(old);
+}
+
+/* Adopts what the loop has handed over. False: the thread is to end. */
+static bool take_over(struct sync *sync)
+{
+    eventfd_t count;
+    (void)pthread_mutex_lock(&sync->mutex);
+    (void)eventfd_read(sync->wake, &count);
+    struct baton *client = sync->next_client;
+    json_t *timetables = sync->next_timetables;
+    json_t *withdrawals = sync->next_withdrawals;
+    bool is_closing = sync->is_closing;
+    sync->next_client = NULL;
+    sync->next_timetables = sync->next_withdrawals = NULL;
+    (void)pthread_mutex_unlock(&sync->mutex);
+    if (client != NULL) {
+        reconfigure(sync, client, timetables);
+    }
+    if (withdrawals != NULL && sync->client != NULL) {
+        declarations_withdraw(sync, withdrawals);
+    }
+    json_decref(withdrawals);
     return !is_closing;
 }
 
@@ -136,6 +145,7 @@ static void sync_free(struct sync *sync)
     baton_close(sync->next_client);
     json_decref(sync->timetables);
     json_decref(sync->next_timetables);
+    json_decref(sync->next_withdrawals);
     (void)close(sync->wake);
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
@@ -185,6 +195,15 @@ void sync_configure(struct sync *sync, struct baton *client, json_t *timetables)
     sync->next_timetables = timetables;
     interrupt(sync);
     (void)pthread_mutex_unlock(&sync->mutex);
+}
+
+void sync_withdraw(struct sync *sync, const char *schedule)
+{
+    (void)pthread_mutex_lock(&sync->mutex);
+    sync->next_withdrawals = sync->next_withdrawals != NULL ? sync->next_withdrawals : json_array();
+    (void)json_array_append_new(sync->next_withdrawals, json_string(schedule));
+    (void)pthread_mutex_unlock(&sync->mutex);
+    (void)eventfd_write(sync->wake, 1);
 }
 
 void sync_close(struct sync *sync)

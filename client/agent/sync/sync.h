@@ -45,12 +45,15 @@ struct sync;
 struct sync *sync_open(const char *state_file);
 void sync_close(struct sync *sync); /* withdraws nothing; NULL is allowed */
 
-/* Whether an earlier run left a state file, and that doesn't list `schedule`. */
-bool sync_is_new_schedule(const struct sync *sync, const char *schedule);
+/* The `since_s` that an earlier run saved for `schedule`. `now_s` if its state file doesn't list it, 0 without that file. */
+int64_t sync_since_s(const struct sync *sync, const char *schedule, int64_t now_s);
 
-/* Declares `timetables`, an object of PUT bodies by schedule id, and withdraws what was declared before and isn't in it.
- * Takes over both arguments. */
+/* Declares `timetables`, an object by schedule id, and withdraws what was declared before and isn't in it. Each value has
+ * the PUT's `body`, and `since_s` for the state file. Takes over both arguments. */
 void sync_configure(struct sync *sync, struct baton *client, json_t *timetables);
+
+/* Withdraws a timetable once more, unless it is configured. */
+void sync_withdraw(struct sync *sync, const char *schedule);
 
 int sync_fd(const struct sync *sync);                          /* readable when there is a notice */
 bool sync_read(struct sync *sync, struct sync_notice *notice); /* false: none; never blocks */

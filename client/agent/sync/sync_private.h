@@ -14,6 +14,7 @@
 struct declaration {
     const char *schedule; /* both borrowed from sync->timetables */
     const json_t *body;
+    json_int_t since_s;
     uint64_t due_ms;
     bool is_answered; /* the loop has had its SYNC_DECLARED */
 };
@@ -53,9 +54,10 @@ struct sync {
     char *state_file;
     json_t *saved; /* its content at the start, or NULL; read by both threads */
 
-    pthread_mutex_t mutex; /* for these three, and for replacing `client` */
+    pthread_mutex_t mutex; /* for these four, and for replacing `client` */
     struct baton *next_client;
     json_t *next_timetables;
+    json_t *next_withdrawals; /* an array of schedules, or NULL */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
@@ -77,6 +79,7 @@ enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer,
 void declarations_open(struct sync *sync);
 void declarations_replace(struct sync *sync, const char *holder,
                           json_t *timetables); /* before sync's own are replaced */
+void declarations_withdraw(struct sync *sync, const json_t *schedules);
 void declarations_repeat(struct sync *sync);
 uint64_t declarations_work(struct sync *sync);
 void declarations_close(struct sync *sync);

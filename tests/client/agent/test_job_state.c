@@ -592,6 +592,40 @@ static void test_a_fast_clock_does_not_win_most_runs(void **state)
     assert_in_range(fast_share(DAY_S, 0, false), 20, 34);
 }
 
+/* A host may run many jobs alone, and share only this one. */
+static void test_a_job_that_another_host_ran_keeps_its_handicap(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_make(&scene);
+    scene_begin(&scene);
+    pass(&scene, 3 * HOUR_S, 0);
+    expect(&scene, "start", 3);
+    job_state_lost(&scene.job_state);
+    job_state_finish(&scene.job_state, scene.firing, SKIP_OCCURRENCE_DONE);
+    for (int day = 1; day <= 40; day++) {
+        pass(&scene, DAY_S, 0);
+        expect(&scene, "start", 24 * day + 3);
+        run_ends(&scene, RUN_SUCCEEDED);
+        job_state_drop_handicap(&scene.job_state);
+        assert_int_equal(scene.job_state.recent_runs != 0, day < 32);
+    }
+    scene_end(&scene);
+}
+
+static void test_a_trigger_keeps_an_edited_line_only_until_its_next_instant(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_make(&scene);
+    scene_begin(&scene);
+    pass(&scene, 3 * HOUR_S - 60, 0);
+    assert_int_equal(job_state_retirement_ms(&scene.job_state, &scene.now), 0);
+    job_state_trigger(&scene.job_state, "trigger-1", &scene.now);
+    assert_in_range(job_state_retirement_ms(&scene.job_state, &scene.now), 59000, 59999);
+    scene_end(&scene);
+}
+
 static void test_jitter_leaves_time_to_start(void **state)
 {
     (void)state;
@@ -639,6 +673,8 @@ int main(void)
         cmocka_unit_test(test_a_job_that_leaves_drops_what_has_not_started),
         cmocka_unit_test(test_a_trigger_starts_once_and_waits_for_the_lock),
         cmocka_unit_test(test_a_fast_clock_does_not_win_most_runs),
+        cmocka_unit_test(test_a_job_that_another_host_ran_keeps_its_handicap),
+        cmocka_unit_test(test_a_trigger_keeps_an_edited_line_only_until_its_next_instant),
         cmocka_unit_test(test_jitter_leaves_time_to_start),
         cmocka_unit_test(test_waiting_for_the_lock_ends_when_a_start_would_be_too_late),
     };
