@@ -191,7 +191,7 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
         .name = "agent",
         .arguments = "",
         .about =
-            "Runs jobs by a timetable, each firing on one node of those that have the same jobs.\n"
+            "Runs jobs on a timetable. Each firing runs on one of the hosts that have the job.\n"
             "\n"
             "A host that is refused stands by, and takes over if the job allows more attempts.\n"
             "\n"

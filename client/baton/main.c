@@ -33,7 +33,7 @@ static const struct command commands[] = {
     {"unfreeze", "end a freeze", command_unfreeze},
     {"freezes", "list active freezes", command_freezes},
     {"cluster", "show the leader and the status of each node", command_cluster},
-    {"member", "manage cluster members: rm", command_member},
+    {"member", "manage cluster members: rm, sync", command_member},
     {"health", "check whether a node can serve requests", command_health},
     {"fence-check", "reject a stale fencing token, using a local file", command_fence_check},
     {"token", "create API tokens: new", command_token},

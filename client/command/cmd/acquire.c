@@ -186,23 +186,22 @@ int command_acquire(int argc, char **argv)
     struct wanted wanted = {.ttl_ms = OPTION_ABSENT, .estimate_ms = OPTION_ABSENT, .wait_ms = OPTION_ABSENT};
     const struct option_entry options[] = {
         {"ttl", 0, "DUR", "how long the lock lasts unless it is renewed", .duration_ms = &wanted.ttl_ms},
-        {"estimate", 0, "DUR", "how long the job is expected to run; the TTL has to be longer",
-         .duration_ms = &wanted.estimate_ms},
+        {"estimate", 0, "DUR", "expected run time; the TTL must be longer", .duration_ms = &wanted.estimate_ms},
         {"occurrence", 0, "TEXT",
          "which firing this is; one that succeeded isn't granted again:\nits planned instant; @minute, @hour or @day "
          "in UTC; or\n"
          "@firing, by the service's timetable",
          .text = &wanted.occurrence},
-        {"wait", 0, "DUR", "wait for the lock, at most so long", .duration_ms = &wanted.wait_ms},
-        {"metadata", 0, "JSON", "an object that is shown with the lock", .text = &wanted.metadata},
-        {"key", 0, "TEXT", "an idempotency key: with the same one the same lock is given again", .text = &wanted.key},
+        {"wait", 0, "DUR", "maximum time to wait for the lock", .duration_ms = &wanted.wait_ms},
+        {"metadata", 0, "JSON", "a JSON object that is shown with the lock", .text = &wanted.metadata},
+        {"key", 0, "TEXT", "an idempotency key: a retry with it returns the same lock", .text = &wanted.key},
         {0},
     };
     const struct usage usage = {
         .name = "acquire",
         .arguments = "SCHEDULE",
-        .about = "Asks for the lock of SCHEDULE and prints its token, for renew, release and what the job writes to.\n"
-                 "Nothing ends the job when the lock ends: `baton run` does that.",
+        .about = "Acquires the lock of SCHEDULE and prints its fencing token, for renew, release and fence-check.\n"
+                 "The job is not stopped when the lock expires: use baton run for that.",
         .example = "token=$(baton acquire nightly --ttl 10m) || exit\n"
                    "/usr/local/bin/nightly-job\n"
                    "baton release nightly \"$token\"",

@@ -14,28 +14,28 @@ static const char about[] =
     "Runs COMMAND, without a shell, while it holds the lock of SCHEDULE. If another host has the lock or has run this\n"
     "firing, it prints nothing and exits with 0.\n"
     "\n"
-    "--cron or --every repeats the timetable by which cron or systemd starts this command. Each firing then runs "
+    "--cron or --every states the timetable on which cron or systemd starts this command. Each firing then runs "
     "once,\n"
     "and the service records those that are missed. With --attempts the other hosts stand by, and one of them takes\n"
     "over when COMMAND fails or its host dies.\n"
     "\n"
     "Pass a line with &&, ;, | or > as -c 'LINE' in place of COMMAND. Otherwise the calling shell runs those parts\n"
-    "itself, on every node and without the lock.\n"
+    "itself, on every host and without the lock.\n"
     "\n"
     "The lock is renewed while COMMAND runs, and released when it ends. If the lock is lost or revoked, or this "
     "process\n"
-    "dies, COMMAND and all that it started get the stop signal and then SIGKILL, before another host gets the lock.\n"
+    "dies, COMMAND and its descendants get the stop signal and then SIGKILL, before another host gets the lock.\n"
     "Processes that COMMAND leaves behind are stopped too.\n"
     "\n"
-    "COMMAND finds BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE, BATON_DEADLINE and BATON_ATTEMPT in\n"
-    "its environment. Signals to this process are passed on.";
+    "BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE, BATON_DEADLINE and BATON_ATTEMPT are set in\n"
+    "COMMAND's environment. Signals to this process are forwarded.";
 
 static const char example[] = "baton run nightly --cron '0 3 * * *' --attempts 3 -- /usr/local/bin/nightly-job --all\n"
                               "baton run dump --every 6h -c 'pg_dumpall | gzip >/srv/dump.gz'\n"
                               "baton run migrate --ttl 10m --wait 5m -- ./migrate";
 
-static const char exits[] = "     what COMMAND exits with, or 128 + the signal that ended it\n"
-                            "0    also when the lock was refused, unless -E says otherwise\n"
+static const char exits[] = "     COMMAND's exit code, or 128 + the signal that ended it\n"
+                            "0    also when the lock was refused, unless -E is given\n"
                             "76   the lock was lost or revoked, and COMMAND was stopped\n"
                             "76   …, or the lock of this --key expired before its response arrived\n"
                             "77   denied: the API token is missing, unknown or lacks permission\n"
@@ -52,9 +52,9 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"command", 'c', "LINE", "run LINE in a shell: SHELL if it is sh, bash, dash, ksh\nor zsh, else /bin/sh",
          .text = &options->line},
         {"cron", 0, "EXPR", "when the job fires, as in the crontab", .text = &options->cron, .variable = "BATON_CRON"},
-        {"every", 0, "DUR", "or its period, counted from 1970 in UTC", .text = &options->every,
+        {"every", 0, "DUR", "the job's period, aligned to the Unix epoch", .text = &options->every,
          .variable = "BATON_EVERY"},
-        {"timezone", 0, "ZONE", "of --cron (default: the host's, as cron has it)", .text = &options->timezone,
+        {"timezone", 0, "ZONE", "time zone of --cron (default: the host's)", .text = &options->timezone,
          .variable = "BATON_TIMEZONE"},
         {"window", 0, "DUR",
          "start only while estimate and margin fit into this time\nafter the firing (default: until the next one)",
@@ -62,9 +62,9 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"attempts", 0, "N",
          "start a firing up to N times, on any host, until it\nsucceeds; stand by while another host runs it",
          .number = &options->attempts, .variable = "BATON_ATTEMPTS"},
-        {"retry-delay", 0, "DUR", "the least time between two starts", .duration_ms = &options->retry_delay_ms,
+        {"retry-delay", 0, "DUR", "minimum time between two starts", .duration_ms = &options->retry_delay_ms,
          .variable = "BATON_RETRY_DELAY"},
-        {"retry", 0, "N", "run COMMAND up to N times more when it fails, under the\nsame lock",
+        {"retry", 0, "N", "run COMMAND up to N more times when it fails, under the\nsame lock",
          .number = &options->retries, .variable = "BATON_RETRY"},
         {"occurrence", 0, "INSTANT",
          "which firing this is; one that succeeded isn't run again:\nits planned instant; @minute, @hour or @day in "
@@ -78,18 +78,18 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          "how long the lock lasts without renewal (default: estimate\nand margin, else 1m with --cron, --every or "
          "--attempts)",
          .duration_ms = &options->ttl_ms, .variable = "BATON_TTL"},
-        {"estimate", 0, "DUR", "how long COMMAND takes (default: the policy's)", .duration_ms = &options->estimate_ms,
+        {"estimate", 0, "DUR", "expected run time (default: the policy's)", .duration_ms = &options->estimate_ms,
          .variable = "BATON_ESTIMATE"},
         {"margin", 0, "DUR", "added to the estimate (default: the policy's, or 30s)",
          .duration_ms = &options->margin_ms, .variable = "BATON_MARGIN"},
         {"key", 0, "TEXT",
          "an idempotency key: a retry with it after exit code 125\nrecovers a lock whose response was lost",
          .text = &options->key, .variable = "BATON_KEY"},
-        {"wait", 0, "DUR", "wait for the lock at most so long (default: don't)", .duration_ms = &options->wait_ms,
+        {"wait", 0, "DUR", "maximum time to wait for the lock (default: 0s)", .duration_ms = &options->wait_ms,
          .variable = "BATON_WAIT"},
-        {"max-runtime", 0, "DUR", "stop COMMAND after so long; 0s: never", .duration_ms = &options->max_runtime_ms,
+        {"max-runtime", 0, "DUR", "stop COMMAND after this time; 0s: no limit", .duration_ms = &options->max_runtime_ms,
          .variable = "BATON_MAX_RUNTIME"},
-        {"kill-after", 'k', "DUR", "SIGKILL so long after the stop signal\n(default: 10s, or a quarter of the TTL)",
+        {"kill-after", 'k', "DUR", "time from the stop signal to SIGKILL\n(default: 10s, or a quarter of the TTL)",
          .duration_ms = &options->kill_after_ms, .variable = "BATON_KILL_AFTER"},
         {"signal", 's', "NAME", "the stop signal (default: TERM)", .text = &options->signal_name,
          .variable = "BATON_SIGNAL"},
@@ -102,8 +102,9 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"directory", 0, "DIR", "run COMMAND in DIR", .text = &options->directory},
         {"clean-environment", 0, NULL, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
-        {"input-fd", 0, "N", "a file that is COMMAND's input, rewound for each start", .number = &options->input_fd},
-        {"progress-fd", 0, "N", "write events to N as JSON lines; SIGUSR2 then drains",
+        {"input-fd", 0, "N", "descriptor of COMMAND's input file, rewound for each start",
+         .number = &options->input_fd},
+        {"progress-fd", 0, "N", "write events to descriptor N as JSON lines; SIGUSR2 then drains",
          .number = &options->progress_fd},
         {"standby", 0, NULL, "stand by as with --attempts, without setting their number", .flag = &options->standby},
         {"keep-timetable", 0, NULL, "don't replace a different timetable in the service",
