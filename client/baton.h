@@ -59,7 +59,7 @@ enum baton_status {
     BATON_HELD = 1,        /* the lock is taken: by `holder` */
     BATON_REFUSED = 2,     /* the service says no: `code` is one of its API's ("occurrence_done", "frozen") */
     BATON_UNAVAILABLE = 3, /* no answer, or none that decides: `text` says why. Nothing may run. */
-    BATON_INVALID = 4,     /* the call or every endpoint is wrong; nothing reached the service */
+    BATON_INVALID = 4,     /* the call or every endpoint is wrong; no lock was granted */
 };
 
 /* Bits of baton_result.facts: what the response to an acquire said beyond its code. */

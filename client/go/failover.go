@@ -79,7 +79,8 @@ func (c *call) step(ctx context.Context) (*response, error) {
 		startAt = longest(startAt, c.hedgeAt)
 	}
 	// An unknown name may be a pod that is being replaced, so it is retried until the deadline.
-	futile := !c.anyFailedBy(outage, dropped, unknownName)
+	// So are endpoints that have served before: some proxies respond with 404 while the service restarts.
+	futile := !c.reached.Load() && !c.anyFailedBy(outage, dropped, unknownName)
 	switch {
 	case now() >= c.deadline, len(c.open) == 0 && (startAt >= c.deadline || futile):
 		return nil, c.err()

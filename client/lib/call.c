@@ -140,6 +140,11 @@ void baton_call_cancel_when(struct baton *client, int fd, bool (*is_cancelled)(v
     atomic_store(&client->stopping, false);
 }
 
+void baton_call_trust_endpoints(struct baton *client)
+{
+    client->has_reached_service = true;
+}
+
 char *baton_call_escape(const char *text)
 {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";

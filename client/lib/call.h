@@ -46,6 +46,9 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
  * which it must clear, and at least once a second. Once it says so, calls return BATON_UNAVAILABLE at once. */
 void baton_call_cancel_when(struct baton *client, int fd, bool (*is_cancelled)(void *context), void *context);
 
+/* For a caller with a lock's token from another process: its endpoints have served before, so they are retried until the timeout. */
+void baton_call_trust_endpoints(struct baton *client);
+
 /* Percent-encodes `text` as one segment or one value of a query. malloc'd; NULL: no memory. */
 char *baton_call_escape(const char *text);
 

@@ -142,6 +142,7 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     }
     plan->not_before_ns[at] = retry_ns(plan, exchange);
     plan->failures++;
+    plan->has_met_outage |= exchange->fault == FAULT_OUTAGE && (exchange->http_status != 0 || exchange->was_continued);
     blame(plan, at, exchange);
     return verdict == VERDICT_UNCHANGED || plan->may_repeat || (plan->may_overlap && exchange->http_status == 0);
 }
@@ -182,7 +183,7 @@ static void probe(struct retry_plan *plan, size_t at)
 /* Nothing is probed while some endpoint is known to be merely down. Names that have led to the service before aren't wrong. */
 static bool are_all_wrong(struct retry_plan *plan, unsigned drops_before_probe)
 {
-    if (plan->is_for_held_lock || count_faults(plan, FAULT_OUTAGE) > 0 ||
+    if (plan->is_for_held_lock || plan->has_met_outage || count_faults(plan, FAULT_OUTAGE) > 0 ||
         (plan->client->has_reached_service && count_faults(plan, FAULT_UNRESOLVED) > 0)) {
         return false;
     }
@@ -207,7 +208,7 @@ bool retry_finds_all_wrong(struct retry_plan *plan)
 bool retry_is_futile(struct retry_plan *plan)
 {
     return !plan->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) && rounds_failed(plan) >= ATTEMPTS_LEAST &&
-           count_faults(plan, FAULT_UNRESOLVED) == 0;
+           count_faults(plan, FAULT_UNRESOLVED) == 0 && !plan->client->has_reached_service;
 }
 
 static const char *reason(const struct retry_plan *plan, size_t at)

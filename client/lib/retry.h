@@ -22,6 +22,7 @@ struct retry_plan {
     bool may_overlap;       /* while there is no response */
     bool is_one_round;      /* an endpoint that responds, or refuses the connection, isn't asked again */
     bool is_for_held_lock;  /* every failure counts as an outage */
+    bool has_met_outage;    /* a node or a proxy has taken a request and then failed: its outcome may be unknown */
     size_t failures;
     size_t next;                                        /* where to look for the next endpoint */
     bool is_answered;                                   /* the last attempt decided */
@@ -59,7 +60,8 @@ void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchang
 bool retry_finds_all_wrong(struct retry_plan *plan);
 
 /* Likewise between attempts, after enough of them to get past one bad node behind a load balancer. Never for an unknown host
- * name, which may be that of a pod that is being replaced. */
+ * name, which may be that of a pod that is being replaced. Never once the client has reached the service: some proxies respond with
+ * 404 while it restarts. */
 bool retry_is_futile(struct retry_plan *plan);
 
 /* "URL: why; URL: why" */

@@ -38,6 +38,13 @@ def test_another_server_is_invalid(driver: Driver) -> None:
 
 
 @marks.takes(2)
+def test_an_endpoint_that_has_served_is_retried(driver: Driver) -> None:
+    """Some proxies respond with 404 while the service restarts. The first response is a node's, and makes every client ask again."""
+    with WebServer() as server:
+        driver.start(f"{server.url}/unknown-field+404+404+404+frozen", "job").finish("skipped", code="frozen")
+
+
+@marks.takes(2)
 def test_the_wrong_scheme_is_invalid(driver: Driver) -> None:
     node = tls_node()
     rejected(driver.start(url(node), "job"), about="use https://")

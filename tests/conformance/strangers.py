@@ -26,6 +26,8 @@ RESPONSES = {
     "json": response(200, "application/json", '{"ok": true}'),
     "ssh": b"SSH-2.0-Example 1\r\n",
     "close": b"",
+    "continue": b"HTTP/1.1 100 Continue\r\n\r\n",
+    "unknown-field": problem(400, "unknown_field"),
     "no-leader": problem(503, "no_leader"),
     "frozen": problem(409, "frozen"),
     "unheard-of": problem(409, "unheard_of"),
@@ -43,7 +45,7 @@ class WebHandler(http.server.BaseHTTPRequestHandler):
         with contextlib.suppress(OSError):
             self.wfile.write(RESPONSES[names[min(count, len(names) - 1)]])
 
-    do_GET = do_POST
+    do_GET = do_DELETE = do_POST
 
     def log_message(self, *_: object, **__: object) -> None:
         pass

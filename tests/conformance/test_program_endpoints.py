@@ -49,6 +49,24 @@ def test_a_wrong_endpoint_with_a_recent_libcurl() -> None:
     check_usage_errors(**recent_libcurl())
 
 
+@marks.takes(3)
+def test_a_proxy_that_responds_with_404_during_a_restart() -> None:
+    """A lock is held, or a request may have arrived, so the endpoint is not wrong."""
+    waits = ("run", "job", "--ttl", "1m", "--wait", "1m", "-E", "9", "--", "true")
+    with WebServer() as server:
+
+        def client(responses: str, timeout: str = "100s") -> Client:
+            return Client(BATON_ENDPOINT=f"{server.url}/{responses}", BATON_TIMEOUT=timeout)
+
+        cases = (
+            lambda: client("404+404+404+json").done("renew", "job", "1"),
+            lambda: client("404+404+404+json").done("release", "job", "1"),
+            lambda: equal(client("continue+404+404+404+frozen").run(*waits)[0], 9, "the exit code of a waiter"),
+            lambda: client("502+404", "1s").refused(*RUN, code=UNAVAILABLE),
+        )
+        at_once(lambda case: case(), cases)
+
+
 def start(prefix: list[str], endpoint: str, *arguments: str) -> tuple[subprocess.Popen[bytes], pathlib.Path]:
     """Returns the process, and the file with its output."""
     log, environment = pathlib.Path(harness.ROOT, unique("log")), Client(BATON_ENDPOINT=endpoint, BATON_TIMEOUT="2s").environment

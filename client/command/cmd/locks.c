@@ -58,6 +58,7 @@ int command_renew(int argc, char **argv)
         json_object_set_new(body, "ttl_ms", json_integer((json_int_t)ttl_ms));
     }
     char *path = request_path("/locks/", arguments.list[0], "/renew");
+    baton_call_trust_endpoints(request.client);
     request_record(&request, "POST", path, body, NULL);
     json_decref(body);
     return request_close(&request);
@@ -111,6 +112,7 @@ static void release_send(struct request *request, const struct release *release)
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
     struct baton_result result;
     json_t *answer = NULL;
+    baton_call_trust_endpoints(request->client);
     (void)baton_call(request->client, &call, &answer, &result);
     if (needs_fallback(release, &result, answer)) {
         release_without_details(request, release);

@@ -72,7 +72,8 @@ class Call {
         const target = this.targets.reduce((best, other) => (other.notBefore < best.notBefore ? other : best));
         const startAt = Math.max(target.notBefore, this.open.size > 0 ? this.hedgeAt : 0);
         // An unknown name may be a pod that is being replaced, so it is retried until the deadline.
-        const isFutile = this.targets.every(({ failure }) => failure?.wrong && failure.wrong !== "name");
+        // So are endpoints that have served before: some proxies respond with 404 while the service restarts.
+        const isFutile = !this.connections.config.hasReachedService && this.targets.every(({ failure }) => failure?.wrong && failure.wrong !== "name");
         if (now() >= this.deadline || (this.open.size === 0 && (startAt >= this.deadline || isFutile))) {
             throw this.error();
         }

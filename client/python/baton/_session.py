@@ -135,8 +135,9 @@ class _Call:
         pause = min(2.0, 0.1 * 2 ** min(5, (self.started - 1) // self.count)) * random.uniform(0.5, 1.5)
         self.not_before[connection.index] = now() + max(pause, exchange.retry_after)
         self.hedge_at = 0
-        may_resolve = any(isinstance(failure, UnknownHost) for failure in self.failures.values())
-        if not self.open and not may_resolve and (error := self.misconfiguration()):
+        # Some proxies respond with 404 while the service restarts.
+        may_recover = self.config.has_reached_service or any(isinstance(failure, UnknownHost) for failure in self.failures.values())
+        if not self.open and not may_recover and (error := self.misconfiguration()):
             raise error
         return None
 
