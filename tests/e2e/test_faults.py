@@ -71,6 +71,8 @@ def calls_of(make, much):
     with open(trace, encoding="utf-8") as file:
         calls = [line.strip() for line in file if "(deleted)" not in line]  # a probe of the disk, which may fail
     os.unlink(trace)
+    # Two of the 70 big entries may share a write, so only the first 35 writes to the log happen in every run.
+    calls = [call for call in calls if not (call.startswith("log log/") and int(call.split()[-1]) > 35)]
     return [call for call in calls if not re.fullmatch(r"(write log/segment.tmp|log log/#.segment) (\d*[4-9]|\d+[1-3])", call)]
 
 
