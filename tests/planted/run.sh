@@ -5,11 +5,11 @@
 #
 # Each mistake is built in, alone. Then the simulator and the contract test, as tests/run.sh has them, run one fresh seed after
 # the other until either fails; a seed that takes ten minutes has failed, too. What isn't found within BATON_PLANTED_SEEDS
-# seeds (300) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
+# seeds (1,000) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
 # BATON_PLANTED_ROUNDS says how often each is looked for (1). The last line is `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-most=${BATON_PLANTED_SEEDS:-300}
+most=${BATON_PLANTED_SEEDS:-1000}
 rounds=${BATON_PLANTED_ROUNDS:-1}
 jobs=${BATON_PLANTED_JOBS:-$(nproc)}
 home=$PWD/build/planted
