@@ -53,6 +53,7 @@ struct exchange {
     uint64_t retry_after_ms; /* 0: not said */
     bool has_other_type;     /* a Content-Type that isn't JSON */
     enum fault fault;        /* set by response_judge */
+    bool may_be_restarting;  /* an acquire got a foreign 404, as from some proxies while the service restarts */
     char leader[CLIENT_URL_MAX];
     char *bytes; /* the body, with a zero behind it, or NULL */
     size_t len;

@@ -82,6 +82,7 @@ enum verdict response_judge(struct exchange *exchange, const json_t *answer)
         judge_transfer(exchange);
         return exchange->may_have_arrived ? VERDICT_DOUBTFUL : VERDICT_UNCHANGED;
     }
+    exchange->may_be_restarting = exchange->is_acquire && exchange->http_status == 404 && result_code(answer) == NULL;
     if (is_misdirected(exchange, answer)) {
         blame_endpoint(exchange, "it serves no locks: is the lock service at this address and path?");
         return VERDICT_UNCHANGED;

@@ -142,6 +142,7 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     }
     plan->not_before_ns[at] = retry_ns(plan, exchange);
     plan->failures++;
+    plan->may_be_restarting |= exchange->may_be_restarting;
     plan->has_met_outage |= exchange->fault == FAULT_OUTAGE && (exchange->http_status != 0 || exchange->was_continued);
     blame(plan, at, exchange);
     return verdict == VERDICT_UNCHANGED || plan->may_repeat || (plan->may_overlap && exchange->http_status == 0);
@@ -205,10 +206,26 @@ bool retry_finds_all_wrong(struct retry_plan *plan)
     return are_all_wrong(plan, 1);
 }
 
+static void warn_once(struct retry_plan *plan)
+{
+    char causes[2 * EXCHANGE_WHY_BYTES];
+    if (!plan->has_warned) {
+        plan->has_warned = true;
+        retry_explain(plan, causes, sizeof causes);
+        client_say(plan->client, BATON_WARNING, "retrying until the timeout: %s", causes);
+    }
+}
+
 bool retry_is_futile(struct retry_plan *plan)
 {
-    return !plan->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) && rounds_failed(plan) >= ATTEMPTS_LEAST &&
-           count_faults(plan, FAULT_UNRESOLVED) == 0 && !plan->client->has_reached_service;
+    bool seems_futile = !plan->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) &&
+                        rounds_failed(plan) >= ATTEMPTS_LEAST && count_faults(plan, FAULT_UNRESOLVED) == 0 &&
+                        !plan->client->has_reached_service;
+    if (seems_futile && plan->may_be_restarting) {
+        warn_once(plan);
+        return false;
+    }
+    return seems_futile;
 }
 
 static const char *reason(const struct retry_plan *plan, size_t at)

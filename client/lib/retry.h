@@ -23,6 +23,8 @@ struct retry_plan {
     bool is_one_round;      /* an endpoint that responds, or refuses the connection, isn't asked again */
     bool is_for_held_lock;  /* every failure counts as an outage */
     bool has_met_outage;    /* a node or a proxy has taken a request and then failed: its outcome may be unknown */
+    bool may_be_restarting; /* as in an exchange, for any attempt */
+    bool has_warned;
     size_t failures;
     size_t next;                                        /* where to look for the next endpoint */
     bool is_answered;                                   /* the last attempt decided */
@@ -60,8 +62,8 @@ void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchang
 bool retry_finds_all_wrong(struct retry_plan *plan);
 
 /* Likewise between attempts, after enough of them to get past one bad node behind a load balancer. Never for an unknown host
- * name, which may be that of a pod that is being replaced. Never once the client has reached the service: some proxies respond with
- * 404 while it restarts. */
+ * name, which may be that of a pod that is being replaced. Some proxies respond with 404 while the service restarts, so never
+ * once the client has reached the service, nor for an acquire that got such a response: that logs a warning instead. */
 bool retry_is_futile(struct retry_plan *plan);
 
 /* "URL: why; URL: why" */

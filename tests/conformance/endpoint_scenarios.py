@@ -32,7 +32,9 @@ def test_malformed_endpoints(driver: Driver) -> None:
 @marks.takes(2)
 def test_another_server_is_invalid(driver: Driver) -> None:
     with WebServer() as server:
-        rejected(driver.start(",".join(f"{server.url}/{name}/" for name in FOREIGN), "job"), about="at this address")
+        ambiguous = driver.start(f"{server.url}/404", "job", timeout_ms=1500)  # libbaton retries it until the timeout
+        rejected(driver.start(",".join(f"{server.url}/{name}/" for name in FOREIGN if name != "404"), "job"), about="at this address")
+        rejected(ambiguous, about="at this address")
         rejected(driver.start(f"{server.url}/401", "job"), "denied", about="401")
         driver.start(f"{server.url}/502+frozen", "job").finish("skipped", code="frozen")
 

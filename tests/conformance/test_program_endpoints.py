@@ -25,7 +25,7 @@ def check_usage_errors(**variables: str) -> None:
             url(node): "use https://",
             url(shared_node()).replace("http:", "https:"): "use http://",
             f"https://127.0.0.1:{node.http_port}": "unknown CA",
-            f"{server.url}/404": "at this address",
+            f"{server.url}/501": "at this address",
         }
 
         def is_named(case: tuple[str, tuple[str, ...]]) -> None:
@@ -35,7 +35,7 @@ def check_usage_errors(**variables: str) -> None:
             check("invalid endpoint" in said and causes[endpoint] in said and "unavailable" not in said, f"{command}: {said}")
 
         cases = [(endpoint, command) for endpoint in causes for command in (RUN, ("list",), ("watch",))]
-        at_once(is_named, [*cases, (url(node), ("health",)), (f"{server.url}/404", ("health",))])
+        at_once(is_named, [*cases, (url(node), ("health",)), (f"{server.url}/501", ("health",))])
     node.kill()
 
 
@@ -51,14 +51,20 @@ def test_a_wrong_endpoint_with_a_recent_libcurl() -> None:
 
 @marks.takes(3)
 def test_a_proxy_that_responds_with_404_during_a_restart() -> None:
-    """A lock is held, or a request may have arrived, so the endpoint is not wrong."""
+    """0.3.0 outlasted it, and an acquire that gives up loses a firing."""
     waits = ("run", "job", "--ttl", "1m", "--wait", "1m", "-E", "9", "--", "true")
     with WebServer() as server:
 
         def client(responses: str, timeout: str = "100s") -> Client:
             return Client(BATON_ENDPOINT=f"{server.url}/{responses}", BATON_TIMEOUT=timeout)
 
+        def starts_during_it() -> None:
+            code, _, said = client("404+404+404+404+frozen").run("run", "job", "--ttl", "1m", "-E", "9", "--", "true")
+            equal((code, said.count("retrying until the timeout")), (9, 1), f"the exit code and the warnings: {said}")
+
         cases = (
+            starts_during_it,
+            lambda: equal(client("404", "1s").run(*RUN)[0], USAGE, "the exit code if it lasts"),
             lambda: client("404+404+404+json").done("renew", "job", "1"),
             lambda: client("404+404+404+json").done("release", "job", "1"),
             lambda: equal(client("continue+404+404+404+frozen").run(*waits)[0], 9, "the exit code of a waiter"),
