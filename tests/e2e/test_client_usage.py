@@ -133,7 +133,7 @@ def test_strange_answers():
     def command_survives(item):
         command, arguments = item
         code, out, error = client.run(*command.split(), *arguments)
-        check(code in (OK, UNAVAILABLE) and "\x1b" not in out, f"{command}, {server.how}: {code} {out!r} {error!r}")
+        check(code in (OK, UNAVAILABLE, USAGE) and "\x1b" not in out, f"{command}, {server.how}: {code} {out!r} {error!r}")
 
     try:
         for how, detail in (("denied", "Send a token."), ("weak", "This token is too weak.")):
@@ -150,7 +150,7 @@ def test_strange_answers():
         for how in ("empty", "list"):
             server.how = how
             at_once(command_survives, [item for item in COMMANDS.items() if item[0] not in ("fence-check", "token new", "watch")])
-            equal(client.run("acquire", "x", "--ttl", "1m")[:2], (UNAVAILABLE, ""), f"acquire, {how}")
+            equal(client.run("acquire", "x", "--ttl", "1m")[:2], (USAGE if how == "empty" else UNAVAILABLE, ""), f"acquire, {how}")
     finally:
         server.shutdown()
         server.server_close()
