@@ -46,8 +46,7 @@ static bool group_is_sound(struct slice group, const struct table_image *numbers
 static bool endless_is_sound(const struct grant_image *grant, const struct table_image *numbers)
 {
     return numbers->rules_version >= RULES_VERSION_ENDLESS && !grant->is_revoking && grant->ttl_ms == 0 &&
-           grant->granted_ttl_ms == 0 && grant->estimate_ms == 0 && grant->margin_ms <= grant->max_ttl_ms &&
-           grant->granted_ms <= numbers->now_ms;
+           grant->granted_ttl_ms == 0 && grant->estimate_ms == 0 && grant->margin_ms <= grant->max_ttl_ms;
 }
 
 /* The terms that a renewal is held to, and the deadline that they give. */
