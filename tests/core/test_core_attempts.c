@@ -116,6 +116,25 @@ static void a_report_is_checked_and_kept_with_its_run(void **state)
     fixture_close(&f);
 }
 
+/* Runs that are revoked together are all kept until the next grant. */
+static void no_more_messages_are_kept_than_the_limit_of_runs(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    fixture_slots(&f, LIMIT_RUNS_PER_SCHEDULE + 1);
+    uint64_t first = fixture_take_many(&f, LIMIT_RUNS_PER_SCHEDULE + 1);
+    expect_code(fixture_revoke(&f, (struct revoke_ask){.force = true}), OUTCOME_DONE);
+    for (uint64_t token = first; token <= first + LIMIT_RUNS_PER_SCHEDULE; token++) {
+        expect_code(firings_report(&f, token, RUN_FAILED, (struct run_report){.message = slice_of("late")}),
+                    OUTCOME_LOCK_LOST);
+    }
+    for (uint64_t token = first; token <= first + LIMIT_RUNS_PER_SCHEDULE; token++) {
+        expect_text(fixture_kept_run(&f, token).report.message, token == first ? NULL : "late");
+    }
+    fixture_close(&f);
+}
+
 static void the_retry_delay_counts_from_the_last_counted_attempt(void **state)
 {
     (void)state;
@@ -183,6 +202,24 @@ static void more_outages_than_are_remembered_still_count(void **state)
         change_leader(&f, 999);
     }
     assert_int_equal(cool_down_ms(&f), HOUR_MS - (LIMIT_OUTAGES + 4) * 1000ull);
+    fixture_close(&f);
+}
+
+/* An outage is dated before the present, and nothing is before time 0. */
+static void no_outage_is_counted_at_cluster_time_zero(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open(&f);
+    f.now_ms = 0;
+    f.wall_is_agreed = true;
+    expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_RULES, .rules.version = RULES_VERSION_FIRINGS}),
+                OUTCOME_DONE);
+    set_min_hold(&f, HOUR_MS);
+    (void)fixture_run(&f, "x", RUN_SUCCEEDED);
+    f.wall_ahead_ms += 10 * MINUTE_MS;
+    expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_LEADER}), OUTCOME_DONE);
+    assert_int_equal(cool_down_ms(&f), HOUR_MS);
     fixture_close(&f);
 }
 
@@ -255,9 +292,11 @@ int main(void)
         cmocka_unit_test(a_late_success_stops_attempts_that_are_not_confirmed),
         cmocka_unit_test(ended_closes_the_occurrence_and_is_no_success),
         cmocka_unit_test(a_report_is_checked_and_kept_with_its_run),
+        cmocka_unit_test(no_more_messages_are_kept_than_the_limit_of_runs),
         cmocka_unit_test(the_retry_delay_counts_from_the_last_counted_attempt),
         cmocka_unit_test(an_outage_counts_for_cool_downs_and_overdue_but_not_for_locks),
         cmocka_unit_test(more_outages_than_are_remembered_still_count),
+        cmocka_unit_test(no_outage_is_counted_at_cluster_time_zero),
         cmocka_unit_test(future_instants_and_names_push_no_past_instant_out),
         cmocka_unit_test(a_future_floor_of_older_rules_is_ignored_and_replaced),
         cmocka_unit_test(clearing_forgets_all_but_what_is_running),

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "fixture.h"
+#include "firings.h"
 
 #include "core/store/table.h"
 
@@ -221,6 +221,25 @@ static void a_second_revocation_without_room_keeps_who_was_first(void **state)
     fixture_close(&f);
 }
 
+static void a_release_without_room_keeps_all_but_its_message(void **state)
+{
+    (void)state;
+    for (uint64_t room = 3; room <= 4; room++) {
+        struct fixture f;
+        fixture_open_newest(&f);
+        const struct command release = {
+            .kind = COMMAND_RELEASE,
+            .release = {.schedule_id = slice_of("job"),
+                        .token = fixture_take(&f, "h1"),
+                        .report = {.message = slice_of("text"), .has_exit_code = true, .exit_code = 7}}};
+        expect_code(apply_nearly_full(&f, &release, (struct fullness){LIMIT_STATE_BYTES, room}), OUTCOME_DONE);
+        const struct run_view run = fixture_kept_run(&f, release.release.token);
+        assert_int_equal(run.report.exit_code, 7);
+        expect_text(run.report.message, room < 4 ? NULL : "text");
+        fixture_close(&f);
+    }
+}
+
 static void the_last_token_is_granted_and_none_after_it(void **state)
 {
     (void)state;
@@ -233,6 +252,22 @@ static void the_last_token_is_granted_and_none_after_it(void **state)
     expect_code(fixture_acquire(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS}), OUTCOME_CAPACITY);
     expect_code(fixture_renew(&f, "job", token, 0), OUTCOME_DONE);
     expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void a_trigger_needs_room_and_a_token(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct command trigger = {.kind = COMMAND_TRIGGER,
+                                    .trigger = {.schedule_id = slice_of("job"), .idempotency_key = slice_of("k")}};
+    firings_open_with(&f, MINUTELY);
+    expect_code(apply_nearly_full(&f, &trigger, (struct fullness){PLAIN_LIMIT, COUNTED_FIRING_BYTES - 1}),
+                OUTCOME_CAPACITY);
+    f.table->numbers.next_token = LIMIT_NUMBER_MAX;
+    expect_code(apply_nearly_full(&f, &trigger, (struct fullness){PLAIN_LIMIT, COUNTED_FIRING_BYTES}), OUTCOME_DONE);
+    expect_code(firings_trigger(&f, "other"), OUTCOME_CAPACITY);
+    expect_ledger(&f, "-30! open nobody_asked");
     fixture_close(&f);
 }
 
@@ -343,7 +378,9 @@ int main(void)
         cmocka_unit_test(what_does_not_grow_is_always_taken),
         cmocka_unit_test(a_revocation_needs_no_room),
         cmocka_unit_test(a_second_revocation_without_room_keeps_who_was_first),
+        cmocka_unit_test(a_release_without_room_keeps_all_but_its_message),
         cmocka_unit_test(the_last_token_is_granted_and_none_after_it),
+        cmocka_unit_test(a_trigger_needs_room_and_a_token),
         cmocka_unit_test(a_million_schedules_are_remembered_and_some_more_with_a_policy),
     };
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)

@@ -137,7 +137,7 @@ static void old_specimen_open(struct specimen *specimen)
 }
 
 #define TOO_NEW(X)                                                                                                     \
-    X(old_timetable, image->has_timetable = true)                                                                      \
+    X(old_timetable, (image->has_timetable = true, image->forget_ms = 0))                                              \
     X(old_ledger, (image->firings = records, image->n_firings = 1))                                                    \
     X(old_unconfirmed_run, runs[0].is_unconfirmed = true)                                                              \
     X(old_named_run, runs[0].is_named = true)                                                                          \
@@ -170,7 +170,7 @@ static void endless_specimen_open(struct specimen *specimen)
 
 #define NOT_ENDLESS(X)                                                                                                 \
     X(endless_too_early, specimen->numbers.rules_version = RULES_VERSION_ENDLESS - 1)                                  \
-    X(endless_but_revoking, (grants[0].is_revoking = true, runs[0].outcome = RUN_REVOKED))                             \
+    X(endless_but_revoking, (grants[0].is_revoking = true, runs[0].outcome = RUN_REVOKED, runs[0].ended_ms = NOW_MS))  \
     X(endless_but_unconfirmed, runs[0].is_unconfirmed = true)                                                          \
     X(endless_with_ttl, grants[0].ttl_ms = 1)                                                                          \
     X(endless_with_granted_ttl, grants[0].granted_ttl_ms = 1)                                                          \
@@ -399,6 +399,34 @@ static void a_refused_acquire_declares_nothing_that_it_may_not(void **state)
     fixture_close(&f);
 }
 
+static void a_token_that_needs_a_policy_learns_nothing_of_a_timetable(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct outcome outcome;
+    const struct declaration declaration = {.definition = every(MINUTELY)};
+    firings_open_with(&f, MINUTELY);
+    struct command command = firings_acquire_command(&f, (struct firing_ask){.declaration = &declaration});
+    command.acquire.needs_policy = true;
+    assert_true(lock_table_refuses(f.table, &f.context, &command.acquire, &outcome));
+    expect_code(&outcome, OUTCOME_FORBIDDEN);
+    assert_int_equal(outcome.notes.declaration, DECLARATION_NONE);
+    fixture_close(&f);
+}
+
+static void the_service_names_no_instant_that_is_not_a_firing(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    struct command command = firings_acquire_command(&f, (struct firing_ask){.wants_firing = true});
+    command.acquire.facts.is_planned = false;
+    expect_code(fixture_apply(&f, &command), OUTCOME_OUTSIDE_WINDOW);
+    assert_int_equal(f.outcome.notes.next_s, T0_S);
+    expect_ledger(&f, "");
+    fixture_close(&f);
+}
+
 /* The leader counted `count` firings from 0 to 120 s, and they are run late, the middle one first. */
 static void run_a_range_of(uint64_t count)
 {
@@ -486,6 +514,8 @@ int main(void)
         cmocka_unit_test(nothing_out_of_bounds_is_answered_without_an_entry),
         cmocka_unit_test(an_outcome_of_another_schedule_is_no_answer),
         cmocka_unit_test(a_refused_acquire_declares_nothing_that_it_may_not),
+        cmocka_unit_test(a_token_that_needs_a_policy_learns_nothing_of_a_timetable),
+        cmocka_unit_test(the_service_names_no_instant_that_is_not_a_firing),
         cmocka_unit_test(a_range_is_gone_when_all_its_firings_have_run),
         cmocka_unit_test(an_enforced_timetable_names_no_grant_without_a_deadline),
         cmocka_unit_test(a_purge_tells_of_a_timetable_only_if_there_was_one),

@@ -109,6 +109,7 @@ static void near_misses_are_strings(void **state)
         "2026-12-25T03Z[!]",
         "2026-12-25T03Z[2]",
         "2026-12-25T03Z[1/4]",
+        "2026-12-25T03Z[~/backup]",
         "2026-12-25T03Z[shard-2]",
         "2026-12-25T03Z[UTC][shard=2]",
         "2026-12-25T03Z[UTC",

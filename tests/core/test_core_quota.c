@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -67,6 +68,45 @@ static void the_count_is_exact(void **state)
     fixture_close(&f);
 }
 
+static void a_quota_far_below_the_count_is_reached(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    for (unsigned n = 0; n < 130; n++) {
+        char id[16];
+        (void)snprintf(id, sizeof id, "a%u", n);
+        assert_int_equal(acquire(&f, id, NULL, 0), OUTCOME_DONE);
+    }
+    assert_int_equal(acquire(&f, "a.new", "a*", 1), OUTCOME_CAPACITY);
+    fixture_close(&f);
+}
+
+static void a_prefix_longer_than_any_id_counts_nothing(void **state)
+{
+    (void)state;
+    struct fixture f;
+    char prefixes[LIMIT_NAME_BYTES + 3] = {0};
+    memset(prefixes, 'a', LIMIT_NAME_BYTES + 1);
+    prefixes[LIMIT_NAME_BYTES + 1] = '*';
+    fixture_open_newest(&f);
+    assert_int_equal(acquire(&f, "a", prefixes, 1), OUTCOME_DONE);
+    assert_int_equal(acquire(&f, "aa", prefixes, 1), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void its_refusal_is_not_answered_without_an_entry(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct command command = limited("a", "*", 0);
+    command.acquire.occurrence = slice_of("x");
+    fixture_open_newest(&f);
+    assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, NULL));
+    expect_code(fixture_apply(&f, &command), OUTCOME_CAPACITY);
+    fixture_close(&f);
+}
+
 static void it_needs_rules_4(void **state)
 {
     (void)state;
@@ -79,6 +119,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(schedules_under_all_its_prefixes_count),
         cmocka_unit_test(the_count_is_exact),
+        cmocka_unit_test(a_quota_far_below_the_count_is_reached),
+        cmocka_unit_test(a_prefix_longer_than_any_id_counts_nothing),
+        cmocka_unit_test(its_refusal_is_not_answered_without_an_entry),
         cmocka_unit_test(it_needs_rules_4),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,113 @@
+/* Firings that get no record of their own: those in a range of misses, and those below the floor. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "firings.h"
+
+static void declare(struct fixture *f, struct timetable_definition given)
+{
+    expect_code(firings_put(f, "h1", (struct declaration){.definition = every(given)}), OUTCOME_DONE);
+}
+
+/* The leader reports the firings from 0 to `last_s` as a gap. */
+static void open_with_range(struct fixture *f, int64_t last_s)
+{
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    firings_open_with(f, MINUTELY);
+    firings_at(f, last_s + 50);
+    struct command command = firings_tick_command(f, instants_s);
+    command.tick.n_instants = 0;
+    command.tick.gap_first_s = T0_S;
+    command.tick.gap_last_s = T0_S + last_s;
+    command.tick.gap_count = (uint64_t)last_s / 60 + 1;
+    assert_false(fixture_apply(f, &command)->repeated);
+}
+
+static void a_range_shrinks_to_a_single_miss(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_range(&f, 60);
+    expect_ledger(&f, "0..60 missed nobody_asked x2");
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    expect_ledger(&f, "60 missed nobody_asked, 0 succeeded");
+    fixture_close(&f);
+}
+
+/* The neighbors of an instant are then those of the new timetable, and may lie outside the range. */
+static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_range(&f, 240);
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    declare(&f, (struct timetable_definition){.every_ms = 4 * MINUTE_MS});
+    firings_run(&f, 240, RUN_SUCCEEDED);
+    expect_ledger(&f, "240 succeeded, 60..240 missed nobody_asked x3, 0 succeeded");
+    fixture_close(&f);
+
+    open_with_range(&f, 120);
+    declare(&f, (struct timetable_definition){.every_ms = HOUR_MS});
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    expect_ledger(&f, "0..120 missed nobody_asked x2, 0 succeeded");
+    fixture_close(&f);
+}
+
+static void deleting_a_timetable_merges_the_misses_that_it_closes(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.window_ms = DAY_S * 1000});
+    firings_tick_at(&f, 0);
+    declare(&f, (struct timetable_definition){.window_ms = 1000});
+    firings_tick_at(&f, LIMIT_SINGLE_MISSES * 60 + 3);
+    assert_int_equal(firings_record(&f, LIMIT_SINGLE_MISSES).record.state, FIRING_OPEN);
+    assert_true(firings_delete(&f, "h1", false)->is_timetable_gone);
+    expect_ledger(&f, "0..960 missed nobody_asked x17");
+    fixture_close(&f);
+}
+
+/* Without facts, so that it gets no record. */
+static uint64_t grant_unrecorded(struct fixture *f, int64_t at_s, const char *holder)
+{
+    struct command command = firings_acquire_command(f, (struct firing_ask){.at_s = at_s, .holder = holder});
+    command.acquire.facts = (struct firing_facts){0};
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+    return f->outcome.grant.token;
+}
+
+static void below_the_floor_a_tick_records_only_what_is_remembered(void **state)
+{
+    (void)state;
+    struct fixture f;
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    firings_open_with(&f, MINUTELY);
+    fixture_slots(&f, 2);
+    firings_at(&f, 120);
+    const struct command delayed = firings_tick_command(&f, instants_s);
+    firings_at(&f, DAY_S);
+    (void)grant_unrecorded(&f, 0, "slow");
+    for (int64_t i = 1; i <= LIMIT_OCCURRENCES_PER_SCHEDULE + 1; i++) {
+        expect_code(fixture_release(&f, "job", grant_unrecorded(&f, i * 60, "h1"), RUN_SUCCEEDED), OUTCOME_DONE);
+    }
+    assert_true(firings_acquire(&f, (struct firing_ask){.at_s = 60})->notes.is_below_floor);
+    assert_false(fixture_apply(&f, &delayed)->repeated);
+    expect_ledger(&f, "120 succeeded, 0 running");
+    expect_firing_events("");
+    fixture_close(&f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_range_shrinks_to_a_single_miss),
+        cmocka_unit_test(after_a_change_of_timetable_a_range_keeps_its_ends),
+        cmocka_unit_test(deleting_a_timetable_merges_the_misses_that_it_closes),
+        cmocka_unit_test(below_the_floor_a_tick_records_only_what_is_remembered),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
