@@ -364,7 +364,7 @@ def check_wrong_endpoint(endpoint, cause, **setup):
 def test_a_wrong_endpoint_is_not_an_outage():
     check_wrong_endpoint(url(shared_node()).replace("http:", "https:"), "use http://")
     with WebServer() as server:
-        check_wrong_endpoint(f"{server.url}/404", "at this address")
+        check_wrong_endpoint(f"{server.url}/501", "at this address")
 
 
 @marks.takes(3)
