@@ -25,7 +25,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: kept}
             exp_annotations:
-              summary: "Nobody has taken a backup of cluster kept for more than a day"
+              summary: "No backup was taken of cluster kept for more than a day"
               runbook_url: docs/operations/monitoring.md#batonbackupstale
 
   - name: a freeze is forgotten, and another one is an hour old
