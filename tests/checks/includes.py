@@ -37,6 +37,7 @@ FOREIGN = [
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
     (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
     (r"cyaml/.*|yaml\.h", r"client/agent/"),
+    (r"link\.h|gnu/lib-names\.h", r"client/job/fork\.c$"),  # the dynamic loader
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
 ]
