@@ -154,6 +154,14 @@ static void clients_that_stall_in_their_bodies_are_evicted(void **state)
     assert_int_equal(harness.requests, LONG + 1);
 }
 
+/* Sends one byte from the next client. Always true, for use in WAIT_FOR. */
+static bool trickle(size_t *n_sent)
+{
+    (void)client_try_send(&clients[(*n_sent)++ % CONNECTIONS], "x", 1);
+    harness_turn(&harness);
+    return true;
+}
+
 static void clients_that_trickle_are_evicted(void **state)
 {
     (void)state;
@@ -161,12 +169,8 @@ static void clients_that_trickle_are_evicted(void **state)
         (void)connect_and_send("GET / HTTP/1.1\r\nX: ");
     }
     struct client *last = connect_and_send(GET);
-    for (size_t i = 0; client_answers(last) == 0; i++) {
-        assert_in_range(i, 0, 10000);
-        (void)client_try_send(&clients[i % CONNECTIONS], "x", 1);
-        harness_turn(&harness);
-        harness_turn(&harness);
-    }
+    size_t n_sent = 0;
+    WAIT_FOR(&harness, trickle(&n_sent) && client_answers(last) == 1);
     assert_int_equal(http_load(harness.server).evictions, 1);
 }
 
