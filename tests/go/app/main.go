@@ -48,6 +48,14 @@ type delayed struct {
 
 func (d delayed) Next(after time.Time) time.Time { return d.Schedule.Next(after.Add(-d.by)).Add(d.by) }
 
+// delayedParser delays every job of a scheduler, so that a host is always refused after the other has finished.
+type delayedParser time.Duration
+
+func (by delayedParser) Parse(spec string) (cron.Schedule, error) {
+	schedule, err := cron.NewParser(cron.Second | cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(spec)
+	return delayed{schedule, time.Duration(by)}, err
+}
+
 func robfigJobs(client *baton.Client) (jobs []cron.Job) {
 	for name, inner := range map[string]cron.Job{"fast": baton.Func(fast), "failing": baton.Func(failing), "plain": cron.FuncJob(plain)} {
 		var wrapper cron.JobWrapper = must(baton.JobWrapper[cron.Job](client, job(name)))
@@ -96,11 +104,10 @@ func main() {
 		emit(map[string]string{"event": "log", "level": levels[level], "line": line})
 	}}))
 	delay, _ := time.ParseDuration(os.Getenv("DELAY"))
-	schedule := delayed{must(cron.NewParser(cron.Second | cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(everySecond)), delay}
-	scheduler := cron.New(cron.WithSeconds())
+	scheduler := cron.New(cron.WithParser(delayedParser(delay)))
 	must(0, addAsInTheGuide(scheduler, client, job("guide"), fast))
 	for _, guarded := range map[string]func(*baton.Client) []cron.Job{"robfig": robfigJobs, "gocron": gocronJobs}[os.Args[1]](client) {
-		scheduler.Schedule(schedule, guarded)
+		must(scheduler.AddJob(everySecond, guarded))
 	}
 	scheduler.Start()
 	must(os.Stdin.Read(make([]byte, 1)))
