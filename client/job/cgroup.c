@@ -63,7 +63,7 @@ void cgroup_prepare(void)
 
 void cgroup_open(struct cgroup *cgroup)
 {
-    struct mount found;
+    struct mount found = {0};
     const struct mount *mount = prepared_state == MOUNT_FOUND ? &prepared : &found;
     char own[PATH_MAX];
     *cgroup = (struct cgroup){.join = -1, .kill = -1};
