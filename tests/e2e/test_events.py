@@ -298,9 +298,10 @@ def test_a_reader_that_does_not_read_is_closed_and_the_others_go_on():
                 count = 0
                 while not is_cut(node, slow):
                     check(count < 5000, "it isn't closed")  # some 3 MiB, and the kernel keeps less
-                    with Crowd(leader.http_port, 16) as crowd:  # new ones: who is quiet for long is cut
-                        equal(crowd.ask([renewal] * 100, depth=8), {200: 100}, "renewals")
-                    count += 100
+                    # Less than 32 KiB at once. After a burst the reader would be catching up, and be closed only by a timeout.
+                    with Crowd(leader.http_port, 5) as crowd:  # new ones: who is quiet for long is cut
+                        equal(crowd.ask([renewal] * 25, depth=8), {200: 25}, "renewals")
+                    count += 25
                     quick.wait(lambda events: len(events) == count + 1, "the quick one has all", 60)  # noqa: B023
                 check(not quick.over, "and is still there")
                 equal(leader.release(name, token, "abandoned").status, 200, "release")
