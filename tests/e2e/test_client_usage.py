@@ -133,7 +133,8 @@ def test_strange_answers():
     def command_survives(item):
         command, arguments = item
         code, out, error = client.run(*command.split(), *arguments)
-        check(code in (OK, UNAVAILABLE, USAGE) and "\x1b" not in out, f"{command}, {server.how}: {code} {out!r} {error!r}")
+        codes = (USAGE,) if (command, server.how) == ("acquire", "empty") else (OK, UNAVAILABLE)
+        check(code in codes and "\x1b" not in out, f"{command}, {server.how}: {code} {out!r} {error!r}")
 
     try:
         for how, detail in (("denied", "Send a token."), ("weak", "This token is too weak.")):
