@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -219,6 +220,17 @@ void client_pause(struct baton *client, uint64_t until_ns)
     for (uint64_t now = deadline_now_ns(); now < until_ns && !atomic_load(&client->stopping); now = deadline_now_ns()) {
         client_turn(client, deadline_left_ms(until_ns, now) + 1);
     }
+}
+
+bool client_start_thread(pthread_t *thread, void *(*run)(void *context), void *context)
+{
+    sigset_t all;
+    sigset_t before;
+    (void)sigfillset(&all);
+    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    bool has_started = pthread_create(thread, NULL, run, context) == 0;
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return has_started;
 }
 
 void client_say(const struct baton *client, enum baton_level level, const char *format, ...)

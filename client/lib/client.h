@@ -3,6 +3,7 @@
 #define BATON_LIB_CLIENT_H
 
 #include <curl/curl.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -71,6 +72,9 @@ void client_turn(struct baton *client, uint64_t ms);
 
 /* Until CLOCK_BOOTTIME is `until_ns`, or `stopping`; transfers go on. */
 void client_pause(struct baton *client, uint64_t until_ns);
+
+/* Starts a thread with all signals blocked, since they belong to the program. */
+bool client_start_thread(pthread_t *thread, void *(*run)(void *context), void *context);
 
 void client_say(const struct baton *client, enum baton_level level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

@@ -2,7 +2,6 @@
 #include <netdb.h>
 #include <poll.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -227,7 +226,7 @@ static void *lookup_run(void *context)
     return NULL;
 }
 
-/* True: the thread owns `reply`. It takes none of the program's signals. */
+/* True: the thread owns `reply`. */
 static bool lookup_start(const struct endpoint *endpoint, int reply)
 {
     struct lookup *lookup = malloc(sizeof *lookup);
@@ -237,13 +236,7 @@ static bool lookup_start(const struct endpoint *endpoint, int reply)
     lookup->reply = reply;
     (void)snprintf(lookup->host, sizeof lookup->host, "%.*s", (int)strcspn(endpoint->address, ":"), endpoint->address);
     pthread_t thread;
-    sigset_t all;
-    sigset_t before;
-    (void)sigfillset(&all);
-    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    bool has_started = pthread_create(&thread, NULL, lookup_run, lookup) == 0;
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-    if (!has_started) {
+    if (!client_start_thread(&thread, lookup_run, lookup)) {
         free(lookup);
         return false;
     }

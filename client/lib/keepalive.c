@@ -4,7 +4,6 @@
  * endpoint, until the deadline. What it tells ends with BATON_LOST, or BATON_OVER, or BATON_REVOKED when the slot was freed by
  * force; else BATON_REVOKED is followed by BATON_OVER, should the job still run then. */
 #include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -236,18 +235,6 @@ static void *keep(void *argument)
     return NULL;
 }
 
-/* Signals are the program's: none is handled on this thread. */
-static int start_thread(struct keeper *keeper)
-{
-    sigset_t all;
-    sigset_t before;
-    (void)sigfillset(&all);
-    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    int failed = pthread_create(&keeper->thread, NULL, keep, keeper);
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-    return failed;
-}
-
 static enum baton_status keeper_open(struct baton_lock *lock, struct keeper *keeper)
 {
     keeper->lock = lock;
@@ -261,7 +248,7 @@ static enum baton_status keeper_open(struct baton_lock *lock, struct keeper *kee
     keeper->client->wake_fds[1] = (struct curl_waitfd){.fd = keeper->timer_fd, .events = CURL_WAIT_POLLIN};
     keeper->client->n_wake_fds = 2;
     lock->keeper = keeper; /* before the thread is there, whose callback may release the lock */
-    return start_thread(keeper) == 0 ? BATON_OK : BATON_INVALID;
+    return client_start_thread(&keeper->thread, keep, keeper) ? BATON_OK : BATON_INVALID;
 }
 
 static enum baton_status begin(struct baton_lock *lock, const struct keeper *options)
