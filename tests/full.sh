@@ -4,60 +4,80 @@
 #   tests/full.sh [--restart] [MINUTES] [STEP...]
 #   tests/full.sh --list
 #
-# MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. A run can be resumed: it skips
-# the steps that have passed with the same sources and MINUTES, and skipped no test. --restart runs the chosen steps again.
-# The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed. Logs: build/tests/STEP.log.
+# MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. Below 60 it also shortens the other
+# loops in proportion: `tests/full.sh 1` is the shortest run that has every step. Named steps run one at a time.
+#
+# A run can be resumed: it skips the steps that have passed with the same sources and MINUTES, and skipped no test. --restart runs the
+# chosen steps again. The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed.
+# Logs: build/tests/STEP.log.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 script=$PWD/tests/full.sh
 . tests/steps.sh
 
+batond=build/release/server/node/batond
+
 steps() {
     #    name packages after description command
     step build unit - 'the release preset' build release
-    step benchmark bench build 'throughput and latency beside other systems' tests/bench/run.sh
-    step timetables bench build '100,000 timetables that are due at once' tests/bench/run.sh --only timetables --rounds 2
-    step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
-    step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
-    step tsan-unit unit tsan-build 'unit, model and simulator tests with ThreadSanitizer' with_tsan run_ctest tsan
-    step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
-        with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
-        tests/e2e/run.sh build/release/server/node/batond --long -test_capacity -test_million -test_monitoring -test_10000_firings
+        tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings
     step fleet e2e build '10,000 firings under faults, with equal clocks and with skewed ones' \
-        tests/e2e/run.sh build/release/server/node/batond test_10000_firings
-    step languages-long languages build 'the tests of the client libraries that are marked long' \
-        tests/conformance/run.sh build/release/server/node/batond --long
+        tests/e2e/run.sh "$batond" test_10000_firings
+    step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
-    step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh build/release/server/node/batond test_capacity
-    step million e2e build 'a million held locks' tests/e2e/run.sh build/release/server/node/batond test_million
-    step disk-faults e2e build 'each call to the disk fails once' \
-        env BATON_FAULTS=all tests/e2e/run.sh build/release/server/node/batond test_faults
-    step bit-flips e2e build '200 flipped bits' env BATON_FLIPS=200 tests/e2e/run.sh build/release/server/node/batond test_flips
-    step power-loss e2e build '50 power cuts' env BATON_POWER_ROUNDS=50 tests/e2e/run.sh build/release/server/node/batond test_power
-    step failover e2e build '500 killed leaders' \
-        env BATON_FAILOVER_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond test_failover
+    step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
+    step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS 200 tests/e2e/run.sh "$batond" test_flips
+    step power-loss e2e build '50 power cuts' repeat BATON_POWER_ROUNDS 50 tests/e2e/run.sh "$batond" test_power
+    step failover e2e build '500 killed leaders' repeat BATON_FAILOVER_ROUNDS 500 tests/e2e/run.sh "$batond" test_failover
     step random-requests e2e build '100,000 generated requests' \
-        env BATON_SEED=fresh BATON_ROUNDS=1000 tests/e2e/run.sh build/release/server/node/batond requests_made_by_chance
+        repeat BATON_ROUNDS 1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
-        env BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh build/release/server/node/batond frozen_processes
+        repeat BATON_FROZEN_ROUNDS 500 tests/e2e/run.sh "$batond" frozen_processes
     step image containers - 'the container image' tests/containers/run.sh --build
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
-    step planted unit - 'each planted bug is found 20 times' env BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
-    step model-fresh unit build 'the reference model, from fresh seeds' \
-        build/release/tests/contract/contract --fresh --seeds 500 --steps 20000
-    step sim-fresh unit build 'the simulator, from fresh seeds' fresh_simulation
+    step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
     step asan-build unit - 'the asan preset' build asan
+    step tsan-unit unit tsan-build 'the unit tests of the modules that have threads, with ThreadSanitizer' \
+        with_tsan run_ctest tsan -LE '^(codec|contract|cron|fuzz|planted|replica|sim)$'
+    step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
+        with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized
     step asan-slow unit asan-build 'the unit and model tests that CI runs only without sanitizers' \
         run_ctest asan -L '^(slow|contract|core|replica)$'
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
-    step asan-sim-fresh unit asan-build 'the simulator, sanitized, from fresh seeds' \
-        build/asan/tests/sim/sim --seeds 500 --fresh --steps 25000 --jobs "$jobs"
-    step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh 1000
     step coverage e2e - 'line and branch coverage' tests/coverage.sh
+    step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh "$batond" test_capacity
+    step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
+    step planted unit - 'each planted bug is found 20 times' repeat BATON_PLANTED_ROUNDS 20 tests/planted/run.sh
     step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
+    step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
+    step model-fresh unit build 'the reference model, from fresh seeds' \
+        build/release/tests/contract/contract --fresh --seeds "$(scaled 500)" --steps 20000
+    step asan-sim-fresh unit asan-build 'the simulator, sanitized, from fresh seeds' \
+        build/asan/tests/sim/sim --seeds "$(scaled 500)" --fresh --steps 25000 --jobs "$jobs"
+    step sim-fresh unit build 'the simulator, from fresh seeds' fresh_simulation
     step fuzz-fresh fuzz - 'each fuzz target, from a fresh seed' fresh_fuzzing
+    step million e2e build 'a million held locks, and ten minutes of full load' \
+        repeat BATON_LOAD_SECONDS 600 tests/e2e/run.sh "$batond" test_million
+    step benchmark bench build 'throughput and latency beside other systems' tests/bench/run.sh --rounds "$(scaled 5)"
+}
+
+# A whole run overlaps the steps that mostly wait with those that only compute. The others run in the order of the table.
+WAITING='fleet'
+COMPUTING='tsan-build asan-build sim-coverage planted tidy-all valgrind model-fresh asan-sim-fresh'
+ALONE='sim-fresh fuzz-fresh million benchmark' # they run for a fixed time, or measure it
+
+# scaled COUNT: all of it from 60 minutes on, and never 0.
+scaled() {
+    echo $((minutes < 60 ? ($1 * minutes + 59) / 60 : $1))
+}
+
+# repeat VARIABLE COUNT COMMAND...: the command reads the number of its rounds from VARIABLE.
+repeat() {
+    export "$1=$(scaled "$2")"
+    shift 2
+    "$@"
 }
 
 # By default ThreadSanitizer keeps a process for a second after its end, which tests of restarts would notice.
@@ -70,8 +90,8 @@ with_tsan() {
 fresh_simulation() {
     deadline=$(($(date +%s) + minutes * 60))
     while :; do
-        build/release/tests/sim/sim --seeds 500 --fresh --jobs "$jobs" || return
-        build/release/tests/sim/sim --seeds 4000 --fresh --steps 25000 --jobs "$jobs" || return
+        build/release/tests/sim/sim --seeds "$(scaled 500)" --fresh --jobs "$jobs" || return
+        build/release/tests/sim/sim --seeds "$(scaled 4000)" --fresh --steps 25000 --jobs "$jobs" || return
         [ "$(date +%s)" -lt "$deadline" ] || return 0
     done
 }
@@ -91,27 +111,51 @@ sources() {
     echo "$commit-${changes%% *}"
 }
 
+# Prints the steps that are in none of the three lists.
+print_if_ordinary() {
+    case " $WAITING $COMPUTING $ALONE " in
+    *" $1 "*) ;;
+    *) echo "$1" ;;
+    esac
+}
+
+# shellcheck disable=SC2046,SC2086 # lists of words
+run_all() {
+    export BATON_TEST_MINUTES="$minutes"
+    run build
+    start_background 0 $WAITING
+    start_background 19 $COMPUTING
+    run $(with_step '' print_if_ordinary)
+    finish_background
+    run $ALONE
+}
+
 restarts=false
 minutes=60
 case ${1:-} in
 --list) with_step '' print_description; exit ;;
 -h | --help) usage; exit ;;
+--background) results=$BATON_TEST_RESULTS minutes=$BATON_TEST_MINUTES; shift; run_background "$@"; exit ;;
 --restart) restarts=true && shift ;;
 esac
 case ${1:-x} in
 *[!0-9]*) ;;
+0*) echo "$0: MINUTES must be at least 1, without a leading zero" >&2 && exit 64 ;;
 *) minutes=$1 && shift ;;
 esac
 require_steps "$@"
+runner=run
 # shellcheck disable=SC2046 # a list of words
-[ $# -gt 0 ] || set -- $(with_step '' print_name)
+[ $# -gt 0 ] || { runner=run_all && set -- $(with_step '' print_name); }
 
 results=$logs/full/$(sources)-$minutes
 mkdir -p "$results" || exit 1
 ! "$restarts" || (cd "$results" && rm -f -- "$@")
 echo "$(git log -1 --format=%h 2>/dev/null) on $(uname -srm) with $jobs CPUs, $(date -u +%Y-%m-%dT%H:%M:%SZ)"
 rm -f "$results"/*build # the build trees may have changed since
+trap stop_background EXIT
+trap 'exit 1' HUP INT TERM
 resume "$@"
 install_packages "$@"
-run "$@"
+"$runner" "$@"
 summary dependencies "$@"

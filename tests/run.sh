@@ -89,6 +89,7 @@ installs=true
 [ "${1:-}" != --no-install ] || { installs=false && shift; }
 alone=
 meanwhile=
+niceness=0
 case $* in
 --list) list; exit ;;
 -h | --help) usage; exit ;;
@@ -111,8 +112,8 @@ trap 'exit 1' HUP INT TERM
 {
     ! "$installs" || install_packages $alone $chosen $meanwhile
     run $alone
-    [ -z "$meanwhile" ] || start_background "$niceness" $meanwhile
+    start_background "$niceness" $meanwhile
     run $chosen
-    [ -z "$meanwhile" ] || finish_background
+    finish_background
 }
 summary

@@ -13,6 +13,7 @@
 logs=$PWD/build/tests
 jobs=$(nproc)
 background=
+background_steps=
 mkdir -p "$logs" || exit 1
 
 # ---- commands for steps ----
@@ -182,12 +183,15 @@ install_packages() {
     has_passed dependencies || summary dependencies || exit
 }
 
-# start_background NICENESS NAME...: runs these steps beside the ones that follow, which mostly wait. The script calls
-# run_background with the arguments that follow --background. In a session of its own, so that it can be stopped as a whole.
+# start_background NICENESS [NAME...]: runs these steps, one after another, beside the ones that follow. It may be called more than
+# once. The script calls run_background with the arguments that follow --background. In a session of its own, so that it can be
+# stopped as a whole.
 start_background() {
-    background_steps=$*
+    [ $# -gt 1 ] || return 0
     BATON_TEST_RESULTS=$results setsid nice -n "$1" "$script" --background "$@" &
-    background=$!
+    background="$background $!"
+    shift
+    background_steps="$background_steps $*"
 }
 
 run_background() {
@@ -198,12 +202,14 @@ run_background() {
 
 # Runs in the foreground whatever has no result because the background process was killed.
 finish_background() {
-    wait "$background"
+    wait
     background=
     # shellcheck disable=SC2086 # a list of words
-    run ${background_steps#* }
+    run $background_steps
 }
 
 stop_background() {
-    [ -z "$background" ] || kill -s TERM -- "-$background" 2>/dev/null
+    for session in $background; do
+        kill -s TERM -- "-$session" 2>/dev/null
+    done
 }

@@ -56,12 +56,19 @@ resumes() {
 }
 
 # tests/full.sh itself, in a repository of its own. The steps coverage and planted only record their runs, and planted fails
-# until it is mended. On request it kills the whole run.
+# until it is mended. On request it kills the whole run, or hangs. The other steps fail, because their programs are missing.
 make_repository() {
     mkdir -p repository/tests/planted && cp "$root/tests/full.sh" "$root/tests/steps.sh" repository/tests || return
     printf '#!/bin/sh\n' >repository/tests/deps.sh
     printf '#!/bin/sh\necho coverage >>../runs\n' >repository/tests/coverage.sh
-    printf '#!/bin/sh\necho planted >>../runs\n[ ! -e ../interrupt ] || kill -s KILL 0\ntest -e ../planted-mended\n' >repository/tests/planted/run.sh
+    cat >repository/tests/planted/run.sh <<'END'
+#!/bin/sh
+echo planted >>../runs
+echo "$BATON_PLANTED_ROUNDS" >../rounds
+[ ! -e ../interrupt ] || kill -s KILL 0
+[ ! -e ../hang ] || exec flock ../hang sh -c 'touch ../hanging; exec sleep 600'
+test -e ../planted-mended
+END
     chmod -R +x repository/tests
     echo build >repository/.gitignore
     git -C repository init -q && git -C repository add . &&
@@ -106,6 +113,29 @@ full_goes_on_after_a_failure() {
     rm planted-mended && full_runs 1 'planted coverage' --restart planted coverage
 }
 
+# planted_rounds EXPECTED ARGUMENT...
+planted_rounds() {
+    expected=$1
+    shift
+    repository/tests/full.sh --restart "$@"
+    [ "$(cat rounds)" = "$expected" ]
+}
+
+full_scales_loops() {
+    planted_rounds 20 planted && planted_rounds 20 600 planted && planted_rounds 10 30 planted && planted_rounds 1 1 planted
+}
+
+full_reports_each_step_once() {
+    repository/tests/full.sh --list | awk '{ print $1 } END { print "dependencies" }' | sort >listed
+    planted_rounds 2 6 >out && sed -nE 's/^(ok|FAILED) +([a-z0-9-]+).*/\2/p' out | sort | diff - listed
+}
+
+full_stops_its_background() {
+    touch hang
+    repository/tests/full.sh --restart 1 &
+    timeout 120 sh -c 'until [ -e hanging ]; do sleep 0.1; done' && kill $! && ! wait $! && flock -w 120 hang rm hang
+}
+
 tiers_have_every_step() {
     "$root/tests/run.sh" --list | awk '/^  / { print $1 }' | sort -u >listed
     awk '$1 == "step" { print $2 }' "$root/tests/run.sh" | sort | diff - listed
@@ -125,5 +155,8 @@ check 'tests/full.sh --restart STEP keeps the results of other steps' full_resta
 check 'tests/full.sh starts over when the sources change' full_sees_changes
 check 'tests/full.sh resumes after it was killed' full_resumes_after_a_kill
 check 'tests/full.sh runs the steps behind one that fails' full_goes_on_after_a_failure
+check 'tests/full.sh MINUTES shortens the loops' full_scales_loops
+check 'a whole tests/full.sh runs each step once, and passes MINUTES to the background' full_reports_each_step_once
+check 'a stopped tests/full.sh leaves no step running' full_stops_its_background
 check 'a step gets the packages of the steps that it needs' installs_for_earlier_steps
 checks_end
