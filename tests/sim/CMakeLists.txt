@@ -12,6 +12,14 @@ target_include_directories(sim PRIVATE ../contract)
 target_link_libraries(sim PRIVATE sim_faults sim_world contract_driver baton_replica baton_storage baton_peer baton_codec baton_core)
 target_link_options(sim PRIVATE -Wl,--wrap=lock_table_advance,--wrap=lock_table_apply,--wrap=lock_table_refuses,--wrap=rules_version_newest)
 
+set(BATON_SIM_COVERED "" CACHE STRING "Files of server/replica and server/storage that tests/sim/coverage.sh measures")
+if(BATON_SIM_COVERED)
+    list(TRANSFORM BATON_SIM_COVERED PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE covered)
+    set_property(SOURCE ${covered} TARGET_DIRECTORY baton_replica baton_storage
+                 APPEND PROPERTY COMPILE_OPTIONS --coverage -O0 -U_FORTIFY_SOURCE)
+    target_link_options(sim PRIVATE --coverage)
+endif()
+
 # Fixed seeds only, so that the same code always gives the same result. tests/full.sh runs thousands of fresh ones.
 if(BATON_SANITIZE OR CMAKE_C_FLAGS MATCHES "--coverage")
     baton_add_test(sim_instrumented COMMAND sim --seeds 24 --from 2000001 --steps 10000 --jobs 2)

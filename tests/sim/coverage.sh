@@ -1,19 +1,19 @@
 #!/bin/sh
-# Do the simulator's seeds reach every branch of the guards around libraft, and of what storage does when it starts on a disk?
+# Checks that the simulator's seeds reach every branch of the workarounds for libraft, and of what storage does at startup.
 #
-#   tests/sim/coverage.sh [SEEDS]    200 unless given, from seed 1
+#   tests/sim/coverage.sh [SEEDS]    from seed 1; default: 1,000, because some branches take hundreds of seeds to reach
 #
-# Fails when a branch was never taken and tests/sim/unreached.txt doesn't say why. Builds the simulator for coverage, in a
-# folder of its own, so that the counts are the simulator's alone. `tests/coverage.py BUILD branches --write …` writes the list anew.
-# Some branches, such as those for an outdated snapshot offer, take hundreds of seeds to reach; tests/full.sh runs 1,000.
+# Fails if a branch was never taken and tests/sim/unreached.txt gives no reason. `tests/coverage.py BUILD branches --write …` rewrites
+# that list. The simulator is built in a folder of its own, and only the measured files are instrumented, which keeps it fast.
 set -eu
 cd "$(dirname "$0")/../.."
 build=build/coverage-sim
 jobs=$(nproc)
+seeds=${1:-1000}
+set -- server/replica/libraft/workarounds.c server/storage/load.c server/storage/replay.c server/storage/record.c server/storage/dual_copy.c
 
-cmake --preset coverage -B "$build" >/dev/null
+cmake --preset release -B "$build" -DBATON_SIM_COVERED="$(IFS=';' && echo "$*")" >/dev/null
 cmake --build "$build" -j "$jobs" --target sim >/dev/null
 tests/coverage.py "$build" clear
-"$build/tests/sim/sim" --seeds "${1:-200}" --from 1 --jobs "$jobs"
-tests/coverage.py "$build" branches tests/sim/unreached.txt server/replica/libraft/workarounds.c \
-    server/storage/load.c server/storage/replay.c server/storage/record.c server/storage/dual_copy.c
+"$build/tests/sim/sim" --seeds "$seeds" --from 1 --jobs "$jobs"
+tests/coverage.py "$build" branches tests/sim/unreached.txt "$@"
