@@ -334,6 +334,8 @@ void requests_free(struct member *member);    /* the world ends */
 void requests_check(struct member *member);
 /* A read, or a write, through this member on nobody's behalf; *done becomes true when it was answered. */
 void request_probe(struct member *member, bool writes, bool *done);
+/* Takes over a write that does not wait. No client reads the response, but the audit judges it. */
+void request_abandoned(struct member *member, struct sending *sending);
 void requests_forget_probes(struct cluster *cluster); /* nobody waits for them any more */
 
 /* ---- tap.c ---- */

@@ -5,6 +5,8 @@
 
 #include "cluster.h"
 
+#define DEPOSED_ACQUIRES 6u
+
 static void strike(void *arg);
 
 static void say(const struct cluster *cluster, const char *what, const struct member *member)
@@ -300,12 +302,26 @@ static void stand_still(struct cluster *cluster, struct member *member)
     cluster->counts.long_pauses++;
 }
 
+/* Clients rarely ask at this moment: by then most of them wait for responses to what they asked before the election. */
+static void ask_deposed(void *arg)
+{
+    struct member *member = arg;
+    if (member->state == MEMBER_UP && !member->cluster->calm) {
+        struct sending *sending = make_acquire(&member->cluster->clients[0]);
+        sending->wait_ms = 0;
+        request_abandoned(member, sending);
+    }
+}
+
 /* It resumes cut off from the others, and accepts requests as leader although they have elected another. */
 static void depose(struct cluster *cluster, struct member *leader)
 {
     uint64_t ns = rng_between(&cluster->rng, 800, 2000) * SIM_MS;
     sim_node_pause(leader->node, ns);
     isolate(cluster, leader, ns + SIM_S);
+    for (unsigned i = 0; i < DEPOSED_ACQUIRES; i++) {
+        (void)sim_schedule(&cluster->world, NULL, ns - SIM_MS + 2 * SIM_MS * i, SIM_SCENARIO, ask_deposed, leader);
+    }
     say(cluster, "pauses and isolates", leader);
     cluster->counts.pauses++;
 }

@@ -308,6 +308,15 @@ void request_probe(struct member *member, bool writes, bool *done)
     request_leave(request, 0);
 }
 
+void request_abandoned(struct member *member, struct sending *sending)
+{
+    struct request *request = request_new(member);
+    request->times.first_ns = request->times.this_ns;
+    request->sending = sending;
+    request->ask = audit_asked(member->cluster->audit, &sending->command, false);
+    request_leave(request, 0);
+}
+
 void requests_forget_probes(struct cluster *cluster)
 {
     for (unsigned i = 0; i < MEMBERS; i++) {
