@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define NS_PER_MS 1000000ull
+
 struct timer; /* owned by the implementation */
 
 /* Something to run once at the end of this loop turn, after all its I/O events were handled ("this turn's operations go

@@ -2,7 +2,7 @@
 
 #include <stdbool.h>
 
-#define NS_PER_MS 1000000ull
+#include "base/loop.h"
 
 void latency_add(struct latency *latency, uint64_t now_ns, uint64_t duration_ns)
 {

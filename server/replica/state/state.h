@@ -9,6 +9,7 @@
 #include <raft.h>
 
 #include "base/limits.h"
+#include "base/loop.h"
 #include "replica/libraft/deferred_free.h"
 #include "replica/libraft/workarounds.h"
 #include "replica/replica.h"
@@ -21,7 +22,6 @@
 #define REPLICA_INSTALL_TIMEOUT_MS 5000u
 #define REPLICA_CATCH_UP_ROUND_MS  5000u
 #define REPLICA_FRAME_HEAD_BYTES   1024u /* what a frame takes besides its operations or results, generously */
-#define NS_PER_MS                  1000000ull
 #define SNAPSHOT_BUSY_NS           (60000ull * NS_PER_MS)
 
 /* The state of struct raft_io (raft_io.c). */
