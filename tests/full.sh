@@ -4,8 +4,9 @@
 #   tests/full.sh [--restart] [MINUTES] [STEP...]
 #   tests/full.sh --list
 #
-# MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. Below 60 it also shortens the other
-# loops in proportion: `tests/full.sh 1` is the shortest run that has every step. Named steps run one at a time.
+# MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. Below 60 it also reduces the numbers
+# of rounds that --list shows, except those of fleet, disk-faults and sim-coverage. `tests/full.sh 1` is the shortest run that has every
+# step, but it leaves out checks that need a large sample, such as the failover time. Named steps run one at a time.
 #
 # A run can be resumed: it skips the steps that have passed with the same sources and MINUTES, and skipped no test. --restart runs the
 # chosen steps again. The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed.
@@ -29,7 +30,6 @@ steps() {
     step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
     step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS 200 tests/e2e/run.sh "$batond" test_flips
     step power-loss e2e build '50 power cuts' repeat BATON_POWER_ROUNDS 50 tests/e2e/run.sh "$batond" test_power
-    step failover e2e build '500 killed leaders' repeat BATON_FAILOVER_ROUNDS 500 tests/e2e/run.sh "$batond" test_failover
     step random-requests e2e build '100,000 generated requests' \
         repeat BATON_ROUNDS 1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
@@ -47,15 +47,16 @@ steps() {
         run_ctest asan -L '^(slow|contract|core|replica)$'
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
     step coverage e2e - 'line and branch coverage' tests/coverage.sh
-    step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh "$batond" test_capacity
     step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
     step planted unit - 'each planted bug is found 20 times' repeat BATON_PLANTED_ROUNDS 20 tests/planted/run.sh
     step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
     step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
     step model-fresh unit build 'the reference model, from fresh seeds' \
-        build/release/tests/contract/contract --fresh --seeds "$(scaled 500)" --steps 20000
+        build/release/tests/contract/contract --fresh --seeds "$((100 + $(scaled 400)))" --steps 20000 # rare events need 100
     step asan-sim-fresh unit asan-build 'the simulator, sanitized, from fresh seeds' \
         build/asan/tests/sim/sim --seeds "$(scaled 500)" --fresh --steps 25000 --jobs "$jobs"
+    step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh "$batond" test_capacity
+    step failover e2e build '500 killed leaders' repeat BATON_FAILOVER_ROUNDS 500 tests/e2e/run.sh "$batond" test_failover
     step sim-fresh unit build 'the simulator, from fresh seeds' fresh_simulation
     step fuzz-fresh fuzz - 'each fuzz target, from a fresh seed' fresh_fuzzing
     step million e2e build 'a million held locks, and ten minutes of full load' \
@@ -66,7 +67,7 @@ steps() {
 # A whole run overlaps the steps that mostly wait with those that only compute. The others run in the order of the table.
 WAITING='fleet'
 COMPUTING='tsan-build asan-build sim-coverage planted tidy-all valgrind model-fresh asan-sim-fresh'
-ALONE='sim-fresh fuzz-fresh million benchmark' # they run for a fixed time, or measure it
+ALONE='full-state failover sim-fresh fuzz-fresh million benchmark' # they need the memory, run for a fixed time, or measure time
 
 # scaled COUNT: all of it from 60 minutes on, and never 0.
 scaled() {
@@ -153,8 +154,6 @@ mkdir -p "$results" || exit 1
 ! "$restarts" || (cd "$results" && rm -f -- "$@")
 echo "$(git log -1 --format=%h 2>/dev/null) on $(uname -srm) with $jobs CPUs, $(date -u +%Y-%m-%dT%H:%M:%SZ)"
 rm -f "$results"/*build # the build trees may have changed since
-trap stop_background EXIT
-trap 'exit 1' HUP INT TERM
 resume "$@"
 install_packages "$@"
 "$runner" "$@"

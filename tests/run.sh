@@ -105,7 +105,7 @@ results=${BATON_TEST_RESULTS:-$(mktemp -d "$logs/results.XXXXXX")} || exit 1
 own_results=$results
 [ -z "${BATON_TEST_RESULTS:-}" ] || own_results=
 unset BATON_TEST_RESULTS
-trap 'stop_background; [ -z "$own_results" ] || rm -rf "$own_results"' EXIT
+trap '[ -z "$own_results" ] || rm -rf "$own_results"' EXIT
 trap 'exit 1' HUP INT TERM
 
 # shellcheck disable=SC2086 # lists of words

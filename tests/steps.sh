@@ -12,7 +12,6 @@
 
 logs=$PWD/build/tests
 jobs=$(nproc)
-background=
 background_steps=
 mkdir -p "$logs" || exit 1
 
@@ -184,12 +183,11 @@ install_packages() {
 }
 
 # start_background NICENESS [NAME...]: runs these steps, one after another, beside the ones that follow. It may be called more than
-# once. The script calls run_background with the arguments that follow --background. In a session of its own, so that it can be
-# stopped as a whole.
+# once. The script calls run_background with the arguments that follow --background, in a session of its own. That session ends as a
+# whole when the script does, even by SIGKILL.
 start_background() {
     [ $# -gt 1 ] || return 0
-    BATON_TEST_RESULTS=$results setsid nice -n "$1" "$script" --background "$@" &
-    background="$background $!"
+    BATON_TEST_RESULTS=$results setsid setpriv --pdeathsig TERM nice -n "$1" "$script" --background "$@" &
     shift
     background_steps="$background_steps $*"
 }
@@ -197,19 +195,14 @@ start_background() {
 run_background() {
     echo "$1" 2>/dev/null >/proc/self/autogroup # Linux shares the CPUs among sessions first
     shift
-    run "$@"
+    trap 'trap - TERM; kill -s TERM 0' TERM
+    run "$@" & # the shell would run no trap before a foreground command ends
+    wait
 }
 
-# Runs in the foreground whatever has no result because the background process was killed.
+# Runs in the foreground whatever has no result because a background process was killed.
 finish_background() {
     wait
-    background=
     # shellcheck disable=SC2086 # a list of words
     run $background_steps
-}
-
-stop_background() {
-    for session in $background; do
-        kill -s TERM -- "-$session" 2>/dev/null
-    done
 }

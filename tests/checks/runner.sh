@@ -130,10 +130,11 @@ full_reports_each_step_once() {
     planted_rounds 2 6 >out && sed -nE 's/^(ok|FAILED) +([a-z0-9-]+).*/\2/p' out | sort | diff - listed
 }
 
+# full_stops_its_background SIGNAL
 full_stops_its_background() {
-    touch hang
+    rm -f hanging && touch hang
     repository/tests/full.sh --restart 1 &
-    timeout 120 sh -c 'until [ -e hanging ]; do sleep 0.1; done' && kill $! && ! wait $! && flock -w 120 hang rm hang
+    timeout 120 sh -c 'until [ -e hanging ]; do sleep 0.1; done' && kill -s "$1" $! && ! wait $! && flock -w 120 hang rm hang
 }
 
 tiers_have_every_step() {
@@ -157,6 +158,7 @@ check 'tests/full.sh resumes after it was killed' full_resumes_after_a_kill
 check 'tests/full.sh runs the steps behind one that fails' full_goes_on_after_a_failure
 check 'tests/full.sh MINUTES shortens the loops' full_scales_loops
 check 'a whole tests/full.sh runs each step once, and passes MINUTES to the background' full_reports_each_step_once
-check 'a stopped tests/full.sh leaves no step running' full_stops_its_background
+check 'a stopped tests/full.sh leaves no background step running' full_stops_its_background TERM
+check 'neither does a killed one' full_stops_its_background KILL
 check 'a step gets the packages of the steps that it needs' installs_for_earlier_steps
 checks_end
