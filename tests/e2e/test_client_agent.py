@@ -42,7 +42,8 @@ def last_outcome(schedule):
 
 def clock(**variables):
     """The environment of an agent whose wall clock, and no other, is somebody else's. Its `baton run` processes share it."""
-    found = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
+    variant = "MT" if "FAKETIME_NO_CACHE" in variables else ""  # without its lock, threads that reread the time race
+    found = glob.glob(f"/usr/lib/*/faketime/libfaketime{variant}.so.1")
     check(found, "libfaketime is needed: tests/deps.sh installs it")
     asan = f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
     return {"LD_PRELOAD": found[0], "FAKETIME_DONT_FAKE_MONOTONIC": "1", "ASAN_OPTIONS": asan, **variables}
