@@ -40,7 +40,7 @@ steps() {
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
     step asan-build unit - 'the asan preset' build asan
     step tsan-unit unit tsan-build 'the unit tests of the modules that have threads, with ThreadSanitizer' \
-        with_tsan run_ctest tsan -LE '^(codec|contract|cron|fuzz|planted|replica|sim)$'
+        with_tsan run_ctest tsan -LE '^(codec|contract|cron|fuzz|planted|replica|sim|slow)$'
     step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
         with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized
     step asan-slow unit asan-build 'the unit and model tests that CI runs only without sanitizers' \
