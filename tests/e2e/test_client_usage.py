@@ -133,8 +133,7 @@ def test_strange_answers():
     def command_survives(item):
         command, arguments = item
         code, out, error = client.run(*command.split(), *arguments)
-        codes = (USAGE,) if (command, server.how) == ("acquire", "empty") else (OK, UNAVAILABLE)
-        check(code in codes and "\x1b" not in out, f"{command}, {server.how}: {code} {out!r} {error!r}")
+        check(code in (OK, UNAVAILABLE) and "\x1b" not in out, f"{command}, {server.how}: {code} {out!r} {error!r}")
 
     try:
         for how, detail in (("denied", "Send a token."), ("weak", "This token is too weak.")):
@@ -147,11 +146,13 @@ def test_strange_answers():
         code, out, error = client.run("list")
         equal((code, out.count("a\t"), error.count("\n")), (UNAVAILABLE, 2, 1), f"a list without an end: {error}")
         check(client.run("list", "--json")[0] == UNAVAILABLE, "the same as JSON")
+        server.how = "empty"
+        equal(client.run("acquire", "x", "--ttl", "1m")[:2], (USAGE, ""), "acquire, empty")
         client.environment["BATON_TIMEOUT"] = "50ms"  # what makes no sense is asked for again
         for how in ("empty", "list"):
             server.how = how
-            at_once(command_survives, [item for item in COMMANDS.items() if item[0] not in ("fence-check", "token new", "watch")])
-            equal(client.run("acquire", "x", "--ttl", "1m")[:2], (USAGE if how == "empty" else UNAVAILABLE, ""), f"acquire, {how}")
+            at_once(command_survives, [item for item in COMMANDS.items() if item[0] not in ("acquire", "fence-check", "token new", "watch")])
+        equal(client.run("acquire", "x", "--ttl", "1m")[:2], (UNAVAILABLE, ""), "acquire, list")
     finally:
         server.shutdown()
         server.server_close()

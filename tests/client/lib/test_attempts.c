@@ -184,7 +184,7 @@ static void test_redirects_are_not_followed(void **state)
     (void)snprintf(location, sizeof location, "Location: %s/locks/s\r\n", server_url(other));
     struct reply away[] = {{307, location, ""}, {0}};
     struct server *server = server_open(answer_in_turn, away);
-    struct baton_options options = {.endpoints = server_url(server), .holder = "a", .timeout_ms = 300};
+    struct baton_options options = {.endpoints = server_url(server), .holder = "a"};
     struct baton *client = NULL;
     struct baton_lock *lock = NULL;
     assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
