@@ -24,7 +24,7 @@ static void test_a_lean_child_can_call_libc(void **state)
     pid_t parent = getpid();
     pid_t child = fork_lean();
     if (child == 0) {
-        _exit(getppid() != parent);
+        _Exit(getppid() != parent); /* in a build for coverage, _exit would read the counts of the missing library */
     }
     assert_succeeds(child);
 }
