@@ -3,8 +3,9 @@
 
 #include "audit_private.h"
 
-static void count_refusal(struct counts *counts, const char *code)
+void audit_count_refusal(struct counts *counts, const char *code, bool is_below_floor)
 {
+    counts->below_floor += is_below_floor;
 #define COUNT(name) counts->refused_##name += strcmp(code, #name) == 0
     COUNT(lock_held);
     COUNT(group_full);
@@ -103,8 +104,7 @@ void audit_count_answer(struct audit *audit, const struct contract_command *comm
     struct counts *counts = audit->counts;
     count_model(audit);
     if (strcmp(answer->code, "done") != 0) {
-        count_refusal(counts, answer->code);
-        counts->below_floor += answer->notes.is_below_floor;
+        audit_count_refusal(counts, answer->code, answer->notes.is_below_floor);
         counts->renewals_of_revoking += command->kind == CONTRACT_RENEW && is_revoking(audit, &command->renewals[0]);
         return;
     }

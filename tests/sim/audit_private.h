@@ -157,6 +157,8 @@ const char *audit_tell(struct audit *audit, const struct ask *ask);
 /* Of each command that the first node applies, and of each renewal of a batch. */
 void audit_count_answer(struct audit *audit, const struct contract_command *command,
                         const struct contract_answer *answer);
+/* With or without a log entry. */
+void audit_count_refusal(struct counts *counts, const char *code, bool is_below_floor);
 
 /* ---- audit_firings.c: of the first node to apply an index ---- */
 

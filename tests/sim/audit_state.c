@@ -303,6 +303,7 @@ void audit_refused(struct audit *audit, struct lock_table *table, const struct a
                                                         .fingerprint = audit_fingerprint(audit, outcome),
                                                         .previous = ask->last_refusal};
     ask->last_refusal = number;
+    audit_count_refusal(audit->counts, outcome_code_name(outcome->code), outcome->notes.is_below_floor);
     if (counts.index == audit->index && number % MODEL_EVERY == 0) {
         judge_refusal(audit, context, ask, outcome);
     }

@@ -83,7 +83,7 @@
     X(refused_occurrence_done, 10000)                                                                                  \
     X(refused_attempts_exhausted, 17000)                                                                               \
     X(refused_group_full, 3600)                                                                                        \
-    X(refused_frozen, 24000)                                                                                           \
+    X(refused_frozen, 42000)                                                                                           \
     X(below_floor, 210) /* … because it was forgotten */                                                             \
     X(refused_idempotency_conflict, 3500)                                                                              \
     X(refused_ttl_too_short, 24000)                                                                                    \
