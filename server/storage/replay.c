@@ -261,9 +261,8 @@ static enum error replay_judge(struct replay *r)
 /* ---- the log and the snapshot ---- */
 
 /* What the log holds is void: the snapshot covers it, and the next record says so. */
-static void log_forget(struct storage *storage, const char *why)
+static void log_forget(struct storage *storage, uint64_t index, const char *why)
 {
-    uint64_t index = storage->snapshots->info.index;
     storage_note(storage, "the log %s the snapshot of %" PRIu64 ": the log is dropped, the snapshot covers it", why,
                  index);
     storage->n_loaded = 0;
@@ -282,10 +281,10 @@ static enum error replay_fit(struct replay *r)
         return replay_refuse(r, "the entries after the snapshot are missing");
     }
     if (storage->n_loaded > 0 && next <= snapshot->index) {
-        log_forget(storage, "ends before");
+        log_forget(storage, snapshot->index, "ends before");
     } else if (storage->n_loaded > 0 && snapshot->index >= storage->loaded_first &&
                storage->loaded[snapshot->index - storage->loaded_first].term != snapshot->term) {
-        log_forget(storage, "has another term at the index of");
+        log_forget(storage, snapshot->index, "has another term at the index of");
     }
     if (storage->n_loaded == 0) {
         storage->loaded_first = snapshot->index + 1;

@@ -78,7 +78,7 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(is_standby);
     assert_facts_equal(&a->facts, &b->facts);
     assert_int_equal(a->declaration != NULL, b->declaration != NULL);
-    if (a->declaration != NULL) {
+    if (a->declaration != NULL && b->declaration != NULL) {
         assert_declaration_equal(a->declaration, b->declaration);
     }
 }
@@ -204,11 +204,11 @@ void assert_outcome_firings_equal(const struct outcome *a, const struct outcome 
     SAME(is_timetable_gone);
     assert_notes_equal(&a->notes, &b->notes);
     assert_int_equal(a->timetable != NULL, b->timetable != NULL);
-    if (a->timetable != NULL) {
+    if (a->timetable != NULL && b->timetable != NULL) {
         assert_timetable_view_equal(a->timetable, b->timetable);
     }
     assert_int_equal(a->firing != NULL, b->firing != NULL);
-    if (a->firing != NULL) {
+    if (a->firing != NULL && b->firing != NULL) {
         assert_firing_view_equal(a->firing, b->firing);
     }
 }
