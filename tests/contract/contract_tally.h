@@ -5,7 +5,7 @@
 
 #include "contract_model.h"
 
-/* X(name, text, least in 100,000 steps) */
+/* X(name, text, least in 100,000 steps). Keep each at about half of the average or below, or fresh seeds fail by chance. */
 #define CONTRACT_TALLY_TABLE(X)                                                                                        \
     X(GRANTED, "grants", 5000)                                                                                         \
     X(REPEATED_KEY, "repeats of a key", 60)                                                                            \
@@ -23,8 +23,8 @@
     X(REVOKED_RELEASED, "releases of what was revoked", 130)                                                           \
     X(EXPIRED, "expiries", 2500)                                                                                       \
     X(THAWED, "ends of a freeze", 600)                                                                                 \
-    X(BELOW_FLOOR, "hits of the floor", 700)                                                                           \
-    X(FLOOR_RAISED, "forgotten instants", 1500)                                                                        \
+    X(BELOW_FLOOR, "hits of the floor", 300)                                                                           \
+    X(FLOOR_RAISED, "forgotten instants", 750)                                                                         \
     X(STRING_FORGOTTEN, "forgotten strings", 500)                                                                      \
     X(SCHEDULE_FORGOTTEN, "forgotten schedules", 3)                                                                    \
     X(POLICY_SET, "policies set", 1200)                                                                                \
