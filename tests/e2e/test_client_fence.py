@@ -59,7 +59,6 @@ def test_fence_check_between_processes():
     return f"{len(accepted)} accepted, {killed} killed"
 
 
-@marks.unsanitized  # ThreadSanitizer writes a file of its own
 def test_fence_check_reaches_the_disk_or_refuses():
     path, client = os.path.join(harness.ROOT, unique("fence")), Client()
     client.done("fence-check", path, 5)
@@ -68,7 +67,8 @@ def test_fence_check_reaches_the_disk_or_refuses():
     def traced(*injections):
         command = ["strace", "-y", "-o", trace, "-e", "trace=fsync,rename,write", *injections]
         command += [harness.BATON, "fence-check", path, "9"]
-        done = subprocess.run(command, env=client.environment, capture_output=True, text=True, timeout=60)
+        environment = {**client.environment, "ASAN_OPTIONS": "detect_leaks=0"}  # which can't be traced
+        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60)
         with open(path, encoding="ascii") as file:
             return done.returncode, file.read()
 
@@ -79,7 +79,7 @@ def test_fence_check_reaches_the_disk_or_refuses():
     equal(traced(), (OK, "9\n"), "a disk that works")
     with open(trace, encoding="utf-8") as file:
         calls = re.findall(r"^(\w+)\((?:\d+<)?([^>,]*)", file.read(), re.MULTILINE)
-    names = [name for name, _ in calls]
+    names = [name for name, target in calls if "/tsan." not in target]  # ThreadSanitizer writes a file of its own
     equal((names[:3], calls[-1]), (["write", "fsync", "rename"], ("fsync", harness.ROOT)), f"the order of {calls}")
 
 
