@@ -4,7 +4,7 @@
 #   tests/planted/run.sh [NAME…]    all of NAME.edit unless given
 #
 # Each mistake is built in, alone. Then the simulator and the contract test, as tests/run.sh has them, run one fresh seed after
-# the other until either fails; a seed that takes ten minutes has failed, too. What isn't found within BATON_PLANTED_SEEDS
+# the other until either fails, or needs ten minutes of CPU for one seed. What isn't found within BATON_PLANTED_SEEDS
 # seeds (1,000) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
 # BATON_PLANTED_ROUNDS says how often each is looked for (1). The last line is `N passed, N failed`.
 set -u
@@ -14,10 +14,15 @@ rounds=${BATON_PLANTED_ROUNDS:-1}
 jobs=${BATON_PLANTED_JOBS:-$(nproc)}
 home=$PWD/build/planted
 
+# Limits the CPU time, which other load does not change.
+limited() {
+    prlimit --cpu=600 "$@"
+}
+
 # seed FOLDER SEED: by both programs; says which one failed. Given several seeds, they would also fail if an event is too rare.
 seed() {
-    timeout 600 "$1/contract" --seed "$2" --seeds 1 >/dev/null 2>&1 || { echo contract && return 1; }
-    timeout 600 "$1/sim" --no-shrink --from "$2" --seeds 1 >/dev/null 2>&1 || { echo sim && return 1; }
+    limited "$1/contract" --seed "$2" --seeds 1 >/dev/null 2>&1 || { echo contract && return 1; }
+    limited "$1/sim" --no-shrink --from "$2" --seeds 1 >/dev/null 2>&1 || { echo sim && return 1; }
 }
 
 # One search: how many seeds it took, who found it, and the first seed.
