@@ -39,7 +39,7 @@ steps() {
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
     step asan-build unit - 'the asan preset' build asan
-    step tsan-unit unit tsan-build 'the unit tests of the modules that have threads, with ThreadSanitizer' \
+    step tsan-unit unit tsan-build 'the fast unit tests of the modules that have threads, with ThreadSanitizer' \
         with_tsan run_ctest tsan -LE '^(codec|contract|cron|fuzz|planted|replica|sim|slow)$'
     step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
         with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized

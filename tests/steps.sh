@@ -156,7 +156,7 @@ execute_row() {
     shift 4
     [ "$after" = - ] || run "$after"
     exec 9>"$results/.$name.lock"
-    flock 9
+    flock -n 9 || { printf 'wait    %s is already running\n' "$name" && flock 9; }
     if [ -f "$results/$name" ]; then
         return
     elif [ "$after" = - ] || has_passed "$after"; then

@@ -12,7 +12,7 @@ jobs=$(nproc)
 seeds=${1:-1000}
 set -- server/replica/libraft/workarounds.c server/storage/load.c server/storage/replay.c server/storage/record.c server/storage/dual_copy.c
 
-cmake --preset release -B "$build" -DBATON_SIM_COVERED="$(IFS=';' && echo "$*")" >/dev/null
+cmake --preset release -B "$build" -DCMAKE_C_FLAGS= -DBATON_SIM_COVERED="$(IFS=';' && echo "$*")" >/dev/null
 cmake --build "$build" -j "$jobs" --target sim >/dev/null
 tests/coverage.py "$build" clear
 "$build/tests/sim/sim" --seeds "$seeds" --from 1 --jobs "$jobs"
