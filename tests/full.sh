@@ -28,12 +28,12 @@ steps() {
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
     step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
-    step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS 200 tests/e2e/run.sh "$batond" test_flips
-    step power-loss e2e build '50 power cuts' repeat BATON_POWER_ROUNDS 50 tests/e2e/run.sh "$batond" test_power
+    step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS=200 tests/e2e/run.sh "$batond" test_flips
+    step power-loss e2e build '50 power cuts' repeat BATON_POWER_ROUNDS=50 tests/e2e/run.sh "$batond" test_power
     step random-requests e2e build '100,000 generated requests' \
-        repeat BATON_ROUNDS 1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
+        repeat BATON_ROUNDS=1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
-        repeat BATON_FROZEN_ROUNDS 500 tests/e2e/run.sh "$batond" frozen_processes
+        repeat BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh "$batond" frozen_processes
     step image containers - 'the container image' tests/containers/run.sh --build
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
@@ -48,7 +48,7 @@ steps() {
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
     step coverage e2e - 'line and branch coverage' tests/coverage.sh
     step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
-    step planted unit - 'each planted bug is found 20 times' repeat BATON_PLANTED_ROUNDS 20 tests/planted/run.sh
+    step planted unit - 'each planted bug is found 20 times' repeat BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
     step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
     step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
     step model-fresh unit build 'the reference model, from fresh seeds' \
@@ -56,11 +56,11 @@ steps() {
     step asan-sim-fresh unit asan-build 'the simulator, sanitized, from fresh seeds' \
         build/asan/tests/sim/sim --seeds "$(scaled 500)" --fresh --steps 25000 --jobs "$jobs"
     step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh "$batond" test_capacity
-    step failover e2e build '500 killed leaders' repeat BATON_FAILOVER_ROUNDS 500 tests/e2e/run.sh "$batond" test_failover
+    step failover e2e build '500 killed leaders' repeat BATON_FAILOVER_ROUNDS=500 tests/e2e/run.sh test_failover
     step sim-fresh unit build 'the simulator, from fresh seeds' fresh_simulation
     step fuzz-fresh fuzz - 'each fuzz target, from a fresh seed' fresh_fuzzing
     step million e2e build 'a million held locks, and ten minutes of full load' \
-        repeat BATON_LOAD_SECONDS 600 tests/e2e/run.sh "$batond" test_million
+        repeat BATON_LOAD_SECONDS=600 tests/e2e/run.sh test_million
     step benchmark bench build 'throughput and latency beside other systems' tests/bench/run.sh --rounds "$(scaled 5)"
 }
 
@@ -74,10 +74,10 @@ scaled() {
     echo $((minutes < 60 ? ($1 * minutes + 59) / 60 : $1))
 }
 
-# repeat VARIABLE COUNT COMMAND...: the command reads the number of its rounds from VARIABLE.
+# repeat VARIABLE=COUNT COMMAND...: the command reads the number of its rounds from VARIABLE.
 repeat() {
-    export "$1=$(scaled "$2")"
-    shift 2
+    export "${1%=*}=$(scaled "${1#*=}")"
+    shift
     "$@"
 }
 
