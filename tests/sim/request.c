@@ -210,6 +210,13 @@ static struct request *request_new(struct member *member)
     return request;
 }
 
+/* Takes `sending` over, and registers it with the audit. */
+static void request_set_write(struct request *request, struct sending *sending)
+{
+    request->sending = sending;
+    request->ask = audit_asked(request->member->cluster->audit, &sending->command, sending->wait_ms > 0);
+}
+
 static void request_leave(struct request *request, uint64_t delay_ns)
 {
     struct cluster *cluster = request->member->cluster;
@@ -225,8 +232,7 @@ void request_send(struct member *member, struct client *client, struct sending *
     request->times.first_ns = client->first_ns;
     client->request = request;
     if (sending != NULL) {
-        request->sending = sending_use(sending);
-        request->ask = audit_asked(member->cluster->audit, &sending->command, sending->wait_ms > 0);
+        request_set_write(request, sending_use(sending));
     }
     request_leave(request, delay_ns);
 }
@@ -302,8 +308,7 @@ void request_probe(struct member *member, bool writes, bool *done)
     struct request *request = request_new(member);
     request->probe = done;
     if (writes) {
-        request->sending = make_nothing();
-        request->ask = audit_asked(member->cluster->audit, &request->sending->command, false);
+        request_set_write(request, make_nothing());
     }
     request_leave(request, 0);
 }
@@ -312,8 +317,7 @@ void request_abandoned(struct member *member, struct sending *sending)
 {
     struct request *request = request_new(member);
     request->times.first_ns = request->times.this_ns;
-    request->sending = sending;
-    request->ask = audit_asked(member->cluster->audit, &sending->command, false);
+    request_set_write(request, sending);
     request_leave(request, 0);
 }
 
