@@ -5,7 +5,7 @@
 #   tests/full.sh --list
 #
 # MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. Below 60 it also reduces the numbers
-# of rounds that --list shows, except those of fleet, disk-faults and sim-coverage. `tests/full.sh 1` is the shortest run that has every
+# of rounds that --list shows, except those of fleet, disk-faults and sim-coverage. `tests/full.sh 1` is a short run that has every
 # step, but it leaves out checks that need a large sample, such as the failover time. Named steps run one at a time.
 #
 # A run can be resumed: it skips the steps that have passed with the same sources and MINUTES, and skipped no test. --restart runs the
@@ -71,7 +71,8 @@ ALONE='full-state failover sim-fresh fuzz-fresh million benchmark' # they need t
 
 # scaled COUNT: all of it from 60 minutes on, and never 0.
 scaled() {
-    echo $((minutes < 60 ? ($1 * minutes + 59) / 60 : $1))
+    count=$((minutes < 60 ? ($1 * minutes + 59) / 60 : $1))
+    echo $((count > 0 ? count : 1))
 }
 
 # repeat VARIABLE=COUNT COMMAND...: the command reads the number of its rounds from VARIABLE.
@@ -141,7 +142,6 @@ case ${1:-} in
 esac
 case ${1:-x} in
 *[!0-9]*) ;;
-0*) echo "$0: MINUTES must be at least 1, without a leading zero" >&2 && exit 64 ;;
 *) minutes=$1 && shift ;;
 esac
 require_steps "$@"

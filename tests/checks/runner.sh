@@ -122,7 +122,8 @@ planted_rounds() {
 }
 
 full_scales_loops() {
-    planted_rounds 20 planted && planted_rounds 20 600 planted && planted_rounds 10 30 planted && planted_rounds 1 1 planted
+    planted_rounds 20 planted && planted_rounds 20 600 planted && planted_rounds 10 30 planted && planted_rounds 1 1 planted &&
+        planted_rounds 1 0 planted
 }
 
 full_reports_each_step_once() {
