@@ -9,6 +9,7 @@ import subprocess
 import time
 
 import harness
+from fake_clock import fake_clock
 from harness import check, equal, unique, wait_for
 from runs import environment
 
@@ -30,16 +31,7 @@ def send(pids, number):
 
 def skewed_clock(offset_s):
     """The environment of processes whose wall clock is `offset_s` ahead."""
-    if offset_s == 0:
-        return {}
-    found = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    check(found, "libfaketime is needed: tests/deps.sh installs it")
-    return {
-        "LD_PRELOAD": found[0],
-        "FAKETIME": f"{offset_s:+.3f}",
-        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-        "ASAN_OPTIONS": f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0",
-    }
+    return fake_clock(FAKETIME=f"{offset_s:+.3f}") if offset_s != 0 else {}
 
 
 class Host:

@@ -15,6 +15,7 @@ import urllib.request
 
 import harness
 import marks
+from fake_clock import fake_clock
 from harness import Cluster, check, equal, free_port, shared_cluster, unique, wait_for
 from runs import Gate, environment
 
@@ -42,11 +43,7 @@ def last_outcome(schedule):
 
 def clock(**variables):
     """The environment of an agent whose wall clock, and no other, is somebody else's. Its `baton run` processes share it."""
-    variant = "MT" if "FAKETIME_NO_CACHE" in variables else ""  # without its lock, threads that reread the time race
-    found = glob.glob(f"/usr/lib/*/faketime/libfaketime{variant}.so.1")
-    check(found, "libfaketime is needed: tests/deps.sh installs it")
-    asan = f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
-    return {"LD_PRELOAD": found[0], "FAKETIME_DONT_FAKE_MONOTONIC": "1", "ASAN_OPTIONS": asan, **variables}
+    return fake_clock(**variables)
 
 
 class Agent:

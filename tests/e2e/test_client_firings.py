@@ -1,7 +1,6 @@
 """`baton run` for one firing: its name and window, warnings, standby and takeover. All of it also holds without a ledger."""
 
 import contextlib
-import glob
 import json
 import os
 import shutil
@@ -10,6 +9,7 @@ import subprocess
 
 import harness
 import marks
+from fake_clock import fake_clock
 from harness import Cluster, check, equal, shared_cluster, unique, wait_for
 from runs import Run, children
 from test_rolling_upgrade import released
@@ -41,11 +41,8 @@ def wait_waiting(schedule, count=1, at=None):
 
 def clock_at(instant, **variables):
     """The environment of a client whose wall clock starts at `instant`, in UTC."""
-    found = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    check(found, "libfaketime is needed: tests/deps.sh installs it")
     seconds = int(subprocess.check_output(["date", "-u", "-d", instant, "+%s"])) - int(subprocess.check_output(["date", "+%s"]))
-    asan = f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
-    return {"LD_PRELOAD": found[0], "FAKETIME": f"{seconds:+d}", "FAKETIME_DONT_FAKE_MONOTONIC": "1", "ASAN_OPTIONS": asan, **variables}
+    return fake_clock(FAKETIME=f"{seconds:+d}", **variables)
 
 
 # ---- names and windows ----

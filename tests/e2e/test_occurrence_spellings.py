@@ -1,10 +1,10 @@
 """One instant is one occurrence in every spelling, also in data of 0.3.0; and the service expands @minute, @hour and @day."""
 
-import glob
 import os
 import subprocess
 
 import marks
+from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, leader_and_follower, unique, wait_for
 from test_backup import new_node, restore
 from test_rules import rules_of
@@ -72,9 +72,7 @@ def test_instants_that_were_stored_as_strings_stay_done():
 
 def wall_clock_at(start_time):
     """The environment in which a process's wall clock starts there, in UTC."""
-    found = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-    check(found, "libfaketime is needed: tests/deps.sh installs it")
-    return {"LD_PRELOAD": found[0], "FAKETIME": f"@{start_time}", "FAKETIME_DONT_FAKE_MONOTONIC": "1", "TZ": "UTC"}
+    return fake_clock(thread_safe=True, FAKETIME=f"@{start_time}", TZ="UTC")
 
 
 @marks.unsanitized

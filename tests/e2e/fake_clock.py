@@ -1,0 +1,15 @@
+"""Gives a process another wall clock, through libfaketime. Its other clocks stay real."""
+
+import glob
+import os
+
+from harness import check
+
+
+def fake_clock(*, thread_safe=False, **variables):
+    """The environment for that. Threads that reread the time (FAKETIME_NO_CACHE) always need the thread-safe library."""
+    variant = "MT" if thread_safe or "FAKETIME_NO_CACHE" in variables else ""
+    found = glob.glob(f"/usr/lib/*/faketime/libfaketime{variant}.so.1")
+    check(found, "libfaketime is needed: tests/deps.sh installs it")
+    asan = f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
+    return {"LD_PRELOAD": found[0], "FAKETIME_DONT_FAKE_MONOTONIC": "1", "ASAN_OPTIONS": asan, **variables}
