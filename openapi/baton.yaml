@@ -4533,7 +4533,8 @@ components:
           const: true
         ahead: &firing_ahead
           description: >-
-            Only if it was granted more than an hour before its time by the service's clock. Check the holder's clock.
+            Only if it ran more than an hour before its time: the holder's clock was ahead, or the service's clock was set back
+            since. Unless it succeeded, the mark is removed when its time comes.
           type: boolean
           const: true
         unplanned: &firing_unplanned

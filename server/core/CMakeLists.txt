@@ -16,6 +16,7 @@ baton_room(core
         cow_snapshot.c
         digest.c
         invariant.c
+        ledger/cursor.c
         ledger/declare.c
         ledger/settle.c
         ledger/soundness.c

@@ -5,7 +5,6 @@
 #define DEFAULT_MARGIN_MS 30000u
 #define LONGEST_TTL_MS    (7 * CONTRACT_DAY_MS)
 #define PROVISIONAL_MS    5000u
-#define AHEAD_MS          3600000
 
 /* What a grant would be made of. */
 struct terms {
@@ -288,7 +287,7 @@ static void note_occurrence(struct contract_model *model, const struct contract_
     if (model->rules < 4 || text[0] == '\0') {
         return;
     }
-    notes->is_ahead = instant.is_valid && instant.s * 1000 > model->wall_ms + AHEAD_MS;
+    notes->is_ahead = instant.is_valid && instant.s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
     notes->is_unplanned =
         is_resolved(schedule, &command->facts, text) && (!command->facts.is_planned || instant.ns != 0);
     notes->has_attempts_left =

@@ -281,10 +281,10 @@ void model_ledger_settle_occurrence(struct contract_model *model, struct contrac
 
 /* ---- bounds ---- */
 
-static bool is_plain_miss(const struct contract_firing *firing)
+static bool is_plain_miss(const struct contract_schedule *schedule, const struct contract_firing *firing)
 {
     return model_firing_is(firing, "missed") && firing->trigger == 0 && !firing->is_ahead && !firing->is_unplanned &&
-           !firing->is_claimed;
+           !firing->is_claimed && (!schedule->has_timetable || firing->planned_s < schedule->timetable.next_s);
 }
 
 static void collapse_misses(struct contract_model *model, struct contract_schedule *schedule)
@@ -294,7 +294,8 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
         uint64_t count = 0;
         size_t n = 0;
         bool has_moved = false;
-        while (i + n < schedule->n_firings && is_plain_miss(&row[n]) && model_text_equal(row[n].reason, row->reason)) {
+        while (i + n < schedule->n_firings && is_plain_miss(schedule, &row[n]) &&
+               model_text_equal(row[n].reason, row->reason)) {
             has_moved = has_moved || row[n].has_moved;
             count += row[n++].count;
         }

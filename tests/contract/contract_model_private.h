@@ -10,8 +10,9 @@ _Noreturn void model_fail(const char *condition);
 
 #define MODEL_FORGET_MS (40 * CONTRACT_DAY_MS)
 enum {
-    MODEL_GRACE_MS = 2000,   /* between the end of a window and the close of its record */
-    MODEL_CHANGE_MS = 60000, /* an instant this long before a change of expression is still due */
+    MODEL_GRACE_MS = 2000,    /* between the end of a window and the close of its record */
+    MODEL_AHEAD_MS = 3600000, /* an instant more than this after the wall clock is marked */
+    MODEL_CHANGE_MS = 60000,  /* an instant this long before a change of expression is still due */
     MODEL_OPEN_FIRINGS = 64,
     MODEL_OUTAGES = 16,
     MODEL_OCCURRENCES = 3 * CONTRACT_OCCURRENCES + CONTRACT_SLOTS + 1,
@@ -167,6 +168,8 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
 void model_ledger_settle_occurrence(struct contract_model *model, struct contract_schedule *schedule,
                                     const char *occurrence);
 void model_ledger_drop_unasked(const struct contract_model *model, struct contract_schedule *schedule);
+/* Also corrects what was recorded while the wall clock was ahead. */
+void model_ledger_place_cursor(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s);
 void model_ledger_close_all(struct contract_model *model, struct contract_schedule *schedule);
 /* Ends every change: collapses rows of misses, and drops what is beyond the bounds. */
 void model_ledger_tidy(struct contract_model *model, struct contract_schedule *schedule);

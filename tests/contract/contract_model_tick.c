@@ -58,6 +58,47 @@ size_t model_ledger_count_open(const struct contract_schedule *schedule)
     return n;
 }
 
+static void plan_trigger_now(const struct contract_model *model, const struct contract_schedule *schedule,
+                             struct contract_firing *firing)
+{
+    int64_t window_ms = (int64_t)schedule->timetable.definition.window_ms;
+    firing->planned_s = firing->first_s = model->wall_ms / 1000;
+    firing->window_end_ms = model->wall_ms + (window_ms != 0 ? window_ms : TRIGGER_WINDOW_MS);
+}
+
+static void rewind_to(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s)
+{
+    for (size_t i = schedule->n_firings; i > 0; i--) {
+        struct contract_firing *firing = &schedule->firings[i - 1];
+        if (firing->planned_s < next_s) {
+            continue;
+        }
+        bool is_ahead = firing->planned_s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
+        if (firing->trigger == 0 && firing->attempts == 0 && !firing->is_claimed) {
+            model_ledger_remove(schedule, firing);
+        } else if (firing->trigger == 0) {
+            firing->is_ahead = firing->is_ahead || is_ahead;
+        } else if (is_ahead) {
+            struct contract_firing trigger = *firing;
+            model_ledger_remove(schedule, firing);
+            plan_trigger_now(model, schedule, &trigger);
+            (void)model_ledger_add(schedule, &trigger);
+        }
+    }
+    schedule->timetable.next_s = next_s;
+    schedule->timetable.last_closed_s *= schedule->timetable.last_closed_s < next_s;
+    schedule->timetable.idle_since_s = 0;
+}
+
+void model_ledger_place_cursor(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s)
+{
+    rewind_to(model, schedule, next_s);
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        struct contract_firing *firing = &schedule->firings[i];
+        firing->is_unplanned = firing->is_unplanned || (firing->trigger == 0 && firing->planned_s >= next_s);
+    }
+}
+
 /* ---- a tick ---- */
 
 static bool is_in_order(const struct contract_tick *tick)
@@ -78,18 +119,6 @@ static bool is_in_order(const struct contract_tick *tick)
     return tick->next_s >= least_s || (tick->gap_count == 0 && tick->n_instants == 0);
 }
 
-static void rewind_to(struct contract_schedule *schedule, int64_t next_s)
-{
-    for (size_t i = schedule->n_firings; i > 0; i--) {
-        struct contract_firing *firing = &schedule->firings[i - 1];
-        if (firing->trigger == 0 && firing->attempts == 0 && !firing->is_claimed && firing->planned_s >= next_s) {
-            model_ledger_remove(schedule, firing);
-        }
-    }
-    schedule->timetable.last_closed_s *= schedule->timetable.last_closed_s < next_s;
-    schedule->timetable.idle_since_s = 0;
-}
-
 static void open_instant(struct contract_model *model, struct contract_schedule *schedule,
                          const struct contract_tick *tick, int64_t planned_s, int64_t next_s)
 {
@@ -101,7 +130,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     struct contract_firing firing = model_ledger_planned(schedule, planned_s, next_s);
     char name[CONTRACT_TEXT];
     contract_firing_name(&firing, name);
-    if (model_ledger_range_around(schedule, planned_s) != NULL || model_is_below_floor(model, schedule, name)) {
+    if (model_is_below_floor(model, schedule, name)) {
         return;
     }
     int64_t needed_ms = planned_s * 1000 + 1000 < firing.window_end_ms ? planned_s * 1000 + 1000 : firing.window_end_ms;
@@ -119,7 +148,7 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
     for (size_t i = 0; i < schedule->n_occurrences; i++) {
         struct contract_instant at = schedule->occurrences[i].instant;
         if (at.is_valid && at.ns == 0 && at.s >= tick->gap_first_s && at.s <= tick->gap_last_s &&
-            model_ledger_at(schedule, at.s) == NULL && model_ledger_range_around(schedule, at.s) == NULL) {
+            model_ledger_at(schedule, at.s) == NULL) {
             open_instant(model, schedule, tick, at.s, at.s + 1);
         }
     }
@@ -169,6 +198,21 @@ static bool close_due(struct contract_model *model, struct contract_schedule *sc
     return is_idle;
 }
 
+/* The misses that it passes may be merged from now on, and the failures are problems. */
+static void move_cursor(struct contract_schedule *schedule, int64_t next_s)
+{
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        struct contract_firing *firing = &schedule->firings[i];
+        if (firing->planned_s >= schedule->timetable.next_s) {
+            REQUIRE(!model_firing_is_range(firing)); /* it would hide firings that are yet to come */
+            bool is_passed = firing->planned_s < next_s;
+            firing->has_moved = firing->has_moved || is_passed;
+            firing->is_ahead = firing->is_ahead && (!is_passed || model_firing_is(firing, "succeeded"));
+        }
+    }
+    schedule->timetable.next_s = next_s;
+}
+
 void model_tick(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
 {
     const struct contract_tick *tick = &command->tick;
@@ -179,11 +223,13 @@ void model_tick(struct contract_model *model, const struct contract_command *com
     if (answer->repeated) {
         return;
     }
-    if (tick->next_s < tick->expected_next_s) {
-        rewind_to(schedule, tick->next_s);
+    if (tick->expected_next_s == 0) {
+        model_ledger_place_cursor(model, schedule, tick->next_s);
+    } else if (tick->next_s < tick->expected_next_s) {
+        rewind_to(model, schedule, tick->next_s);
         model->counts.rewinds++;
     }
-    schedule->timetable.next_s = tick->next_s;
+    move_cursor(schedule, tick->next_s);
     bool is_idle = record_gap(model, schedule, tick);
     for (size_t i = 0; i < tick->n_instants; i++) {
         open_instant(model, schedule, tick, tick->instants_s[i],
@@ -204,9 +250,8 @@ void model_tick(struct contract_model *model, const struct contract_command *com
 static void open_trigger(struct contract_model *model, struct contract_schedule *schedule,
                          const struct contract_command *command, struct contract_answer *answer)
 {
-    int64_t window_ms = (int64_t)schedule->timetable.definition.window_ms;
-    struct contract_firing firing = model_ledger_planned(schedule, model->wall_ms / 1000, 0);
-    firing.window_end_ms = model->wall_ms + (window_ms != 0 ? window_ms : TRIGGER_WINDOW_MS);
+    struct contract_firing firing = model_ledger_planned(schedule, 0, 0);
+    plan_trigger_now(model, schedule, &firing);
     firing.trigger = model->next_token++;
     model_text(firing.key, command->key);
     answer->has_firing = true;

@@ -132,11 +132,11 @@ static void install(struct contract_model *model, struct contract_schedule *sche
 {
     struct contract_timetable *timetable = &schedule->timetable;
     const struct contract_definition *wanted = &command->declaration.definition;
+    bool moves_cursor = !schedule->has_timetable || timetable->definition.rule != wanted->rule;
     if (!schedule->has_timetable) {
         memset(timetable, 0, sizeof *timetable);
-        timetable->next_s = command->facts.declared_next_s;
-    } else if (timetable->definition.rule != wanted->rule) {
-        timetable->next_s = command->facts.declared_next_s;
+    } else if (moves_cursor) {
+        timetable->next_s = 0;
         timetable->has_changed = true;
         timetable->changed_ms = model->now_ms;
         timetable->changed_wall_ms = model->wall_ms;
@@ -147,6 +147,10 @@ static void install(struct contract_model *model, struct contract_schedule *sche
     schedule->has_timetable = true;
     timetable->definition = *wanted;
     timetable->definition.is_enforced = wanted->is_enforced && command->declaration.is_admin;
+    if (moves_cursor && command->facts.declared_next_s != 0) {
+        model_ledger_place_cursor(model, schedule, command->facts.declared_next_s);
+        model_ledger_tidy(model, schedule);
+    }
     (void)model_tell(model, CONTRACT_EVENT_TIMETABLE, schedule->id);
 }
 

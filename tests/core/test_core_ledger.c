@@ -256,23 +256,6 @@ static void a_gap_is_one_record_without_what_ran(void **state)
     fixture_close(&f);
 }
 
-static void a_clock_that_goes_back_takes_its_misses_along(void **state)
-{
-    (void)state;
-    struct fixture f;
-    firings_open_with(&f, MINUTELY);
-    firings_tick_at(&f, 0);
-    firings_run(&f, 0, RUN_SUCCEEDED);
-    f.wall_ahead_ms += 365 * DAY_S * 1000;
-    firings_tick_at(&f, 365 * DAY_S);
-    assert_int_equal(firings_count(&f), 3);
-    f.wall_ahead_ms -= 365 * DAY_S * 1000;
-    firings_tick_at(&f, 1);
-    firings_tick_at(&f, 60);
-    expect_ledger(&f, "60 open nobody_asked, 0 succeeded");
-    fixture_close(&f);
-}
-
 static void an_unplanned_instant_is_marked_and_reported_once(void **state)
 {
     (void)state;
@@ -430,7 +413,6 @@ int main(void)
         cmocka_unit_test(an_outage_is_the_reason_for_what_fell_into_it),
         cmocka_unit_test(equal_misses_collapse_and_a_grant_takes_one_out),
         cmocka_unit_test(a_gap_is_one_record_without_what_ran),
-        cmocka_unit_test(a_clock_that_goes_back_takes_its_misses_along),
         cmocka_unit_test(an_unplanned_instant_is_marked_and_reported_once),
         cmocka_unit_test(records_ahead_are_bounded_apart),
         cmocka_unit_test(the_oldest_records_are_dropped),

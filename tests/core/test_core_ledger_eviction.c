@@ -29,6 +29,12 @@ static void the_limit_of_open_firings_spares_triggers_and_those_ahead(void **sta
     struct fixture f;
     open_with_trigger_and_ahead(&f, RUN_FAILED);
     expect_ledger(&f, "7200+ open exit_code, 0 succeeded, -30! open nobody_asked");
+    /* A tick that passed it would remove its mark. A change of the timetable moves the cursor past it without one. */
+    firings_at(&f, PERIOD_S + 1);
+    struct declaration declaration = {.definition = firings_timetable(&f).plan.definition};
+    declaration.definition.timezone = slice_of("Etc/UTC");
+    expect_code(firings_put(&f, "h1", declaration), OUTCOME_DONE);
+    expect_firing_events("timetable");
     for (int64_t i = 2; i <= 2 + LIMIT_OPEN_FIRINGS; i++) {
         expect_firing_events("");
         firings_tick_at(&f, i * PERIOD_S);

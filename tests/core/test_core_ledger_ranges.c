@@ -71,6 +71,32 @@ static void deleting_a_timetable_merges_the_misses_that_it_closes(void **state)
     fixture_close(&f);
 }
 
+/* The ticks lag, and hosts abandon every firing but the one at 60. */
+static void a_range_never_covers_an_instant_that_no_tick_has_opened(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const int64_t last_s = (LIMIT_SINGLE_MISSES + 2) * (int64_t)60;
+    firings_open_with(&f, MINUTELY);
+    firings_at(&f, last_s + 62);
+    for (int64_t at_s = 0; at_s <= last_s; at_s += at_s == 0 ? 120 : 60) {
+        firings_run(&f, at_s, RUN_ABANDONED);
+    }
+    assert_int_equal(firings_count(&f), LIMIT_SINGLE_MISSES + 2);
+    int64_t instants_s[LIMIT_TICK_INSTANTS] = {T0_S, T0_S + 60};
+    int64_t unused_s[LIMIT_TICK_INSTANTS];
+    struct command command = firings_tick_command(&f, unused_s);
+    command.tick.gap_count = 0;
+    command.tick.instants_s = instants_s;
+    command.tick.n_instants = 2;
+    command.tick.next_s = T0_S + 120;
+    assert_false(fixture_apply(&f, &command)->repeated);
+    firings_tick_at(&f, last_s + 62);
+    expect_ledger(&f, "1140 open nobody_asked, 120..1080 missed could_not_start x17, 60 missed nobody_asked, "
+                      "0 missed could_not_start");
+    fixture_close(&f);
+}
+
 /* Without facts, so that it gets no record. */
 static uint64_t grant_unrecorded(struct fixture *f, int64_t at_s, const char *holder)
 {
@@ -107,6 +133,7 @@ int main(void)
         cmocka_unit_test(a_range_shrinks_to_a_single_miss),
         cmocka_unit_test(after_a_change_of_timetable_a_range_keeps_its_ends),
         cmocka_unit_test(deleting_a_timetable_merges_the_misses_that_it_closes),
+        cmocka_unit_test(a_range_never_covers_an_instant_that_no_tick_has_opened),
         cmocka_unit_test(below_the_floor_a_tick_records_only_what_is_remembered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,14 +1,15 @@
 """Nodes whose wall clocks are wrong. tests/replica/wall_clock_test.c and ticks_test.c have the variants."""
 
 import datetime
-import glob
 import os
 import time
 
 import marks
-from harness import Cluster, check, equal, unique, wait_for
+from fake_clock import fake_clock
+from harness import ROOT, Cluster, check, equal, unique, wait_for
 from test_health import wait_gone, wait_reason
 from test_metrics import Scrape
+from test_occurrence_spellings import lone_node, start
 
 DAY_S = 86400
 
@@ -26,10 +27,7 @@ class Clock:
         os.replace(f"{self.path}.new", self.path)
 
     def environment(self):
-        found = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-        check(found, "libfaketime is needed: tests/deps.sh installs it")
-        return {"LD_PRELOAD": found[0], "FAKETIME_TIMESTAMP_FILE": self.path, "FAKETIME_NO_CACHE": "1",
-                "FAKETIME_DONT_FAKE_MONOTONIC": "1", "NO_FAKE_STAT": "1"}  # fmt: skip
+        return fake_clock(FAKETIME_TIMESTAMP_FILE=self.path, FAKETIME_NO_CACHE="1", NO_FAKE_STAT="1")
 
 
 def seconds_of(instant):
@@ -81,3 +79,33 @@ def test_one_wrong_clock_is_outvoted_as_leader_and_as_follower():
             check_true_time_is_used(cluster, wrong)
         clock.set(0)
         wait_gone(other, "member_clock")
+
+
+@marks.unsanitized
+@marks.takes(6)
+def test_misses_are_recorded_after_the_clock_is_set_back():
+    home = os.path.join(ROOT, unique("set-back"))
+    clock = Clock(f"{home}.clock")
+    node = start(lone_node(home), env=clock.environment())
+
+    def declare(schedule):
+        equal(node.request("PUT", f"/schedules/{schedule}/timetable", {"every_ms": 1000}).status, 200, "PUT")
+
+    def misses(schedule):
+        firings = node.request("GET", f"/schedules/{schedule}/firings").json["firings"]
+        return [seconds_of(firing["planned_at"]) for firing in firings if firing["state"] == "missed"]
+
+    schedules = ("kept", "declared-again")
+    for schedule in schedules:
+        declare(schedule)
+        equal(node.acquire(schedule).status, 201, "a lock keeps the schedule without its timetable")
+    clock.set(DAY_S)
+    for schedule in schedules:
+        wait_for(lambda s=schedule: max(misses(s), default=0) > time.time() + DAY_S / 2, "a day of misses is recorded")
+    equal(node.request("DELETE", "/schedules/declared-again/timetable").status // 100, 2, "DELETE")
+    clock.set(0)
+    set_back_at = time.time()
+    declare("declared-again")
+    for schedule in schedules:
+        wait_for(lambda s=schedule: set_back_at < max(misses(s), default=0) < time.time(), f"{schedule} has a new miss")
+    equal(node.stop(), 0, "exit")

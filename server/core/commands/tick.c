@@ -1,5 +1,6 @@
 /* tick: the leader tells one timetable which of its instants have come. The rules are in firing.h. */
 #include "core/commands/apply.h"
+#include "core/ledger/cursor.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
@@ -39,22 +40,6 @@ static bool is_current(const struct lock_table *table, const struct tick_command
     return table->numbers.wall_is_agreed && image->has_timetable &&
            command->expected_next_s == image->timetable.next_s &&
            command->hash == timetable_instants_hash(&image->timetable.definition) && is_well_formed(command);
-}
-
-/* The clock was ahead and has gone back: what it made the table record has not come yet. */
-static void rewind_to(struct schedule_draft *draft, int64_t next_s)
-{
-    struct timetable_image *timetable = &draft->image.timetable;
-    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s;) {
-        const struct firing_image *record = &draft->firings[i];
-        if (record->attempts == 0 && record->trigger == 0 && !record->is_claimed) {
-            ledger_remove(draft, i);
-        } else {
-            i++;
-        }
-    }
-    timetable->last_closed_s = timetable->last_closed_s >= next_s ? 0 : timetable->last_closed_s;
-    timetable->idle_since_s = 0;
 }
 
 /* ---- closing ---- */
@@ -122,7 +107,7 @@ static void open_instant(const struct ticking *ticking, int64_t planned_s, int64
         draft->firings[position].is_unplanned = false;
         return;
     }
-    if (ledger_find_range(draft, planned_s) != LEDGER_NONE || may_have_run_unremembered(ticking->table, planned_s)) {
+    if (may_have_run_unremembered(ticking->table, planned_s)) {
         return;
     }
     struct firing_image record =
@@ -143,15 +128,13 @@ static uint64_t adopt_within_gap(const struct ticking *ticking)
     uint64_t n = 0;
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= command->gap_first_s; i++) {
         const struct firing_image *record = &draft->firings[i];
-        n += record->planned_s <= command->gap_last_s && record->trigger == 0 && !record->is_unplanned ? record->count
-                                                                                                       : 0;
+        n += record->planned_s <= command->gap_last_s && record->trigger == 0 && !record->is_unplanned ? 1 : 0;
     }
     for (size_t i = 0; i < draft->image.n_occurrences; i++) {
         const struct occurrence_key key = occurrence_key_of_image(&draft->occurrences[i], RULES_VERSION_FIRINGS);
         int64_t planned_s = key.instant.seconds;
         if (key.is_instant && key.instant.nanoseconds == 0 && planned_s >= command->gap_first_s &&
-            planned_s <= command->gap_last_s && ledger_find_instant(draft, planned_s) == LEDGER_NONE &&
-            ledger_find_range(draft, planned_s) == LEDGER_NONE) {
+            planned_s <= command->gap_last_s && ledger_find_instant(draft, planned_s) == LEDGER_NONE) {
             open_instant(ticking, planned_s, planned_s + 1);
             n++;
         }
@@ -203,11 +186,13 @@ void apply_tick(struct lock_table *table, const struct tick_command *command, st
         return;
     }
     struct ticking ticking = {.table = table, .command = command};
-    image->timetable.next_s = command->next_s;
-    if (command->next_s < command->expected_next_s) {
-        rewind_to(draft, command->next_s);
+    if (command->expected_next_s == 0) {
+        cursor_place(table, command->next_s);
+    } else if (command->next_s < command->expected_next_s) {
+        cursor_rewind(table, command->next_s);
     }
     open_all(&ticking);
+    cursor_advance(draft, command->next_s);
     close_due(&ticking);
     outcome->repeated = !ticking.has_closed && command->next_s == command->expected_next_s;
     if (ticking.is_abandoned && !image->has_policy && image->n_grants == 0 &&

@@ -52,10 +52,9 @@ static void show_firing(struct lock_table *table, const struct firing_image *rec
 
 static struct firing_image new_trigger(struct lock_table *table, uint64_t key)
 {
-    uint64_t window_ms = table->draft.image.timetable.definition.window_ms;
     int64_t wall_ms = table->numbers.wall_ms;
     struct firing_image record =
-        firing_new(wall_ms / 1000, wall_ms + (window_ms != 0 ? (int64_t)window_ms : FIRING_TRIGGER_WINDOW_MS));
+        firing_new(wall_ms / 1000, firing_trigger_window_end_ms(&table->draft.image.timetable.definition, wall_ms));
     record.trigger = table->numbers.next_token++;
     record.trigger_key = key;
     return record;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/ledger/cursor.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
@@ -170,8 +171,10 @@ static bool install(struct lock_table *table, const struct table_node *node, boo
     if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) || !table_draft_fits(table, node, no_growth)) {
         return false;
     }
-    if (has_other_instants) {
-        image->timetable.next_s = command->facts.declared_next_s;
+    if (has_other_instants && command->facts.declared_next_s != 0) {
+        cursor_place(table, command->facts.declared_next_s);
+    } else if (has_other_instants) {
+        image->timetable.next_s = 0; /* the first tick places it */
     }
     if (has_other_instants && !is_first) {
         note_change_of_instants(table);

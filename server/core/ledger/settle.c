@@ -12,6 +12,11 @@ int64_t firing_window_end_ms(const struct timetable_definition *definition, int6
     return definition->window_ms != 0 ? planned_s * 1000 + (int64_t)definition->window_ms : next_s * 1000;
 }
 
+int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms)
+{
+    return wall_ms + (definition->window_ms != 0 ? (int64_t)definition->window_ms : FIRING_TRIGGER_WINDOW_MS);
+}
+
 struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms)
 {
     return (struct firing_image){.planned_s = planned_s,

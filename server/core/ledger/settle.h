@@ -7,6 +7,7 @@
 #include "core/store/table.h"
 
 int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s);
+int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms);
 /* An open record that nobody has asked for. */
 struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms);
 

@@ -8,7 +8,7 @@
  * or ended unconfirmed. A release of a live grant with an outcome other than abandoned confirms it.
  *
  * Records are created, only while there is a timetable,
- *  - by a tick, for each of its instants that has none, lies in no range, and is remembered or above the floor: open, with the
+ *  - by a tick, for each of its instants that has none and is remembered or above the floor: open, with the
  *    reason service_down if outage_from ≤ planned and outage_to ≥ min(planned + 1 s, end of window), else nobody_asked;
  *  - by a grant whose facts have the timetable's hash. It is marked `unplanned` by the facts, and `ahead` when it lies more than
  *    LIMIT_AHEAD_MS after the wall. A planned instant within a range takes one off its count, and starts as missed;
@@ -17,7 +17,7 @@
  *  - by a trigger. Its number is the table's next token, which is used up.
  *
  * A record is *settled* when it is created, and whenever a run of its occurrence is granted, confirmed, ends, loses its slot or
- * gets a late outcome. A succeeded record never changes. Otherwise, by the occurrence memory and the kept runs:
+ * gets a late outcome. A succeeded record stays so. Otherwise, by the occurrence memory and the kept runs:
  *  1. It succeeded or `ended`: succeeded.
  *  2. It is not remembered: no change.
  *  3. A confirmed run of it is running: running.
@@ -32,16 +32,22 @@
  * previous_running for lock_held while that occurrence itself is not running. The last one wins.
  *
  * A tick does nothing unless the wall is agreed, and its hash and expected cursor are the timetable's. In this order it
- *  - rewinds, if its cursor is below the old one: records without attempts, but triggers, that reach the new cursor are dropped;
+ *  - places the cursor if that was 0, or rewinds if its cursor is below the old one;
  *  - records its gap as one missed range, less the planned instants in it that have a record or are remembered (these get a
  *    record). The reason is service_down if the outage overlaps the gap, else nobody_asked. A gap that begins at or
  *    below the floor gets no range, since its firings may have run;
  *  - opens its instants. One that has a record already is no longer `unplanned`;
+ *  - moves the cursor. The records that it passes are no longer `ahead`, unless they have succeeded;
  *  - closes, oldest first, each open unclaimed record whose window ended FIRING_GRACE_MS ago, and the oldest ones beyond
  *    LIMIT_OPEN_FIRINGS (triggers and ahead ones aside): failed if it has attempts, else missed.
  *
- * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it. Then a row
- * of adjacent unmarked, unclaimed misses with one reason becomes one range if its counts add up to more than LIMIT_SINGLE_MISSES.
+ * A *rewind* changes the records that reach the new cursor. Unclaimed ones without attempts are dropped, except triggers. Of the
+ * rest, those more than LIMIT_AHEAD_MS after the wall are marked `ahead`; such a trigger keeps its state, and its instant and
+ * window start at the wall instead. *Placing* the cursor is a rewind that also marks the rest, except triggers, `unplanned`.
+ *
+ * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it. Then, and
+ * when a tick passes them, adjacent unmarked, unclaimed misses with one reason become one range if their counts add up to
+ * more than LIMIT_SINGLE_MISSES. While there is a timetable, only misses before the cursor are merged.
  *
  * At the end of a command the oldest closed records are dropped (the oldest of any state if none is closed) while more than
  * LIMIT_FIRINGS are not ahead. If the state is at half of LIMIT_STATE_BYTES that bound is their number before the command, or

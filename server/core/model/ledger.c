@@ -123,24 +123,27 @@ void ledger_remove(struct schedule_draft *draft, size_t position)
     remove_between(draft, position, position + 1);
 }
 
-static bool is_plain_miss(const struct firing_image *record, enum firing_reason reason)
+/* From the cursor on, there may be firings without a record between two misses. */
+static bool can_merge(const struct schedule_draft *draft, size_t position, enum firing_reason reason)
 {
+    const struct firing_image *record = &draft->firings[position];
     return record->state == FIRING_MISSED && record->reason == reason && record->trigger == 0 && !record->is_ahead &&
-           !record->is_unplanned && !record->is_claimed;
+           !record->is_unplanned && !record->is_claimed &&
+           (!draft->image.has_timetable || record->planned_s < draft->image.timetable.next_s);
 }
 
 void ledger_collapse(struct schedule_draft *draft, size_t position)
 {
     enum firing_reason reason = draft->firings[position].reason;
-    if (!is_plain_miss(&draft->firings[position], reason)) {
+    if (!can_merge(draft, position, reason)) {
         return;
     }
-    while (position > 0 && is_plain_miss(&draft->firings[position - 1], reason)) {
+    while (position > 0 && can_merge(draft, position - 1, reason)) {
         position--;
     }
     struct firing_image range = draft->firings[position];
     size_t end = position + 1;
-    for (; ledger_reach(draft, end) && is_plain_miss(&draft->firings[end], reason); end++) {
+    for (; ledger_reach(draft, end) && can_merge(draft, end, reason); end++) {
         range.count += draft->firings[end].count;
         range.first_s = draft->firings[end].first_s < range.first_s ? draft->firings[end].first_s : range.first_s;
     }

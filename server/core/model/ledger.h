@@ -61,7 +61,7 @@ size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *ke
 size_t ledger_insert(struct schedule_draft *draft, const struct firing_image *record);
 void ledger_remove(struct schedule_draft *draft, size_t position);
 
-/* Merges the row of equal misses around a record, if it is too long. */
+/* Merges the row of equal misses around a record, if it is too long. Misses from the cursor on are left alone. */
 void ledger_collapse(struct schedule_draft *draft, size_t position);
 /* Takes the instant of `facts` out of the range at `position`. */
 void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts);

@@ -21,6 +21,8 @@
  *  7. Events: TIMETABLE when DECLARED; then MISMATCH (conflict) if the definition or this declarer's hash changed and there is
  *     a conflict.
  *
+ * In 2 and 4 the cursor is placed as firing.h describes; by the first tick if `declared_next_s` is 0.
+ *
  * Withdrawing a declarer deletes the timetable if it is not enforced and all remaining declarers are stale. Deleting it drops
  * open records as in 4 and closes the other open ones.
  *

@@ -1,0 +1,60 @@
+#include "core/ledger/cursor.h"
+
+#include "core/ledger/settle.h"
+#include "core/model/ledger.h"
+
+/* Otherwise an open one would not be missed, and a closed one would stay the last firing, until the clock got there again. */
+static void redate_trigger(struct lock_table *table, size_t position, int64_t wall_ms)
+{
+    struct schedule_draft *draft = &table->draft;
+    struct firing_image record = draft->firings[position];
+    record.planned_s = record.first_s = wall_ms / 1000;
+    record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, wall_ms);
+    ledger_remove(draft, position);
+    (void)ledger_insert(draft, &record);
+}
+
+void cursor_rewind(struct lock_table *table, int64_t next_s)
+{
+    struct schedule_draft *draft = &table->draft;
+    struct timetable_image *timetable = &draft->image.timetable;
+    int64_t wall_ms = table->numbers.wall_ms > 0 ? table->numbers.wall_ms : 0;
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s;) {
+        struct firing_image *record = &draft->firings[i];
+        bool is_ahead = record->planned_s * 1000 > wall_ms + LIMIT_AHEAD_MS;
+        if (record->trigger != 0 && is_ahead) {
+            redate_trigger(table, i, wall_ms);
+        } else if (record->trigger == 0 && record->attempts == 0 && !record->is_claimed) {
+            ledger_remove(draft, i);
+        } else {
+            record->is_ahead |= is_ahead;
+            i++;
+        }
+    }
+    timetable->next_s = next_s;
+    timetable->last_closed_s = timetable->last_closed_s >= next_s ? 0 : timetable->last_closed_s;
+    timetable->idle_since_s = 0;
+}
+
+void cursor_place(struct lock_table *table, int64_t next_s)
+{
+    struct schedule_draft *draft = &table->draft;
+    cursor_rewind(table, next_s);
+    /* Until a tick opens their instants. A gap would otherwise count them as firings of this timetable that ran. */
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s; i++) {
+        draft->firings[i].is_unplanned = draft->firings[i].trigger == 0;
+    }
+}
+
+void cursor_advance(struct schedule_draft *draft, int64_t next_s)
+{
+    int64_t from_s = draft->image.timetable.next_s;
+    draft->image.timetable.next_s = next_s;
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= from_s; i++) {
+        struct firing_image *record = &draft->firings[i];
+        if (record->planned_s < next_s && record->state != FIRING_SUCCEEDED) {
+            record->is_ahead = false; /* its time has come, so a failure is a problem */
+        }
+        ledger_collapse(draft, i);
+    }
+}

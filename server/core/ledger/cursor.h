@@ -1,0 +1,18 @@
+/* cursor: moves the cursor of the draft's timetable, and keeps the ledger consistent with it. Private to core. The rules are in
+ * firing.h.
+ *
+ * Invariant: every range of misses ends before the cursor, once that is placed. A range therefore never stands for a firing that no
+ * tick has seen. */
+#ifndef BATON_CORE_LEDGER_CURSOR_H
+#define BATON_CORE_LEDGER_CURSOR_H
+
+#include "core/store/table.h"
+
+/* Moves it back after the wall clock was ahead. */
+void cursor_rewind(struct lock_table *table, int64_t next_s);
+/* Sets it for the first time under this expression and zone. The ledger may hold records of an earlier timetable. */
+void cursor_place(struct lock_table *table, int64_t next_s);
+/* Moves it past instants that have been recorded. */
+void cursor_advance(struct schedule_draft *draft, int64_t next_s);
+
+#endif
