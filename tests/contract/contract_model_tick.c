@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define TRIGGER_WINDOW_MS 3600000
+#define EARLY_MS          60000 /* an ordinary request may come this long before its firing */
 
 static bool is_unasked(const struct contract_firing *firing)
 {
@@ -66,11 +67,12 @@ static void plan_trigger_now(const struct contract_model *model, const struct co
     firing->window_end_ms = model->wall_ms + (window_ms != 0 ? window_ms : TRIGGER_WINDOW_MS);
 }
 
-static void rewind_to(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s)
+static void rewind_to(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s,
+                      int64_t early_until_s)
 {
     for (size_t i = schedule->n_firings; i > 0; i--) {
         struct contract_firing *firing = &schedule->firings[i - 1];
-        if (firing->planned_s < next_s) {
+        if (firing->planned_s < next_s || (firing->planned_s <= early_until_s && model_firing_is(firing, "open"))) {
             continue;
         }
         bool is_ahead = firing->planned_s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
@@ -86,16 +88,19 @@ static void rewind_to(struct contract_model *model, struct contract_schedule *sc
         }
     }
     schedule->timetable.next_s = next_s;
-    schedule->timetable.last_closed_s *= schedule->timetable.last_closed_s < next_s;
+    int64_t closed_s = schedule->timetable.last_closed_s;
+    schedule->timetable.last_closed_s = closed_s < next_s || closed_s <= early_until_s ? closed_s : 0;
     schedule->timetable.idle_since_s = 0;
 }
 
 void model_ledger_place_cursor(struct contract_model *model, struct contract_schedule *schedule, int64_t next_s)
 {
-    rewind_to(model, schedule, next_s);
+    int64_t early_until_s = (model->wall_ms + EARLY_MS) / 1000;
+    rewind_to(model, schedule, next_s, early_until_s);
     for (size_t i = 0; i < schedule->n_firings; i++) {
         struct contract_firing *firing = &schedule->firings[i];
-        firing->is_unplanned = firing->is_unplanned || (firing->trigger == 0 && firing->planned_s >= next_s);
+        firing->is_unplanned = firing->is_unplanned || (firing->trigger == 0 && firing->planned_s >= next_s &&
+                                                        firing->planned_s > early_until_s);
     }
 }
 
@@ -125,6 +130,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     struct contract_firing *known = model_ledger_at(schedule, planned_s);
     if (known != NULL) {
         known->is_unplanned = false;
+        known->is_ahead = known->is_ahead && model_firing_is_closed(known);
         return;
     }
     struct contract_firing firing = model_ledger_planned(schedule, planned_s, next_s);
@@ -153,9 +159,12 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
         }
     }
     for (size_t i = 0; i < schedule->n_firings; i++) {
-        const struct contract_firing *firing = &schedule->firings[i];
+        struct contract_firing *firing = &schedule->firings[i];
         bool is_inside = firing->planned_s >= tick->gap_first_s && firing->planned_s <= tick->gap_last_s;
-        n += is_inside && firing->trigger == 0 && !firing->is_unplanned ? firing->count : 0;
+        if (is_inside && firing->trigger == 0 && !firing->is_unplanned) {
+            firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);
+            n++;
+        }
     }
     return n;
 }
@@ -198,16 +207,14 @@ static bool close_due(struct contract_model *model, struct contract_schedule *sc
     return is_idle;
 }
 
-/* The misses that it passes may be merged from now on, and the failures are problems. */
+/* The misses that it passes may be merged from now on. */
 static void move_cursor(struct contract_schedule *schedule, int64_t next_s)
 {
     for (size_t i = 0; i < schedule->n_firings; i++) {
         struct contract_firing *firing = &schedule->firings[i];
         if (firing->planned_s >= schedule->timetable.next_s) {
             REQUIRE(!model_firing_is_range(firing)); /* it would hide firings that are yet to come */
-            bool is_passed = firing->planned_s < next_s;
-            firing->has_moved = firing->has_moved || is_passed;
-            firing->is_ahead = firing->is_ahead && (!is_passed || model_firing_is(firing, "succeeded"));
+            firing->has_moved = firing->has_moved || firing->planned_s < next_s;
         }
     }
     schedule->timetable.next_s = next_s;
@@ -226,7 +233,7 @@ void model_tick(struct contract_model *model, const struct contract_command *com
     if (tick->expected_next_s == 0) {
         model_ledger_place_cursor(model, schedule, tick->next_s);
     } else if (tick->next_s < tick->expected_next_s) {
-        rewind_to(model, schedule, tick->next_s);
+        rewind_to(model, schedule, tick->next_s, 0);
         model->counts.rewinds++;
     }
     move_cursor(schedule, tick->next_s);

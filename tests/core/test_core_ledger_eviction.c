@@ -29,7 +29,7 @@ static void the_limit_of_open_firings_spares_triggers_and_those_ahead(void **sta
     struct fixture f;
     open_with_trigger_and_ahead(&f, RUN_FAILED);
     expect_ledger(&f, "7200+ open exit_code, 0 succeeded, -30! open nobody_asked");
-    /* A tick that passed it would remove its mark. A change of the timetable moves the cursor past it without one. */
+    /* A tick that opened its instant would remove its mark. A change of the timetable moves the cursor past it without one. */
     firings_at(&f, PERIOD_S + 1);
     struct declaration declaration = {.definition = firings_timetable(&f).plan.definition};
     declaration.definition.timezone = slice_of("Etc/UTC");

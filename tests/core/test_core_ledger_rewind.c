@@ -114,7 +114,7 @@ static void a_declaration_keeps_past_misses(void **state)
     }
 }
 
-static void a_failure_from_the_future_is_the_last_problem_only_when_its_time_comes(void **state)
+static void runs_from_the_future_do_not_hide_the_last_problem(void **state)
 {
     (void)state;
     struct fixture f;
@@ -128,8 +128,6 @@ static void a_failure_from_the_future_is_the_last_problem_only_when_its_time_com
     expect_ledger(&f, "86400+ failed exit_code, 600 succeeded");
     firings_tick_at(&f, 122);
     assert_int_equal(firings_timetable(&f).last_problem.record.planned_s, T0_S + 60);
-    firings_tick_at(&f, DAY_S);
-    assert_int_equal(firings_timetable(&f).last_problem.record.planned_s, T0_S + DAY_S);
     fixture_close(&f);
 }
 
@@ -150,6 +148,63 @@ static void a_trigger_from_the_future_is_missed_within_its_window(void **state)
     assert_true(firings_trigger(&f, "far")->repeated);
     firings_tick_at(&f, 162);
     expect_firing_events("missed 100 nobody_asked");
+    fixture_close(&f);
+}
+
+static void a_retry_that_fails_at_the_right_time_is_a_problem(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.every_ms = 2 * HOUR_MS, .max_attempts = 2});
+    set_wall_clock(&f, 7200);
+    firings_tick_at(&f, 7200);
+    firings_run(&f, 7200, RUN_FAILED);
+    set_wall_clock(&f, 1);
+    firings_tick_at(&f, 1);
+    assert_true(firings_record(&f, 0).record.is_ahead);
+    firings_tick_at(&f, 7200);
+    firings_run(&f, 7200, RUN_FAILED);
+    assert_int_equal(firings_timetable(&f).last_problem.record.planned_s, T0_S + 7200);
+    fixture_close(&f);
+}
+
+static void a_run_stays_ahead_until_its_own_instant_is_due(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.every_ms = 2 * HOUR_MS, .max_attempts = 2});
+    firings_run(&f, 7000, RUN_FAILED);
+    firings_tick_at(&f, 0);
+    expect_ledger(&f, "7000+? open exit_code, 0 open nobody_asked");
+    fixture_close(&f);
+}
+
+static void a_change_of_timetable_keeps_an_early_run(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    set_wall_clock(&f, 3 * DAY_S - 30);
+    firings_run(&f, 3 * DAY_S, RUN_SUCCEEDED);
+    const struct timetable_definition changed = every((struct timetable_definition){.every_ms = 2 * MINUTE_MS});
+    expect_code(firings_put(&f, "h2", (struct declaration){.definition = changed}), OUTCOME_DONE);
+    expect_firing_events("timetable"); /* no conflict: h1 is stale */
+    expect_ledger(&f, "259200 succeeded");
+    firings_tick_at(&f, 3 * DAY_S + 3600);
+    assert_int_equal(firings_timetable(&f).last_problem.record.count, 29);
+    fixture_close(&f);
+}
+
+static void a_change_of_timetable_keeps_an_early_refusal(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    (void)firings_grant(&f, (struct firing_ask){.is_bare = true, .holder = "other"});
+    expect_code(firings_acquire(&f, (struct firing_ask){.at_s = 0}), OUTCOME_LOCK_HELD);
+    declare(&f, 2 * MINUTE_MS, true);
+    firings_tick_at(&f, 122);
+    expect_firing_events("missed 0 previous_running");
     fixture_close(&f);
 }
 
@@ -195,7 +250,11 @@ int main(void)
         cmocka_unit_test(a_timetable_that_is_deleted_and_declared_again_drops_future_misses),
         cmocka_unit_test(without_an_agreed_clock_the_first_tick_drops_future_misses),
         cmocka_unit_test(a_declaration_keeps_past_misses),
-        cmocka_unit_test(a_failure_from_the_future_is_the_last_problem_only_when_its_time_comes),
+        cmocka_unit_test(runs_from_the_future_do_not_hide_the_last_problem),
+        cmocka_unit_test(a_retry_that_fails_at_the_right_time_is_a_problem),
+        cmocka_unit_test(a_run_stays_ahead_until_its_own_instant_is_due),
+        cmocka_unit_test(a_change_of_timetable_keeps_an_early_run),
+        cmocka_unit_test(a_change_of_timetable_keeps_an_early_refusal),
         cmocka_unit_test(runs_of_an_earlier_timetable_do_not_shorten_a_gap),
         cmocka_unit_test(a_trigger_that_has_run_stays_closed),
         cmocka_unit_test(a_trigger_from_the_future_is_missed_within_its_window),

@@ -99,12 +99,19 @@ static bool may_have_run_unremembered(struct lock_table *table, int64_t planned_
            draft_find_history(&table->draft, &key, RULES_VERSION_FIRINGS).newest == NULL;
 }
 
+/* For a record that was made before its time. If it fails from now on, that is a problem like any other. */
+static void mark_due(struct firing_image *record)
+{
+    record->is_unplanned = false;
+    record->is_ahead = record->is_ahead && firing_is_closed(record);
+}
+
 static void open_instant(const struct ticking *ticking, int64_t planned_s, int64_t next_s)
 {
     struct schedule_draft *draft = &ticking->table->draft;
     size_t position = ledger_find_instant(draft, planned_s);
     if (position != LEDGER_NONE) {
-        draft->firings[position].is_unplanned = false;
+        mark_due(&draft->firings[position]);
         return;
     }
     if (may_have_run_unremembered(ticking->table, planned_s)) {
@@ -127,8 +134,11 @@ static uint64_t adopt_within_gap(const struct ticking *ticking)
     const struct tick_command *command = ticking->command;
     uint64_t n = 0;
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= command->gap_first_s; i++) {
-        const struct firing_image *record = &draft->firings[i];
-        n += record->planned_s <= command->gap_last_s && record->trigger == 0 && !record->is_unplanned ? 1 : 0;
+        struct firing_image *record = &draft->firings[i];
+        if (record->planned_s <= command->gap_last_s && record->trigger == 0 && !record->is_unplanned) {
+            mark_due(record);
+            n++;
+        }
     }
     for (size_t i = 0; i < draft->image.n_occurrences; i++) {
         const struct occurrence_key key = occurrence_key_of_image(&draft->occurrences[i], RULES_VERSION_FIRINGS);

@@ -14,7 +14,8 @@ static void redate_trigger(struct lock_table *table, size_t position, int64_t wa
     (void)ledger_insert(draft, &record);
 }
 
-void cursor_rewind(struct lock_table *table, int64_t next_s)
+/* `future_s` is at least `next_s`. An open record between the two is kept. */
+static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s)
 {
     struct schedule_draft *draft = &table->draft;
     struct timetable_image *timetable = &draft->image.timetable;
@@ -22,9 +23,10 @@ void cursor_rewind(struct lock_table *table, int64_t next_s)
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s;) {
         struct firing_image *record = &draft->firings[i];
         bool is_ahead = record->planned_s * 1000 > wall_ms + LIMIT_AHEAD_MS;
+        bool is_early = record->planned_s < future_s && record->state == FIRING_OPEN;
         if (record->trigger != 0 && is_ahead) {
             redate_trigger(table, i, wall_ms);
-        } else if (record->trigger == 0 && record->attempts == 0 && !record->is_claimed) {
+        } else if (record->trigger == 0 && record->attempts == 0 && !record->is_claimed && !is_early) {
             ledger_remove(draft, i);
         } else {
             record->is_ahead |= is_ahead;
@@ -32,16 +34,23 @@ void cursor_rewind(struct lock_table *table, int64_t next_s)
         }
     }
     timetable->next_s = next_s;
-    timetable->last_closed_s = timetable->last_closed_s >= next_s ? 0 : timetable->last_closed_s;
+    timetable->last_closed_s = timetable->last_closed_s >= future_s ? 0 : timetable->last_closed_s;
     timetable->idle_since_s = 0;
+}
+
+void cursor_rewind(struct lock_table *table, int64_t next_s)
+{
+    rewind_to(table, next_s, next_s);
 }
 
 void cursor_place(struct lock_table *table, int64_t next_s)
 {
     struct schedule_draft *draft = &table->draft;
-    cursor_rewind(table, next_s);
+    int64_t future_s = (table->numbers.wall_ms + FIRING_EARLY_MS) / 1000 + 1;
+    future_s = future_s > next_s ? future_s : next_s;
+    rewind_to(table, next_s, future_s);
     /* Until a tick opens their instants. A gap would otherwise count them as firings of this timetable that ran. */
-    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s; i++) {
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= future_s; i++) {
         draft->firings[i].is_unplanned = draft->firings[i].trigger == 0;
     }
 }
@@ -51,10 +60,6 @@ void cursor_advance(struct schedule_draft *draft, int64_t next_s)
     int64_t from_s = draft->image.timetable.next_s;
     draft->image.timetable.next_s = next_s;
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= from_s; i++) {
-        struct firing_image *record = &draft->firings[i];
-        if (record->planned_s < next_s && record->state != FIRING_SUCCEEDED) {
-            record->is_ahead = false; /* its time has come, so a failure is a problem */
-        }
         ledger_collapse(draft, i);
     }
 }

@@ -37,13 +37,14 @@
  *    record). The reason is service_down if the outage overlaps the gap, else nobody_asked. A gap that begins at or
  *    below the floor gets no range, since its firings may have run;
  *  - opens its instants. One that has a record already is no longer `unplanned`;
- *  - moves the cursor. The records that it passes are no longer `ahead`, unless they have succeeded;
+ *  - takes the mark `ahead` off the open and running records of those instants, and of the planned ones in its gap;
  *  - closes, oldest first, each open unclaimed record whose window ended FIRING_GRACE_MS ago, and the oldest ones beyond
  *    LIMIT_OPEN_FIRINGS (triggers and ahead ones aside): failed if it has attempts, else missed.
  *
  * A *rewind* changes the records that reach the new cursor. Unclaimed ones without attempts are dropped, except triggers. Of the
  * rest, those more than LIMIT_AHEAD_MS after the wall are marked `ahead`; such a trigger keeps its state, and its instant and
- * window start at the wall instead. *Placing* the cursor is a rewind that also marks the rest, except triggers, `unplanned`.
+ * window start at the wall instead. *Placing* the cursor is a rewind that keeps open records up to FIRING_EARLY_MS after the
+ * wall, and marks the remaining later ones, except triggers, `unplanned`.
  *
  * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it. Then, and
  * when a tick passes them, adjacent unmarked, unclaimed misses with one reason become one range if their counts add up to
@@ -66,6 +67,7 @@
 #define FIRING_NEVER_S           253402300800 /* the year 10000; records are of instants from 0 up to before this */
 #define FIRING_GRACE_MS          2000
 #define FIRING_CHANGE_MS         60000   /* an instant this long before a change of expression or zone is still due */
+#define FIRING_EARLY_MS          60000   /* hosts whose clocks are right may ask for a firing this early */
 #define FIRING_TRIGGER_WINDOW_MS 3600000 /* without window_ms */
 #define FIRING_NAME_BYTES        32u     /* "2027-03-01T03:00:00Z" or "trigger-N", with a zero byte */
 #define FIRING_TRIGGER_PREFIX    "trigger-"
