@@ -4534,13 +4534,13 @@ components:
         ahead: &firing_ahead
           description: >-
             Only if it ran more than an hour before its time: the holder's clock was ahead, or the service's clock was set back
-            since. A planned firing that is still open or running at its time loses the mark.
+            since. A firing that is still open or running when it comes due normally loses the mark.
           type: boolean
           const: true
         unplanned: &firing_unplanned
           description: >-
-            Only if its instant is not in the timetable. A run that lay over 60 s in the future when the timetable changed also has
-            the mark, until the new timetable fires at its instant.
+            Only if its instant is not in the timetable. A run that lay over 60 s in the future when the timetable changed may also
+            have the mark.
           type: boolean
           const: true
     FiringList:

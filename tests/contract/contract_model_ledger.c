@@ -284,7 +284,7 @@ void model_ledger_settle_occurrence(struct contract_model *model, struct contrac
 static bool is_plain_miss(const struct contract_schedule *schedule, const struct contract_firing *firing)
 {
     return model_firing_is(firing, "missed") && firing->trigger == 0 && !firing->is_ahead && !firing->is_unplanned &&
-           !firing->is_claimed && (!schedule->has_timetable || firing->planned_s < schedule->timetable.next_s);
+           !firing->is_claimed && schedule->has_timetable && firing->planned_s < schedule->timetable.next_s;
 }
 
 static void collapse_misses(struct contract_model *model, struct contract_schedule *schedule)

@@ -72,7 +72,7 @@ static void rewind_to(struct contract_model *model, struct contract_schedule *sc
 {
     for (size_t i = schedule->n_firings; i > 0; i--) {
         struct contract_firing *firing = &schedule->firings[i - 1];
-        if (firing->planned_s < next_s || (firing->planned_s <= early_until_s && model_firing_is(firing, "open"))) {
+        if (firing->planned_s < next_s || (firing->planned_s <= early_until_s && !model_firing_is_range(firing))) {
             continue;
         }
         bool is_ahead = firing->planned_s * 1000 > model->wall_ms + MODEL_AHEAD_MS;

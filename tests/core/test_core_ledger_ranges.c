@@ -57,17 +57,22 @@ static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
     fixture_close(&f);
 }
 
-static void deleting_a_timetable_merges_the_misses_that_it_closes(void **state)
+/* Otherwise the range would reach the new cursor, and be dropped as a whole. */
+static void an_early_miss_stays_single_when_a_timetable_is_deleted_and_declared_again(void **state)
 {
     (void)state;
     struct fixture f;
-    firings_open_with(&f, (struct timetable_definition){.window_ms = DAY_S * 1000});
-    firings_tick_at(&f, 0);
-    declare(&f, (struct timetable_definition){.window_ms = 1000});
-    firings_tick_at(&f, LIMIT_SINGLE_MISSES * 60 + 3);
-    assert_int_equal(firings_record(&f, LIMIT_SINGLE_MISSES).record.state, FIRING_OPEN);
+    const int64_t early_s = (LIMIT_SINGLE_MISSES + 1) * (int64_t)60;
+    firings_open_with(&f, (struct timetable_definition){.window_ms = 1000});
+    for (int64_t at_s = 0; at_s <= early_s; at_s += 60) {
+        firings_tick_at(&f, at_s - 10);
+        firings_run(&f, at_s, RUN_ABANDONED);
+    }
     assert_true(firings_delete(&f, "h1", false)->is_timetable_gone);
-    expect_ledger(&f, "0..960 missed nobody_asked x17");
+    declare(&f, (struct timetable_definition){.window_ms = 1000});
+    expect_ledger(&f, "1020 missed could_not_start, 0..960 missed could_not_start x17");
+    firings_tick_at(&f, early_s);
+    expect_ledger(&f, "0..1020 missed could_not_start x18");
     fixture_close(&f);
 }
 
@@ -132,7 +137,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_range_shrinks_to_a_single_miss),
         cmocka_unit_test(after_a_change_of_timetable_a_range_keeps_its_ends),
-        cmocka_unit_test(deleting_a_timetable_merges_the_misses_that_it_closes),
+        cmocka_unit_test(an_early_miss_stays_single_when_a_timetable_is_deleted_and_declared_again),
         cmocka_unit_test(a_range_never_covers_an_instant_that_no_tick_has_opened),
         cmocka_unit_test(below_the_floor_a_tick_records_only_what_is_remembered),
     };

@@ -14,7 +14,7 @@ static void redate_trigger(struct lock_table *table, size_t position, int64_t wa
     (void)ledger_insert(draft, &record);
 }
 
-/* `future_s` is at least `next_s`. An open record between the two is kept. */
+/* `future_s` is at least `next_s`. Between the two, only ranges are dropped. */
 static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s)
 {
     struct schedule_draft *draft = &table->draft;
@@ -23,7 +23,7 @@ static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s;) {
         struct firing_image *record = &draft->firings[i];
         bool is_ahead = record->planned_s * 1000 > wall_ms + LIMIT_AHEAD_MS;
-        bool is_early = record->planned_s < future_s && record->state == FIRING_OPEN;
+        bool is_early = record->planned_s < future_s && !firing_is_range(record);
         if (record->trigger != 0 && is_ahead) {
             redate_trigger(table, i, wall_ms);
         } else if (record->trigger == 0 && record->attempts == 0 && !record->is_claimed && !is_early) {

@@ -262,7 +262,7 @@ void timetable_delete(struct lock_table *table)
     draft->image.has_timetable = false;
     draft->image.timetable = (struct timetable_image){.declarers = draft->declarers};
     for (size_t i = draft->image.n_firings; i-- > 0;) {
-        if (i < draft->image.n_firings && firing_is_waiting(&draft->firings[i])) { /* closing may merge records */
+        if (firing_is_waiting(&draft->firings[i])) {
             firing_close(table, i);
         }
     }

@@ -33,22 +33,22 @@
  *
  * A tick does nothing unless the wall is agreed, and its hash and expected cursor are the timetable's. In this order it
  *  - places the cursor if that was 0, or rewinds if its cursor is below the old one;
- *  - records its gap as one missed range, less the planned instants in it that have a record or are remembered (these get a
+ *  - records its gap as one missed range, less its records that are not `unplanned` and its remembered instants (these get a
  *    record). The reason is service_down if the outage overlaps the gap, else nobody_asked. A gap that begins at or
  *    below the floor gets no range, since its firings may have run;
  *  - opens its instants. One that has a record already is no longer `unplanned`;
- *  - takes the mark `ahead` off the open and running records of those instants, and of the planned ones in its gap;
+ *  - takes the mark `ahead` off the open and running records of those instants, and of those that its gap left out;
  *  - closes, oldest first, each open unclaimed record whose window ended FIRING_GRACE_MS ago, and the oldest ones beyond
  *    LIMIT_OPEN_FIRINGS (triggers and ahead ones aside): failed if it has attempts, else missed.
  *
  * A *rewind* changes the records that reach the new cursor. Unclaimed ones without attempts are dropped, except triggers. Of the
  * rest, those more than LIMIT_AHEAD_MS after the wall are marked `ahead`; such a trigger keeps its state, and its instant and
- * window start at the wall instead. *Placing* the cursor is a rewind that keeps open records up to FIRING_EARLY_MS after the
+ * window start at the wall instead. *Placing* the cursor is a rewind that keeps single records up to FIRING_EARLY_MS after the
  * wall, and marks the remaining later ones, except triggers, `unplanned`.
  *
  * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it. Then, and
  * when a tick passes them, adjacent unmarked, unclaimed misses with one reason become one range if their counts add up to
- * more than LIMIT_SINGLE_MISSES. While there is a timetable, only misses before the cursor are merged.
+ * more than LIMIT_SINGLE_MISSES. Only misses before the cursor of a timetable are merged.
  *
  * At the end of a command the oldest closed records are dropped (the oldest of any state if none is closed) while more than
  * LIMIT_FIRINGS are not ahead. If the state is at half of LIMIT_STATE_BYTES that bound is their number before the command, or

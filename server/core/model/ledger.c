@@ -123,13 +123,12 @@ void ledger_remove(struct schedule_draft *draft, size_t position)
     remove_between(draft, position, position + 1);
 }
 
-/* From the cursor on, there may be firings without a record between two misses. */
+/* From the cursor on, there may be firings without a record between two misses. Without a timetable the cursor is 0. */
 static bool can_merge(const struct schedule_draft *draft, size_t position, enum firing_reason reason)
 {
     const struct firing_image *record = &draft->firings[position];
     return record->state == FIRING_MISSED && record->reason == reason && record->trigger == 0 && !record->is_ahead &&
-           !record->is_unplanned && !record->is_claimed &&
-           (!draft->image.has_timetable || record->planned_s < draft->image.timetable.next_s);
+           !record->is_unplanned && !record->is_claimed && record->planned_s < draft->image.timetable.next_s;
 }
 
 void ledger_collapse(struct schedule_draft *draft, size_t position)
