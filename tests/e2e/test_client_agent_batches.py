@@ -44,15 +44,14 @@ def test_skipped_firings_cost_one_request_and_no_process():
         stop(agent)
 
 
-def test_jobs_that_start_together_share_their_confirmations():
+def test_jobs_that_start_together_each_run_once():
+    """Whether their confirmations share a request depends on the machine's speed. tests/client/agent/test_relays.c covers that."""
     schedules = [fresh() for _ in range(JOBS)]
-    with Balancer([nodes()[0].http_port]) as proxy:
-        agent = Agent([nightly(schedule) for schedule in schedules], endpoints=[proxy.url], at=ON_TIME)
-        for schedule in schedules:
-            wait_state(schedule, "succeeded")
-        equal(len(agent.lines), JOBS, "the runs")
-        check(b"POST /renew " in proxy.requests, "some renewals share a request")
-        stop(agent)
+    agent = Agent([nightly(schedule) for schedule in schedules], at=ON_TIME)
+    for schedule in schedules:
+        wait_state(schedule, "succeeded")
+    equal(sorted(agent.lines), sorted(f"{schedule} {THREE} node-a" for schedule in schedules), "the runs")
+    stop(agent)
 
 
 @marks.unsanitized

@@ -3,4 +3,4 @@ baton_test(test_agent_config SOURCES test_config.c LINK baton_agent PkgConfig::C
 target_compile_definitions(test_agent_config PRIVATE CONFIG_FILES="${CMAKE_CURRENT_SOURCE_DIR}/config")
 baton_test(test_agent_input SOURCES test_input.c LINK baton_agent PkgConfig::CMOCKA LABELS client)
 baton_test(test_agent_crontab SOURCES test_crontab.c LINK baton_agent PkgConfig::CMOCKA LABELS client)
-baton_test(test_agent_relays SOURCES test_relays.c LINK baton_agent PkgConfig::CMOCKA LABELS client)
+baton_test(test_agent_relays SOURCES test_relays.c LINK test_client_server baton_agent PkgConfig::CMOCKA LABELS client)
