@@ -22,7 +22,8 @@ static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s
     int64_t wall_ms = table->numbers.wall_ms > 0 ? table->numbers.wall_ms : 0;
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= next_s;) {
         struct firing_image *record = &draft->firings[i];
-        bool is_ahead = record->planned_s * 1000 > wall_ms + LIMIT_AHEAD_MS;
+        const struct occurrence_key key = {.is_instant = true, .instant.seconds = record->planned_s};
+        bool is_ahead = firing_is_ahead(&key, wall_ms);
         bool is_early = record->planned_s < future_s && !firing_is_range(record);
         if (record->trigger != 0 && is_ahead) {
             redate_trigger(table, i, wall_ms);
