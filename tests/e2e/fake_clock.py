@@ -1,8 +1,9 @@
 """Gives a process another wall clock, through libfaketime. Its other clocks stay real."""
 
 import glob
-import os
+import pathlib
 
+from client_setups import preload
 from harness import check
 
 
@@ -11,5 +12,4 @@ def fake_clock(*, thread_safe=False, **variables):
     variant = "MT" if thread_safe or "FAKETIME_NO_CACHE" in variables else ""
     found = glob.glob(f"/usr/lib/*/faketime/libfaketime{variant}.so.1")
     check(found, "libfaketime is needed: tests/deps.sh installs it")
-    asan = f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"
-    return {"LD_PRELOAD": found[0], "FAKETIME_DONT_FAKE_MONOTONIC": "1", "ASAN_OPTIONS": asan, **variables}
+    return {**preload(pathlib.Path(found[0])), "FAKETIME_DONT_FAKE_MONOTONIC": "1", **variables}
