@@ -1,16 +1,11 @@
 # `baton agent`: the jobs of a node by a timetable.
-pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1) # libcyaml's own parser, for the lines of a file
+add_subdirectory(monitor)
+add_subdirectory(config)
 
 add_library(baton_agent STATIC
     acquisition.c
     agent.c
     child.c
-    config.c
-    config_command.c
-    config_crontab.c
-    config_crontab_job.c
-    config_job.c
-    config_schema.c
     firing.c
     firing_log.c
     hook.c
@@ -20,7 +15,6 @@ add_library(baton_agent STATIC
     link/link.c
     link/relays.c
     link/renewals.c
-    log.c
     loop.c
     outcome.c
     reload.c
@@ -31,9 +25,6 @@ add_library(baton_agent STATIC
     stop.c
     sync/declarations.c
     sync/feed.c
-    sync/sync.c
-    web.c
-    yaml_positions.c
-    yaml_syntax.c)
+    sync/sync.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent PUBLIC baton_command baton_common baton_crontab baton_job PkgConfig::CYAML PkgConfig::YAML PkgConfig::MHD PkgConfig::JANSSON)
+target_link_libraries(baton_agent PUBLIC baton_agent_config baton_agent_monitor baton_command baton_common baton_job PkgConfig::JANSSON)

@@ -9,13 +9,13 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "agent/job_state.h"
 #include "agent/link/link.h"
-#include "agent/log.h"
+#include "agent/monitor/log.h"
+#include "agent/monitor/web.h"
 #include "agent/spawn/spawner.h"
 #include "agent/sync/sync.h"
-#include "agent/web.h"
 
 struct child; /* child.h */
 struct hook;  /* hook.c */

@@ -6,5 +6,6 @@ add_library(baton_common STATIC
     global_options.c
     options.c
     options_nearest.c
-    text.c)
+    text.c
+    words.c)
 target_link_libraries(baton_common PUBLIC baton_lib baton_time)

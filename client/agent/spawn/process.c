@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,37 +11,6 @@
 #include <unistd.h>
 
 #include "job/tree.h"
-
-/* ---- lists ---- */
-
-void words_add(struct words *words, const char *format, ...)
-{
-    char *word = NULL;
-    va_list arguments;
-    va_start(arguments, format);
-    int len = vasprintf(&word, format, arguments);
-    va_end(arguments);
-    char **list = len >= 0 ? reallocarray((void *)words->list, words->count + 2, sizeof *list) : NULL;
-    if (list == NULL) {
-        free(len >= 0 ? word : NULL);
-        words->is_broken = true;
-        return;
-    }
-    list[words->count++] = word;
-    list[words->count] = NULL;
-    words->list = list;
-}
-
-void words_set(struct words *words, const char *variable)
-{
-    size_t len = strcspn(variable, "=") + 1;
-    for (size_t i = 0; i < words->count; i++) {
-        if (strncmp(words->list[i], variable, len) == 0) {
-            return;
-        }
-    }
-    words_add(words, "%s", variable);
-}
 
 static bool has_prefix(const char *text, const char *prefix)
 {
@@ -58,15 +26,6 @@ void words_inherit(struct words *words, bool has_token)
             words_set(words, *at);
         }
     }
-}
-
-void words_close(struct words *words)
-{
-    for (size_t i = 0; i < words->count; i++) {
-        free(words->list[i]);
-    }
-    free((void *)words->list);
-    *words = (struct words){0};
 }
 
 /* ---- the process ---- */

@@ -6,20 +6,11 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+#include "common/words.h"
 #include "job/user.h"
 
-/* Owned strings, NULL-terminated once there is one. Zero is the empty list. */
-struct words {
-    char **list;
-    size_t count;
-    bool is_broken; /* memory ran out, so something is missing */
-};
-
-void words_add(struct words *words, const char *format, ...) __attribute__((format(printf, 2, 3)));
-void words_set(struct words *words, const char *variable); /* adds "NAME=value" unless NAME is there */
 /* Sets the agent's variables. Of those that begin with BATON_, only where the service is, and its token if `has_token`. */
 void words_inherit(struct words *words, bool has_token);
-void words_close(struct words *words);
 
 enum { PROCESS_FIRST_FD = 3, PROCESS_FDS = 3 };
 enum { PROCESS_NOT_EXECUTABLE = 126, PROCESS_NOT_FOUND = 127 }; /* exit codes, as a shell's */

@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/config_crontab.h"
-#include "agent/config_reader.h"
-#include "agent/web.h"
+#include "agent/config/config_crontab.h"
+#include "agent/config/config_reader.h"
+#include "agent/monitor/web.h"
 #include "baton.h"
 #include "lib/secret.h"
 
@@ -328,4 +328,14 @@ void config_refresh_zones(struct config *config, int64_t now_s)
             *config->zones[i] = fresh;
         }
     }
+}
+
+char **config_job_environment(const struct config_job *job)
+{
+    size_t count = 0;
+    while (job->environment[count] != NULL) {
+        count++;
+    }
+    char **list = calloc(count + 1, sizeof *list);
+    return list != NULL ? memcpy((void *)list, (void *)job->environment, count * sizeof *list) : NULL;
 }

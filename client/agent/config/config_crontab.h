@@ -5,7 +5,7 @@
 #ifndef BATON_AGENT_CONFIG_CRONTAB_H
 #define BATON_AGENT_CONFIG_CRONTAB_H
 
-#include "agent/config_reader.h"
+#include "agent/config/config_reader.h"
 #include "crontab/crontab.h"
 
 /* Makes reader->crontab and reader->lines, and returns the YAML (malloc'd; NULL: the reader has a complaint). The crontab

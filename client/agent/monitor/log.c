@@ -1,4 +1,4 @@
-#include "agent/log.h"
+#include "agent/monitor/log.h"
 
 #include <inttypes.h>
 #include <limits.h>

@@ -6,8 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/config_crontab.h"
-#include "agent/spawn/process.h"
+#include "agent/config/config_crontab.h"
+#include "common/words.h"
 #include "job/user.h"
 
 enum { VARIABLES_MAX = 1000 };

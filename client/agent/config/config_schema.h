@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "agent/yaml_positions.h"
+#include "agent/config/yaml_positions.h"
 
 #define CONFIG_COMMAND_HINT "write [program, argument, ...], or use \"shell\" for a shell line"
 

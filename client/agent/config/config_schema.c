@@ -1,6 +1,6 @@
 /* libcyaml gives a code, and a sentence with a trace of places as log messages. The sentence becomes one for people here, and
  * the places, which are those of the last value that was right, lead to the line that is meant. */
-#include "agent/config_schema.h"
+#include "agent/config/config_schema.h"
 
 #include <cyaml/cyaml.h>
 #include <stdbool.h>
@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "agent/config.h"
+#include "agent/config/config.h"
 #include "common/options.h"
 
 enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32 };

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/config_reader.h"
+#include "agent/config/config_reader.h"
 #include "job/user.h"
 #include "lib/result.h"
 

@@ -3,8 +3,8 @@
 #ifndef BATON_AGENT_CONFIG_READER_H
 #define BATON_AGENT_CONFIG_READER_H
 
-#include "agent/config.h"
-#include "agent/config_schema.h"
+#include "agent/config/config.h"
+#include "agent/config/config_schema.h"
 
 /* What is being read. The first complaint stops it: the functions return false from then on. */
 struct reader {

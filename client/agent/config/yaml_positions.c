@@ -1,10 +1,10 @@
-#include "agent/yaml_positions.h"
+#include "agent/config/yaml_positions.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
-#include "agent/yaml_syntax.h"
+#include "agent/config/yaml_syntax.h"
 
 enum { MAPPING_KEYS_MAX = 1000 };
 

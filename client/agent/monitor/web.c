@@ -1,4 +1,4 @@
-#include "agent/web.h"
+#include "agent/monitor/web.h"
 
 #include <errno.h>
 #include <limits.h>

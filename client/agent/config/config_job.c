@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "agent/config_reader.h"
+#include "agent/config/config_reader.h"
 #include "baton.h"
 #include "common/run_defaults.h"
 #include "job/job.h"

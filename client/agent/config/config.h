@@ -37,7 +37,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "agent/log.h"
+#include "agent/monitor/log.h"
 #include "baton.h"
 #include "time/timetable.h"
 
@@ -73,6 +73,7 @@ struct config_job {
     uint64_t kill_after_ms;  /* 0: as `baton run` has it */
     uint64_t max_runtime_ms; /* 0: none */
     bool makes_up;           /* misfire: run */
+    bool is_crontab_line;
 };
 
 struct config {
@@ -100,6 +101,10 @@ enum config_format { CONFIG_YAML, CONFIG_CRONTAB, CONFIG_SYSTEM_CRONTAB /* with 
 struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES]);
 struct config *config_retain(struct config *config); /* it takes one more config_close to free it */
 void config_close(struct config *config);            /* NULL is allowed */
+
+/* The job's variables as "NAME=value", each name once, ending with NULL. The caller frees the list, but not its strings.
+ * NULL: no memory. */
+char **config_job_environment(const struct config_job *job);
 
 /* Who asks, and where: the file's settings, else the environment's. Borrows from `config`. */
 struct baton_options config_client_options(const struct config *config);

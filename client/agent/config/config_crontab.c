@@ -1,5 +1,5 @@
 /* From a crontab to YAML with one key a line. */
-#include "agent/config_crontab.h"
+#include "agent/config/config_crontab.h"
 
 #include <stdio.h>
 #include <stdlib.h>
