@@ -51,6 +51,17 @@ def fill(node):
         ok(node.acquire(f"held-{i:02}", f"host-{i % 3}", WEEK), 201)
 
 
+def fill_ledger(node, schedule):
+    """A failed, a triggered and a missed firing. The timetable is deleted, so that the state doesn't change with the date."""
+    path = f"/schedules/{schedule}"
+    ok(node.request("PUT", f"{path}/timetable", {"every_ms": 1000}))
+    wait_for(lambda: any(firing["state"] == "missed" for firing in ok(node.request("GET", f"{path}/firings"))["firings"]), "a miss")
+    lock = ok(node.acquire(schedule, "host-a", occurrence="@firing"), 201)
+    ok(node.release(schedule, lock["token"], "failed"))
+    ok(node.request("POST", f"{path}/trigger", {"actor": "ops"}), 201)
+    ok(node.request("DELETE", f"{path}/timetable"))
+
+
 def churn(node):
     """Until there is a snapshot, and some log behind it."""
     snapshots = os.path.join(node.directory, "snapshot")
@@ -79,7 +90,11 @@ def main():
     node = Node("n1", os.path.join(harness.ROOT, unique("fixture")), flags, http_port, raft_port).start()
     node.wait_ready()
     fill(node)
+    fill_ledger(node, "ledger-in-snapshot")
     churn(node)
+    fill_ledger(node, "ledger-in-log")
+    for i in range(10):  # so that a hash is logged after it
+        ok(node.acquire(f"late-{i}", "host-a", WEEK), 201)
     wait_for(lambda: node.health()["commit_index"] == node.health()["applied_index"], "it is quiet")
     expected = {"version": version, "state": upgrade.state_of(node), "last_token": node.acquire("last", "h", WEEK).json["token"]}
     expected["state"] = upgrade.state_of(node)
