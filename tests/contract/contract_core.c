@@ -286,8 +286,8 @@ struct contract_core *contract_core_open(void)
     core->table = lock_table_open();
     core->context.index = 1;
     lock_table_advance(core->table, &core->context);
-    lock_table_apply(core->table, &core->context, &(struct command){.kind = COMMAND_RULES, .rules = {.version = 4}},
-                     &outcome);
+    lock_table_apply(core->table, &core->context,
+                     &(struct command){.kind = COMMAND_RULES, .rules = {.version = CONTRACT_RULES}}, &outcome);
     lock_table_observe(core->table, core_hear_event, core);
     return core;
 }

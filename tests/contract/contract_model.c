@@ -15,7 +15,7 @@ struct contract_model *contract_model_open(void)
     struct contract_model *model = calloc(1, sizeof *model);
     REQUIRE(model != NULL);
     model->next_token = 1;
-    model->rules = 4;
+    model->rules = CONTRACT_RULES;
     return model;
 }
 

@@ -25,7 +25,7 @@ import openapi
 BATOND = None  # path of the program under test, set by use_build_of
 BATON = None  # path of the clients' program, likewise
 ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
-RULES = 4  # what the program under test brings
+RULES = 5  # what the program under test brings
 TIMEOUTS = {}  # flag to value, for a Cluster that doesn't have that flag; set by worker.py
 MOUNTS = []
 PROCESSES = []

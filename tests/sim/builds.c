@@ -1,4 +1,4 @@
-/* Rolling upgrades: members begin with a program that knows older rules, and get the newest one after the other. The
+/* Rolling upgrades: members begin with a program that knows the first rules or the previous ones, and get the newest one after the other. The
  * linker's --wrap (CMakeLists.txt) lets everybody's question which rules the build knows pass through here: it is answered
  * for the node whose code runs. */
 #include "cluster.h"
@@ -29,10 +29,11 @@ void builds_leave(struct member *member)
 void builds_open(struct cluster *cluster)
 {
     bool are_old = rng_chance(&cluster->rng, 250);
+    uint32_t old = cluster->world.seed % 2 == 0 ? RULES_VERSION_FIRST : __real_rules_version_newest() - 1;
     running = &cluster->world;
     cluster->upgrades = are_old;
     for (unsigned i = 0; i < MEMBERS; i++) {
-        cluster->members[i].build = are_old ? RULES_VERSION_FIRST : __real_rules_version_newest();
+        cluster->members[i].build = are_old ? old : __real_rules_version_newest();
     }
 }
 

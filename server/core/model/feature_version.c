@@ -1,4 +1,4 @@
-/* Rules 1 to 4. What a version once said it says for ever: logs that were written under it are replayed.
+/* Rules 1 to 5. What a version once said it says for ever: logs that were written under it are replayed.
  *
  * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
  * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
@@ -8,7 +8,9 @@
  *
  * Rules 4 correct one result: a renewal never moves a deadline earlier. They add quotas of schedules, and
  * read every ISO 8601 instant with an offset as that instant, where earlier rules read only RFC 3339. They add timetables, the
- * ledger of firings, provisional grants, downtime, and late outcomes other than success. */
+ * ledger of firings, provisional grants, downtime, and late outcomes other than success.
+ *
+ * Rules 5 are not released yet, so they may still change. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -24,7 +26,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return RULES_VERSION_MONOTONIC_DEADLINE;
+    return 5;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)
