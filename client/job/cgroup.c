@@ -15,9 +15,6 @@ struct mount {
     char point[PATH_MAX];
 };
 
-static struct mount prepared;
-static enum { MOUNT_UNKNOWN, MOUNT_FOUND, MOUNT_NONE } prepared_state;
-
 /* A line: "ID PARENT MAJOR:MINOR ROOT MOUNT_POINT … - cgroup2 …". */
 static bool find_mount(struct mount *mount)
 {
@@ -56,25 +53,19 @@ static int open_in(const struct cgroup *cgroup, const char *name)
     return open(path, O_WRONLY | O_CLOEXEC);
 }
 
-void cgroup_prepare(void)
-{
-    prepared_state = find_mount(&prepared) ? MOUNT_FOUND : MOUNT_NONE;
-}
-
 void cgroup_open(struct cgroup *cgroup)
 {
-    struct mount found = {0};
-    const struct mount *mount = prepared_state == MOUNT_FOUND ? &prepared : &found;
+    struct mount mount = {0};
     char own[PATH_MAX];
     *cgroup = (struct cgroup){.join = -1, .kill = -1};
-    if (prepared_state == MOUNT_NONE || (mount == &found && !find_mount(&found)) || !find_own(own)) {
+    if (!find_mount(&mount) || !find_own(own)) {
         return;
     }
-    size_t part = strcmp(mount->root, "/") == 0 ? 0 : strlen(mount->root);
-    const char *below = strncmp(own, mount->root, part) == 0 ? own + part : own;
+    size_t part = strcmp(mount.root, "/") == 0 ? 0 : strlen(mount.root);
+    const char *below = strncmp(own, mount.root, part) == 0 ? own + part : own;
     bool made = false;
     for (int i = 0; i < NAMES_TRIED && !made; i++) {
-        int length = snprintf(cgroup->path, sizeof cgroup->path, "%s%s%sbaton-%ld-%d", mount->point, below,
+        int length = snprintf(cgroup->path, sizeof cgroup->path, "%s%s%sbaton-%ld-%d", mount.point, below,
                               strcmp(below, "/") == 0 ? "" : "/", (long)getpid(), i);
         made = length < (int)sizeof cgroup->path && mkdir(cgroup->path, 0755) == 0;
         if (!made && errno != EEXIST) {

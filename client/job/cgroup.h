@@ -14,7 +14,6 @@ struct cgroup {
     int kill;            /* cgroup.kill, or -1 */
 };
 
-void cgroup_prepare(void); /* optional: finds the mount once, for this process and its forks */
 void cgroup_open(struct cgroup *cgroup);
 
 /* These are async-signal-safe. */

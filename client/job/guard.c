@@ -16,7 +16,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "job/fork.h"
 #include "job/process.h"
 
 enum {
@@ -250,7 +249,7 @@ static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
         guard_give_reason(setup->shared, JOB_LATE);
         guard_end(&guard);
     }
-    pid_t command = is_open ? fork_lean() : -1;
+    pid_t command = is_open ? fork() : -1;
     if (command == 0) {
         process_become(setup, self);
     }
@@ -309,7 +308,7 @@ void guard_run(struct guard_setup *setup)
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     atomic_store(&setup->shared->started_ns, guard_now_ns()); /* until the inner one knows better */
     pid_t self = getpid();
-    pid_t inner = guard_open(&guard) ? fork_lean() : -1;
+    pid_t inner = guard_open(&guard) ? fork() : -1;
     if (inner == 0) {
         inner_run(setup, self);
     }

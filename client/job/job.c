@@ -12,7 +12,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "job/fork.h"
 #include "job/guard.h"
 #include "job/process.h"
 
@@ -39,16 +38,9 @@ static void note_file(void *context, int file)
     }
 }
 
-void job_prepare(void)
+void job_heritage_get(struct job_heritage *heritage)
 {
-    fork_prepare();
-    process_prepare();
-    cgroup_prepare();
-}
-
-void job_heritage_get_standard(struct job_heritage *heritage)
-{
-    *heritage = (struct job_heritage){.files = {1u << STDIN_FILENO | 1u << STDOUT_FILENO | 1u << STDERR_FILENO}};
+    *heritage = (struct job_heritage){0};
     (void)sigemptyset(&heritage->ignored);
     (void)pthread_sigmask(SIG_SETMASK, NULL, &heritage->blocked);
     for (int number = 1; number < NSIG; number++) {
@@ -57,12 +49,6 @@ void job_heritage_get_standard(struct job_heritage *heritage)
             (void)sigaddset(&heritage->ignored, number);
         }
     }
-}
-
-void job_heritage_get(struct job_heritage *heritage)
-{
-    job_heritage_get_standard(heritage);
-    heritage->files[0] = 0;
     if (!tree_each_number("/proc/self/fd", note_file, heritage)) {
         memset(heritage->files, 0xff, sizeof heritage->files); /* better one too many than one too few */
     }
@@ -144,7 +130,7 @@ static bool job_fork(struct job *job, struct guard_setup *setup)
     setup->caller_ends[1] = job->inner_socket;
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    job->outer = fork_lean();
+    job->outer = fork();
     if (job->outer == 0) {
         guard_run(setup);
     }

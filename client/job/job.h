@@ -81,12 +81,7 @@ struct job_result {
 
 struct job;
 
-/* Optional, for a process whose forks start jobs: does once what each of them would do, and makes their guards cheaper. A
- * process that has started a job after this must not fork otherwise, since the child would lack the libraries. */
-void job_prepare(void);
-
 void job_heritage_get(struct job_heritage *heritage);
-void job_heritage_get_standard(struct job_heritage *heritage); /* of the descriptors, only the standard streams */
 
 /* Starts it; that there is no such command is told by job_poll. NULL: `result` says why. Safe beside other threads. What
  * `options` points to may go when it returns. */

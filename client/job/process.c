@@ -133,10 +133,8 @@ void process_close_but(const int *kept, size_t count)
     }
 }
 
-/* The kernel shows the memory where the arguments were when the program began. Zero: not known. */
-static uintptr_t bounds[2];
-
-void process_prepare(void)
+/* The kernel shows the memory where the arguments were when the program began. Leaves `bounds` alone if they are unknown. */
+static void find_arguments(uintptr_t bounds[2])
 {
     char text[1024];
     int file = open("/proc/self/stat", O_RDONLY | O_CLOEXEC);
@@ -160,9 +158,8 @@ void process_prepare(void)
 void process_rename(const char *name)
 {
     (void)prctl(PR_SET_NAME, name);
-    if (bounds[0] == 0) {
-        process_prepare();
-    }
+    uintptr_t bounds[2] = {0};
+    find_arguments(bounds);
     if (bounds[0] == 0 || bounds[1] <= bounds[0] + strlen(name)) {
         return;
     }

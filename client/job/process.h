@@ -13,9 +13,6 @@ _Noreturn void process_become(const struct guard_setup *setup, pid_t guard);
 /* Standard streams from and to nowhere; all descriptors are closed but those of `kept` (-1 is none). */
 void process_close_but(const int *kept, size_t count);
 
-/* Optional: finds what process_rename needs once, for this process and its forks. */
-void process_prepare(void);
-
 /* What `ps` and `pkill -f` see: whoever ends "baton run" by its name shouldn't end those that tidy up after it. */
 void process_rename(const char *name);
 

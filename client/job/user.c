@@ -81,22 +81,14 @@ void user_close(struct user *user)
     }
 }
 
-/* libc's wrappers would signal and wait for the threads that the parent had before fork_lean. */
-#ifdef SYS_setresuid32
-#define ID_CALL(name_) SYS_##name_##32
-#else
-#define ID_CALL(name_) SYS_##name_
-#endif
-
 bool user_become(const struct user *user)
 {
     if (user->is_caller) {
         return true;
     }
     (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); /* secure bits can make setresuid keep them */
-    return syscall(ID_CALL(setgroups), user->group_count, user->groups) == 0 &&
-           syscall(ID_CALL(setresgid), user->gid, user->gid, user->gid) == 0 &&
-           syscall(ID_CALL(setresuid), user->uid, user->uid, user->uid) == 0;
+    return setgroups((size_t)user->group_count, user->groups) == 0 && setresgid(user->gid, user->gid, user->gid) == 0 &&
+           setresuid(user->uid, user->uid, user->uid) == 0;
 }
 
 bool user_may_access(const struct user *user, const char *path, int access)

@@ -54,22 +54,6 @@ def test_jobs_that_start_together_each_run_once():
     stop(agent)
 
 
-@marks.unsanitized
-def test_guards_lack_the_libraries_and_still_end_the_job():
-    """Without libfaketime, which makes them keep everything."""
-    pid_file = new_path("pid")
-    agent = Agent([nightly(fresh(), f'echo $$ >"{pid_file}"; {FIRED}; exec sleep 1000', cron="* * * * *", kill_after="100ms")])
-    agent.wait_lines()
-    chain = [int(pid_file.read_text(encoding="ascii"))]
-    for _ in range(3):
-        chain.append(int(pathlib.Path(f"/proc/{chain[-1]}/stat").read_text(encoding="ascii").rpartition(")")[2].split()[1]))
-    equal([b"libcurl" in pathlib.Path(f"/proc/{pid}/maps").read_bytes() for pid in chain[1:3]], [False, False], "libcurl in the guards")
-    os.kill(chain[3], signal.SIGKILL)
-    os.kill(chain[1], signal.SIGKILL)
-    wait_for(lambda: not pathlib.Path(f"/proc/{chain[0]}").exists(), "the job is ended")
-    stop(agent)
-
-
 def test_won_firings_are_confirmed_and_reported_over_kept_connections():
     """One at a time, so that none waits for a connection."""
     schedule = fresh()

@@ -14,7 +14,6 @@
 #include "agent/spawn/spawner.h"
 #include "baton.h"
 #include "command/cmd/command.h"
-#include "job/job.h"
 
 enum { SOCKET_FD = PROCESS_FIRST_FD };
 
@@ -149,7 +148,6 @@ static void warm_up(void)
     (void)baton_open(NULL, &client, NULL);
     baton_close(client);
     tzset();
-    job_prepare();
 #ifdef M_ARENA_MAX
     (void)mallopt(M_ARENA_MAX, 1); /* else the thread that renews the lock maps a heap of its own */
 #endif

@@ -196,7 +196,7 @@ static int run_command(int argc, char **argv, int relay)
 {
     struct run run = {.options = RUN_OPTIONS_UNSET, .control = CONTROL_CLOSED, .report = {.command_exit_code = -1}};
     open_standard_streams();
-    (relay >= 0 ? job_heritage_get_standard : job_heritage_get)(&run.heritage);
+    job_heritage_get(&run.heritage);
     int code = parse(argc, argv, &run.options, &run.common);
     code = code == OPTIONS_GO_ON ? run_open(&run, relay >= 0) : code;
     if (code == OPTIONS_GO_ON && relay >= 0) {

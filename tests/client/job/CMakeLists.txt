@@ -1,12 +1,2 @@
 baton_test(test_client_job SOURCES test_job.c scene.c LINK baton_job PkgConfig::CMOCKA LABELS client)
 baton_test(test_client_job_guards SOURCES test_guards.c scene.c LINK baton_job PkgConfig::CMOCKA LABELS client)
-
-if(NOT BATON_STATIC)
-    add_library(job_plain_library SHARED library.c)
-    add_library(job_replacing_library SHARED library.c)
-    target_compile_definitions(job_replacing_library PRIVATE REPLACES_LIBC)
-    baton_test(test_client_fork SOURCES test_fork.c LINK baton_job job_plain_library PkgConfig::CMOCKA LABELS client)
-    baton_test(test_client_fork_replaced SOURCES test_fork.c LINK baton_job job_replacing_library PkgConfig::CMOCKA LABELS client)
-    baton_test(test_client_fork_lazy SOURCES test_fork.c LINK baton_job job_plain_library PkgConfig::CMOCKA -Wl,-z,lazy LABELS client)
-    target_compile_options(test_client_fork_lazy PRIVATE -fplt)
-endif()
