@@ -64,8 +64,10 @@ static uint64_t sooner(uint64_t a, uint64_t b)
 void guard_give_reason(struct guard_shared *shared, enum job_end reason)
 {
     int none = GUARD_NO_REASON;
-    if (atomic_load(&shared->ended_ns) == 0) {
-        (void)atomic_compare_exchange_strong(&shared->reason, &none, (int)reason);
+    pid_t command = atomic_load(&shared->command);
+    bool is_exiting = command > 0 && tree_is_exiting(command);
+    if (atomic_load(&shared->ended_ns) == 0 && atomic_compare_exchange_strong(&shared->reason, &none, (int)reason)) {
+        atomic_store(&shared->had_exited, is_exiting);
     }
 }
 
@@ -109,7 +111,9 @@ static void guard_settle(const struct guard *guard)
     (void)setsid();
     (void)!chdir("/");
     process_hurry(0);
-    process_close_but((const int[]){guard->socket, guard->signals, guard->timer, guard->setup->cgroup.kill}, 4);
+    const struct guard_setup *setup = guard->setup;
+    const int kept[] = {guard->socket, guard->signals, guard->timer, setup->cgroup.kill, setup->options.held_fd};
+    process_close_but(kept, sizeof kept / sizeof kept[0]);
     process_rename("baton-guard");
 }
 
@@ -224,11 +228,12 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
         if (reason == GUARD_NO_REASON) {
             return wake;
         }
+        unsigned count = tree_count(tree, getpid()); /* first, since the command may exit while this reads /proc */
         guard_give_reason(shared, (enum job_end)reason);
         if (atomic_load(&shared->ended_ns) != 0) {
-            atomic_store(&shared->left_behind, tree_count(tree, getpid()));
+            atomic_store(&shared->left_behind, count);
         }
-        tree_signal(tree, getpid(), guard->setup->options.stop_signal);
+        tree_signal(tree, guard->setup->options.stop_signal);
         guard->stopped_ns = now;
     }
     uint64_t kill_ns = sooner(later(guard->stopped_ns, guard->setup->options.kill_after_ms),

@@ -20,7 +20,8 @@ struct guard_shared {
     _Atomic uint64_t signals; /* to pass on: bit N − 1 is signal N */
     _Atomic unsigned stops;   /* how often job_stop was called */
     /* the guards' */
-    _Atomic int reason; /* enum job_end: why we ended it; the first one counts */
+    _Atomic int reason;      /* enum job_end: why we ended it; the first one counts */
+    _Atomic bool had_exited; /* the command, unreaped, when `reason` was set: its own status then counts */
     _Atomic int inner;
     _Atomic int command;
     _Atomic int fork_error;

@@ -15,7 +15,7 @@
 #include "job/guard.h"
 #include "job/process.h"
 
-enum { CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5 };
+enum { CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5, STATUS_PATIENCE_MS = 1000 };
 
 struct job {
     struct guard_shared *shared;
@@ -28,6 +28,7 @@ struct job {
     int events; /* epoll over the three */
     struct guard_ending ending;
     uint64_t reap_ms;
+    uint64_t status_until_ns; /* 0: the guards were not woken for the status */
 };
 
 static void note_file(void *context, int file)
@@ -250,7 +251,7 @@ static void job_judge(const struct job *job, struct job_result *result)
     } else if (atomic_load(&shared->exec_error) != 0) {
         result->error = atomic_load(&shared->exec_error);
         result->end = result->error == ENOENT ? JOB_NOT_FOUND : JOB_NOT_EXECUTABLE;
-    } else if (reason != GUARD_NO_REASON) {
+    } else if (reason != GUARD_NO_REASON && !(ended_ns != 0 && atomic_load(&shared->had_exited))) {
         result->end = (enum job_end)reason;
     } else if (!atomic_load(&shared->over)) {
         result->end = JOB_UNGUARDED;
@@ -262,6 +263,21 @@ static void job_judge(const struct job *job, struct job_result *result)
     }
 }
 
+/* Only a guard can reap the command. If that had exited by itself, a frozen outer guard gets a moment to record its
+ * status. Nothing else of the job is alive by now. */
+static bool job_awaits_status(struct job *job)
+{
+    if (!atomic_load(&job->shared->had_exited) || atomic_load(&job->shared->ended_ns) != 0) {
+        return false;
+    }
+    if (job->status_until_ns == 0) {
+        job->status_until_ns = guard_now_ns() + (uint64_t)STATUS_PATIENCE_MS * NS_PER_MS;
+        (void)kill(job->outer, SIGCONT);
+    }
+    job_set_timer(job, job->status_until_ns);
+    return guard_now_ns() < job->status_until_ns;
+}
+
 /* The deadline is here, and neither guard has ended it: both are frozen, or the outer one is dead and the inner one frozen.
  * Whichever is left stays the parent of the rest until nothing of that lives. */
 static void job_end_it(struct job *job, bool outer_died)
@@ -271,6 +287,9 @@ static void job_end_it(struct job *job, bool outer_died)
     uint64_t next = guard_kill_below(&job->ending, job->shared, &job->tree, &job->cgroup, root);
     if (next != 0) {
         job_set_timer(job, next);
+        return;
+    }
+    if (job_awaits_status(job)) {
         return;
     }
     (void)kill(root, SIGKILL);

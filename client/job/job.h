@@ -52,6 +52,7 @@ struct job_options {
     uint64_t kill_after_ms;              /* from the stop signal to SIGKILL */
     uint64_t reap_ms;                    /* from SIGKILL to the deadline; 0: JOB_REAP_MS */
     int stop_signal;                     /* SIGTERM unless given */
+    int held_fd;                         /* a descriptor above 2 that the guards keep open until they end; else none */
 };
 
 enum job_end {

@@ -14,6 +14,7 @@
 enum {
     CAPACITY_AT_FIRST = 1 << 14, /* doubled when there are more processes */
     HIGHEST_PRIORITY = -20,
+    FLAG_EXITING = 4,   /* PF_EXITING in the flags of /proc/PID/stat */
     FREEZE_ROUNDS = 16, /* something that forks faster than it is frozen is killed all the same, and looked at again */
 };
 
@@ -121,33 +122,48 @@ static void proc_path(char path[32], pid_t pid)
     path[6 + count] = 0;
 }
 
-/* The parent of the process that `directory` (an open /proc/PID) stands for; 0 when it has ended, reaped or not. */
-static pid_t parent_of(int directory)
+struct process_stat {
+    char state; /* 0: the process is gone */
+    long parent;
+    long group;
+    unsigned long flags;
+    long threads; /* a process whose first thread has ended looks like a zombie while the others run */
+};
+
+/* `directory` is an open /proc/PID. */
+static struct process_stat stat_of(int directory)
 {
     char text[1024];
+    struct process_stat stat = {0};
     int file = openat(directory, "stat", O_RDONLY | O_CLOEXEC);
     if (file < 0) {
-        return 0;
+        return stat;
     }
     ssize_t got = read(file, text, sizeof text - 1);
     (void)close(file);
-    if (got <= 0) {
-        return 0;
-    }
-    text[got] = 0;
-    /* "PID (NAME) STATE PARENT …": the name may hold anything, the rest holds no bracket. Number 20 counts the threads: a
-     * process whose first thread has ended looks like a zombie while the others run. */
+    text[got > 0 ? got : 0] = 0;
+    /* "PID (NAME) STATE PARENT …": the name may hold anything, the rest holds no bracket. */
     const char *field = strrchr(text, ')');
-    if (field == NULL || strlen(field) < 5) {
-        return 0;
+    for (int number = 3; field != NULL && number <= 20 && (field = strchr(field + 1, ' ')) != NULL; number++) {
+        stat.state = number == 3 ? field[1] : stat.state;
+        stat.parent = number == 4 ? strtol(field, NULL, 10) : stat.parent;
+        stat.group = number == 5 ? strtol(field, NULL, 10) : stat.group;
+        stat.flags = number == 9 ? strtoul(field, NULL, 10) : stat.flags;
+        stat.threads = number == 20 ? strtol(field, NULL, 10) : stat.threads;
     }
-    char state = field[2];
-    long parent = strtol(field + 4, NULL, 10);
-    for (int number = 2; number < 20 && field != NULL; number++) {
-        field = strchr(field + 1, ' ');
-    }
-    bool ended = state == 'X' || (state == 'Z' && (field == NULL || strtol(field, NULL, 10) <= 1));
-    return ended ? 0 : (pid_t)parent;
+    return stat;
+}
+
+static bool has_ended(const struct process_stat *stat)
+{
+    return stat->state == 0 || stat->state == 'X' || (stat->state == 'Z' && stat->threads <= 1);
+}
+
+/* 0 when it has ended, reaped or not. */
+static pid_t parent_of(int directory)
+{
+    struct process_stat stat = stat_of(directory);
+    return has_ended(&stat) ? 0 : (pid_t)stat.parent;
 }
 
 static int process_open(pid_t pid)
@@ -155,6 +171,29 @@ static int process_open(pid_t pid)
     char path[32];
     proc_path(path, pid);
     return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+static struct process_stat stat_by_number(pid_t pid)
+{
+    int directory = process_open(pid);
+    if (directory < 0) {
+        return (struct process_stat){0};
+    }
+    struct process_stat stat = stat_of(directory);
+    (void)close(directory);
+    return stat;
+}
+
+bool tree_is_exiting(pid_t pid)
+{
+    struct process_stat stat = stat_by_number(pid);
+    return stat.state != 0 && (has_ended(&stat) || ((stat.flags & FLAG_EXITING) != 0 && stat.threads <= 1));
+}
+
+pid_t tree_group_of(pid_t pid)
+{
+    struct process_stat stat = stat_by_number(pid);
+    return has_ended(&stat) ? 0 : (pid_t)stat.group;
 }
 
 static bool look_grow(struct tree_look *look)
@@ -172,12 +211,8 @@ static bool look_grow(struct tree_look *look)
 static void look_add(void *context, int number)
 {
     struct tree_look *look = context;
-    int directory = process_open(number);
-    if (directory < 0) {
-        return;
-    }
-    pid_t parent = parent_of(directory);
-    (void)close(directory);
+    struct process_stat stat = stat_by_number(number);
+    pid_t parent = has_ended(&stat) ? 0 : (pid_t)stat.parent;
     if (parent > 0 && (look->count < look->capacity || look_grow(look))) {
         look->processes[look->count++] = (struct tree_process){.pid = number, .parent = parent};
     }
@@ -267,9 +302,8 @@ void process_hurry(pid_t pid)
     (void)setpriority(PRIO_PROCESS, (id_t)pid, HIGHEST_PRIORITY);
 }
 
-void tree_signal(struct tree *tree, pid_t root, int number)
+void tree_signal(const struct tree *tree, int number)
 {
-    (void)tree_look(tree, root);
     for (size_t i = 0; i < tree->now.count; i++) {
         const struct tree_process *process = &tree->now.processes[i];
         if (process->below && process_signal(process, number)) {

@@ -36,8 +36,14 @@ void tree_close(struct tree *tree);
 /* How many live below `root`, which isn't counted. */
 unsigned tree_count(struct tree *tree, pid_t root);
 
-/* Sends a signal to each process below `root` once, and wakes those that were suspended. */
-void tree_signal(struct tree *tree, pid_t root, int number);
+/* Sends a signal to each process that the last tree_count found, and wakes those that were suspended. */
+void tree_signal(const struct tree *tree, int number);
+
+/* Whether the process has exited, or is doing so, and is not reaped yet. */
+bool tree_is_exiting(pid_t pid);
+
+/* Its process group; 0: it has ended. */
+pid_t tree_group_of(pid_t pid);
 
 /* Kills all below `root`. Returns how many lived: call again until none does. */
 unsigned tree_kill(struct tree *tree, pid_t root);

@@ -42,6 +42,27 @@ static void one_killed_guard_ends_it_at_once(void **state)
     }
 }
 
+/* As on a machine that resumes from a pause: the exit is older than the stop, but no guard has seen it yet. */
+static void an_exit_before_the_stop_counts(void **state)
+{
+    (void)state;
+    for (int frozen = 1; frozen <= 2; frozen++) {
+        struct scene scene = {.options.kill_after_ms = 100};
+        scene_start(&scene, "trap 'exit 0' USR1; echo $$ >&9; while :; do sleep 0.01; done");
+        pid_t command = (pid_t)scene_read_number(&scene);
+        pid_t outer = scene_child_of(getpid());
+        assert_int_equal(kill(scene_child_of(outer), SIGSTOP), 0);
+        assert_int_equal(kill(outer, frozen == 2 ? SIGSTOP : 0), 0);
+        assert_int_equal(kill(command, SIGUSR1), 0);
+        scene_wait_dead(command);
+        scene_set_left(&scene, 0);
+        struct job_result result = scene_finish(&scene);
+        assert_int_equal(result.end, JOB_EXITED);
+        assert_int_equal(result.exit_code, 0);
+        scene_wait_empty(&scene);
+    }
+}
+
 static bool has_cgroup(pid_t pid)
 {
     char path[64];
@@ -159,6 +180,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_killed_guard_ends_it_at_once),
+        cmocka_unit_test(an_exit_before_the_stop_counts),
         cmocka_unit_test(both_killed_is_told),
         cmocka_unit_test(frozen_guards_do_not_hold_it_up),
         cmocka_unit_test(a_killed_caller_ends_it),
