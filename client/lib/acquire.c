@@ -77,6 +77,7 @@ static struct baton_lock *lock_open(struct baton *client, const struct baton_req
     lock->token = terms->token;
     lock->ttl_ms = ttl_ms;
     lock->grace_ms = request->grace_ms;
+    lock->sent_ns = call->first_sent_ns;
     atomic_init(&lock->deadline_ns, deadline_of(&deadline));
     lock->next = client->locks;
     client->locks = lock;
@@ -171,6 +172,10 @@ enum confirmation acquire_confirm(struct acquire_reply *reply)
     json_t *response = NULL;
     struct baton_result result;
     enum baton_status status = lock_renew(lock, lock->client, 0, 0, &response, &result);
+    if (status == BATON_OK && baton_lock_left_ms(lock) < (lock->ttl_ms - lock->grace_ms) / 3 * 2) {
+        json_decref(response); /* it was so slow that the next one is overdue, and the job could be stopped first */
+        status = lock_renew(lock, lock->client, 0, 0, &response, &result);
+    }
     bool has_lapsed = lock->is_provisional && status == BATON_REFUSED && run_ended_as(response, "abandoned");
     json_decref(response);
     if (status == BATON_OK && baton_lock_left_ms(lock) > 0) {

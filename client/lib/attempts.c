@@ -233,7 +233,8 @@ static uint64_t start_ns(const struct attempts *attempts)
             due_ns = later(due_ns, earlier(attempt->sent_ns + CHECK_FIRST_MS * NS_PER_MS, plan->wait_until_ns));
         }
     }
-    return due_ns;
+    bool is_first = attempts->n_open == 0 && plan->failures == 0;
+    return is_first || later(due_ns, deadline_now_ns()) < plan->repeat_until_ns ? due_ns : UINT64_MAX;
 }
 
 /* ---- waits ---- */

@@ -78,7 +78,9 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
         return BATON_INVALID;
     }
     uint64_t timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms;
-    retry_begin(&plan, client, (struct retry_times){.timeout_ms = timeout_ms, .wait_ms = call->wait_ms});
+    retry_begin(&plan, client,
+                (struct retry_times){
+                    .timeout_ms = timeout_ms, .wait_ms = call->wait_ms, .repeat_until_ns = call->repeat_until_ns});
     plan.may_repeat = call->may_repeat;
     plan.may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
     plan.is_one_round = call->is_one_round;

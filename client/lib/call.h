@@ -15,6 +15,8 @@ struct baton_call {
     const char *idempotency_key; /* or NULL */
     uint64_t wait_ms;            /* the service may take so much longer: each attempt sends what is left as "wait_ms" */
     uint64_t timeout_ms;         /* 0: the client's */
+    /* CLOCK_BOOTTIME; 0: none. From then on the request is not sent again, and its response is awaited only briefly. */
+    uint64_t repeat_until_ns;
     /* For what may be sent twice: a 504, a broken connection or an answer that makes no sense is tried again at the next
      * endpoint, while there is time. Without it only what surely changed nothing is: no connection, a 503, or a GET that
      * got no response. */

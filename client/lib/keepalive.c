@@ -57,14 +57,16 @@ static void tell(struct keeper *keeper, enum baton_event event)
     }
 }
 
-/* Counts from now to the deadline, which a grace may have brought far below the TTL. */
+/* Counts from the last request to the deadline, which a grace may have brought far below the TTL. After a slow response the
+ * next renewal is therefore due at once. */
 static void plan_renewal(struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
+    uint64_t sent = keeper->lock->sent_ns;
     uint64_t deadline = atomic_load(&keeper->lock->deadline_ns);
-    uint64_t span = deadline > now ? deadline - now : 0;
-    keeper->renew_ns = keeper->only_watches ? UINT64_MAX : now + span / 10 * 3 + random_below(span / 15 + 1);
-    keeper->near_ns = deadline - span / 4;
+    uint64_t span = deadline > sent ? deadline - sent : 0;
+    keeper->renew_ns = keeper->only_watches ? UINT64_MAX : sent + span / 10 * 3 + random_below(span / 15 + 1);
+    keeper->near_ns = deadline - (deadline > now ? deadline - now : 0) / 4;
     keeper->pause_ms = PAUSE_FIRST_MS;
 }
 

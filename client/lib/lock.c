@@ -28,6 +28,7 @@ static enum baton_status take_renewal(struct baton_lock *lock, const json_t *ans
     if (status == BATON_OK && lock_read(answer, lock->schedule, lock->client->holder, &got) &&
         got.token == lock->token) {
         terms->remaining_ms = got.remaining_ms;
+        lock->sent_ns = terms->first_sent_ns;
         atomic_store(&lock->deadline_ns, deadline_of(terms));
         return BATON_OK;
     }

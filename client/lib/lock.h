@@ -25,6 +25,7 @@ struct baton_lock {
     uint64_t grace_ms;
     bool is_provisional;          /* until the first renewal is acknowledged */
     bool was_awaited;             /* the request waited, so the grant's age is unknown */
+    uint64_t sent_ns;             /* of the request that set the deadline; belongs to whoever renews */
     _Atomic uint64_t deadline_ns; /* any thread reads it; whoever renews writes it */
 };
 

@@ -13,7 +13,8 @@ enum {
     PAUSE_FIRST_MS = 100,
     PAUSE_MOST_MS = 2000,
     PATIENCE_MOST_MS = 1000,
-    ATTEMPTS_LEAST = 3, /* that fit into any time-out: one endpoint may stand for a cluster */
+    LAST_RESPONSE_MS = 2000, /* after repeat_until_ns */
+    ATTEMPTS_LEAST = 3,      /* that fit into any time-out: one endpoint may stand for a cluster */
     DOUBLINGS_MOST = 4,
     DROPS_BEFORE_PROBE = 2, /* one is ordinary behind a load balancer */
 };
@@ -28,6 +29,10 @@ void retry_begin(struct retry_plan *plan, struct baton *client, struct retry_tim
     plan->next = client->current;
     plan->wait_until_ns = now + times.wait_ms * NS_PER_MS;
     plan->deadline_ns = plan->wait_until_ns + times.timeout_ms * NS_PER_MS;
+    plan->repeat_until_ns = times.repeat_until_ns != 0 ? times.repeat_until_ns : UINT64_MAX;
+    if (plan->repeat_until_ns < plan->deadline_ns - LAST_RESPONSE_MS * NS_PER_MS) {
+        plan->deadline_ns = (plan->repeat_until_ns > now ? plan->repeat_until_ns : now) + LAST_RESPONSE_MS * NS_PER_MS;
+    }
     plan->patience_ms = share_ms < PATIENCE_MOST_MS ? share_ms + 1 : PATIENCE_MOST_MS;
 }
 

@@ -268,6 +268,43 @@ static void test_after_a_wait_the_lock_is_renewed_first(void **state)
     server_close(server);
 }
 
+static void confirm_slowly(struct server *server, int connection, size_t n)
+{
+    (void)server;
+    if (n == 1) {
+        (void)poll(NULL, 0, 700);
+    }
+    server_reply(connection, n == 0 ? 201 : 200, "",
+                 "{\"schedule_id\":\"s\",\"holder\":\"a\",\"token\":7,\"ttl_ms\":2000,\"remaining_ms\":2000,"
+                 "\"provisional\":true}");
+}
+
+static void test_a_slow_confirmation_is_repeated_before_the_job_starts(void **state)
+{
+    (void)state;
+    struct server *server = server_open(confirm_slowly, NULL);
+    struct baton *client = open_at(server_url(server), NULL, NULL);
+    (void)acquire(client);
+    assert_true(server_count(server) >= 3);
+    assert_non_null(strstr(server_request(server, 2), "POST /locks/s/renew "));
+    baton_close(client);
+    server_close(server);
+}
+
+static void test_nothing_is_sent_after_the_last_useful_moment(void **state)
+{
+    (void)state;
+    struct reply replies[] = {{503, "", PROBLEM("no_leader")}, {201, "", LOCK}, {0}};
+    struct server *server = server_open(answer_in_turn, replies);
+    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton_call call = {
+        .method = "POST", .path = "/locks/s", .may_repeat = true, .repeat_until_ns = deadline_now_ns()};
+    assert_int_equal(baton_call(client, &call, NULL, NULL), BATON_UNAVAILABLE);
+    assert_int_equal(server_count(server), 1);
+    baton_close(client);
+    server_close(server);
+}
+
 static void test_the_secret_is_read_at_each_request(void **state)
 {
     (void)state;
@@ -394,6 +431,8 @@ int main(void)
         cmocka_unit_test(test_a_grant_that_ended_unseen),
         cmocka_unit_test(test_a_lost_renewal_may_have_shortened_the_lock),
         cmocka_unit_test(test_after_a_wait_the_lock_is_renewed_first),
+        cmocka_unit_test(test_a_slow_confirmation_is_repeated_before_the_job_starts),
+        cmocka_unit_test(test_nothing_is_sent_after_the_last_useful_moment),
         cmocka_unit_test(test_the_secret_is_read_at_each_request),
         cmocka_unit_test(test_no_proxy_stands_before_loopback),
         cmocka_unit_test(test_streams_that_end_at_once_are_not_begun_for_ever),
