@@ -3560,7 +3560,8 @@ components:
         standby:
           description: >-
             With `wait_ms`: waits only if this firing has fewer than 8 standbys. Otherwise the request is tried once.
-            Default: false.
+            With `provisional`, the wait may end with 503 `not_ready` when the leader checks which standbys are still reachable.
+            Send the request again; it joins the end of the queue. Default: false.
           type: [boolean, "null"]
     AcquireBatchRequest:
       type: object
@@ -5718,7 +5719,7 @@ components:
     NotReady:
       description: >-
         This node is starting, stopping or catching up, so nothing was changed. Send the request to another node; `GET /health`
-        gives the reason.
+        gives the reason. A provisional standby also gets this when the leader checks whether it is still reachable.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]

@@ -94,7 +94,8 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
         table_end_run(table, draft, run, RUN_EXPIRED);
         table->expirations++;
     }
-    const struct run_view view = run_view_of(draft, run);
+    struct run_view view = run_view_of(draft, run);
+    view.has_lapsed = lapses;
     event_tell_run(table, lapses ? EVENT_RELEASED : EVENT_EXPIRED, &view, grant->group);
     table_free_slot(table, draft, grant);
     firing_follow(table, run->occurrence);

@@ -49,4 +49,5 @@ baton_room(replica
         wait/duplicates.c
         wait/queue.c
         wait/ready_list.c
+        wait/standbys.c
     LINK baton_storage baton_peer baton_cron baton_codec baton_core baton_base PkgConfig::RAFT)

@@ -183,6 +183,19 @@ void request_send_unknown(struct request *request, struct slice idempotency_key)
     api_answer_close(&answer);
 }
 
+/* Whether OPERATION_NOT_READY means that the leader has dismissed this standby. */
+static bool is_dismissed_standby(const struct request *request)
+{
+    const struct api_request *parsed = &request->parsed;
+    if (parsed->route != API_ACQUIRE || parsed->wait_ms == 0 || !parsed->command.acquire.is_standby ||
+        !parsed->command.acquire.is_provisional) {
+        return false;
+    }
+    struct replica_status status;
+    replica_status(request->service->replica, &status);
+    return status.ready;
+}
+
 /* What keeps the command from being proposed when it needs newer rules; else what is true of any node that can't serve. */
 static const char *not_ready_detail(const struct request *request)
 {
@@ -195,6 +208,10 @@ static const char *not_ready_detail(const struct request *request)
             needed = RULES_VERSION_GROUPS;
         }
         rules = replica_rules_wait_for(service->replica, needed);
+        if (rules == NULL && is_dismissed_standby(request)) {
+            return "The leader is checking which standbys are still reachable, and nothing was changed. Send the "
+                   "request again to keep standing by.";
+        }
     }
     return rules != NULL ? rules
                          : "This node can't serve yet, so nothing was changed. Send the request to another node, or "

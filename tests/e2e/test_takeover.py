@@ -100,6 +100,20 @@ def test_the_standbys_of_a_firing_are_bounded():
         problem(standby.answer(), 409, "occurrence_done")
 
 
+def test_a_standby_is_told_to_ask_again_after_a_grant_has_lapsed():
+    for node, other in ways():
+        schedule = unique("dismissed")
+        put(node, schedule, safety_margin_ms=0)
+        asked = {"occurrence": declare_daily(node, schedule), "standby": True, "provisional": True, "ttl_ms": 100}
+        lock = granted(node.acquire(schedule))
+        silent, dismissed = queue_up([node, other], schedule, 2, **asked)
+        with silent, dismissed:
+            release(node, lock)
+            found = problem(dismissed.answer(), 503, "not_ready")
+        check("which standbys are still reachable" in found["detail"], f"the detail: {found}")
+        equal([run["outcome"] for run in runs(other, schedule)], ["abandoned", "succeeded"], "the runs")
+
+
 def test_a_late_success_ends_an_unconfirmed_attempt():
     node, other = ways()[1]
     schedule = unique("overtaken")

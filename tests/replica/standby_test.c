@@ -117,6 +117,128 @@ static void a_lapsed_grant_goes_to_the_standby(void **state)
     cluster_close(&cluster);
 }
 
+static struct acquire_command provisional_standby(const char *schedule)
+{
+    struct acquire_command acquire = of_firing(NOON);
+    acquire.schedule_id = slice_of(schedule);
+    acquire.is_provisional = acquire.is_standby = true;
+    return acquire;
+}
+
+static void expect_dismissed(struct cluster *cluster, struct request *requests, unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        expect_status(cluster, &requests[i].ask, OPERATION_NOT_READY);
+    }
+}
+
+/* None of these standbys confirms a grant. */
+static void unreachable_standbys_cost_one_lapsed_grant(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = firings_begin(&cluster, 3, 948);
+    declare(leader, "job", with_attempts(3600000, 0));
+    uint64_t token = take_firing(leader, of_firing(NOON));
+    struct request standbys[LIMIT_STANDBYS], back;
+    for (unsigned i = 0; i < LIMIT_STANDBYS; i++) {
+        request_acquire(&cluster.nodes[i % cluster.n], &standbys[i], provisional_standby("job"), WAIT_MS);
+        expect_waiting(leader, "job", i + 1);
+    }
+    ask_released(leader, "job", token, RUN_FAILED);
+    expect_granted(&cluster, &standbys[0].ask);
+    expect_dismissed(&cluster, &standbys[1], LIMIT_STANDBYS - 1);
+    request_acquire(leader, &back, provisional_standby("job"), WAIT_MS);
+    expect_granted(&cluster, &back.ask);
+    assert_int_equal(back.ask.token, standbys[0].ask.token + 1);
+    cluster_close(&cluster);
+}
+
+static void a_lapse_dismisses_provisional_standbys_only(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = firings_begin(&cluster, 3, 949);
+    declare(leader, "job", with_attempts(3600000, 0));
+    uint64_t token = take_firing(leader, of_firing(NOON));
+    enum { LAPSES, NO_STANDBY, NOT_PROVISIONAL, DISMISSED, LAST, N };
+    struct request requests[N];
+    for (unsigned i = 0; i < N; i++) {
+        struct acquire_command acquire = provisional_standby("job");
+        acquire.is_standby = i != NO_STANDBY && i != LAST;
+        acquire.is_provisional = i != NOT_PROVISIONAL && i != LAST;
+        request_acquire(&cluster.nodes[i % cluster.n], &requests[i], acquire, WAIT_MS);
+        expect_waiting(leader, "job", i + 1);
+    }
+    ask_released(leader, "job", token, RUN_FAILED);
+    expect_granted(&cluster, &requests[LAPSES].ask);
+    for (unsigned i = NO_STANDBY; i <= NOT_PROVISIONAL; i++) {
+        expect_granted(&cluster, &requests[i].ask);
+        assert_int_equal(requests[i].ask.token, requests[i - 1].ask.token + 1);
+        ask_released(leader, "job", requests[i].ask.token, RUN_ABANDONED);
+    }
+    expect_dismissed(&cluster, &requests[DISMISSED], 1);
+    expect_granted(&cluster, &requests[LAST].ask);
+    cluster_close(&cluster);
+}
+
+/* The first standby responds, although it gives its grant back. The second does not. */
+static void a_lapse_dismisses_the_standbys_of_the_whole_group(void **state)
+{
+    (void)state;
+    static const char *const schedules[] = {"a", "b", "c", "d"};
+    struct cluster cluster;
+    struct node *leader = firings_begin(&cluster, 3, 950);
+    struct policy policy = policy_of(1);
+    struct request standbys[4];
+    struct ask ask;
+    policy.group = slice_of("group");
+    ask_group(leader, &ask, "group", 1);
+    ask_policy(leader, &ask, "job", &policy);
+    uint64_t token = take(leader, "job", "holder");
+    for (unsigned i = 0; i < 4; i++) {
+        ask_policy(leader, &ask, schedules[i], &policy);
+        request_acquire(leader, &standbys[i], provisional_standby(schedules[i]), WAIT_MS);
+        expect_waiting(leader, schedules[i], 1);
+    }
+    ask_released(leader, "job", token, RUN_SUCCEEDED);
+    expect_granted(&cluster, &standbys[0].ask);
+    ask_released(leader, "a", standbys[0].ask.token, RUN_ABANDONED);
+    expect_granted(&cluster, &standbys[1].ask);
+    expect_dismissed(&cluster, &standbys[2], 2);
+    cluster_close(&cluster);
+}
+
+static void a_newcomer_makes_old_standbys_ask_again(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = firings_begin(&cluster, 3, 951);
+    declare(leader, "job", with_attempts(3600000, 0));
+    uint64_t token = take_firing(leader, of_firing(NOON));
+    struct request standbys[LIMIT_STANDBYS], newcomer;
+    for (unsigned i = 0; i < LIMIT_STANDBYS; i++) {
+        request_acquire(&cluster.nodes[i % cluster.n], &standbys[i], provisional_standby("job"), WAIT_MS);
+        expect_waiting(leader, "job", i + 1);
+    }
+    request_acquire(leader, &newcomer, provisional_standby("job"), WAIT_MS);
+    expect_refused(&cluster, &newcomer.ask, OUTCOME_LOCK_HELD);
+    assert_true(newcomer.notes.is_surplus_standby);
+
+    cluster_run(&cluster, LIMIT_PROVISIONAL_MS);
+    request_acquire(leader, &newcomer, provisional_standby("job"), WAIT_MS);
+    expect_dismissed(&cluster, standbys, LIMIT_STANDBYS);
+    expect_waiting(leader, "job", 1);
+    for (unsigned i = 0; i < LIMIT_STANDBYS; i++) { /* all come back, and the last one is surplus */
+        request_acquire(leader, &standbys[i], provisional_standby("job"), WAIT_MS);
+    }
+    expect_refused(&cluster, &standbys[LIMIT_STANDBYS - 1].ask, OUTCOME_LOCK_HELD);
+    expect_waiting(leader, "job", LIMIT_STANDBYS);
+    ask_released(leader, "job", token, RUN_FAILED);
+    expect_granted(&cluster, &newcomer.ask);
+    cluster_close(&cluster);
+}
+
 static void a_retry_delay_holds_back_its_own_firing_only(void **state)
 {
     (void)state;
@@ -244,6 +366,10 @@ int main(void)
         cmocka_unit_test(facts_come_from_the_leader_alone),
         cmocka_unit_test(surplus_standbys_are_tried_once),
         cmocka_unit_test(a_lapsed_grant_goes_to_the_standby),
+        cmocka_unit_test(unreachable_standbys_cost_one_lapsed_grant),
+        cmocka_unit_test(a_lapse_dismisses_provisional_standbys_only),
+        cmocka_unit_test(a_lapse_dismisses_the_standbys_of_the_whole_group),
+        cmocka_unit_test(a_newcomer_makes_old_standbys_ask_again),
         cmocka_unit_test(a_retry_delay_holds_back_its_own_firing_only),
         cmocka_unit_test(a_late_success_ends_the_wait),
         cmocka_unit_test(a_waiter_keeps_its_name_until_the_window_ends),

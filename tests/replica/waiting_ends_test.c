@@ -49,8 +49,9 @@ static void expect_empty(const struct node *node)
     assert_int_equal(waiters_count(waiters), 0);
     assert_int_equal(waiters->n_waiting, 0);
     assert_int_equal(waiters->queues.n + waiters->fresh.n + waiters->called.n + waiters->called_first.n +
-                         waiters->cancelled.n + waiters->ready_queues.n + waiters->ready_groups.n + waiters->swept.n +
-                         waiters->dirty.n + waiters->armed.n + waiters->rotating.n,
+                         waiters->dismissed.n + waiters->cancelled.n + waiters->ready_queues.n +
+                         waiters->ready_groups.n + waiters->swept.n + waiters->dirty.n + waiters->armed.n +
+                         waiters->rotating.n,
                      0);
     assert_int_equal(waiters->by_id.n + waiters->by_name.n + waiters->by_duplicate.n + waiters->by_number.n +
                          waiters->tallies.n + waiters->ends.n + waiters->cools.n,

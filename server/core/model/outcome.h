@@ -91,6 +91,7 @@ struct run_view {
      * that was revoked softly is first one, then, by force, the other. */
     bool is_newly_revoked;    /* it ended the run */
     bool is_newly_freed;      /* it freed its slot */
+    bool has_lapsed;          /* in the event of a provisional grant that has reached its deadline; else false */
     struct run_report report; /* of its release, be it late */
 };
 

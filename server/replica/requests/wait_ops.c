@@ -113,6 +113,7 @@ static void arrive(struct replica *replica, struct waiter *waiter)
 {
     struct waiters *waiters = replica->waiters;
     facts_refresh(replica, replica_wall_time(replica), &waiter->command);
+    waiter->arrived_ns = replica_now_ns(replica);
     waiter_arrive(waiters, waiter, replica->table);
     waiter->is_last |= waiter->is_surplus;
     min_heap_put(&waiters->ends, &waiter->end, waiter->until_ns);
@@ -334,6 +335,15 @@ void wait_ops_each(struct replica *replica, struct chain *chain, const void *arg
     }
 }
 
+/* Every release of a follower passes NOT_READY on to its client as a 503. It would requeue the request on NO_LEADER. */
+static void answer_dismissed(struct replica *replica)
+{
+    const struct chain *dismissed = &replica->waiters->dismissed;
+    while (dismissed->first != NULL && !replica->dead) {
+        wait_ops_answer(replica, OWNER_OF(dismissed->first, struct waiter, turn), OPERATION_NOT_READY, NULL);
+    }
+}
+
 void wait_ops_turn(struct replica *replica)
 {
     take_queued(replica);
@@ -341,6 +351,7 @@ void wait_ops_turn(struct replica *replica)
     if (replica_leads(replica) && replica->clock.ready) {
         wait_scheduler_turn(replica);
     }
+    answer_dismissed(replica);
     wait_cancel_send(replica);
 }
 

@@ -72,7 +72,9 @@ static enum verdict call_if_room(struct replica *replica, struct waiter *waiter,
     if (free_slots <= queue->n_hopes) {
         return QUEUE_BLOCKED;
     }
-    waiter_call(replica->waiters, waiter, CALL_HOPEFUL);
+    if (!standby_dismiss_after_lapse(replica->waiters, waiter)) {
+        waiter_call(replica->waiters, waiter, CALL_HOPEFUL);
+    }
     return CALLED;
 }
 
@@ -112,7 +114,7 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
 }
 
 /* How many locks of the schedule end with the next entry; when none does, the queue is looked at again when the first one
- * does. */
+ * does. A lapse is noted here already, because the next waiter goes into the very entry that causes its event. */
 static uint64_t count_ending(struct replica *replica, struct wait_queue *queue)
 {
     struct schedule_view view;
@@ -122,7 +124,12 @@ static uint64_t count_ending(struct replica *replica, struct wait_queue *queue)
     struct slice id = {.base = (const uint8_t *)queue->id, .len = queue->id_len};
     lock_table_view(replica->table, id, &view);
     for (size_t i = 0; i < view.n_holders; i++) {
-        ending += state_ms + view.holders[i].remaining_ms <= now_ms;
+        const struct grant_view *grant = &view.holders[i];
+        bool ends = state_ms + grant->remaining_ms <= now_ms;
+        if (ends && grant->is_provisional) {
+            standbys_note_lapse(queue, NULL, grant->token);
+        }
+        ending += ends;
     }
     if (ending == 0 && view.n_holders > 0 && !grant_is_endless(&view.holders[0])) { /* who ends first is at [0] */
         look_again_at(replica, queue, state_ms + view.holders[0].remaining_ms);

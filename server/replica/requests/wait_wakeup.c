@@ -21,6 +21,9 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
     if (group != NULL) {
         wait_group_mark(waiters, group);
     }
+    if (event->run.has_lapsed) {
+        standbys_note_lapse(queue, group, event->run.token);
+    }
 }
 
 /* There is another deadline, which may be the first. */

@@ -65,10 +65,6 @@ void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplic
     }
     chain_append(&duplicates->waiters, &waiter->duplicate_links[kind]);
     waiter->duplicates[kind] = duplicates;
-    if (kind == DUPLICATE_OCCURRENCE && waiter->command.is_standby) {
-        waiter->is_surplus = duplicates->n_standbys == LIMIT_STANDBYS;
-        duplicates->n_standbys += !waiter->is_surplus;
-    }
 }
 
 /* The one behind it in a chain through `kins`. */
@@ -87,7 +83,6 @@ void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum dupli
     if (duplicates->next == waiter) {
         duplicates->next = kin_after(waiter, kind);
     }
-    duplicates->n_standbys -= kind == DUPLICATE_OCCURRENCE && waiter->command.is_standby && !waiter->is_surplus;
     waiter->duplicates[kind] = NULL;
     chain_remove(&waiter->duplicate_links[kind]);
     if (duplicates->waiters.n == 0) {

@@ -224,12 +224,18 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
     struct wait_queue *queue = waiters_queue(waiters, id);
     waiter->queue = queue == NULL ? wait_queue_new(waiters, id, table) : queue;
     waiter->arrival = ++waiters->next_arrival;
+    struct lock_table_counts counts;
+    lock_table_count(table, &counts);
+    waiter->next_token = counts.next_token;
     chain_append(&waiter->queue->waiters, &waiter->place);
     for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
         duplicates_join(waiters, waiter, kind);
     }
     if (slice_is_present(waiter_occurrence(waiter))) {
         chain_append(&waiters->rotating, &waiter->rotation);
+        if (waiter->command.is_standby) {
+            standby_admit(waiters, waiter);
+        }
     }
     waiter_move(waiters, waiter, WAITER_NEW);
     chain_append(&waiters->fresh, &waiter->turn);
@@ -254,6 +260,7 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     waiter->queue = NULL;
     chain_remove(&waiter->place);
     chain_remove(&waiter->rotation);
+    chain_remove(&waiter->standby);
     for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
         duplicates_leave(waiters, waiter, kind);
     }

@@ -34,7 +34,7 @@ enum waiter_state {
     WAITER_QUEUED,   /* among the operations that wait for a leader, or are refused in the next turn */
     WAITER_PASSED,   /* sent to the leader */
     WAITER_NEW,      /* at this leader, not looked at yet */
-    WAITER_CALLED,   /* goes into one of the next entries */
+    WAITER_CALLED,   /* goes into one of the next entries, unless it is dismissed */
     WAITER_PROPOSED, /* in a batch */
     WAITER_PARKED,   /* waits */
 };
@@ -47,7 +47,8 @@ struct wait_group { /* queues whose schedules' policies name it; lives as long a
     struct min_heap candidates; /* queues that aren't blocked, by the arrival of who is to be looked at next */
     struct chain_link ready;    /* it wants a look */
     uint64_t n_parked;
-    uint64_t n_hopes; /* those that are called or proposed because there seemed to be room */
+    uint64_t n_hopes;      /* those that are called or proposed because there seemed to be room */
+    uint64_t lapsed_token; /* as in a queue, for all of its schedules */
     size_t name_len;
     char name[];
 };
@@ -70,6 +71,7 @@ struct wait_queue { /* of one schedule; lives as long as anybody is in it */
     uint64_t n_parked;
     uint64_t n_waiting; /* have been parked once */
     uint64_t n_hopes;
+    uint64_t lapsed_token; /* of the newest provisional grant that has lapsed; 0: none */
     size_t id_len;
     char id[];
 };
@@ -81,7 +83,7 @@ struct duplicates { /* waiters of a queue that one outcome may concern all */
     struct chain waiters;
     struct chain_link dirty; /* everybody is to be looked at … */
     struct waiter *next;     /* … from here on */
-    uint64_t n_standbys;     /* of an occurrence: waiters that stand by, without surplus ones */
+    struct chain standbys;   /* of an occurrence: waiters that stand by, without surplus and dismissed ones */
 };
 
 struct waiter {
@@ -98,13 +100,16 @@ struct waiter {
     uint8_t run_id[16];       /* of who passed it on */
     uint64_t number;          /* the asker's */
     struct hashed_link by_number;
-    struct chain_link turn; /* in fresh, called_first, called or cancelled */
+    struct chain_link turn; /* in fresh, called_first, called, dismissed or cancelled */
     struct chain_link rotation;
     struct min_heap_node end; /* when something becomes of it by itself, by the monotonic clock */
     uint64_t until_ns;        /* the end of its wait */
     struct wait_queue *queue; /* NULL: in none */
     struct chain_link place;  /* in it */
     uint64_t arrival;
+    uint64_t arrived_ns;
+    uint64_t next_token;       /* the table's, on arrival */
+    struct chain_link standby; /* among the standbys of its occurrence */
     struct wait_group *hope_of;
     struct duplicates *duplicates[DUPLICATE_KINDS];
     struct chain_link duplicate_links[DUPLICATE_KINDS];
@@ -128,6 +133,7 @@ struct waiters {
     struct chain fresh;        /* NEW */
     struct chain called_first; /* CALLED: they could be granted, and go before whatever arrived later */
     struct chain called;       /* CALLED: the others, in turn with everything else */
+    struct chain dismissed;    /* CALLED: their clients are to be told to ask again */
     struct chain cancelled;    /* PASSED, and the leader is to be told */
     struct chain rotating;     /* in a queue, and have an occurrence */
     struct chain queues;
@@ -154,7 +160,8 @@ uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
 
-/* The end of the queue of its schedule, whose group is what the table says. Its facts are resolved. NEW. */
+/* The end of the queue of its schedule, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
+ * NEW. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
 void waiter_leave(struct waiters *waiters, struct waiter *waiter); /* its queue, if it is in one */
 
@@ -199,5 +206,16 @@ enum call { CALL_HOPEFUL, CALL_NEW, CALL_LAST };
 void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call);
 /* What it hoped for is decided, or won't be: when it took no slot, the next one may. */
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot);
+
+/* ---- standbys that may be unreachable ----
+ * A frozen or disconnected host closes no connection. Its standby is dismissed with a response that makes a live client ask
+ * again. That is done only to provisional standbys that are parked. */
+
+/* A provisional grant with this token lapses. The queue and the group may each be NULL. */
+void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token);
+/* Dismisses the waiter if it was already waiting when a grant was made that has lapsed since. Returns whether it did. */
+bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter);
+/* Gives an arriving standby a place among those of its occurrence, or marks it as surplus. */
+void standby_admit(struct waiters *waiters, struct waiter *waiter);
 
 #endif

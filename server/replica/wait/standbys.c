@@ -1,0 +1,82 @@
+/* standbys: the places of a firing's standbys, and which standbys are dismissed because their hosts may be unreachable. */
+#include "base/limits.h"
+#include "base/loop.h"
+#include "replica/wait/queue.h"
+
+static struct waiter *standby_of(struct chain_link *link)
+{
+    return OWNER_OF(link, struct waiter, standby);
+}
+
+static bool may_be_dismissed(const struct waiter *waiter)
+{
+    return waiter->state == WAITER_PARKED && waiter->command.is_standby && waiter->command.is_provisional;
+}
+
+static void dismiss(struct waiters *waiters, struct waiter *waiter)
+{
+    chain_remove(&waiter->standby);
+    waiter_move(waiters, waiter, WAITER_CALLED);
+    chain_append(&waiters->dismissed, &waiter->turn);
+}
+
+/* ---- after a lapse ---- */
+
+void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token)
+{
+    if (queue != NULL && queue->lapsed_token < token) {
+        queue->lapsed_token = token;
+    }
+    if (group != NULL && group->lapsed_token < token) {
+        group->lapsed_token = token;
+    }
+}
+
+bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter)
+{
+    const struct wait_queue *queue = waiter->queue;
+    bool is_older = waiter->next_token <= queue->lapsed_token ||
+                    (queue->group != NULL && waiter->next_token <= queue->group->lapsed_token);
+    if (!is_older || !may_be_dismissed(waiter)) {
+        return false;
+    }
+    dismiss(waiters, waiter);
+    return true;
+}
+
+/* ---- when all places are taken ---- */
+
+static bool has_old_standby(const struct chain *standbys, uint64_t now_ns)
+{
+    for (struct chain_link *link = standbys->first; link != NULL; link = link->next) {
+        const struct waiter *waiter = standby_of(link);
+        if (may_be_dismissed(waiter) && now_ns - waiter->arrived_ns >= LIMIT_PROVISIONAL_MS * NS_PER_MS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The recent ones go too. Otherwise they could be old when the others return, and nine live hosts would displace each other
+ * without end. */
+static void dismiss_all(struct waiters *waiters, const struct chain *standbys)
+{
+    for (struct chain_link *link = standbys->first, *next; link != NULL; link = next) {
+        next = link->next;
+        if (may_be_dismissed(standby_of(link))) {
+            dismiss(waiters, standby_of(link));
+        }
+    }
+}
+
+void standby_admit(struct waiters *waiters, struct waiter *waiter)
+{
+    struct chain *standbys = &waiter->duplicates[DUPLICATE_OCCURRENCE]->standbys;
+    if (standbys->n == LIMIT_STANDBYS && has_old_standby(standbys, waiter->arrived_ns)) {
+        dismiss_all(waiters, standbys);
+    }
+    waiter->is_surplus = standbys->n == LIMIT_STANDBYS;
+    if (!waiter->is_surplus) {
+        chain_append(standbys, &waiter->standby);
+    }
+}
