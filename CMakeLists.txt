@@ -44,7 +44,6 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.76) # client/lib/curl_options.h
-pkg_check_modules(CYAML REQUIRED IMPORTED_TARGET libcyaml>=1.3)
 
 if(NOT BATON_CLIENT_ONLY)
     pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft)

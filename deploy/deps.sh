@@ -13,7 +13,7 @@ raft_version=0.22.1
 sources=/etc/apt/sources.list.d/baton-bookworm-backports.sources
 
 packages="gcc libc6-dev cmake make ninja-build pkg-config
-    libcurl4-gnutls-dev libgnutls28-dev libjansson-dev libcyaml-dev libyaml-dev libmicrohttpd-dev tzdata"
+    libcurl4-gnutls-dev libgnutls28-dev libjansson-dev libyaml-dev libmicrohttpd-dev tzdata"
 if [ "${1:-}" = --client ]; then
     mode=$1
     shift

@@ -19,13 +19,17 @@ packages() {
     # A Node.js of another origin comes with npm, and Debian's npm cannot be installed beside it.
     node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
     harness) echo python3-jsonschema openssl ca-certificates ;;
-    e2e) # prometheus: promtool. git: earlier releases. Java: openapi/examples.
-        echo strace faketime git prometheus golang-go nginx haproxy "$(packages harness)" "$(packages node)"
+    releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
+    e2e) # prometheus: promtool. Java: openapi/examples.
+        echo strace faketime prometheus golang-go nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables
         ;;
     python) echo python3-pip python3-venv python3-apscheduler python3-celery python3-django python3-redis ;;
-    languages) echo faketime git golang-go golang-github-robfig-cron-dev redis-server "$(packages python)" "$(packages harness)" "$(packages node)" ;;
+    languages)
+        echo faketime golang-go golang-github-robfig-cron-dev redis-server "$(packages releases)" "$(packages python)" \
+            "$(packages harness)" "$(packages node)"
+        ;;
     web) echo chromium fonts-dejavu-core nginx haproxy "$(packages harness)" "$(packages node)" ;;
     analysis) echo clang-format clang-tidy cppcheck shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;

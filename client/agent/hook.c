@@ -54,9 +54,12 @@ static void add_facts(struct words *environment, const struct hook *hook, const 
 /* What the job's command gets, in the same order of precedence. */
 static void add_job(struct words *environment, const struct config_job *job, const struct user *user)
 {
-    for (char **variable = job->environment; *variable != NULL; variable++) {
+    char **variables = config_job_environment(job);
+    environment->is_broken |= variables == NULL;
+    for (char **variable = variables; variable != NULL && *variable != NULL; variable++) {
         words_set(environment, *variable);
     }
+    free((void *)variables);
     const char *const names[] = {"HOME", "USER", "LOGNAME"};
     for (size_t i = 0; user != NULL && i < sizeof names / sizeof names[0]; i++) {
         char variable[PATH_MAX];

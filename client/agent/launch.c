@@ -118,8 +118,12 @@ bool launch_is_same(const struct config *config, const struct config_job *job, c
     arguments_make(&one, &(struct launch){config, job, .ttl_ms = job->ttl_ms, .wait_ms = job->wait_ms});
     arguments_make(
         &other, &(struct launch){other_config, other_job, .ttl_ms = other_job->ttl_ms, .wait_ms = other_job->wait_ms});
-    bool is_same = !one.is_broken && !other.is_broken && is_same_list(one.list, other.list) &&
-                   is_same_list(job->environment, other_job->environment) && is_same_text(job->input, other_job->input);
+    char **variables = config_job_environment(job);
+    char **other_variables = config_job_environment(other_job);
+    bool is_same = !one.is_broken && !other.is_broken && is_same_list(one.list, other.list) && variables != NULL &&
+                   is_same_list(variables, other_variables) && is_same_text(job->input, other_job->input);
+    free((void *)variables);
+    free((void *)other_variables);
     words_close(&one);
     words_close(&other);
     return is_same;
@@ -133,9 +137,12 @@ static pid_t start(struct spawner *spawner, const struct launch *launch, struct 
     struct words arguments = {0};
     struct words variables = {0};
     arguments_make(&arguments, launch);
-    for (char **variable = launch->job->environment; *variable != NULL; variable++) {
+    char **environment = config_job_environment(launch->job);
+    variables.is_broken = environment == NULL;
+    for (char **variable = environment; variable != NULL && *variable != NULL; variable++) {
         words_add(&variables, RUN_JOB_ENV_PREFIX "%s", *variable);
     }
+    free((void *)environment);
     spawn.arguments = &arguments;
     spawn.variables = &variables;
     spawn.input = launch->job->input;

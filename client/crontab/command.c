@@ -1,5 +1,4 @@
 /* Percent signs and backslashes in a job's command. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "crontab/crontab.h"
@@ -35,20 +34,13 @@ static void copy_input(const char *from, char *to)
     *to = 0;
 }
 
-bool crontab_split_command(const char *command, char **line, char **input)
+char *crontab_split_command(const char *command, char *line)
 {
-    *input = NULL;
-    *line = malloc(strlen(command) + 1);
-    const char *rest = *line != NULL ? copy_line(command, *line) : NULL;
+    const char *rest = copy_line(command, line);
     if (rest == NULL) {
-        return *line != NULL;
+        return NULL;
     }
-    *input = malloc(strlen(rest) + 2);
-    if (*input == NULL) {
-        free(*line);
-        *line = NULL;
-        return false;
-    }
-    copy_input(rest, *input);
-    return true;
+    char *input = line + strlen(line) + 1;
+    copy_input(rest, input);
+    return input;
 }

@@ -1,5 +1,6 @@
 #include "crontab/crontab.h"
 
+#include <search.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,7 +11,7 @@
 #define NO_BREAK_SPACE "\xc2\xa0"
 #define BOM            "\xef\xbb\xbf"
 
-enum { TIME_FIELDS = 5, ITEMS_MAX = 20000 };
+enum { TIME_FIELDS = 5, ITEMS_MAX = 200000 };
 
 struct parser {
     struct crontab *crontab;
@@ -208,6 +209,39 @@ static bool parse_line(struct parser *parser, char *line)
     return line[0] == 0 || parse_job(parser, line);
 }
 
+/* ---- the file ---- */
+
+static int compare_jobs(const void *left, const void *right)
+{
+    const struct crontab_item *a = left;
+    const struct crontab_item *b = right;
+    int order = strcmp(a->command, b->command);
+    order = order != 0 ? order : strcmp(a->timetable, b->timetable);
+    return order != 0 || a->user == NULL ? order : strcmp(a->user, b->user);
+}
+
+static void keep_item(void *item)
+{
+    (void)item; /* the array owns it */
+}
+
+static bool count_repeats(struct parser *parser)
+{
+    void *tree = NULL; /* the latest of each set of identical jobs */
+    bool has_memory = true;
+    for (size_t i = 0; has_memory && i < parser->crontab->count; i++) {
+        struct crontab_item *item = &parser->crontab->items[i];
+        struct crontab_item **latest = item->kind == CRONTAB_JOB ? tsearch(item, &tree, compare_jobs) : &item;
+        has_memory = latest != NULL;
+        if (has_memory && *latest != item) {
+            item->repeats = (*latest)->repeats + 1;
+            *latest = item;
+        }
+    }
+    tdestroy(tree, keep_item);
+    return has_memory || fail(parser, "out of memory");
+}
+
 bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *crontab)
 {
     struct parser parser = {.crontab = crontab, .has_users = has_users};
@@ -228,5 +262,5 @@ bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *cront
         }
         line += line_len + 1;
     }
-    return true;
+    return count_repeats(&parser);
 }

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { CRONTAB_ID_BYTES = 64, CRONTAB_WHY_BYTES = 256 };
+enum { CRONTAB_ID_BYTES = 64, CRONTAB_WHY_BYTES = 256, CRONTAB_SPLIT_EXTRA_BYTES = 2 };
 
 enum crontab_kind {
     CRONTAB_VARIABLE, /* name, value */
@@ -29,6 +29,7 @@ struct crontab_item {
     const char *timetable; /* its fields with one space between them; may be "@reboot" */
     const char *user;      /* NULL without the user column */
     const char *command;   /* as written, with % and backslashes */
+    int repeats;           /* the number of identical jobs above it */
 };
 
 struct crontab {
@@ -44,12 +45,12 @@ bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *cront
 /* Cuts up a line that is NAME=value. False: it is something else, and unchanged. */
 bool crontab_parse_variable(char *line, const char **name, const char **value);
 
-/* Splits a job's command at the first unescaped %: the line for the shell, and its standard input (NULL: none). Both are
- * malloc'd. False: out of memory. */
-bool crontab_split_command(const char *command, char **line, char **input);
+/* Splits a job's command at the first unescaped %. `line` gets the line for the shell and, after it, the standard input,
+ * which is returned (NULL: none). It has room for strlen(command) + CRONTAB_SPLIT_EXTRA_BYTES. */
+char *crontab_split_command(const char *command, char *line);
 
 /* The schedule id of a job: "cron.PROGRAM-HASH". It depends only on the job's own line, and on how many equal lines precede it.
  * All releases must derive the same id, or a fleet would run the job twice during an upgrade. */
-void crontab_schedule_id(const struct crontab *crontab, const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
+void crontab_schedule_id(const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
 
 #endif

@@ -64,18 +64,14 @@ static void name_program(const char *command, char name[PROGRAM_BYTES])
     name[used] = 0;
 }
 
-void crontab_schedule_id(const struct crontab *crontab, const struct crontab_item *job, char id[CRONTAB_ID_BYTES])
+void crontab_schedule_id(const struct crontab_item *job, char id[CRONTAB_ID_BYTES])
 {
     uint64_t hash = hash_job(job);
-    unsigned number = 1;
-    for (const struct crontab_item *other = crontab->items; other < job; other++) {
-        number += other->kind == CRONTAB_JOB && strcmp(other->command, job->command) == 0 && hash_job(other) == hash;
-    }
     char program[PROGRAM_BYTES];
     name_program(job->command, program);
     int len = snprintf(id, CRONTAB_ID_BYTES, "cron.%s-%012" PRIx64, program[0] != 0 ? program : "job",
                        (hash ^ hash >> 48) & UINT64_C(0xffffffffffff));
-    if (number > 1) {
-        (void)snprintf(id + len, CRONTAB_ID_BYTES - (size_t)len, "-%u", number);
+    if (job->repeats > 0) {
+        (void)snprintf(id + len, CRONTAB_ID_BYTES - (size_t)len, "-%d", job->repeats + 1);
     }
 }

@@ -36,7 +36,7 @@ FOREIGN = [
     (r"openssl/.*", r"client/command/cmd/token_secret\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
     (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
-    (r"cyaml/.*|yaml\.h", r"client/agent/"),
+    (r"yaml\.h", r"client/agent/config/"),
     (r"link\.h|gnu/lib-names\.h", r"client/job/fork\.c$"),  # the dynamic loader
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
@@ -46,7 +46,7 @@ FOREIGN = [
 LIBC = set(
     """
     assert ctype dirent dlfcn errno execinfo fcntl ftw fenv float getopt grp ifaddrs inttypes libgen limits locale malloc math
-    netdb nss poll pthread pwd sched setjmp signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string strings
+    netdb nss poll pthread pwd sched search setjmp signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string strings
     syslog termios time unistd wchar
     """.split()
 )
@@ -145,7 +145,7 @@ def self_test():
         ("client/command/a.c", '"', "job/job.h"),
         ("client/command/a.c", '"', "baton.h"),
         ("client/agent/a.c", '"', "time/duration.h"),
-        ("client/agent/a.c", "<", "cyaml/cyaml.h"),
+        ("client/agent/config/a.c", "<", "yaml.h"),
         ("client/agent/a.c", "<", "microhttpd.h"),
         ("tests/core/a.c", "<", "cmocka.h"),
         ("tests/core/a.c", '"', "fixture.h"),

@@ -337,7 +337,8 @@ def test_a_catch_up_runs_during_a_rolling_upgrade():
     with Cluster() as cluster:
         cluster.nodes[2].binary = released("0.3.0")
         cluster.start()
-        agent = Agent([job("late", every="1h", window="2h", misfire="run")], endpoints=[f"http://127.0.0.1:{cluster.nodes[0].http_port}"])
+        late = job("late", every="1h", window="2h", ttl="2h", misfire="run")
+        agent = Agent([late], endpoints=[f"http://127.0.0.1:{cluster.nodes[0].http_port}"])
         agent.wait_log("outcome=succeeded")
         stop(agent)
         equal(len(warnings(agent)), 1, f"warnings in {agent.log}")

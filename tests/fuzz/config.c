@@ -17,7 +17,14 @@ static void check_jobs(const struct config *config)
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
         int64_t next_s;
-        CHECK(job->schedule != NULL && job->command != NULL && job->command[0] != NULL && job->environment != NULL);
+        CHECK(job->schedule != NULL && job->command != NULL && job->command[0] != NULL);
+        char **environment = config_job_environment(job);
+        CHECK(environment != NULL);
+        for (char **entry = environment; *entry != NULL; entry++) {
+            size_t name_len = strcspn(*entry, "=");
+            CHECK((*entry)[name_len] == '=' && (entry[1] == NULL || strncmp(*entry, entry[1], name_len + 1) < 0));
+        }
+        free((void *)environment);
         CHECK(timetable_next(&job->timetable, NOW_S, &next_s) && next_s > NOW_S);
     }
 }
@@ -45,7 +52,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         CHECK(file >= 0 && snprintf(path, sizeof path, "/proc/self/fd/%d", file) > 0);
     }
     CHECK(ftruncate(file, 0) == 0 && pwrite(file, bytes, len, 0) == (ssize_t)len);
-    for (enum config_format format = CONFIG_YAML; format <= CONFIG_CRONTAB; format++) {
+    for (enum config_format format = CONFIG_YAML; format <= CONFIG_SYSTEM_CRONTAB; format++) {
         struct config *config = config_load(path, format, NOW_S, why);
         if (config != NULL) {
             check_jobs(config);

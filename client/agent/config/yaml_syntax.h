@@ -1,4 +1,4 @@
-/* yaml_syntax: limits that are checked before libyaml builds a document, and its errors as messages with the right line. */
+/* yaml_syntax: limits that are checked before libyaml parses a file, and its errors as messages with the right line. */
 #ifndef BATON_AGENT_YAML_SYNTAX_H
 #define BATON_AGENT_YAML_SYNTAX_H
 

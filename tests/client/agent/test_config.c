@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -75,8 +77,11 @@ static void test_what_a_job_gets(void **state)
     assert_string_equal(job->timetable.zone->name, "Europe/Berlin");
     assert_string_equal(job->command[1], "--all");
     assert_null(job->command[2]);
-    assert_string_equal(job->environment[0], "NICE=10");
-    assert_null(job->environment[1]);
+    char **environment = config_job_environment(job);
+    assert_string_equal(environment[0], "NICE=10");
+    assert_null(environment[1]);
+    free((void *)environment);
+    assert_false(job->is_crontab_line);
     assert_int_equal(job->window_ms, 4 * 3600000);
     assert_int_equal(job->estimate_ms, 45 * 60000);
     assert_int_equal(job->needs_ms, 45 * 60000 + 30000);
@@ -97,10 +102,12 @@ static void test_defaults_and_what_a_job_says_itself(void **state)
     assert_null(config->listen);
     assert_string_equal(job->timetable.zone->name, "Australia/Lord_Howe");
     assert_int_equal(job->window_ms, 3600000);
-    assert_string_equal(job->environment[0], "A=one");
-    assert_string_equal(job->environment[1], "B=two");
-    assert_string_equal(job->environment[2], "C=");
-    assert_null(job->environment[3]);
+    char **environment = config_job_environment(job);
+    assert_string_equal(environment[0], "A=one");
+    assert_string_equal(environment[1], "B=two");
+    assert_string_equal(environment[2], "C=");
+    assert_null(environment[3]);
+    free((void *)environment);
     config_close(config);
 }
 
@@ -133,7 +140,56 @@ static void test_a_file_that_is_not_there(void **state)
     assert_string_equal(why, "/nonexistent/agent.yaml: it can't be read: No such file or directory");
     assert_null(config_load("/", CONFIG_YAML, NOW_S, why));
     assert_null(config_load("/dev/zero", CONFIG_YAML, NOW_S, why));
-    assert_string_equal(why, "/dev/zero: it is larger than 1 MiB");
+    assert_string_equal(why, "/dev/zero: it is larger than 16 MiB");
+}
+
+static void replace_link(const char *link, const char *target)
+{
+    (void)unlink(link);
+    assert_int_equal(symlink(target, link), 0);
+}
+
+/* The clock is ahead of the zone files' timestamps, so that unchanged files are recognized. */
+static void test_zones_follow_their_files(void **state)
+{
+    (void)state;
+    const int64_t start_s = 4102444800; /* 2100-01-01T00:00:00Z */
+    static const char *const spellings[] = {"Berlin", "BERLIN"};
+    char why[CONFIG_WHY_BYTES] = "";
+    char root[] = "/tmp/baton-zones-XXXXXX";
+    char folder[64];
+    char link[96];
+    assert_non_null(mkdtemp(root));
+    (void)snprintf(folder, sizeof folder, "%s/Europe", root);
+    assert_int_equal(mkdir(folder, 0700) | setenv("TZDIR", root, 1), 0);
+    for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
+        (void)snprintf(link, sizeof link, "%s/%s", folder, spellings[i]);
+        replace_link(link, "/usr/share/zoneinfo/Asia/Tokyo");
+        struct config *config = config_load(CONFIG_FILES "/right.yaml", CONFIG_YAML, start_s, why);
+        assert_non_null(config);
+        const struct zone *zone = config->jobs[0].timetable.zone;
+        replace_link(link, "/usr/share/zoneinfo/Asia/Dubai");
+        config_refresh_zones(config, start_s);
+        assert_int_equal(zone_offset(zone, start_s), 9 * 3600);
+        config_refresh_zones(config, start_s + 1);
+        assert_int_equal(zone_offset(zone, start_s), 4 * 3600);
+        config_refresh_zones(config, start_s + 2);
+        assert_int_equal(zone->made_s, start_s + (i == 0 ? 1 : 2)); /* another spelling is always read again */
+        config_refresh_zones(config, start_s + 2 * 86400);
+        assert_int_equal(zone->made_s, start_s + 2 * 86400);
+
+        replace_link(link, CONFIG_FILES "/right.yaml");
+        config_refresh_zones(config, start_s + 3);
+        replace_link(link, "/nonexistent");
+        config_refresh_zones(config, start_s + 4);
+        assert_int_equal(zone_offset(zone, start_s), 4 * 3600);
+        replace_link(link, "/usr/share/zoneinfo/Asia/Tokyo");
+        config_refresh_zones(config, start_s + 5);
+        assert_int_equal(zone_offset(zone, start_s), 9 * 3600);
+        assert_int_equal(unlink(link), 0);
+        config_close(config);
+    }
+    assert_int_equal(unsetenv("TZDIR") | rmdir(folder) | rmdir(root), 0);
 }
 
 int main(void)
@@ -149,6 +205,7 @@ int main(void)
         cmocka_unit_test(test_defaults_and_what_a_job_says_itself),
         cmocka_unit_test(test_attempts_shell_and_on_failure),
         cmocka_unit_test(test_a_file_that_is_not_there),
+        cmocka_unit_test(test_zones_follow_their_files),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

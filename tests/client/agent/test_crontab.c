@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "agent/config/config_reader.h"
+#include "agent/config/config.h"
 
 enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */, HOUR_S = 3600 };
 
@@ -45,6 +45,20 @@ static void assert_has(const char *text, const char *part)
     }
 }
 
+static void assert_variable(const struct config_job *job, const char *name, const char *value)
+{
+    int found = 0;
+    char **environment = config_job_environment(job);
+    for (char **entry = environment; *entry != NULL; entry++) {
+        if (strncmp(*entry, name, strlen(name)) == 0 && (*entry)[strlen(name)] == '=') {
+            assert_string_equal(*entry + strlen(name) + 1, value);
+            found++;
+        }
+    }
+    assert_int_equal(found, 1);
+    free((void *)environment);
+}
+
 static int64_t first_firing_s(const struct config_job *job)
 {
     int64_t next_s;
@@ -63,7 +77,7 @@ static void test_variables_apply_to_the_jobs_below(void **state)
     (void)state;
     struct config *config = load("A = x y  \nB=\"  q\"\nC='a\"b'\nV=$HOME/x # no comment\nE=\"\"\nLOGNAME=other\n"
                                  "* * * * * one\n"
-                                 "A=2\nSHELL=/bin/bash\nHOME=/tmp\n"
+                                 "AB=3\nA=2\nSHELL=/bin/bash\nHOME=/tmp\n"
                                  "* * * * * two\n"
                                  "HOME=/nonexistent\n"
                                  "* * * * * three");
@@ -77,11 +91,13 @@ static void test_variables_apply_to_the_jobs_below(void **state)
                                        {"LOGNAME", getpwuid(geteuid())->pw_name},
                                        {"HOME", getpwuid(geteuid())->pw_dir}};
     for (size_t i = 0; i < sizeof expected / sizeof expected[0]; i++) {
-        assert_string_equal(config_get_variable(one, expected[i][0]), expected[i][1]);
+        assert_variable(one, expected[i][0], expected[i][1]);
     }
-    assert_true(one->has_clean_environment);
+    assert_true(one->has_clean_environment && one->is_crontab_line);
     assert_string_equal(one->command[0], "/bin/sh");
-    assert_string_equal(config_get_variable(&config->jobs[1], "A"), "2");
+    assert_variable(&config->jobs[1], "A", "2");
+    assert_variable(&config->jobs[1], "AB", "3");
+    assert_variable(&config->jobs[1], "HOME", "/tmp");
     assert_string_equal(config->jobs[1].command[0], "/bin/bash");
     assert_string_equal(config->jobs[1].directory, "/tmp");
     assert_string_equal(config->jobs[2].directory, "/");
@@ -122,11 +138,13 @@ static void test_ids_are_fixed(void **state)
     (void)state;
     struct config *config = load("17 *\t* * *\tcd / && run-parts --report /etc/cron.hourly\n"
                                  "0 3 * * * test -x /usr/bin/dump && LANG=C /usr/bin/dump >/srv/out\n"
-                                 "@daily >/tmp/x\n@daily >/tmp/x\n");
+                                 "@daily >/tmp/x\n@daily >/tmp/x\n"
+                                 "@hourly >/tmp/x\n# baton: schedule=x\n@daily >/tmp/x\n@daily >/tmp/x\n");
     assert_string_equal(config->jobs[0].schedule, "cron.run-parts-7cf6e5ea051d");
     assert_string_equal(config->jobs[1].schedule, "cron.dump-3d44150a735b");
     assert_string_equal(config->jobs[2].schedule, "cron.job-5e5d4e3e197e");
     assert_string_equal(config->jobs[3].schedule, "cron.job-5e5d4e3e197e-2");
+    assert_string_equal(config->jobs[6].schedule, "cron.job-5e5d4e3e197e-4");
     config_close(config);
 }
 
@@ -180,6 +198,9 @@ static void test_what_has_no_effect_gets_a_warning(void **state)
     }
     assert_int_equal(config->job_count, 1);
     assert_has(config->jobs[0].schedule, "cron.new-");
+    config_close(config);
+    config = load("# baton: window=4h\n* * * * * true\n"); /* its TTL ends with the next firing */
+    assert_int_equal(config->warning_count, 0);
     config_close(config);
     config = load("");
     assert_int_equal(config->job_count, 0);

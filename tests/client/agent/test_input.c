@@ -20,6 +20,8 @@ enum form { PLAIN, CRLF, BOM, UTF16LE_CRLF, UTF16BE, FORMS };
 #define JOB   HEAD "    command: [/bin/true]\n" /* what follows is in line 5 */
 #define DAILY JOB "    cron: 0 3 * * *\n"       /* what follows is in line 6 */
 
+#define NO_TTL "jobs:\n  - schedule: a\n    shell: ls\n" /* what follows is in line 4 */
+
 static FILE *file;
 static char path[64];
 
@@ -83,6 +85,19 @@ static void test_mistakes_get_their_line_and_cause(void **state)
         {JOB "    every: 1d\ndefaults: {timezone: Asia/Tokyo}\n", "6: warning: job \"a\": timezone does not move"},
         {JOB "    every: 5m\ndefaults: {timezone: Asia/Tokyo}\n", ""},
         {DAILY "    timezone: utc\n", ""},
+        {NO_TTL "    every: 5m\n    window: 4h\n",
+         "5: warning: job \"a\": the lock's TTL defaults to the window of 4h, but the next firing can follow after 5m, "
+         "so a dead host's lock would block later firings: set ttl"},
+        {NO_TTL "    cron: 0 3,4 * * *\ndefaults: {window: 2h}\n", "5: warning: job \"a\": the lock's TTL"},
+        {NO_TTL "    cron: 0 3 1,20,21 * *\n    window: 2d\n", "5: warning: job \"a\": the lock's TTL"},
+        {NO_TTL "    every: 5m\n    window: 5m\n", ""},
+        {NO_TTL "    every: 5m\n    window: 4h\n    ttl: 1m\n", ""},
+        {NO_TTL "    every: 5m\n    window: 4h\n    attempts: 2\n", ""},
+        {NO_TTL "    cron: 0 12 * 3 sat,sun\n    window: 1d\n    timezone: Europe/Berlin\n", ""},
+        {DAILY "    environment: {A: a}\n    environment: [b]\n", "7: warning: \"environment\" appears twice"},
+        {DAILY "defaults: {ttl: unused}\n", ""},
+        {DAILY "    max_runtime: 30d\n", ""},
+        {DAILY "endpoints: [~]\n", "6: endpoints: null is not a value"},
         {DAILY "    attempts: 0\n", "6: attempts: \"0\" isn't a number from 1 to"},
         {DAILY "    retry_delay: soon\n", "6: retry_delay: \"soon\" isn't a duration"},
         {DAILY "    drain: 5\n", "6: drain: \"5\" isn't a duration"},

@@ -1,0 +1,276 @@
+/* A crontab as values. A job starts as under Debian's cron: with a shell, a small environment, and in its home. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/config/loader.h"
+#include "crontab/crontab.h"
+#include "job/user.h"
+
+enum { VARIABLES_MAX = 1000, USER_MISSES_MAX = 100 };
+
+/* What applies to the next job of the file. */
+struct reader {
+    struct loader *loader;
+    struct value defaults;
+    struct value settings; /* since the previous job */
+    const struct config_variable *variables;
+    int variable_count;              /* of the file's own */
+    const struct crontab_item *zone; /* the latest CRON_TZ; NULL: none */
+    const char *home;                /* the latest HOME; NULL: the user's */
+    const char *own_name, *own_home; /* of the agent's user; NULL: it has no account */
+    int user_misses;                 /* first words of commands that turned out not to be users */
+};
+
+static struct place place_of(const struct reader *reader, const struct crontab_item *item)
+{
+    return (struct place){reader->loader->file.file, item->line};
+}
+
+/* ---- settings for the whole file ---- */
+
+/* The agent's keys and the defaults count wherever they stand. */
+static bool add_file_setting(struct reader *reader, struct value *agent, const struct crontab_item *item)
+{
+    struct loader *loader = reader->loader;
+    if (strcmp(item->name, "command") == 0 || strcmp(item->name, "shell") == 0) {
+        return loader_fail(loader, place_of(reader, item),
+                           "%s: the job's line is its command, and SHELL=PATH its shell", item->name);
+    }
+    if (strcmp(item->name, "environment") == 0) {
+        return loader_fail(loader, place_of(reader, item), "environment: write NAME=value on a line of its own");
+    }
+    if (strcmp(item->name, "endpoints") == 0) { /* a list with one entry, which libbaton splits at the commas */
+        struct value *list = value_add(loader, agent, item->name, NULL, item->line);
+        if (list != NULL) {
+            list->kind = VALUE_LIST;
+        }
+        return list != NULL && value_add(loader, list, NULL, item->value, item->line) != NULL;
+    }
+    bool is_agents = key_is_in_scope(item->name, SCOPE_AGENT);
+    return (!is_agents && item->kind != CRONTAB_DEFAULT) ||
+           value_add(loader, is_agents ? agent : &reader->defaults, item->name, item->value, item->line) != NULL;
+}
+
+static bool read_file_settings(struct reader *reader, const struct crontab *crontab)
+{
+    struct loader *loader = reader->loader;
+    struct value agent = {0};
+    for (size_t i = 0; i < crontab->count; i++) {
+        const struct crontab_item *item = &crontab->items[i];
+        if ((item->kind == CRONTAB_SETTING || item->kind == CRONTAB_DEFAULT) &&
+            !add_file_setting(reader, &agent, item)) {
+            return false;
+        }
+    }
+    if (value_get(&reader->defaults, "timezone") == NULL) {
+        char zone[ZONE_NAME_BYTES];
+        char why[256];
+        if (!zone_host_name(true, zone, why, sizeof why)) {
+            return loader_fail(loader, loader->file, "%s: name it, as in # baton defaults: timezone=Europe/Berlin",
+                               why);
+        }
+        if (value_add(loader, &reader->defaults, "timezone", zone, 0) == NULL) {
+            return false;
+        }
+    }
+    return keys_check(loader, &agent, SCOPE_AGENT) && keys_check(loader, &reader->defaults, SCOPE_DEFAULTS) &&
+           keys_read_agent(loader, &agent);
+}
+
+/* ---- variables ---- */
+
+/* A file that cron's PAM session reads. It need not exist, and lines other than NAME=value are skipped. */
+static bool add_system_variables(struct reader *reader, const char *path)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return true;
+    }
+    bool is_added = true;
+    char *line = NULL;
+    for (size_t size = 0; is_added && getline(&line, &size, file) > 0;) {
+        const char *name;
+        const char *value;
+        line[strcspn(line, "#\r\n")] = 0;
+        char *text = line + strspn(line, " \t");
+        text += strncmp(text, "export ", strlen("export ")) == 0 ? strlen("export ") : 0;
+        is_added = !crontab_parse_variable(text, &name, &value) ||
+                   variables_add(reader->loader, &reader->variables, name, value);
+    }
+    free(line);
+    (void)fclose(file);
+    return is_added;
+}
+
+static bool add_variable(struct reader *reader, const struct crontab_item *item)
+{
+    struct loader *loader = reader->loader;
+    struct place place = place_of(reader, item);
+    if (++reader->variable_count > VARIABLES_MAX) {
+        return loader_fail(loader, place, "the file sets more than %d variables: split it", VARIABLES_MAX);
+    }
+    if (!variables_add(loader, &reader->variables, item->name, item->value)) {
+        return false;
+    }
+    if (strcmp(item->name, "CRON_TZ") == 0) {
+        reader->zone = item->value[0] != 0 ? item : NULL;
+    } else if (strcmp(item->name, "HOME") == 0) {
+        reader->home = reader->variables->value;
+    } else if (strcmp(item->name, "MAILTO") == 0 && item->value[0] != 0) {
+        loader_warn(loader, place,
+                    "MAILTO sends no mail: output goes to the agent's log. To be notified of failures, use "
+                    "# baton defaults: on_failure='LINE', or the alerts for missed and failed firings");
+    } else if (strcmp(item->name, "RANDOM_DELAY") == 0) {
+        loader_warn(loader, place, "RANDOM_DELAY has no effect: use # baton defaults: jitter=DURATION");
+    } else if (strncmp(item->name, "BATON_", strlen("BATON_")) == 0) {
+        loader_warn(loader, place,
+                    "%.60s reaches only the jobs: for the agent, set it in the agent's environment, or use a comment "
+                    "such as # baton: endpoints=URL",
+                    item->name);
+    }
+    return true;
+}
+
+/* ---- jobs ---- */
+
+/* Gives the next job a value, unless a comment has set that key. */
+static bool add_unless_set(struct reader *reader, const char *key, const char *text, int line)
+{
+    return value_get(&reader->settings, key) != NULL ||
+           value_add(reader->loader, &reader->settings, key, text, line) != NULL;
+}
+
+/* The line's time fields become the job's `cron`, from which job_read parses the timetable. */
+static bool add_timetable(struct reader *reader, const struct crontab_item *item)
+{
+    return value_get(&reader->settings, "every") != NULL || add_unless_set(reader, "cron", item->timetable, item->line);
+}
+
+/* Sets HOME, LOGNAME and the directory. Like cron, the agent runs the job of a user whose home is missing. */
+static bool set_account(struct reader *reader, struct config_job *job)
+{
+    struct loader *loader = reader->loader;
+    const struct value *user_name = value_or_default(&reader->settings, &reader->defaults, "user");
+    const struct user *user = user_name != NULL ? accounts_get(loader, user_name) : NULL;
+    const char *name = user != NULL ? user->name : reader->own_name;
+    const char *home = user != NULL ? user->home : name != NULL ? reader->own_home : "/";
+    if (reader->home == NULL && !variables_add(loader, &job->environment, "HOME", home)) {
+        return false;
+    }
+    home = reader->home != NULL ? reader->home : job->environment->value;
+    struct stat file;
+    if (job->directory == NULL) {
+        job->directory = home[0] == '/' && stat(home, &file) == 0 && S_ISDIR(file.st_mode) ? home : "/";
+    }
+    return name == NULL || variables_add(loader, &job->environment, "LOGNAME", name);
+}
+
+/* Only a warning: programs such as mail and backup have the name of a user. A failed look-up asks every name service,
+ * which is slow, so they end once the file clearly has no user column. */
+static void warn_of_user_column(struct reader *reader, const struct crontab_item *item)
+{
+    char word[33] = "";
+    char program[64];
+    size_t len = strcspn(item->command, " \t/");
+    if (item->user != NULL || len >= sizeof word || item->command[len] == 0 || item->command[len] == '/') {
+        return;
+    }
+    memcpy(word, item->command, len);
+    (void)snprintf(program, sizeof program, "/usr/bin/%s", word);
+    if (reader->user_misses == USER_MISSES_MAX || access(program, X_OK) == 0) {
+        return;
+    }
+    if (getpwnam(word) == NULL) {
+        reader->user_misses++;
+    } else {
+        loader_warn(reader->loader, place_of(reader, item),
+                    "the command begins with the user name \"%s\": if this file has a user column, add --system", word);
+    }
+}
+
+static bool add_job(struct reader *reader, const struct crontab_item *item)
+{
+    struct loader *loader = reader->loader;
+    struct place place = reader->settings.place = place_of(reader, item);
+    if (loader->config->job_count == CONFIG_JOBS_MAX) {
+        return loader_fail(loader, place, "the file has more than %d jobs: split it", CONFIG_JOBS_MAX);
+    }
+    char id[CRONTAB_ID_BYTES];
+    crontab_schedule_id(item, id);
+    char *line = config_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
+    if (line == NULL || !add_unless_set(reader, "schedule", id, item->line) || !add_timetable(reader, item) ||
+        (reader->zone != NULL && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
+        (item->user != NULL && !add_unless_set(reader, "user", item->user, item->line))) {
+        return false;
+    }
+    char *input = crontab_split_command(item->command, line);
+    struct config_job *job = job_read(loader, &reader->settings, &reader->defaults, reader->variables, line);
+    if (job == NULL || !set_account(reader, job)) {
+        return false;
+    }
+    job->input = input;
+    job->has_clean_environment = true;
+    if (job->command[0][0] != '/' || access(job->command[0], X_OK) != 0) {
+        loader_warn(loader, place, "SHELL=%.200s isn't the absolute path of an executable file", job->command[0]);
+    }
+    warn_of_user_column(reader, item);
+    reader->settings = (struct value){0};
+    return true;
+}
+
+static void drop_settings(struct reader *reader)
+{
+    if (reader->settings.first != NULL) {
+        loader_warn(reader->loader, reader->settings.first->place,
+                    "these settings are ignored: the next job is missing or doesn't run");
+    }
+    reader->settings = (struct value){0};
+}
+
+static bool read_item(struct reader *reader, const struct crontab_item *item)
+{
+    if (item->kind == CRONTAB_VARIABLE) {
+        return add_variable(reader, item);
+    }
+    if (item->kind == CRONTAB_SETTING || item->kind == CRONTAB_DEFAULT) {
+        return item->kind == CRONTAB_DEFAULT || key_is_in_scope(item->name, SCOPE_AGENT) ||
+               value_add(reader->loader, &reader->settings, item->name, item->value, item->line) != NULL;
+    }
+    if (item->kind == CRONTAB_JOB) {
+        if (strcasecmp(item->timetable, "@reboot") != 0) {
+            return add_job(reader, item);
+        }
+        loader_warn(reader->loader, place_of(reader, item),
+                    "@reboot is ignored: hosts do not share a boot time. Keep the line in cron, or use a "
+                    "systemd unit; for one host at a time, wrap it in baton run");
+    }
+    drop_settings(reader);
+    return true;
+}
+
+bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users)
+{
+    struct reader reader = {.loader = loader};
+    const struct passwd *own = getpwuid(geteuid());
+    if (own != NULL && ((reader.own_name = config_arena_copy(&loader->arena, own->pw_name)) == NULL ||
+                        (reader.own_home = config_arena_copy(&loader->arena, own->pw_dir)) == NULL)) {
+        return false;
+    }
+    struct crontab crontab;
+    bool is_valid = crontab_parse(text, len, has_users, &crontab) ||
+                    loader_fail(loader, (struct place){loader->file.file, crontab.error_line}, "%s", crontab.why);
+    is_valid = is_valid && read_file_settings(&reader, &crontab) && add_system_variables(&reader, "/etc/environment") &&
+               add_system_variables(&reader, "/etc/default/locale") &&
+               variables_add(loader, &reader.variables, "PATH", "/usr/bin:/bin") &&
+               variables_add(loader, &reader.variables, "SHELL", "/bin/sh");
+    for (size_t i = 0; is_valid && i < crontab.count; i++) {
+        is_valid = read_item(&reader, &crontab.items[i]);
+    }
+    drop_settings(&reader);
+    free(crontab.items);
+    return is_valid;
+}

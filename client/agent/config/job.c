@@ -1,0 +1,194 @@
+/* One job: its schedule id, its timetable, and whether its times fit together. */
+#include <ctype.h>
+#include <search.h>
+#include <string.h>
+#include <strings.h>
+
+#include "agent/config/loader.h"
+#include "common/run_defaults.h"
+#include "job/job.h"
+#include "time/duration.h"
+
+#define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:@~-"
+
+enum { HOUR_MS = 3600000, YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
+
+/* A duration for a message. It lives until the end of the caller's block. */
+#define DURATION(ms_) render_duration(ms_, (char[32]){0})
+
+static const char *render_duration(uint64_t ms, char text[32])
+{
+    duration_format(ms, text, 32);
+    return text;
+}
+
+static int compare_texts(const void *a, const void *b)
+{
+    return strcmp(((const struct value *)a)->text, ((const struct value *)b)->text);
+}
+
+static bool read_schedule(struct loader *loader, const struct value *mapping, struct config_job *job)
+{
+    const struct value *value = value_get(mapping, "schedule");
+    if (value == NULL) {
+        return loader_fail(loader, mapping->place, "\"schedule\" is missing");
+    }
+    const char *id = job->schedule = value->text;
+    if (!isalnum((unsigned char)id[0]) || strlen(id) > BATON_NAME_MAX || id[strspn(id, ID_CHARACTERS)] != 0) {
+        return loader_fail(
+            loader, value->place,
+            "schedule: \"%.60s\" isn't 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit", id);
+    }
+    if (value_is_null(value)) {
+        loader_warn(loader, value->place, "schedule: the schedule is named \"%s\": quote the name if that is meant",
+                    id);
+    }
+    const struct value *const *first = tsearch(value, &loader->schedules, compare_texts);
+    if (first != NULL && *first != value) {
+        return loader_fail(loader, value->place,
+                           "schedule \"%.60s\" already has a job, in line %d: two jobs of one schedule would take each "
+                           "other's firings",
+                           id, (*first)->place.line);
+    }
+    return first != NULL;
+}
+
+static bool check_times(struct loader *loader, struct place place, struct config_job *job)
+{
+    /* The shortest lock under which `baton run` can still stop a command in time. */
+    uint64_t least_ms = job->kill_after_ms != 0 ? 2 * (job->kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
+    uint64_t expected_ms = job->estimate_ms + job->margin_ms;
+    job->needs_ms = expected_ms > least_ms ? expected_ms : least_ms;
+    if (job->wait_ms > HOUR_MS) {
+        return loader_fail(loader, place, "job \"%.60s\": the service limits waiting to 1h", job->schedule);
+    }
+    if (job->window_ms != 0 && job->needs_ms + job->jitter_ms > job->window_ms) {
+        return loader_fail(loader, place,
+                           "job \"%.60s\" could never start: with estimate, margin, jitter and the time to stop it, "
+                           "it needs %s, and the window is %s",
+                           job->schedule, DURATION(job->needs_ms + job->jitter_ms), DURATION(job->window_ms));
+    }
+    if (job->ttl_ms != 0 && job->needs_ms > job->ttl_ms) {
+        return loader_fail(
+            loader, place,
+            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s",
+            job->schedule, DURATION(job->needs_ms), DURATION(job->ttl_ms));
+    }
+    if (job->ttl_ms == 0 && job->window_ms == 0 && job->estimate_ms != 0 && job->kill_after_ms != 0 &&
+        expected_ms < least_ms) {
+        return loader_fail(loader, place,
+                           "job \"%.60s\": with the time to stop it, its lock has to last %s, and estimate and "
+                           "margin are %s: give it a ttl",
+                           job->schedule, DURATION(least_ms), DURATION(expected_ms));
+    }
+    return !job->makes_up || job->window_ms != 0 ||
+           loader_fail(loader, place,
+                       "job \"%.60s\": misfire: run needs a window, the time within which a late firing may start",
+                       job->schedule);
+}
+
+/* The zone in the expression, else the job's, else the default, else UTC. */
+static bool read_zone(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      const char *cron_zone, struct config_job *job)
+{
+    const struct value *own = value_get(mapping, "timezone");
+    bool is_in_cron = cron_zone[0] != 0;
+    if (is_in_cron && own != NULL && strcasecmp(cron_zone, own->text) != 0) {
+        return loader_fail(loader, own->place, "timezone: \"%.60s\" contradicts \"%s\" in cron: remove one of them",
+                           own->text, cron_zone);
+    }
+    const struct value *source = value_or_default(mapping, defaults, is_in_cron ? "cron" : "timezone");
+    const char *name = is_in_cron ? cron_zone : source != NULL ? source->text : "UTC";
+    struct timetable *timetable = &job->timetable;
+    timetable->zone = zones_get(loader, name, source);
+    if (timetable->zone != NULL && timetable->every_s != 0 && source != NULL && strcasecmp(name, "UTC") != 0 &&
+        (own != NULL || is_in_cron || zone_offset(timetable->zone, loader->now_s) % timetable->every_s != 0)) {
+        loader_warn(loader, source->place,
+                    "job \"%.60s\": timezone does not move every, which is aligned to 1970-01-01T00:00:00Z: use a cron "
+                    "expression for a local time",
+                    job->schedule);
+    }
+    return timetable->zone != NULL;
+}
+
+static bool read_timetable(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                           struct config_job *job)
+{
+    const struct value *cron = value_get(mapping, "cron");
+    const struct value *every = value_get(mapping, "every");
+    if ((cron == NULL) == (every == NULL)) {
+        return loader_fail(loader, cron != NULL ? cron->place : mapping->place,
+                           "job \"%.60s\" needs a timetable: either cron or every", job->schedule);
+    }
+    const struct value *value = cron != NULL ? cron : every;
+    char cron_zone[ZONE_NAME_BYTES] = "";
+    char why[256];
+    int64_t next_s;
+    if (cron != NULL ? !timetable_parse(value->text, &job->timetable, cron_zone, why, sizeof why)
+                     : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
+        return loader_fail(loader, value->place, "%s: %s", value->key, why);
+    }
+    if (!read_zone(loader, mapping, defaults, cron_zone, job)) {
+        return false;
+    }
+    if (!timetable_next(&job->timetable, loader->now_s, &next_s)) {
+        return loader_fail(loader, value->place,
+                           "cron: \"%.60s\" never fires: there is no such day in the next 12 years", value->text);
+    }
+    if (job->timetable.cron.may_be_quartz) {
+        loader_warn(loader, value->place,
+                    "cron: day 1 of the week is Monday here, and Sunday in Quartz: write its name, as in MON");
+    }
+    return true;
+}
+
+/* With one attempt, the default TTL is the rest of the window. The gaps between firings are taken in UTC, so that the
+ * warning does not come and go with daylight saving time. */
+static void warn_of_long_ttl(struct loader *loader, const struct value *window, const struct config_job *job)
+{
+    struct zone utc;
+    struct timetable timetable = job->timetable;
+    char why[256];
+    int64_t at_s;
+    timetable.zone = &utc;
+    if (!zone_make(&utc, "UTC", loader->now_s, why, sizeof why) || !timetable_next(&timetable, loader->now_s, &at_s)) {
+        return;
+    }
+    utc.end_s = at_s + YEAR_S; /* bounds the search for rare firings */
+    for (int64_t i = 0, next_s; i < GAPS_CHECKED && timetable_next(&timetable, at_s, &next_s); i++, at_s = next_s) {
+        uint64_t gap_ms = (uint64_t)(next_s - at_s) * 1000;
+        if (gap_ms < job->window_ms) {
+            loader_warn(loader, window->place,
+                        "job \"%.60s\": the lock's TTL defaults to the window of %s, but the next firing can follow "
+                        "after %s, so a dead host's lock would block later firings: set ttl",
+                        job->schedule, DURATION(job->window_ms), DURATION(gap_ms));
+            return;
+        }
+    }
+}
+
+struct config_job *job_read(struct loader *loader, struct value *mapping, const struct value *defaults,
+                            const struct config_variable *variables, const char *crontab_command)
+{
+    struct config *config = loader->config;
+    struct config_job job = {.environment = variables,
+                             .is_crontab_line = crontab_command != NULL,
+                             .attempts = 1,
+                             .margin_ms = RUN_MARGIN_MS};
+    if (!keys_check(loader, mapping, SCOPE_JOB) || !read_schedule(loader, mapping, &job) ||
+        !keys_read_job(loader, mapping, defaults, &job) || !check_times(loader, mapping->place, &job) ||
+        !read_timetable(loader, mapping, defaults, &job) ||
+        !command_read(loader, mapping, defaults, crontab_command, &job)) {
+        return NULL;
+    }
+    if (!job.is_crontab_line && job.attempts == 1 && job.window_ms != 0 && job.ttl_ms == 0) {
+        warn_of_long_ttl(loader, value_or_default(mapping, defaults, "window"), &job);
+    }
+    struct config_job *jobs = array_grow(config->jobs, config->job_count, sizeof job);
+    if (jobs == NULL) {
+        return NULL;
+    }
+    config->jobs = jobs;
+    jobs[config->job_count] = job;
+    return &jobs[config->job_count++];
+}

@@ -1,0 +1,77 @@
+/* The variables of jobs. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+
+bool variables_add(struct loader *loader, const struct config_variable **list, const char *name, const char *value)
+{
+    const struct config_variable *previous = *list;
+    struct config_variable *added =
+        config_arena_alloc(&loader->config->arena, sizeof *added + strlen(name) + strlen(value) + sizeof "=");
+    if (added == NULL) {
+        return false;
+    }
+    if (previous != NULL) {
+        *added = (struct config_variable){previous, previous->index + 1, previous->shell, previous->path, NULL};
+    }
+    added->value = memcpy(stpcpy(stpcpy(added->text, name), "="), value, strlen(value));
+    added->shell = strcmp(name, "SHELL") == 0 ? added->value : added->shell;
+    added->path = strcmp(name, "PATH") == 0 ? added->value : added->path;
+    *list = added;
+    return true;
+}
+
+bool variables_read(struct loader *loader, const struct config_variable **list, const struct value *mapping)
+{
+    static const char expected[] = "environment: expected a mapping of names to strings: {NICE: \"10\"}";
+    if (mapping == NULL || mapping->kind != VALUE_MAPPING) {
+        return mapping == NULL || loader_fail(loader, mapping->place, expected);
+    }
+    for (const struct value *entry = mapping->first; entry != NULL; entry = entry->next) {
+        if (entry->key[0] == 0 || strchr(entry->key, '=') != NULL || entry->text == NULL) {
+            return loader_fail(loader, entry->place, expected);
+        }
+        if (strncmp(entry->key, "BATON_", strlen("BATON_")) == 0) {
+            return loader_fail(loader, entry->place, "environment: names that start with BATON_ are reserved");
+        }
+        if (!variables_add(loader, list, entry->key, entry->text)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static int compare_names(const struct config_variable *a, const struct config_variable *b)
+{
+    return strncmp(a->text, b->text, (size_t)(a->value - a->text));
+}
+
+/* By name, and the newest first. */
+static int compare_variables(const void *left, const void *right)
+{
+    const struct config_variable *a = *(const struct config_variable *const *)left;
+    const struct config_variable *b = *(const struct config_variable *const *)right;
+    int order = compare_names(a, b);
+    return order != 0 ? order : b->index - a->index;
+}
+
+char **config_job_environment(const struct config_job *job)
+{
+    size_t count = job->environment != NULL ? (size_t)job->environment->index + 1 : 0;
+    const struct config_variable **sorted = calloc(count + 1, sizeof *sorted);
+    char **list = sorted != NULL ? calloc(count + 1, sizeof *list) : NULL;
+    if (list != NULL) {
+        for (const struct config_variable *entry = job->environment; entry != NULL; entry = entry->previous) {
+            sorted[entry->index] = entry;
+        }
+        qsort((void *)sorted, count, sizeof *sorted, compare_variables);
+        for (size_t i = 0, kept = 0; i < count; i++) {
+            if (i == 0 || compare_names(sorted[i - 1], sorted[i]) != 0) {
+                list[kept++] = (char *)sorted[i]->text;
+            }
+        }
+    }
+    free((void *)sorted);
+    return list;
+}

@@ -1,0 +1,179 @@
+/* A YAML file as values. They are built from libyaml's events, because its own tree takes several times the memory. */
+#include <string.h>
+
+#include "agent/config/loader.h"
+#include "agent/config/yaml_syntax.h"
+
+enum { MAPPING_KEYS_MAX = 1000 };
+
+struct reader {
+    struct loader *loader;
+    yaml_parser_t parser;
+    yaml_event_t event;
+    /* The first thing that is valid YAML but not allowed here. Parsing continues, because a syntax error
+     * that began earlier, such as an open bracket, can be its cause. */
+    const char *problem;
+    int problem_line;
+};
+
+static int event_line(const struct reader *reader)
+{
+    return (int)reader->event.start_mark.line + 1;
+}
+
+static const char *event_text(const struct reader *reader)
+{
+    return reader->event.type == YAML_SCALAR_EVENT ? (const char *)reader->event.data.scalar.value : NULL;
+}
+
+static void reject(struct reader *reader, int line, const char *problem)
+{
+    if (reader->problem == NULL) {
+        reader->problem = problem;
+        reader->problem_line = line;
+    }
+}
+
+static bool next_event(struct reader *reader)
+{
+    yaml_event_delete(&reader->event);
+    if (yaml_parser_parse(&reader->parser, &reader->event) == 0) {
+        return false;
+    }
+    if (reader->event.type == YAML_ALIAS_EVENT) {
+        reject(reader, event_line(reader), "aliases (*name) aren't supported: put shared settings into \"defaults\"");
+    } else if (event_text(reader) != NULL && strlen(event_text(reader)) != reader->event.data.scalar.length) {
+        reject(reader, event_line(reader), "a string contains a NUL byte");
+    }
+    return true;
+}
+
+static bool read_value(struct reader *reader, struct value *parent, const char *key, int line);
+
+static bool read_list(struct reader *reader, struct value *list)
+{
+    bool has_only_texts = true;
+    list->kind = VALUE_LIST;
+    while (next_event(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
+        has_only_texts = has_only_texts && event_text(reader) != NULL;
+        if (!read_value(reader, list, NULL, event_line(reader))) {
+            return false;
+        }
+    }
+    if (has_only_texts) {
+        char **word = config_arena_alloc(&reader->loader->config->arena, ((size_t)list->count + 1) * sizeof *word);
+        list->words = word;
+        for (const struct value *entry = list->first; word != NULL && entry != NULL; entry = entry->next) {
+            *word++ = entry->text;
+        }
+    }
+    return reader->parser.error == YAML_NO_ERROR && has_only_texts == (list->words != NULL);
+}
+
+static bool read_mapping(struct reader *reader, struct value *mapping)
+{
+    bool is_flow = reader->event.data.mapping_start.style == YAML_FLOW_MAPPING_STYLE;
+    int first_line = event_line(reader);
+    while (next_event(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
+        int line = event_line(reader);
+        const char *key =
+            config_arena_copy(&reader->loader->arena, event_text(reader) != NULL ? event_text(reader) : "");
+        if (event_text(reader) == NULL) {
+            reject(reader, first_line, "a key must be a string");
+            if (!read_value(reader, &(struct value){0}, NULL, line)) {
+                return false;
+            }
+        }
+        if (key == NULL || !next_event(reader) || !read_value(reader, mapping, key, line)) {
+            return false;
+        }
+    }
+    if (mapping->count > MAPPING_KEYS_MAX) {
+        reject(reader, first_line, "a mapping has more than 1000 keys");
+    }
+    /* In {cron: 0,30 * * * *}, YAML ends the value at the comma and takes the rest for a key without a value. */
+    const struct value *cron = is_flow ? value_get(mapping, "cron") : NULL;
+    if (cron != NULL && cron->is_plain && cron->next != NULL && cron->next->is_plain && cron->next->text[0] == 0) {
+        reject(reader, cron->place.line, SYNTAX_QUOTE_CRON);
+    }
+    return reader->parser.error == YAML_NO_ERROR;
+}
+
+/* Adds the value that begins with the current event. syntax_check_limits bounds the recursion. */
+static bool read_value(struct reader *reader, struct value *parent, const char *key, int line)
+{
+    struct value *value = value_add(reader->loader, parent, key, event_text(reader), line);
+    if (value == NULL) {
+        return false;
+    }
+    value->is_plain = value->text != NULL && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
+    return reader->event.type == YAML_SEQUENCE_START_EVENT  ? read_list(reader, value)
+           : reader->event.type == YAML_MAPPING_START_EVENT ? read_mapping(reader, value)
+                                                            : true;
+}
+
+/* Adds the root of the only document to `stream`. */
+static bool read_stream(struct reader *reader, struct value *stream)
+{
+    while (next_event(reader) && reader->event.type != YAML_STREAM_END_EVENT) {
+        if (reader->event.type != YAML_DOCUMENT_START_EVENT) {
+            continue;
+        }
+        if (stream->first != NULL) {
+            reject(reader, event_line(reader), "something follows the end of the document");
+        }
+        if (!next_event(reader) || !read_value(reader, stream, NULL, event_line(reader))) {
+            return false;
+        }
+    }
+    return reader->parser.error == YAML_NO_ERROR;
+}
+
+static bool read_root(struct loader *loader, struct value *root)
+{
+    if (root == NULL || root->kind != VALUE_MAPPING) {
+        return loader_fail(loader, loader->file, "the file %s",
+                           root == NULL ? "is empty" : "has to be keys with values");
+    }
+    if (!keys_check(loader, root, SCOPE_AGENT | SCOPE_YAML_ROOT)) {
+        return false;
+    }
+    struct value *defaults = value_get(root, "defaults");
+    const struct value *jobs = value_get(root, "jobs");
+    const struct config_variable *variables = NULL;
+    if (jobs == NULL) {
+        return loader_fail(loader, root->place, "\"jobs\" is missing");
+    }
+    /* Like every default, the variables are checked only if a job uses them. */
+    bool is_valid = (defaults == NULL || keys_check(loader, defaults, SCOPE_DEFAULTS)) &&
+                    keys_read_agent(loader, root) &&
+                    (jobs->count == 0 || variables_read(loader, &variables, value_get(defaults, "environment")));
+    for (struct value *job = jobs->first; is_valid && job != NULL; job = job->next) {
+        is_valid = job_read(loader, job, defaults, variables, NULL) != NULL;
+    }
+    return is_valid;
+}
+
+bool yaml_file_read(struct loader *loader, const char *text, size_t len)
+{
+    const uint8_t *bytes = (const uint8_t *)text;
+    struct reader reader = {.loader = loader};
+    struct value stream = {0};
+    char why[512];
+    struct place place = {loader->file.file, syntax_check_limits(bytes, len, why, sizeof why)};
+    if (place.line != 0) {
+        return loader_fail(loader, place, "%s", why);
+    }
+    if (yaml_parser_initialize(&reader.parser) == 0) {
+        return false;
+    }
+    yaml_parser_set_input_string(&reader.parser, bytes, len);
+    bool is_read = read_stream(&reader, &stream);
+    place.line = is_read ? 0 : syntax_explain(&reader.parser, bytes, len, why, sizeof why);
+    yaml_event_delete(&reader.event);
+    yaml_parser_delete(&reader.parser);
+    if (reader.problem != NULL && (is_read || reader.problem_line < place.line)) {
+        return loader_fail(loader, (struct place){place.file, reader.problem_line}, "%s", reader.problem);
+    }
+    return is_read ? read_root(loader, stream.first) : loader_fail(loader, place, "%s", why);
+}
