@@ -60,6 +60,8 @@ struct Plan {
     std::string occurrence; // empty: a plain lock
     bool isLate = false;    // the job started after its firing's minute, so it may come from triggerNow
     std::int64_t ttlMs = 0;
+    std::int64_t plannedMs = 0; // with an occurrence: the firing and the job's start, since 1970
+    std::int64_t startedMs = 0;
 };
 
 // Bounded, so that adding it to a time point cannot overflow.
@@ -283,6 +285,27 @@ inline std::optional<std::time_t> firingOf(const Cron &cron, std::int64_t starte
     return std::nullopt;
 }
 
+// Whether a lock that is never released would cover the whole minute of a later firing. Looks a day ahead at most.
+inline bool blocksNextFiring(const Cron &cron, const Plan &plan)
+{
+    const std::int64_t expiryMs = plan.plannedMs + std::min<std::int64_t>(plan.ttlMs, 86460000);
+    for (std::int64_t atMs = plan.plannedMs + 60000; atMs + 60000 <= expiryMs; atMs += 60000) {
+        if (cron.matches(static_cast<std::time_t>(atMs / 1000))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+// When a node asks again for a firing on which it failed at `failedMs`. The scheduler tries every second of the firing's minute,
+// so without a pause a broken node could use all attempts. The pause leaves a lone node time for each that remains.
+inline std::int64_t retryAtMs(const Plan &plan, std::int64_t failedMs, std::uint64_t attemptsLeft)
+{
+    const std::int64_t pauseMs = std::max<std::int64_t>(2000, plan.plannedMs + 15000 - failedMs);
+    const std::int64_t shareMs = (plan.plannedMs + 60000 - failedMs) / static_cast<std::int64_t>(attemptsLeft + 1);
+    return attemptsLeft > 0 && shareMs > 0 ? failedMs + std::min(pauseMs, shareMs) : 0;
+}
+
 inline std::string occurrenceOf(std::time_t firing)
 {
     std::tm utc{};
@@ -320,6 +343,10 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         const auto jobs = startingJobs(key);
         detail::Plan plan = planOf(*schedule, jobs);
         plan.ttlMs = ttl_ms;
+        if (isHoldingBack(key, plan)) {
+            return refuse(key, "(none: another node goes first)");
+        }
+        const auto began = std::chrono::steady_clock::now();
         const std::string refusal = locks_.acquire(plan, [orchestrator = &orchestrator_, key] {
             for (const auto &job : activeJobs(*orchestrator, key)) {
                 (void)orchestrator->cancelJob(job.id);
@@ -328,7 +355,10 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         if (!refusal.empty()) {
             return refuse(key, refusal);
         }
-        Run run{plan.name, {}, schedule->last_job_id};
+        Run run{plan, {}, schedule->last_job_id, began, DistributedLock::lastResult().attempts_left};
+        if (schedule->lock_ttl_ms == 0) {
+            checkDefaultTtl(*schedule, plan);
+        }
         std::transform(jobs.begin(), jobs.end(), std::back_inserter(run.jobs), [](const auto &job) { return job.id; });
         const std::lock_guard<std::mutex> guard(mutex_);
         refusals_.erase(key);
@@ -343,7 +373,11 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         guard.unlock();
         if (run) {
             noteLeftRunning(key, run.mapped());
-            locks_.report(run.mapped().name, endingOf(key, run.mapped()));
+            const detail::Ending ending = endingOf(key, run.mapped());
+            if (ending.outcome == BATON_FAILED) {
+                holdBack(key, run.mapped());
+            }
+            locks_.report(run.mapped().plan.name, ending);
         }
     }
 
@@ -369,15 +403,51 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     {
         const std::lock_guard<std::mutex> guard(mutex_);
         const auto run = runs_.find(key);
-        return run != runs_.end() ? locks_.lock().token(run->second.name) : 0;
+        return run != runs_.end() ? locks_.lock().token(run->second.plan.name) : 0;
     }
 
   private:
     struct Run {
-        std::string name;
+        detail::Plan plan;
         std::vector<std::string> jobs; // active at the acquire; the orchestrator skips all but one
         std::string previousJob;       // the schedule's last_job_id then
+        std::chrono::steady_clock::time_point began;
+        std::uint64_t attemptsLeft;
     };
+
+    struct Pause {
+        std::string occurrence;
+        std::int64_t untilMs;
+    };
+
+    // ThemisDB's default TTL is the maintenance window. It is kept, because a task cannot be stopped before it ends.
+    template <class Schedule> void checkDefaultTtl(const Schedule &schedule, const detail::Plan &plan)
+    {
+        const auto cron = detail::Cron::parse(schedule.cron_expression);
+        if (cron && !plan.occurrence.empty() && detail::blocksNextFiring(*cron, plan)) {
+            locks_.log.write(BATON_WARNING,
+                             "schedule " + scheduleOf(plan.name) + ": the default TTL of " +
+                                 std::to_string(plan.ttlMs) +
+                                 " ms outlasts the next firing, so a node that crashes blocks it: set lock_ttl_ms");
+        }
+    }
+
+    void holdBack(const std::string &key, const Run &run)
+    {
+        const auto took =
+            std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - run.began);
+        const std::int64_t untilMs = detail::retryAtMs(run.plan, run.plan.startedMs + took.count(), run.attemptsLeft);
+        const std::lock_guard<std::mutex> guard(mutex_);
+        pauses_[key] = {run.plan.occurrence, untilMs};
+    }
+
+    bool isHoldingBack(const std::string &key, const detail::Plan &plan) const
+    {
+        const std::lock_guard<std::mutex> guard(mutex_);
+        const auto pause = pauses_.find(key);
+        return pause != pauses_.end() && pause->second.occurrence == plan.occurrence &&
+               plan.startedMs < pause->second.untilMs;
+    }
 
     // Oldest first.
     static auto activeJobs(Orchestrator &orchestrator, const std::string &key)
@@ -437,6 +507,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
                 plan.occurrence = detail::occurrenceOf(*firing);
                 plan.cron = cron->translated();
                 plan.isLate = startedMs / 1000 - *firing >= 60;
+                plan.plannedMs = *firing * 1000LL;
+                plan.startedMs = startedMs;
             }
         }
         return plan;
@@ -493,6 +565,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     detail::Locks locks_;
     mutable std::mutex mutex_; // guards what follows; never held during a request or a call of the orchestrator
     std::map<std::string, Run> runs_;
+    std::map<std::string, Pause> pauses_;                 // after this node's last failure
     std::set<std::string> leftRunning_;                   // IDs of jobs
     mutable std::map<std::string, std::string> refusals_; // until getHolderNodeId has returned them
 };

@@ -69,6 +69,7 @@ void serve(const Input &config)
     baton::themisdb::Options options;
     options.nodeId = config.text("node");
     options.log = logLine;
+    options.attempts = config.number("attempts") != 0 ? config.number("attempts") : options.attempts;
     options.timeoutMs = config.number("timeout_ms") != 0 ? config.number("timeout_ms") : options.timeoutMs;
     options.minTtlMs = config.number("min_ttl_ms") != 0 ? config.number("min_ttl_ms") : options.minTtlMs;
     options.lateMs = config.number("late_ms") != 0 ? config.number("late_ms") : options.lateMs;

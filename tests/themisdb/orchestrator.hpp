@@ -1,6 +1,7 @@
 // A small orchestrator with the public names of ThemisDB's, and its behaviour where that matters to a lock:
 // - each copy of a schedule has a random ID, which is the lock's key;
 // - it locks before it checks the window, asks for the holder after each refusal, and releases without a result;
+// - the default TTL is the maintenance window, here four hours, and 30 s;
 // - a cancellation is noticed between tasks, and leaves last_run_state stale, or "success" if it came during the last task;
 // - a task's exception releases the lock, and leaves the job running for good;
 // - no mutex is held while the lock is called, and none is recursive.
@@ -111,7 +112,8 @@ class Orchestrator
             const std::scoped_lock guard(mutex_);
             jobs_[job.id] = job;
         }
-        if (!lock_->tryAcquire(job.schedule_id, getSchedule(job.schedule_id)->lock_ttl_ms)) {
+        const std::int64_t ttlMs = getSchedule(job.schedule_id)->lock_ttl_ms;
+        if (!lock_->tryAcquire(job.schedule_id, ttlMs != 0 ? ttlMs : 4 * 3600000 + 30000)) {
             const std::string holder = lock_->getHolderNodeId(job.schedule_id);
             debug("schedule " + job.schedule_id + " skipped — lock held by peer " +
                   (holder.empty() ? "<unknown>" : holder));

@@ -120,6 +120,31 @@ def test_a_job_outside_its_window_leaves_the_firing_open():
     equal(outcomes(shared_node(), schedule), ["succeeded", "abandoned"], "runs")
 
 
+def fail(database, at):
+    database.fire(at)
+    database.send(error="disk full")
+    database.ends("failed")
+
+
+def test_a_node_that_failed_lets_another_go_first():
+    name, schedule = new_schedule()
+    with Database(name, "broken", attempts=3) as broken, Database(name, "healthy", attempts=3) as healthy:
+        fail(broken, PLANNED)
+        for second in (1, 14):
+            broken.run("skipped", PLANNED + second)
+        equal(broken.peers(), ["(none: another node goes first)"] * 2, "the reasons")
+        healthy.run("succeeded", PLANNED + 14)
+    equal(outcomes(shared_node(), schedule), ["succeeded", "failed"], "runs")
+
+
+def test_a_lone_node_uses_all_attempts():
+    name, schedule = new_schedule()
+    with Database(name, attempts=3) as database:
+        for second in (0, 30, 59):
+            fail(database, PLANNED + second)
+    equal(ledger.verdict(shared_node(), schedule, ledger.name(PLANNED)), ("failed", "exit_code"), "the ledger")
+
+
 def occurrences(schedule):
     """Oldest first."""
     return [run["occurrence"] for run in reversed(runs(shared_node(), schedule))]
@@ -245,6 +270,14 @@ def test_any_ttl_is_accepted():
             database.ends("succeeded")
         (line,) = database.logged("warning", "error")
         check(f"using a TTL of {used} ms" in line, line)
+
+
+def test_a_default_ttl_that_outlasts_the_next_firing_is_reported():
+    hourly = f"{CRON.split()[0]} * * * *"
+    for cron, ttl_ms, warnings in ((hourly, 0, 1), (hourly, 4 * ledger.HOUR_MS, 0), (CRON, 0, 0)):
+        with Database(unique("vacuum"), cron=cron, ttl_ms=ttl_ms) as database:
+            database.run("succeeded")
+        equal(["set lock_ttl_ms" in line for line in database.logged("warning")], [True] * warnings, f"warnings in {database}")
 
 
 def test_a_freeze_is_named():
