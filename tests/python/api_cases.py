@@ -152,6 +152,13 @@ class Async(Case, unittest.IsolatedAsyncioTestCase):
         await asyncio.sleep(0)
         self.assertEqual(getattr(asyncio.current_task(), "cancelling", int)(), 0)
 
+    async def test_a_block_that_ends_before_it_is_cancelled_has_succeeded(self):
+        with self.assertLogs("baton", "WARNING") as logs, self.assertRaises(baton.LockLost):
+            async with client.lock(self.name):
+                self.revoke(force=True)
+                self.until(lambda: logs.records)  # the event loop gets no turn to cancel the task
+        self.assertEqual(self.runs("late_outcome"), [("succeeded",)])
+
     async def test_the_callers_cancellation_is_reported_and_passed_on(self):
         started = asyncio.Event()
         task = asyncio.create_task(self.hold(started, cron="@yearly"))

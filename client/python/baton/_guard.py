@@ -160,7 +160,7 @@ class Guard:
             with contextlib.suppress(RuntimeError):  # the loop is closed
                 loop.call_soon_threadsafe(self._cancel_task, lock)
 
-        lock.on_lost(cancel_soon)
+        lock._on_cancel(cancel_soon)
         return self._begin(lock)
 
     async def _acquire_async(self) -> Lock:
@@ -175,6 +175,7 @@ class Guard:
 
     def _cancel_task(self, lock: Lock) -> None:
         if self._task is not None and self._lock is lock:
+            lock._noticed = True
             self._cancelled_task = self._task.cancel()
 
     async def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> None:

@@ -73,11 +73,19 @@ class Lock:
 
     def on_lost(self, callback: Callable[[], object]) -> None:
         """Calls `callback` once, from another thread, when the function must stop; at once if it already must."""
+
+        def tell() -> None:
+            self._noticed = True
+            callback()
+
+        self._on_cancel(tell)
+
+    def _on_cancel(self, callback: Callable[[], object]) -> None:
+        """Like on_lost, but the function does not count as told to stop."""
         with self._mutex:
             if not self._cancelled.is_set():
                 self._callbacks.append(callback)
                 return
-        self._noticed = True
         callback()
 
     def _error(self) -> LockLost:
@@ -100,7 +108,6 @@ class Lock:
         with self._mutex:
             if self._cancelled.is_set():
                 return
-            self._noticed |= bool(self._callbacks)
             self._cancelled.set()
         for callback in self._callbacks:  # a slow callback must delay neither the others nor the keeper
             threading.Thread(target=callback, name="baton-on-lost", daemon=True).start()
@@ -175,11 +182,11 @@ class Lock:
         """Reports the outcome. Returns the loss, if the caller has to learn of one."""
         if os.getpid() != self._pid:  # a forked child leaves the lock to its parent
             return None
-        expired = self.remaining == 0
+        noticed, expired = self._noticed, self.remaining == 0  # what arrives from now on cannot have stopped the function
         self._stop_keeper()
-        lost = self._noticed or expired or self._reason in ("revoked", "lock_lost")
+        lost = noticed or expired or self._reason in ("revoked", "lock_lost")
         until = max(self._lease.deadline, now() + self._lease.config.timeout)
-        if self._noticed and (error is None or interrupted or isinstance(error, LockLost)):
+        if noticed and (error is None or interrupted or isinstance(error, LockLost)):
             error, interrupted = self._error(), True
         if error is None:
             fields = {"outcome": "succeeded"}
