@@ -18,7 +18,14 @@ type acquisition struct {
 	defaultTTL bool
 	waitUntil  instant
 	standby    time.Duration // how long to wait for another host's attempt; 0 once that wait has begun
+	wasBlocked bool
+	window     time.Duration
+	planned    time.Time // of the firing; zero while it is unknown
+	closes     instant   // the end of the firing's window; never while it is unknown
 }
+
+// onTime is how long after its planned instant a firing waits for another run's lock.
+const onTime = time.Minute
 
 // errGrantEnded means that nothing ran under a grant, so that a new request is safe.
 var errGrantEnded = &Error{Kind: ErrUnavailable, Code: "grant_ended", Message: "the grant ended before it was confirmed"}
@@ -30,7 +37,11 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 		return nil, nil, err
 	}
 	body.Holder = c.holder
-	a := acquisition{c.newSession(), id, body, job.TTL == 0, now() + job.Wait, time.Hour}
+	a := acquisition{session: c.newSession(), id: id, body: body, defaultTTL: job.TTL == 0, waitUntil: now() + job.Wait, standby: time.Hour, window: job.Window}
+	if body.Timetable != nil { // The service checks the window only of the firings that it names itself.
+		a.planned = parseTime(body.Occurrence)
+	}
+	a.closes = a.windowEnd(time.Time{})
 	if job.Window != 0 {
 		a.standby = shortest(job.Window, time.Hour)
 	}
@@ -50,9 +61,20 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 
 func (a *acquisition) try(ctx context.Context) (*lease, *Skip, error) {
 	r, err := a.ask(ctx)
+	if err == nil && a.body.Standby && !a.wasBlocked && r.isBlocked() {
+		a.wasBlocked = true
+		if err = a.readWindow(ctx); err == nil && !a.planned.IsZero() && a.extendWait(shortest(instantOf(a.planned), now())+onTime) {
+			r, err = a.ask(ctx)
+		}
+	}
 	if err == nil && a.body.Standby && a.standby > 0 && r.canTakeOver() {
-		a.waitUntil, a.standby = longest(a.waitUntil, now()+a.standby), 0
-		r, err = a.ask(ctx)
+		if !a.planned.IsZero() && a.body.Occurrence != currentFiring {
+			err = a.readWindow(ctx)
+		}
+		if err == nil && a.extendWait(now()+a.standby) {
+			r, err = a.ask(ctx)
+		}
+		a.standby = 0
 	}
 	if err != nil {
 		return nil, nil, err
@@ -82,16 +104,68 @@ func (a *acquisition) try(ctx context.Context) (*lease, *Skip, error) {
 	return granted, nil, nil
 }
 
+// parseTime returns the zero time unless text is in RFC 3339.
+func parseTime(text string) time.Time {
+	parsed, _ := time.Parse(time.RFC3339, text)
+	return parsed
+}
+
+// windowEnd returns never if the end is unknown. For a host that is early, the service's next firing is its own.
+func (a *acquisition) windowEnd(nextFiring time.Time) instant {
+	switch {
+	case a.planned.IsZero():
+		return never
+	case a.window != 0:
+		return instantOf(a.planned.Add(a.window))
+	case !nextFiring.After(a.planned):
+		return never
+	}
+	// A little early, because a scheduler may drop the next firing while this call is active.
+	end := instantOf(nextFiring)
+	if early := end - shortest(time.Second, nextFiring.Sub(a.planned)/10); early > now() {
+		return early
+	}
+	return end
+}
+
+// readWindow reads the firing's planned instant and the end of its window from the timetable, unless they are known.
+// Only the error of ctx is returned.
+func (a *acquisition) readWindow(ctx context.Context) error {
+	if a.closes != never {
+		return nil
+	}
+	r, err := a.call(ctx, request{method: http.MethodGet, path: "/schedules/" + a.id + "/timetable"})
+	if err != nil {
+		return ctx.Err()
+	}
+	if a.body.Occurrence == currentFiring {
+		a.planned = parseTime(r.LastFiring.PlannedAt)
+	}
+	a.closes = a.windowEnd(parseTime(r.NextAt))
+	return nil
+}
+
+// extendWait returns whether any time is left to wait.
+func (a *acquisition) extendWait(until instant) bool {
+	a.waitUntil = longest(a.waitUntil, until)
+	return shortest(a.waitUntil, a.closes) > now()
+}
+
 func (a *acquisition) ask(ctx context.Context) (*response, error) {
 	var key [16]byte
 	if _, err := rand.Read(key[:]); err != nil {
 		return nil, unavailable("no random idempotency key: %v", err)
 	}
-	body := a.body
-	body.Standby = body.Standby && a.waitUntil > now()
+	body, waitUntil := a.body, shortest(a.waitUntil, a.closes)
+	body.Standby = body.Standby && waitUntil > now()
 	send := func() (*response, error) {
+		if now() >= a.closes {
+			return &response{status: http.StatusConflict, Code: "outside_window", Detail: "the firing's window has closed"}, nil
+		}
 		sent := body // A hedged attempt may still be reading the previous one.
-		return a.call(ctx, request{method: http.MethodPost, path: "/locks/" + a.id, body: &sent, key: hex.EncodeToString(key[:]), waitUntil: a.waitUntil})
+		return a.call(ctx, request{
+			method: http.MethodPost, path: "/locks/" + a.id, body: &sent, key: hex.EncodeToString(key[:]), waitUntil: waitUntil, repeatUntil: a.closes,
+		})
 	}
 	r, err := send()
 	if err == nil && r.Code == "unknown_field" {

@@ -3,11 +3,20 @@ package baton
 import (
 	"context"
 	"crypto/rand"
+	"math"
 	"time"
 )
 
 // instant is a reading of now, which is monotonic.
 type instant = time.Duration
+
+const never instant = math.MaxInt64
+
+// instantOf converts a time of the wall clock. One that is over a year ahead counts as a year ahead, so that the sum cannot overflow.
+func instantOf(wall time.Time) instant {
+	const year = 366 * 24 * time.Hour
+	return now() + shortest(time.Until(wall), year)
+}
 
 func shortest(a, b time.Duration) time.Duration {
 	if a < b {

@@ -78,6 +78,9 @@ func (c *call) step(ctx context.Context) (*response, error) {
 	if len(c.open) > 0 {
 		startAt = longest(startAt, c.hedgeAt)
 	}
+	if c.isTooLate(longest(startAt, now())) {
+		startAt = never
+	}
 	// An unknown name may be a pod that is being replaced, so it is retried until the deadline.
 	// So are endpoints that have served before: some proxies respond with 404 while the service restarts.
 	futile := !c.reached.Load() && !c.anyFailedBy(outage, dropped, unknownName)
@@ -88,10 +91,15 @@ func (c *call) step(ctx context.Context) (*response, error) {
 		return c.await(ctx, shortest(startAt, c.deadline)), nil
 	case c.queueCheck > 0 && now() < c.waitUntil && c.hasWaiters(ctx):
 		c.expectSilence(shortest(2*c.queueCheck, maxQueueCheck))
-	default:
+	case !c.isTooLate(now()):
 		c.start(ctx, next)
 	}
 	return nil, nil
+}
+
+// isTooLate tells whether an attempt at this time would be a retry that the request does not allow.
+func (c *call) isTooLate(at instant) bool {
+	return (c.failures > 0 || len(c.open) > 0) && c.repeatUntil != 0 && at >= c.repeatUntil
 }
 
 func (c *call) start(ctx context.Context, t *target) {

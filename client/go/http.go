@@ -26,7 +26,8 @@ type request struct {
 	key          string        // the idempotency key, which only an acquire has
 	timeout      time.Duration // if shorter than the client's
 	waitUntil    instant
-	probesTLS    bool // if the connection is dropped, find out whether the server expects TLS
+	repeatUntil  instant // if not 0, no retry starts later
+	probesTLS    bool    // if the connection is dropped, find out whether the server expects TLS
 }
 
 // response is a decision of the service, with the fields of all the bodies that this package reads.
@@ -54,6 +55,10 @@ type response struct {
 		Status, Detail string
 		Conflicts      []string
 	}
+	NextAt     string `json:"next_at"`
+	LastFiring struct {
+		PlannedAt string `json:"planned_at"`
+	} `json:"last_firing"`
 	Holders []struct {
 		Token    uint64
 		Revoking bool
@@ -67,6 +72,11 @@ func (r *response) detail() string {
 
 func (r *response) canTakeOver() bool {
 	return r.status == http.StatusConflict && (r.RetryDelay || r.SameOccurrence && r.AttemptsLeft > 0) && (r.Standby == nil || *r.Standby)
+}
+
+// isBlocked tells whether a run of something other than this firing holds the lock. 0.3.0 sends no attempts_left.
+func (r *response) isBlocked() bool {
+	return r.Code == "lock_held" && !r.SameOccurrence && r.AttemptsLeft > 0 && (r.Standby == nil || *r.Standby)
 }
 
 func (r *response) err() error {

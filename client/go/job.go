@@ -25,8 +25,9 @@ type Job struct {
 	Timezone string
 	// Attempts is the number of starts per firing of Cron, on any host. Default: 1.
 	// Above 1, a host waits for another's attempt, for up to Window or an hour, and takes over if it fails.
+	// The firing also waits for an earlier run's lock, until a minute after its planned instant.
 	Attempts int
-	// NoStandby skips instead of waiting for another host's attempt.
+	// NoStandby skips instead of waiting for another host's attempt or an earlier run.
 	NoStandby bool
 	// Window is how long after its planned instant a firing may start. Default: until the next one.
 	Window time.Duration

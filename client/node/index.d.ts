@@ -37,7 +37,10 @@ export interface LockOptions {
     windowMs?: number;
     /** Minimum time between two attempts. */
     retryDelayMs?: number;
-    /** Wait for another host's attempt, for up to `windowMs` or an hour, and take over if it fails. Default: if `attempts` is above 1. */
+    /**
+     * Wait for another host's attempt, for up to `windowMs` or an hour, and take over if it fails. Default: if `attempts` is above 1.
+     * Such a firing also waits for an earlier run's lock, until 60 s after its planned instant.
+     */
     standby?: boolean;
     /** Identifies the firing, preferably by its planned instant. Default: the current firing of `cron`, if given. */
     occurrence?: string | Date;

@@ -1,13 +1,14 @@
 """What the language packages decide alike, and libbaton leaves to its caller."""
 
 import pathlib
+import time
 
 import ledger
 import marks
 from call import Driver
 from clients import wait_waiting
 from fixtures import closed_url, outcomes, shared_node, url, without_margin
-from harness import Cluster, equal, unique
+from harness import Cluster, check, equal, unique
 from scenarios import holders, rejected, write
 from strangers import WebServer
 from test_tokens import TokenFile
@@ -39,6 +40,48 @@ def test_a_standby_skips_after_a_success(driver: Driver) -> None:
     wait_waiting(node, name, 1)
     first.finish()
     second.finish("skipped", code="occurrence_done")
+
+
+@marks.takes(2)
+def test_a_blocked_firing_waits_while_it_is_on_time(driver: Driver) -> None:
+    node, name, planned = shared_node(), unique("job"), int(time.time())
+    cron = time.strftime("%S %M %H * * *", time.gmtime(planned))
+    previous = ledger.granted(node.acquire(name, holder="dead", occurrence=ledger.name(planned - ledger.DAY_S)))
+    for options in ({"attempts": 1}, {"attempts": 2, "standby": False}):
+        driver.start(url(node), name, None, cron=cron, timezone="UTC", **options).finish("skipped", code="lock_held")
+    call = driver.start(url(node), name, None, cron=cron, timezone="UTC", attempts=2)
+    wait_waiting(node, name, 1)
+    ledger.release(node, previous, outcome="failed")
+    call.finish()
+    equal(call.wait("started")["occurrence"], ledger.name(planned), "the occurrence")
+
+    late = unique("job")
+    ledger.granted(node.acquire(late, holder="dead", occurrence=ledger.name(planned - ledger.DAY_S)))
+    driver.start(url(node), late, None, cron=ledger.daily()[0], timezone="UTC", attempts=2).finish("skipped", code="lock_held")
+
+
+@marks.takes(3)
+def test_asking_ends_with_the_window(driver: Driver) -> None:
+    """Otherwise each call outlasts the suite's patience. One that starts slowly finds its window closed."""
+    node, now = shared_node(), int(time.time())
+    hourly = {"cron": "@hourly", "timezone": "UTC", "window_ms": ledger.HOUR_MS}
+    closing = {**hourly, "occurrence": ledger.name(now - 3600 + 2)}
+    frequent = {"cron": "* * * * * *", "timezone": "UTC"}
+    outage, waiters = driver.start(closed_url(), "job", None, **closing), []
+    for held_for, options in (
+        (closing["occurrence"], closing),  # a standby
+        (ledger.name(now), {**frequent, "occurrence": ledger.name(now)}),  # a standby whose window ends with the next firing
+        (ledger.name(now - 60), {"cron": "@yearly", "timezone": "UTC", "window_ms": 2000, "occurrence": ledger.name(now)}),  # blocked
+    ):
+        name = unique("job")
+        ledger.granted(node.acquire(name, holder="other", occurrence=held_for))
+        waiters.append(driver.start(url(node), name, None, attempts=2, **options))
+    driver.start(closed_url(), "job", None, **hourly, occurrence=ledger.name(now - 3600)).finish("skipped", code="outside_window")
+    for waiter in waiters:
+        waiter.finish("skipped")
+    result = outage.wait("result")
+    check(result["result"] == "unavailable" or result.get("code") == "outside_window", str(outage))
+    outage.wait_exit()
 
 
 def test_the_minimum_ttl_is_a_second(driver: Driver) -> None:

@@ -6,6 +6,7 @@ import logging
 import os
 import pickle
 import queue
+import socket
 import subprocess
 import sys
 import threading
@@ -233,6 +234,18 @@ class Scheduler(Case):
         names = self.overdue(coalesce=False, misfire_grace_time=36 * 3600)
         self.assertEqual([self.events.get(timeout=60).retval for _ in names], [None, *names[1:]])
         self.assertEqual(self.runs("occurrence"), [(names[2],), (names[1],)])
+
+    def test_an_outage_ends_a_run_before_the_next_firing(self):
+        from baton.apscheduler import ThreadPoolExecutor
+
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            self.scheduler.add_executor(ThreadPoolExecutor(baton.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=100)), "cut off")
+            self.add("cron", second="*", executor="cut off")
+            self.scheduler.start()
+            event = self.events.get(timeout=30)
+            self.assertTrue(isinstance(event.exception, baton.Unavailable) or event.retval.code == "outside_window")  # if it began late
+            self.scheduler.shutdown()
 
     def test_planned_times_and_timetables_agree_with_the_service(self):
         from apscheduler.triggers.combining import OrTrigger

@@ -5,9 +5,20 @@ const { now } = require("./clock.js");
 const { DeniedError, InvalidError, LockLostError, UnavailableError } = require("./errors.js");
 const { call } = require("./failover.js");
 const { Lease } = require("./lease.js");
-const { FIRING, MAX_WAIT_MS, acquireBody } = require("./request.js");
+const { FIRING, MAX_WAIT_MS, acquireBody, instantOf } = require("./request.js");
 
 const SKIPS = ["lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down"];
+/** For so long after its planned instant, a firing waits for another run's lock. */
+const ON_TIME_MS = 60_000;
+/** Takes the place of the response to an acquire that is too late to be sent. */
+const WINDOW_CLOSED = { status: 409, body: { code: "outside_window", detail: "the firing's window has closed" }, sentAt: 0 };
+
+/**
+ * What an adapter knows beyond the options.
+ * @typedef {object} Scheduler
+ * @property {boolean} [timetableIsOptional] an invalid timetable is only a warning
+ * @property {Date} [nextFiring] ends the window unless there is `windowMs`
+ */
 
 /** @param {any} problem */
 function detailOf(problem) {
@@ -29,6 +40,19 @@ function errorOf({ status, body }) {
 /** @param {any} refusal */
 function canTakeOver(refusal) {
     return (refusal.retry_delay || (refusal.same_occurrence && refusal.attempts_left > 0)) && refusal.standby !== false;
+}
+
+/**
+ * Whether a run of something other than this firing holds the lock.
+ * @param {any} refusal
+ */
+function isBlocked(refusal) {
+    return refusal.same_occurrence === false && refusal.standby !== false;
+}
+
+/** @param {number} wallMs */
+function monotonicOf(wallMs) {
+    return now() + wallMs - Date.now();
 }
 
 /**
@@ -58,9 +82,9 @@ class Acquisition {
      * @param {import("./http.js").Connections} connections
      * @param {string} id
      * @param {import("../index").LockOptions} options
-     * @param {boolean} timetableIsOptional an invalid timetable is only a warning
+     * @param {Scheduler} scheduler
      */
-    constructor(connections, id, options, timetableIsOptional) {
+    constructor(connections, id, options, { timetableIsOptional, nextFiring }) {
         this.connections = connections;
         this.log = connections.config.log;
         this.id = id;
@@ -70,6 +94,50 @@ class Acquisition {
         this.waitUntil = now() + (options.waitMs ?? 0);
         this.mayStandBy = options.standby ?? (options.attempts ?? 1) > 1;
         this.standsBy = false;
+        this.waitsIfBlocked = this.mayStandBy && (options.attempts ?? 1) > 1;
+        // The service checks the window only of the firings that it names itself.
+        this.plannedMs = this.body.timetable && instantOf(this.body.occurrence);
+        this.closesAt = this.windowEnd(nextFiring?.getTime());
+    }
+
+    /**
+     * By `now()`, or Infinity if it is unknown. For a host that is early, the service's next firing is its own.
+     * @param {number | undefined} nextFiringMs
+     */
+    windowEnd(nextFiringMs) {
+        const { plannedMs, options: { windowMs } } = this;
+        if (plannedMs && windowMs) {
+            return monotonicOf(plannedMs + windowMs);
+        }
+        if (!plannedMs || !nextFiringMs || nextFiringMs <= plannedMs) {
+            return Infinity;
+        }
+        // A little early, because a scheduler may drop the next firing while this call is active.
+        const earlyMs = nextFiringMs - Math.min(1000, (nextFiringMs - plannedMs) / 10);
+        return monotonicOf(earlyMs > Date.now() ? earlyMs : nextFiringMs);
+    }
+
+    /** Reads the firing's planned instant and the end of its window from the timetable, unless they are known. */
+    async readWindow() {
+        if (this.closesAt !== Infinity) {
+            return;
+        }
+        const { signal } = this.options;
+        const response = await call(this.connections, { method: "GET", path: `/schedules/${this.id}/timetable`, signal }).catch(() => undefined);
+        signal?.throwIfAborted();
+        if (this.body.occurrence === FIRING) {
+            this.plannedMs = instantOf(response?.body.last_firing?.planned_at);
+        }
+        this.closesAt = this.windowEnd(instantOf(response?.body.next_at));
+    }
+
+    /**
+     * Returns whether any time is left to wait.
+     * @param {number} until
+     */
+    extendWait(until) {
+        this.waitUntil = Math.max(this.waitUntil, until);
+        return Math.min(this.waitUntil, this.closesAt) > now();
     }
 
     /** @returns {Promise<Lease | import("../index").Skipped>} */
@@ -84,10 +152,21 @@ class Acquisition {
 
     async attempt() {
         let response = await this.send();
+        if (this.waitsIfBlocked && isBlocked(response.body)) {
+            this.waitsIfBlocked = false;
+            await this.readWindow();
+            if (this.plannedMs && this.extendWait(Math.min(monotonicOf(this.plannedMs), now()) + ON_TIME_MS)) {
+                response = await this.send();
+            }
+        }
         if (this.mayStandBy && !this.standsBy && response.status === 409 && canTakeOver(response.body)) {
             this.standsBy = true;
-            this.waitUntil = Math.max(this.waitUntil, now() + Math.min(this.options.windowMs ?? Infinity, MAX_WAIT_MS));
-            response = await this.send();
+            if (this.plannedMs && this.body.occurrence !== FIRING) {
+                await this.readWindow();
+            }
+            if (this.extendWait(now() + Math.min(this.options.windowMs ?? Infinity, MAX_WAIT_MS))) {
+                response = await this.send();
+            }
         }
         const { status, body } = response;
         const lease = status < 300 ? new Lease(this.connections, this.id, response) : undefined;
@@ -109,19 +188,22 @@ class Acquisition {
     }
 
     async send() {
-        const request = { method: "POST", path: `/locks/${this.id}`, key: randomUUID(), waitUntil: this.waitUntil, signal: this.options.signal };
-        let body = { ...this.body, standby: (this.mayStandBy && this.waitUntil > now()) || undefined };
-        let response = await call(this.connections, { ...request, body });
+        const waitUntil = Math.min(this.waitUntil, this.closesAt);
+        const request = { method: "POST", path: `/locks/${this.id}`, key: randomUUID(), waitUntil, repeatUntil: this.closesAt, signal: this.options.signal };
+        /** @type {(body: object) => Promise<import("./http.js").Response>} */
+        const post = async (body) => (now() < this.closesAt ? call(this.connections, { ...request, body }) : WINDOW_CLOSED);
+        let body = { ...this.body, standby: (this.mayStandBy && waitUntil > now()) || undefined };
+        let response = await post(body);
         if (response.body.code === "unknown_field") {
             if (body.occurrence === FIRING) {
                 throw new InvalidError("cron needs batond 0.4.0: upgrade all nodes, or set occurrence", "no_timetable");
             }
             body = { ...body, timetable: undefined, provisional: undefined, standby: undefined };
-            response = await call(this.connections, { ...request, body });
+            response = await post(body);
         }
         const requiredTtl = response.body.minimum_ms ?? response.body.maximum_ms;
         if (response.status === 422 && requiredTtl && this.options.ttlMs === undefined) {
-            response = await call(this.connections, { ...request, body: { ...body, ttl_ms: requiredTtl } });
+            response = await post({ ...body, ttl_ms: requiredTtl });
         }
         return response;
     }

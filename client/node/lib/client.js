@@ -85,9 +85,10 @@ function checkNotGenerator(fn) {
  * @param {string} name
  * @param {LockOptions} options
  * @param {(lock: Lock) => unknown} fn
+ * @param {import("./acquire.js").Scheduler} scheduler
  * @returns {Promise<import("../index").Result<any>>}
  */
-async function guard(baton, name, options, fn, timetableIsOptional = false) {
+async function guard(baton, name, options, fn, scheduler = {}) {
     const config = configs.get(baton);
     if (!config || typeof fn !== "function") {
         throw new InvalidError(config ? "withLock needs a function to run" : "expected an instance of Baton");
@@ -96,7 +97,7 @@ async function guard(baton, name, options, fn, timetableIsOptional = false) {
     const id = escapeName(name);
     const connections = new Connections(config);
     try {
-        const acquired = await new Acquisition(connections, id, options, timetableIsOptional).run().catch((error) => {
+        const acquired = await new Acquisition(connections, id, options, scheduler).run().catch((error) => {
             if (error instanceof UnavailableError) {
                 config.log("warn", `schedule ${id} skipped — ${error.message}`);
             }

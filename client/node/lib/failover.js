@@ -14,7 +14,7 @@ const MAX_QUEUE_CHECK_MS = 32_000;
 /**
  * @typedef {import("./http.js").Response} Response
  * @typedef {import("./http.js").Failure} Failure
- * @typedef {import("./http.js").Request & {timeoutMs?: number, waitUntil?: number, signal?: AbortSignal}} Request
+ * @typedef {import("./http.js").Request & {timeoutMs?: number, waitUntil?: number, repeatUntil?: number, signal?: AbortSignal}} Request
  */
 
 class Call {
@@ -70,7 +70,8 @@ class Call {
         this.deadline += Math.max(now() - this.dueAt, 0);
         this.dueAt = now();
         const target = this.targets.reduce((best, other) => (other.notBefore < best.notBefore ? other : best));
-        const startAt = Math.max(target.notBefore, this.open.size > 0 ? this.hedgeAt : 0);
+        const readyAt = Math.max(target.notBefore, this.open.size > 0 ? this.hedgeAt : 0);
+        const startAt = this.isTooLate(Math.max(readyAt, now())) ? Infinity : readyAt;
         // An unknown name may be a pod that is being replaced, so it is retried until the deadline.
         // So are endpoints that have served before: some proxies respond with 404 while the service restarts.
         const isFutile = !this.connections.config.hasReachedService && this.targets.every(({ failure }) => failure?.wrong && failure.wrong !== "name");
@@ -85,9 +86,17 @@ class Call {
             });
         } else if (this.queueCheckMs > 0 && now() < this.waitUntil && (await this.hasWaiters())) {
             this.expectSilence(Math.min(this.queueCheckMs * 2, MAX_QUEUE_CHECK_MS));
-        } else if (!this.response) {
+        } else if (!this.response && !this.isTooLate(now())) {
             this.start(target);
         }
+    }
+
+    /**
+     * Whether an attempt at this time would be a retry that the request does not allow.
+     * @param {number} at
+     */
+    isTooLate(at) {
+        return (this.failures > 0 || this.open.size > 0) && at >= (this.request.repeatUntil ?? Infinity);
     }
 
     /** @param {Call["targets"][number]} target */

@@ -24,6 +24,15 @@ function withTimetable(task, options) {
     return { ...options, cron, timezone: task.timezone ?? task.options?.timezone };
 }
 
+/**
+ * @param {any} task
+ * @param {Date} planned may lie just ahead, if a timer was early
+ * @returns {Date | undefined}
+ */
+function firingAfter(task, planned) {
+    return task.getNextRuns(planned.getTime() > Date.now() ? 2 : 1).find((/** @type {Date} */ firing) => firing > planned);
+}
+
 /** @type {WeakMap<object, Map<string, EventEmitter>>} */
 const relays = new WeakMap();
 
@@ -130,6 +139,7 @@ class RunCoordinator {
         }
         const occurrence = new Date(instant);
         const options = { ...withTimetable(tasks[0], { ttlMs, ...this.#options }), occurrence };
+        const nextFiring = firingAfter(tasks[0], occurrence);
         const execution = new Execution(tasks[0], occurrence);
         return new Promise((resolve, reject) => {
             const run = (/** @type {import("../index").Lock} */ lock) => {
@@ -138,7 +148,7 @@ class RunCoordinator {
                 resolve(true);
                 return execution.ended;
             };
-            execution.reported = guard(this.#baton, name, options, run, true).finally(() => {
+            execution.reported = guard(this.#baton, name, options, run, { timetableIsOptional: true, nextFiring }).finally(() => {
                 execution.close();
                 if (execution.lock) {
                     this.#running.delete(key);

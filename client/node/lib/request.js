@@ -89,6 +89,14 @@ function occurrenceOf({ occurrence, cron }) {
 }
 
 /**
+ * Milliseconds since 1970, or undefined unless the text is a time with an offset.
+ * @param {string | null | undefined} text
+ */
+function instantOf(text) {
+    return (text && /^\d{4}-\d\d-\d\d[T ].+(Z|[+-]\d\d:\d\d)$/.test(text) && Date.parse(text)) || undefined;
+}
+
+/**
  * @param {string} holder
  * @param {import("../index").LockOptions} options
  */
@@ -103,4 +111,4 @@ function acquireBody(holder, options) {
     };
 }
 
-module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName };
+module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName, instantOf };

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import math
 import secrets
+import time
 from collections.abc import Iterator
 
 from ._errors import BatonError, InvalidArgument, Skip, Skipped, Unavailable
 from ._exchange import Json, Message, Response, now
 from ._lease import Lease, log, run_outcome
-from ._request import FIRING, Request
+from ._request import FIRING, Request, end_before, instant
 from ._session import Session
 
 DEFAULT_TTL_MS = 60000
 MAX_LAPSED_GRANTS = 3
+ON_TIME = 60.0  # for so long after its planned instant, a firing waits for another run's lock
 SKIPS = ("lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down")
 FLAG_WARNINGS = {
     "below_floor": "is rejected because it is older than the service's retained history; it may not have run. Check this host's clock",
@@ -40,12 +43,24 @@ def _can_take_over(refusal: Json) -> bool:
     return bool(retries) and refusal.get("standby") is not False
 
 
+def _is_blocked(refusal: Json) -> bool:
+    """Whether a run of something other than this firing holds the lock."""
+    return refusal.get("same_occurrence") is False and refusal.get("standby") is not False
+
+
+def _monotonic(wall: float) -> float:
+    return now() + wall - time.time()
+
+
 class Acquisition:
     def __init__(self, session: Session, request: Request) -> None:
         self.session, self.config, self.request = session, session.config, request
         self.path = f"/locks/{request.schedule}"
         self.ttl_ms = request.ttl_ms or DEFAULT_TTL_MS
         self.wait_until = now() + request.wait
+        self.planned = request.planned
+        self.closes = _monotonic(request.window_end)
+        self.was_blocked = False
         self.standing_by = False
         self.legacy = False  # the server is 0.3.0
 
@@ -66,10 +81,17 @@ class Acquisition:
     def _try(self, key: str) -> Lease | None:
         """Returns None if the grant ended before the function could start."""
         response = self._ask(key)
+        if self.request.waits_if_blocked and not self.was_blocked and _is_blocked(response.body):
+            self.was_blocked = True
+            self._read_window()
+            if self.planned and self._extend_wait(min(_monotonic(self.planned), now()) + ON_TIME):
+                response = self._ask(key)
         if self.request.standby and not self.standing_by and response.status == 409 and _can_take_over(response.body):
             self.standing_by = True
-            self.wait_until = max(self.wait_until, now() + self.request.standby_limit)
-            response = self._ask(key)
+            if self.request.planned:
+                self._read_window()
+            if self._extend_wait(now() + self.request.standby_limit):
+                response = self._ask(key)
         if response.code == "grant_ended":
             return None
         lease = Lease(self.config, self.request.schedule, response.body) if response.status < 300 else None
@@ -80,6 +102,27 @@ class Acquisition:
             if lease:
                 lease.abandon()
             raise
+
+    def _read_window(self) -> None:
+        """Reads the firing's planned instant and the end of its window from the timetable, unless they are known."""
+        if self.closes != math.inf:
+            return
+        try:
+            timetable = self.session.call(Message("GET", f"/schedules/{self.request.schedule}/timetable"), self.config.timeout).body
+        except BatonError:
+            return
+        if self.request.occurrence == FIRING:
+            self.planned = instant((timetable.get("last_firing") or {}).get("planned_at"))
+        following = instant(timetable.get("next_at"))
+        if self.planned and self.request.window:
+            self.closes = _monotonic(self.planned + self.request.window)
+        elif self.planned and following and following > self.planned:  # for a host that is early, the next firing is its own
+            self.closes = _monotonic(end_before(self.planned, following))
+
+    def _extend_wait(self, until: float) -> bool:
+        """Returns whether any time is left to wait."""
+        self.wait_until = max(self.wait_until, until)
+        return min(self.wait_until, self.closes) > now()
 
     def _ask(self, key: str) -> Response:
         response = self._send(key)
@@ -94,12 +137,15 @@ class Acquisition:
         return response
 
     def _send(self, key: str) -> Response:
+        if now() >= self.closes:
+            raise self._skipped("outside_window", "the firing's window has closed")
+        wait = max(0, min(self.wait_until, self.closes) - now())
         body: Json = {"holder": self.config.holder, "ttl_ms": self.ttl_ms, "occurrence": self.request.occurrence}
         if not self.legacy:
-            stands_by = self.request.standby and self.wait_until > now()
+            stands_by = self.request.standby and wait > 0
             body.update(provisional=True, timetable=self.request.timetable, standby=stands_by or None)
-        message = Message("POST", self.path, {name: value for name, value in body.items() if value is not None}, key)
-        return self.session.call(message, self.config.timeout, max(0, self.wait_until - now()), self._is_queued)
+        message = Message("POST", self.path, {name: value for name, value in body.items() if value is not None}, key, self.closes)
+        return self.session.call(message, self.config.timeout, wait, self._is_queued)
 
     def _is_queued(self) -> bool:
         """A lock without waiters means that the node with our request is paused or cut off."""
@@ -123,9 +169,12 @@ class Acquisition:
         if response.code in SKIPS:
             holder = response.body.get("holder") if response.code == "lock_held" else None
             detail = f"lock held by peer {holder}" if holder else response.detail
-            skip = Skip(self.request.schedule, str(response.code), detail, holder)
-            log.debug("%s", skip)
-            raise Skipped(skip)
+            raise self._skipped(str(response.code), detail, holder)
+
+    def _skipped(self, code: str, detail: str, holder: str | None = None) -> Skipped:
+        skip = Skip(self.request.schedule, code, detail, holder)
+        log.debug("%s", skip)
+        return Skipped(skip)
 
     def _confirm(self, lease: Lease) -> bool:
         """The lease's deadline counts from this renewal, so time spent waiting is not lost."""

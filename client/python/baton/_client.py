@@ -64,6 +64,7 @@ class Client:
             window: How long after its planned time a firing may start.
             retry_delay: The least time between two attempts.
             standby: Whether to wait for another host's attempt and take over if it fails. Default: if `attempts` > 1.
+                Such a firing also waits for an earlier run's lock, until 60 s after its planned time.
             wait: How long to wait for a held lock, at most an hour.
             ttl: How long the lock outlives a crashed host. Default: 60 s, or what the schedule's policy requires.
             interrupt: Raise LockLost inside synchronous code when it must stop. Only in the main thread.

@@ -6,6 +6,7 @@ import base64
 import contextlib
 import http.client
 import json
+import math
 import selectors
 import socket
 import ssl
@@ -38,6 +39,7 @@ class Message:
     path: str
     body: Json | None = None
     key: str | None = None  # only an acquire has one
+    repeat_until: float = math.inf  # by now(): no retry starts later
 
 
 @dataclass(frozen=True)

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import re
+import time
 import zoneinfo
 from datetime import datetime, timedelta, timezone, tzinfo
 from pathlib import Path
@@ -99,6 +101,21 @@ def _occurrence(value: str | datetime) -> str:
     return value
 
 
+def instant(text: str | None) -> float | None:
+    """Seconds since 1970, or None unless the text is a time with an offset."""
+    try:
+        parsed = datetime.fromisoformat((text or "").replace("Z", "+00:00"))
+    except ValueError:
+        return None
+    return None if parsed.tzinfo is None else parsed.timestamp()
+
+
+def end_before(planned: float, following: float) -> float:
+    """When asking for a firing ends: a little before the next, which a scheduler may drop while this call is active."""
+    early = following - min(1.0, (following - planned) / 10)
+    return early if early > time.time() else following
+
+
 class Request:
     def __init__(
         self,
@@ -121,4 +138,9 @@ class Request:
             raise InvalidArgument(f"wait: expected at most 3600 seconds, got {wait!r}")
         fields = timetable or {}
         self.standby = fields.get("max_attempts", 1) > 1 if standby is None else standby
-        self.standby_limit = min(MAX_WAIT, fields.get("window_ms", MAX_WAIT * 1000) / 1000)
+        self.waits_if_blocked: bool = self.standby and fields.get("max_attempts", 1) > 1
+        self.window: float | None = fields["window_ms"] / 1000 if "window_ms" in fields else None
+        self.standby_limit = min(MAX_WAIT, self.window or MAX_WAIT)
+        # In seconds since 1970. The service checks the window only of the firings that it names itself.
+        self.planned = instant(self.occurrence) if timetable else None
+        self.window_end = self.planned + self.window if self.planned and self.window else math.inf

@@ -74,11 +74,14 @@ class _Call:
             for exchange in [exchange for exchange in self.open if exchange.result is not None]:
                 if response := self.finish(exchange):
                     return response
-            if now() >= self.deadline:
+            if now() >= self.deadline or (self.is_too_late(now()) and not self.open):
                 break
             due = self.tend_waiter(is_queued) or self.start_if_due()
             self.session.sleep(min(due, self.deadline))
         raise self.misconfiguration() or Unavailable(f"lock service unavailable: {self.explain()}")
+
+    def is_too_late(self, at: float) -> bool:
+        return self.started > 0 and at >= self.message.repeat_until
 
     def tend_waiter(self, is_queued: Callable[[], bool]) -> float | None:
         """A waiting request that a server has accepted is not hedged while it is queued. Returns when to look again."""
@@ -95,6 +98,8 @@ class _Call:
     def start_if_due(self) -> float:
         """Starts an attempt at the next endpoint that is not backing off. Returns when another may be due."""
         due = max(self.hedge_at, min(self.not_before))
+        if self.is_too_late(max(due, now())):
+            return self.deadline if self.open else self.message.repeat_until
         if now() < due:
             return due
         if len(self.open) == MAX_OPEN:  # keep the oldest, which a slow cluster answers first

@@ -67,6 +67,16 @@ def planned_time(trigger: Any, run_time: datetime) -> datetime | None:
     return planned
 
 
+def next_firing(trigger: Any, planned: datetime) -> datetime | None:
+    """The first firing that is after `planned` and still to come, for a trigger that has a timetable."""
+    since = max(planned + timedelta(microseconds=1), datetime.now(timezone.utc))
+    if isinstance(trigger, IntervalTrigger):
+        interval: timedelta = trigger.interval
+        return since + (planned - since) % interval
+    firing: datetime | None = _without_jitter(trigger)[0].get_next_fire_time(None, since)
+    return firing
+
+
 def timetable(trigger: Any) -> dict[str, Any]:
     """The arguments of `Client.lock` that declare the same firings, or none if no timetable can."""
     if not isinstance(trigger, (CronTrigger, IntervalTrigger)) or trigger.end_date:

@@ -25,7 +25,7 @@ from apscheduler.util import iscoroutinefunction_partial
 from . import _triggers
 from ._client import Client
 from ._errors import InvalidArgument, Skip
-from ._request import escape
+from ._request import end_before, escape
 
 __all__ = ["AsyncIOExecutor", "JobRefused", "ThreadPoolExecutor"]
 
@@ -111,6 +111,8 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         if timetable:
             timetable.update(attempts=self._attempts, retry_delay=self._retry_delay)
         guard = self._guard(self._prefix + job.id, occurrence=planned, **timetable)
+        if timetable and (following := _triggers.next_firing(job.trigger, planned)):
+            guard._request.window_end = end_before(planned.timestamp(), following.timestamp())
         return functools.partial(guard(job.func), *job.args, **job.kwargs)
 
     def _event(self, code: int, job: Any, run_time: datetime, **fields: Any) -> Any:

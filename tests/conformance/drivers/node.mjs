@@ -27,8 +27,8 @@ async function run(call) {
         timeoutMs: call.timeout_ms,
         logger: { debug: log("debug"), warn: log("warning"), error: log("error") },
     });
-    const { ttl_ms: ttlMs, wait_ms: waitMs, occurrence, cron, timezone, attempts, standby } = call;
-    const result = await baton.withLock(call.name, { ttlMs, waitMs, occurrence, cron, timezone, attempts, standby }, job);
+    const { ttl_ms: ttlMs, wait_ms: waitMs, window_ms: windowMs, occurrence, cron, timezone, attempts, standby } = call;
+    const result = await baton.withLock(call.name, { ttlMs, waitMs, windowMs, occurrence, cron, timezone, attempts, standby }, job);
     return result.ran ? { result: "ran" } : { result: "skipped", code: result.code, holder: result.holder };
 }
 

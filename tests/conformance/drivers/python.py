@@ -68,7 +68,8 @@ def main():
     call = json.loads(sys.stdin.readline())
     try:
         client = baton.Client(**arguments(call, ("endpoints", "holder", "token_file", "ca_file"), ("timeout",)))
-        guard = client.lock(call["name"], **arguments(call, ("occurrence", "cron", "timezone", "attempts", "standby"), ("ttl", "wait")))
+        options = arguments(call, ("occurrence", "cron", "timezone", "attempts", "standby"), ("ttl", "wait", "window"))
+        guard = client.lock(call["name"], **options)
         if sys.argv[1] == "asyncio":
             import asyncio  # half of the driver's start-up time
 

@@ -7,7 +7,7 @@ const { describe, it } = require("node:test");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { inspect } = require("node:util");
 const cron = require("node-cron");
-const { Baton, InvalidError, Locked, LockLostError, RunCoordinator, currentLock } = require("baton-lock");
+const { Baton, InvalidError, Locked, LockLostError, RunCoordinator, UnavailableError, currentLock } = require("baton-lock");
 require("reflect-metadata");
 const { Cron } = require("@nestjs/schedule");
 
@@ -132,6 +132,16 @@ describe("baton-lock", { concurrency: true }, () => {
         const dying = cron.schedule("* * * * * *", require.resolve("./background.cjs"), { ...options, name: `${JOB_PREFIX}dying` });
         await until(async () => (await runs(delayed.name)).some((run) => run.outcome === "abandoned"));
         await until(async () => (await runs(dying.name)).some((run) => run.message === "the task's process exited"));
+    });
+
+    it("stops asking for an execution of node-cron when the next one is due", { timeout: 60_000 }, async () => {
+        const down = net.createServer((socket) => socket.destroy()).listen(0, "127.0.0.1").unref();
+        await once(down, "listening");
+        const coordinator = new RunCoordinator(new Baton({ endpoints: `127.0.0.1:${down.address().port}`, timeoutMs: 100_000, logger }), cron);
+        const { name } = cron.createTask("* * * * * *", never, { name: `${JOB_PREFIX}outage` });
+        const planned = new Date(Math.floor(Date.now() / 1000) * 1000);
+        const mayRun = await coordinator.shouldRun(`${name}:${planned.toISOString()}`, 60_000).catch((error) => !(error instanceof UnavailableError));
+        assert.equal(mayRun, false);
     });
 
     it("translates the day fields of @Cron", async () => {

@@ -24,6 +24,7 @@ type call struct {
 	TimeoutMs                                           time.Duration `json:"timeout_ms"`
 	TTLMs                                               time.Duration `json:"ttl_ms"`
 	WaitMs                                              time.Duration `json:"wait_ms"`
+	WindowMs                                            time.Duration `json:"window_ms"`
 	Attempts                                            int
 	Standby                                             *bool
 }
@@ -78,7 +79,7 @@ func run(c call) (baton.Result, error) {
 	return client.Run(context.Background(), baton.Job{
 		Name: c.Name, TTL: c.TTLMs * time.Millisecond, Wait: c.WaitMs * time.Millisecond,
 		Occurrence: c.Occurrence, Cron: c.Cron, Timezone: c.Timezone, Attempts: c.Attempts,
-		NoStandby: c.Standby != nil && !*c.Standby,
+		Window: c.WindowMs * time.Millisecond, NoStandby: c.Standby != nil && !*c.Standby,
 	}, job)
 }
 
