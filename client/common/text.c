@@ -8,9 +8,7 @@
 #include <string.h>
 #include <wchar.h>
 
-/* The character that `at` begins with, and its length in bytes. What isn't UTF-8 (too long a form, half a surrogate, too
- * large, cut off) is -1 and one byte long. */
-static int32_t character(const char *at, size_t *len)
+int32_t text_decode(const char *at, size_t *len)
 {
     const unsigned char *byte = (const unsigned char *)at;
     static const int32_t least[] = {0, 0x80, 0x800, 0x10000};
@@ -61,7 +59,7 @@ bool text_is_plain(const char *text)
 {
     size_t len;
     for (; *text != 0; text += len) {
-        if (!is_shown(character(text, &len))) {
+        if (!is_shown(text_decode(text, &len))) {
             return false;
         }
     }
@@ -79,7 +77,7 @@ char *text_escape(const char *text)
     char *to = escaped;
     size_t len;
     for (; *text != 0; text += len) {
-        int32_t value = character(text, &len);
+        int32_t value = text_decode(text, &len);
         if (is_shown(value)) {
             memcpy(to, text, len);
             to += len;
@@ -123,7 +121,7 @@ size_t text_width(const char *text)
     size_t width = 0;
     size_t len;
     for (; *text != 0; text += len) {
-        width += character_width(character(text, &len));
+        width += character_width(text_decode(text, &len));
     }
     return width;
 }
@@ -134,7 +132,7 @@ size_t text_fit(const char *text, size_t width, size_t *used)
     size_t len;
     *used = 0;
     for (; text[at] != 0; at += len) {
-        size_t own = character_width(character(text + at, &len));
+        size_t own = character_width(text_decode(text + at, &len));
         if (*used + own > width) {
             break;
         }

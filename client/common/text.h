@@ -7,6 +7,11 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
+
+/* The character that `at` begins with, and its length in bytes. What isn't UTF-8 (too long a form, half a surrogate, too
+ * large, cut off) is -1 and one byte long. */
+int32_t text_decode(const char *at, size_t *len);
 
 /* A copy, malloc'd, in which every control and formatting character, and every byte that isn't UTF-8, is written out:
  * "\n", "\x1b", "\u202e". A backslash stays as it is: this is for reading, not for undoing. */

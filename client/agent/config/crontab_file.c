@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agent/config/loader.h"
+#include "common/text.h"
 #include "crontab/crontab.h"
 #include "job/user.h"
 
@@ -28,6 +29,31 @@ struct reader {
 static struct place place_of(const struct reader *reader, const struct crontab_item *item)
 {
     return (struct place){reader->loader->file.file, item->line};
+}
+
+static bool check_text(struct loader *loader, struct place place, const char *text)
+{
+    for (size_t len; text != NULL && *text != 0; text += len) {
+        int32_t character = text_decode(text, &len);
+        if (character < 0) {
+            return loader_fail(loader, place, "this line is not UTF-8: save the file as UTF-8");
+        }
+        if ((character < ' ' && character != '\t') || (character >= 0x7f && character < 0xa0 && character != 0x85)) {
+            return loader_fail(loader, place, "remove the control character U+%04X", (unsigned)character);
+        }
+    }
+    return true;
+}
+
+/* Keys and values have the characters that YAML allows. Only commands and variables may hold any byte. */
+static bool check_characters(struct loader *loader, const struct value *parent)
+{
+    const struct value *entry = parent->first;
+    while (entry != NULL && check_text(loader, entry->place, entry->key) &&
+           check_text(loader, entry->place, entry->text) && check_characters(loader, entry)) {
+        entry = entry->next;
+    }
+    return entry == NULL;
 }
 
 /* ---- settings for the whole file ---- */
@@ -77,7 +103,8 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
             return false;
         }
     }
-    return keys_check(loader, &agent, SCOPE_AGENT) && keys_check(loader, &reader->defaults, SCOPE_DEFAULTS) &&
+    return check_characters(loader, &agent) && check_characters(loader, &reader->defaults) &&
+           keys_check(loader, &agent, SCOPE_AGENT) && keys_check(loader, &reader->defaults, SCOPE_DEFAULTS) &&
            keys_read_agent(loader, &agent);
 }
 
@@ -204,7 +231,8 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     char *line = config_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
     if (line == NULL || !add_unless_set(reader, "schedule", id, item->line) || !add_timetable(reader, item) ||
         (reader->zone != NULL && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
-        (item->user != NULL && !add_unless_set(reader, "user", item->user, item->line))) {
+        (item->user != NULL && !add_unless_set(reader, "user", item->user, item->line)) ||
+        !check_characters(loader, &reader->settings)) {
         return false;
     }
     char *input = crontab_split_command(item->command, line);
