@@ -3445,7 +3445,9 @@ components:
         cron: &timetable_request_cron
           description: >-
             A cron expression of five fields, or six with seconds first, or a macro such as `@daily` or `@every 5m`. It may begin
-            with `CRON_TZ=ZONE`. It must fire at some time, and have at most 256 bytes once blanks are collapsed.
+            with `CRON_TZ=ZONE`, and then with `DST=cron` for the rule of Debian's cron when the clocks change. The timetable has
+            that marker while any host declares it, from cluster feature version 5; hosts that differ only in it are not in
+            conflict. The expression must fire at some time, and have at most 256 bytes once blanks are collapsed.
           type: [string, "null"]
           minLength: 1
           maxLength: 512

@@ -2,7 +2,7 @@
 
 #include "time/calendar.h"
 
-enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60, ALL_HOURS = 0xffffff };
+enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };
 enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7 };
 
 /* ---- local time ---- */
@@ -131,7 +131,6 @@ static int64_t larger(int64_t a, int64_t b)
 
 bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s)
 {
-    bool is_hourly = cron->hours == ALL_HOURS;
     for (int i = zone_span_at(zone, after_s + 1); i < zone->count; i++) {
         const struct zone_span *span = &zone->spans[i];
         int64_t end_s = i + 1 < zone->count ? zone->spans[i + 1].from_s : zone->end_s;
@@ -141,12 +140,13 @@ bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s
         int64_t begin_local_s = span->from_s + span->offset_s;
         int64_t found_s;
         /* The clock went forward, from shown_s to here. */
-        if (!is_hourly && span->from_s > after_s && local_next(cron, span->shown_s, begin_local_s, &found_s)) {
+        if (!cron->follows_clock && span->from_s > after_s &&
+            local_next(cron, span->shown_s, begin_local_s, &found_s)) {
             *next_s = span->from_s;
             return true;
         }
         int64_t from_s = larger(after_s + 1, span->from_s) + span->offset_s;
-        if (!is_hourly) {
+        if (!cron->follows_clock) {
             from_s = larger(from_s, span->shown_s);
         }
         if (local_next(cron, from_s, end_s + span->offset_s, &found_s)) {
@@ -170,4 +170,19 @@ uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t af
         count += 1 + local_count(cron, first_s + 1 + offset_s, after_s + 1 + offset_s);
     }
     return count;
+}
+
+bool cron_meets_clock_change(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s)
+{
+    for (int i = 1; i < zone->count && zone->spans[i].from_s <= until_s; i++) {
+        const struct zone_span *span = &zone->spans[i];
+        int64_t begin_local_s = span->from_s + span->offset_s;
+        int64_t from_s = span->shown_s < begin_local_s ? span->shown_s : begin_local_s;
+        int64_t end_s = larger(span->shown_s, begin_local_s);
+        int64_t found_s;
+        if (end_s - span->offset_s > after_s && local_next(cron, from_s, end_s, &found_s)) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -10,9 +10,13 @@
  * as unrestricted, as in Vixie's cron. Also @hourly, @daily (@midnight), @weekly, @monthly, @yearly (@annually).
  *
  * When the clocks change, every node has to come to the same instants, so this is the whole rule:
- *   - A job whose hours are all 24 fires whenever the wall clock shows a minute of its line: it follows the time that passes.
- *   - Any other fires the first time that the wall clock shows such a minute, and not when it is shown again after the clock
- *     went back. When the clock goes forward past one or more such minutes, it fires once, at the moment of the change. */
+ *   - An expression that follows the clock fires whenever the wall clock shows one of its times: twice in a repeated hour,
+ *     and not at all in a skipped one.
+ *   - Any other fires the first time that the wall clock shows such a time, and not when it is shown again after the clock
+ *     went back. When the clock goes forward past one or more such times, it fires once, at the moment of the change.
+ *
+ * An expression follows the clock if it matches all 24 hours. After the marker "DST=cron" it does so if its minute or hour
+ * field begins with `*` or `?`, which is how Debian's cron and cronie decide. */
 #ifndef BATON_TIME_CRON_H
 #define BATON_TIME_CRON_H
 
@@ -22,7 +26,8 @@
 
 #include "time/zone.h"
 
-#define CRON_BLANKS " \t\r\n" /* between and around the fields */
+#define CRON_BLANKS     " \t\r\n" /* between and around the fields */
+#define CRON_DST_MARKER "DST=cron"
 
 struct cron {
     uint64_t seconds; /* bit n: second n; and so on */
@@ -37,6 +42,8 @@ struct cron {
     uint32_t last_weekdays; /* bit n: nL */
     uint64_t nth_weekdays;  /* bit 7 * (k - 1) + n: n#k */
     bool either_day;        /* one of the two days is enough */
+    bool follows_clock;     /* when the clocks change */
+    bool is_wildcard;       /* the minute or hour field begins with `*` or `?` */
     bool may_be_quartz;     /* has Quartz's form and a weekday by number: Quartz counts Sunday as 1 */
 };
 
@@ -48,5 +55,9 @@ bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s
 
 /* The number of firings after `after_s` and not after `until_s`, within the zone's table. Its cost grows with the days. */
 uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s);
+
+/* Whether the expression matches a local time that a change of the clocks skips or repeats. It considers the changes up to
+ * `until_s` that come after `after_s`, or whose repeated time lasts beyond it. */
+bool cron_meets_clock_change(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s);
 
 #endif

@@ -7,7 +7,7 @@
 #include "time/cron.h"
 
 enum field_id { SECOND, MINUTE, HOUR, DAY, MONTH, WEEKDAY, FIELDS };
-enum { WEEK_DAYS = 7, WEEKS_MAX = 5, MONTH_DAYS_MAX = 31 };
+enum { WEEK_DAYS = 7, WEEKS_MAX = 5, MONTH_DAYS_MAX = 31, ALL_HOURS = 0xffffff };
 
 struct field {
     const char *name; /* with its article */
@@ -255,6 +255,8 @@ static bool fields_parse(const char *const words[FIELDS], struct cron *cron, cha
     cron->days = (uint32_t)bits[DAY];
     cron->months = (uint32_t)bits[MONTH];
     cron->weekdays = (uint32_t)bits[WEEKDAY];
+    cron->is_wildcard = !is_restricted(words[MINUTE]) || !is_restricted(words[HOUR]);
+    cron->follows_clock = cron->hours == ALL_HOURS;
     return true;
 }
 
@@ -266,12 +268,8 @@ static bool is_ascii(const char *text)
     return *text == 0;
 }
 
-bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size)
+static bool expression_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
-    if (!is_ascii(text)) {
-        (void)snprintf(why, why_size, "a character isn't ASCII, such as a no-break space or a curly quote: retype it");
-        return false;
-    }
     const char *words[FIELDS + 1] = {"0"}; /* five fields mean second 0 */
     size_t count = split(text, words + 1);
     if (count > 0 && words[1][0] == '@') {
@@ -302,5 +300,31 @@ bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size)
         return false;
     }
     cron->may_be_quartz = has_seconds && all[DAY][0] == '?' && has_weekday_number(all[WEEKDAY]);
+    return true;
+}
+
+bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size)
+{
+    if (!is_ascii(text)) {
+        (void)snprintf(why, why_size, "a character isn't ASCII, such as a no-break space or a curly quote: retype it");
+        return false;
+    }
+    text += strspn(text, CRON_BLANKS);
+    if (strncasecmp(text, "DST=", strlen("DST=")) != 0) {
+        return expression_parse(text, cron, why, why_size);
+    }
+    size_t len = strcspn(text, CRON_BLANKS);
+    const char *rest = text + len + strspn(text + len, CRON_BLANKS);
+    if (len != strlen(CRON_DST_MARKER) || memcmp(text, CRON_DST_MARKER, len) != 0 || strchr(rest, '=') != NULL ||
+        strncasecmp(rest, "@every", strlen("@every")) == 0) {
+        (void)snprintf(why, why_size,
+                       "write " CRON_DST_MARKER
+                       " directly before the fields, as in CRON_TZ=Europe/Berlin " CRON_DST_MARKER " */5 0-6 * * *");
+        return false;
+    }
+    if (!expression_parse(rest, cron, why, why_size)) {
+        return false;
+    }
+    cron->follows_clock = cron->is_wildcard;
     return true;
 }

@@ -49,11 +49,17 @@ static bool parse_period(const char *text, struct timetable *timetable, char *wh
     return timetable_parse_every(period, timetable, why, why_size);
 }
 
+/* The name in a zone prefix, up to the next blank; NULL: `text` has no such prefix. */
+static const char *prefix_zone(const char *text)
+{
+    return after(text, "CRON_TZ=") != NULL ? after(text, "CRON_TZ=") : after(text, "TZ=");
+}
+
 bool timetable_parse(const char *text, struct timetable *timetable, char zone_name[ZONE_NAME_BYTES], char *why,
                      size_t why_size)
 {
     text = skip_blanks(text);
-    const char *name = after(text, "CRON_TZ=") != NULL ? after(text, "CRON_TZ=") : after(text, "TZ=");
+    const char *name = prefix_zone(text);
     size_t len = name != NULL ? strcspn(name, CRON_BLANKS) : 0;
     if (name != NULL && (len == 0 || len >= ZONE_NAME_BYTES)) {
         (void)snprintf(why, why_size, "a time zone must follow the =, as in CRON_TZ=Europe/Berlin");
@@ -68,6 +74,24 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
     const char *period = after(text, "@every");
     return period != NULL ? parse_period(skip_blanks(period), timetable, why, why_size)
                           : cron_parse(text, &timetable->cron, why, why_size);
+}
+
+bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t after_s, int64_t until_s,
+                        char marked[TIMETABLE_MARKED_BYTES])
+{
+    struct cron *cron = &timetable->cron;
+    if (timetable->every_s != 0 || cron->follows_clock == cron->is_wildcard ||
+        !cron_meets_clock_change(cron, timetable->zone, after_s, until_s)) {
+        return false;
+    }
+    const char *name = prefix_zone(skip_blanks(text));
+    const char *fields = name != NULL ? skip_blanks(name + strcspn(name, CRON_BLANKS)) : text;
+    if (snprintf(marked, TIMETABLE_MARKED_BYTES, "%.*s" CRON_DST_MARKER " %s", (int)(fields - text), text, fields) >=
+        TIMETABLE_MARKED_BYTES) {
+        return false;
+    }
+    cron->follows_clock = cron->is_wildcard;
+    return true;
 }
 
 bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t *next_s)

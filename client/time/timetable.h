@@ -10,7 +10,10 @@
 
 #include "time/cron.h"
 
-enum { TIMETABLE_EARLY_MS = 60000 };
+enum {
+    TIMETABLE_EARLY_MS = 60000,
+    TIMETABLE_MARKED_BYTES = 257, /* the service stores expressions of up to 256 bytes */
+};
 
 struct timetable {
     int64_t every_s; /* at each multiple of it since 1970-01-01T00:00:00Z; 0: by `cron` */
@@ -25,6 +28,12 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
 
 /* Parses a period such as "15m". */
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size);
+
+/* Makes a timetable that was parsed from `text` fire as Debian's cron does when the clocks change, and writes the expression
+ * that says so to `marked`. False, without a change: the two rules agree from `after_s` to `until_s` in the timetable's zone,
+ * or the expression would become too long. */
+bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t after_s, int64_t until_s,
+                        char marked[TIMETABLE_MARKED_BYTES]);
 
 /* The first firing after `after_s`. False: none that is known of. */
 bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t *next_s);

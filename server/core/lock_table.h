@@ -188,6 +188,9 @@ bool lock_table_next_due(const struct lock_table *table, uint64_t *position, str
 bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms,
                                  struct outcome *outcome);
 
+/* True when the acquire's declaration, which is within its ranges, would be installed if there is room for it. */
+bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command);
+
 /* ---- what happens ---- */
 
 /* Calls `event` for everything that happens in advance and apply, in order; slices are valid until it returns. It may look

@@ -39,6 +39,11 @@ static bool definition_normalize(struct request *request, struct timetable_defin
     definition->cron = request_copy(request, normal.definition.cron);
     definition->every_ms = normal.definition.every_ms;
     definition->timezone = request_copy(request, normal.definition.timezone);
+    /* An older member couldn't parse the marker as the leader. Without it, the job still has a ledger and its attempts. */
+    if (timetable_has_marker(definition) &&
+        replica_rules_wait_for(service->replica, RULES_VERSION_DST_MARKER) != NULL) {
+        *definition = timetable_without_marker(definition);
+    }
     return true;
 }
 

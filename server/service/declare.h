@@ -4,8 +4,8 @@
 
 #include "service/request.h"
 
-/* Validates and normalizes the request's timetable, if it has one. While a member is too old for them, it drops the optional
- * fields of an acquire or a release, so that jobs keep running. False: the request was answered and freed. */
+/* Validates and normalizes the request's timetable, if it has one. While a member is too old for them, it drops the DST marker and
+ * the optional fields of an acquire or a release, so that jobs keep running. False: the request was answered and freed. */
 bool request_prepare_declaration(struct request *request);
 
 #endif

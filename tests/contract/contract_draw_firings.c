@@ -2,6 +2,7 @@
  * offset: neither the table nor the model evaluates them. */
 #include "contract_draw_private.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +11,7 @@
 static int64_t period_of(const struct contract_definition *definition)
 {
     if (definition->cron[0] != '\0') {
-        return 60 * strtol(definition->cron + strlen("*/"), NULL, 10);
+        return 60 * strtol(strchr(definition->cron, '/') + 1, NULL, 10);
     }
     return definition->every_ms < 1000 ? 1 : (int64_t)(definition->every_ms / 1000);
 }
@@ -55,6 +56,15 @@ static struct contract_definition draw_definition(struct contract_draw *draw)
     return definition;
 }
 
+static void toggle_marker(struct contract_definition *definition)
+{
+    const struct contract_definition before = *definition;
+    const char *fields = strchr(before.cron, '*');
+    (void)snprintf(definition->cron, sizeof definition->cron, "%s%.20s",
+                   fields == before.cron ? CONTRACT_DST_MARKER : "", fields);
+    definition->rule = contract_core_rule(definition);
+}
+
 /* Mostly what is in force. With a full disk always: a change may drop records, and the model counts no bytes. */
 static void draw_declaration(struct contract_draw *draw, const struct contract_model *model,
                              struct contract_command *command, unsigned changes_percent)
@@ -69,6 +79,9 @@ static void draw_declaration(struct contract_draw *draw, const struct contract_m
         declaration->definition = timetable.definition;
         declaration->definition.max_attempts = max_attempts;
         declaration->definition.is_enforced = false;
+    }
+    if (declaration->definition.cron[0] != '\0' && !draw->time.no_growth && percent(draw, 30)) {
+        toggle_marker(&declaration->definition);
     }
     declaration->keeps_existing = percent(draw, 40);
 }

@@ -22,7 +22,8 @@ enum {
     CONTRACT_GRANTS = CONTRACT_SCHEDULES * CONTRACT_SLOTS,
     CONTRACT_EVENTS = 2 * CONTRACT_GRANTS + CONTRACT_FREEZES,
 };
-#define CONTRACT_DAY_MS (24ull * 3600u * 1000u)
+#define CONTRACT_DST_MARKER "DST=cron "
+#define CONTRACT_DAY_MS     (24ull * 3600u * 1000u)
 
 /* ---- what is asked ---- */
 

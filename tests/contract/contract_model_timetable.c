@@ -30,6 +30,30 @@ static bool say_the_same(const struct contract_definition *a, const struct contr
            a->max_attempts == b->max_attempts;
 }
 
+static const char *fields_of(const struct contract_definition *definition)
+{
+    size_t len = strlen(CONTRACT_DST_MARKER);
+    return definition->cron + (strncmp(definition->cron, CONTRACT_DST_MARKER, len) == 0 ? len : 0);
+}
+
+static bool has_marker(const struct contract_definition *definition)
+{
+    return fields_of(definition) != definition->cron;
+}
+
+static bool is_same_but_marker(const struct contract_definition *a, const struct contract_definition *b)
+{
+    return has_marker(a) != has_marker(b) && model_text_equal(fields_of(a), fields_of(b)) &&
+           model_text_equal(a->timezone, b->timezone) && a->every_ms == b->every_ms;
+}
+
+static bool differ_only_in_marker(const struct contract_definition *a, const struct contract_definition *b)
+{
+    struct contract_definition other = *b;
+    other.rule = a->rule;
+    return is_same_but_marker(a, b) && say_the_same(a, &other);
+}
+
 /* ---- declarers ---- */
 
 static bool is_stale(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
@@ -39,7 +63,24 @@ static bool is_stale(const struct contract_timetable *timetable, const struct co
 
 static bool is_conflict(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
 {
-    return !is_stale(timetable, declarer) && !say_the_same(&declarer->definition, &timetable->definition);
+    return !is_stale(timetable, declarer) && !say_the_same(&declarer->definition, &timetable->definition) &&
+           !differ_only_in_marker(&declarer->definition, &timetable->definition);
+}
+
+static bool keeps_marker(const struct contract_timetable *timetable, const char *holder)
+{
+    size_t n_own = 0;
+    size_t n_others = 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct contract_declarer *declarer = &timetable->declarers[i];
+        bool is_own = model_text_equal(declarer->name, holder);
+        if (say_the_same(&declarer->definition, &timetable->definition)) {
+            n_own += is_own;
+            n_others += !is_own && !is_stale(timetable, declarer);
+        }
+    }
+    return has_marker(&timetable->definition) &&
+           (n_others > 0 || (n_own == 0 && timetable->n_declarers == CONTRACT_DECLARERS));
 }
 
 static struct contract_declarer *find_declarer(struct contract_timetable *timetable, const char *name)
@@ -118,10 +159,14 @@ static const char *judge(const struct contract_model *model, const struct contra
     if (say_the_same(wanted, in_force) && (!declaration->is_admin || wanted->is_enforced == in_force->is_enforced)) {
         return "unchanged";
     }
+    bool is_about_marker = !declaration->is_admin && differ_only_in_marker(wanted, in_force);
+    if (is_about_marker && (in_force->is_enforced || keeps_marker(&schedule->timetable, command->body.holder))) {
+        return "unchanged";
+    }
     if (in_force->is_enforced && !declaration->is_admin) {
         return "enforced";
     }
-    if (declaration->keeps_existing) {
+    if (declaration->keeps_existing && !is_about_marker) {
         return "differs";
     }
     return model->no_growth && length_of_texts(wanted) > length_of_texts(in_force) ? "capacity" : "declared";
@@ -135,6 +180,8 @@ static void install(struct contract_model *model, struct contract_schedule *sche
     bool moves_cursor = !schedule->has_timetable || timetable->definition.rule != wanted->rule;
     if (!schedule->has_timetable) {
         memset(timetable, 0, sizeof *timetable);
+    } else if (is_same_but_marker(&timetable->definition, wanted)) {
+        timetable->next_s = 0;
     } else if (moves_cursor) {
         timetable->next_s = 0;
         timetable->has_changed = true;
@@ -194,7 +241,8 @@ static bool enforces_without_right(const struct contract_schedule *schedule,
                                    const struct contract_declaration *declaration)
 {
     bool is_so_already = schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced &&
-                         say_the_same(&schedule->timetable.definition, &declaration->definition);
+                         (say_the_same(&schedule->timetable.definition, &declaration->definition) ||
+                          differ_only_in_marker(&schedule->timetable.definition, &declaration->definition));
     return declaration->definition.is_enforced && !declaration->is_admin && !is_so_already;
 }
 

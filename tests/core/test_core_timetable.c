@@ -290,6 +290,113 @@ static void a_purge_deletes_everything_unless_the_lock_is_held(void **state)
     fixture_close(&f);
 }
 
+/* ---- the DST marker ---- */
+
+#define PLAIN  "* 0-9 * * *"
+#define MARKED TIMETABLE_DST_MARKER PLAIN
+
+/* The table evaluates no expression, so the facts are those of a timetable for every minute. */
+static struct command put_cron_command(const struct fixture *f, const char *holder, const char *cron)
+{
+    struct command command = firings_put_command(f, holder, every_s(60));
+    struct timetable_definition *definition = &command.put_timetable.declaration.definition;
+    definition->every_ms = 0;
+    definition->cron = slice_of(cron);
+    command.put_timetable.declaration.keeps_existing = true;
+    command.put_timetable.facts.declared_hash = timetable_instants_hash(definition);
+    return command;
+}
+
+static void expect_in_force(struct fixture *f, struct command command, const char *cron)
+{
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+    const struct timetable_view *view = f->outcome.timetable;
+    expect_text(view->plan.definition.cron, cron);
+    assert_int_equal(f->outcome.notes.n_conflicts, 0);
+    assert_false(view->has_changed || view->declarers[0].is_conflict);
+}
+
+static void a_timetable_has_the_marker_while_a_host_declares_it(void **state)
+{
+    (void)state;
+    static const char *const steps[][3] = {
+        {"h1", PLAIN, PLAIN},  {"h2", MARKED, MARKED}, {"h1", PLAIN, MARKED},  {"h3", MARKED, MARKED},
+        {"h2", PLAIN, MARKED}, {"h3", PLAIN, PLAIN},   {NULL, MARKED, MARKED}, {NULL, PLAIN, PLAIN},
+    };
+    struct fixture f;
+    firings_open(&f);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        expect_in_force(&f, put_cron_command(&f, steps[i][0], steps[i][1]), steps[i][2]);
+    }
+    expect_firing_events("timetable, timetable, timetable, timetable, timetable");
+    fixture_close(&f);
+}
+
+static void a_stale_declarer_does_not_keep_the_marker(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    expect_in_force(&f, put_cron_command(&f, "h1", MARKED), MARKED);
+    const struct command tick = {.kind = COMMAND_TICK,
+                                 .tick = {.schedule_id = slice_of("job"),
+                                          .hash = firings_timetable(&f).plan.hash,
+                                          .expected_next_s = T0_S,
+                                          .gap_first_s = T0_S,
+                                          .gap_last_s = T0_S + 3 * DAY_S,
+                                          .gap_count = 1000,
+                                          .next_s = T0_S + 4 * DAY_S}};
+    firings_at(&f, 4 * DAY_S - 30);
+    expect_code(fixture_apply(&f, &tick), OUTCOME_DONE);
+    expect_in_force(&f, put_cron_command(&f, "h2", PLAIN), PLAIN);
+    fixture_close(&f);
+}
+
+static void a_host_that_is_not_listed_keeps_the_marker_too(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    for (unsigned i = 0; i < LIMIT_DECLARERS; i++) {
+        char name[16];
+        (void)snprintf(name, sizeof name, "h%u", i);
+        expect_in_force(&f, put_cron_command(&f, name, PLAIN), PLAIN);
+    }
+    expect_in_force(&f, put_cron_command(&f, "unlisted", MARKED), MARKED);
+    expect_in_force(&f, put_cron_command(&f, "h1", PLAIN), MARKED);
+    expect_in_force(&f, put_cron_command(&f, "h1", MARKED), MARKED);
+    expect_in_force(&f, put_cron_command(&f, "h1", PLAIN), PLAIN);
+    fixture_close(&f);
+}
+
+static void an_admin_decides_the_marker_of_an_enforced_timetable(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    expect_in_force(&f, put_cron_command(&f, "h1", MARKED), MARKED);
+    struct command command = put_cron_command(&f, NULL, PLAIN);
+    command.put_timetable.declaration.keeps_existing = false;
+    command.put_timetable.declaration.is_admin = command.put_timetable.declaration.definition.is_enforced = true;
+    expect_in_force(&f, command, PLAIN);
+    expect_in_force(&f, put_cron_command(&f, "h1", MARKED), PLAIN);
+    fixture_close(&f);
+}
+
+static void the_marker_needs_feature_version_5(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    for (uint32_t version = 4; version <= 5; version++) {
+        const struct command put = put_cron_command(&f, "h1", version == 5 ? MARKED : PLAIN);
+        const struct command acquire = {.kind = COMMAND_ACQUIRE, .acquire.declaration = &put.put_timetable.declaration};
+        assert_int_equal(rules_version_needed(&put), version);
+        assert_int_equal(rules_version_needed(&acquire), version);
+    }
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -307,6 +414,11 @@ int main(void)
         cmocka_unit_test(timetables_are_bounded_and_found_by_due_and_by_id),
         cmocka_unit_test(a_new_schedule_needs_room_and_quota),
         cmocka_unit_test(a_purge_deletes_everything_unless_the_lock_is_held),
+        cmocka_unit_test(a_timetable_has_the_marker_while_a_host_declares_it),
+        cmocka_unit_test(a_stale_declarer_does_not_keep_the_marker),
+        cmocka_unit_test(a_host_that_is_not_listed_keeps_the_marker_too),
+        cmocka_unit_test(an_admin_decides_the_marker_of_an_enforced_timetable),
+        cmocka_unit_test(the_marker_needs_feature_version_5),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

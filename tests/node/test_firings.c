@@ -51,6 +51,25 @@ static void an_old_cluster_gets_requests_without_the_new_fields(void **state)
     rig_close(&rig);
 }
 
+static void an_old_cluster_gets_a_timetable_without_the_dst_marker(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct exchange exchange;
+    rig_open(&rig, LIMIT_REQUESTS);
+    for (int is_old = 0; is_old <= 1; is_old++) {
+        rig.replica.rules_wait_for = is_old ? "n3 only supports feature version 4" : NULL;
+        const struct command *command =
+            proposed(&rig, &exchange, "PUT", "/schedules/a/timetable", "{\"cron\": \"TZ=UTC  DST=cron\\t* 2 * * *\"}");
+        const struct timetable_definition *definition = &command->put_timetable.declaration.definition;
+        assert_true(slice_equal(definition->cron, slice_of(is_old ? "* 2 * * *" : "DST=cron * 2 * * *")));
+        assert_int_equal(timetable_has_marker(definition), !is_old);
+        assert_int_equal(rig.replica.rules_wait_for_version, 5);
+        drop(&rig, &exchange);
+    }
+    rig_close(&rig);
+}
+
 static void the_query_is_copied_into_the_command(void **state)
 {
     (void)state;
@@ -194,6 +213,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_old_cluster_gets_requests_without_the_new_fields),
+        cmocka_unit_test(an_old_cluster_gets_a_timetable_without_the_dst_marker),
         cmocka_unit_test(the_query_is_copied_into_the_command),
         cmocka_unit_test(without_tokens_a_host_is_no_admin),
         cmocka_unit_test(only_a_leader_that_has_caught_up_counts_misses),

@@ -333,6 +333,41 @@ static void an_unchanged_declaration_writes_nothing(void **state)
     cluster_close(&cluster);
 }
 
+/* An acquire brings the marker in the last minutes of summer time, while a firing is open. */
+static void the_dst_marker_plans_the_repeated_hour(void **state)
+{
+    (void)state;
+    const int64_t back_s = 1824944400; /* 2027-10-31T01:00:00Z, when 03:00 becomes 02:00 in Berlin */
+    struct cluster cluster;
+    struct node *leader = firings_begin(&cluster, 3, 929);
+    firings_set_time(&cluster, back_s - 125);
+    cluster_run(&cluster, 2000);
+    struct declaration plain = declaration_cron("*/2 0-6 * * *", "Europe/Berlin");
+    struct declaration marked = declaration_cron("DST=cron */2 0-6 * * *", "Europe/Berlin");
+    declare(leader, "job", plain);
+    firings_run_until(&cluster, back_s - 40, 0);
+    assert_int_equal(cursor_s(leader, "job"), back_s + HOUR_S);
+
+    struct request request;
+    marked.keeps_existing = true;
+    struct acquire_command acquire = {.schedule_id = slice_of("job"), .wants_firing = true, .declaration = &marked};
+    request_acquire(leader, &request, acquire, 0);
+    expect_done(&cluster, &request.ask);
+    assert_string_equal(request.granted, "2027-10-31T00:58:00Z");
+    assert_int_equal(cursor_s(leader, "job"), back_s);
+
+    /* A host without the marker is named by the timetable that stays in force. */
+    firings_run_until(&cluster, back_s, LATE_MS);
+    expect_record(ledger_record(leader, "job", 0), back_s, FIRING_OPEN, FIRING_REASON_NOBODY_ASKED);
+    acquire.declaration = &plain;
+    request_acquire(cluster_other(&cluster, leader), &request, acquire, 0);
+    ask_wait(&cluster, &request.ask);
+    assert_int_equal(request.ask.code, OUTCOME_LOCK_HELD);
+    expect_record(ledger_record(leader, "job", 0), back_s, FIRING_OPEN, FIRING_REASON_PREVIOUS_RUNNING);
+    assert_int_equal(cursor_s(leader, "job"), back_s + 120);
+    cluster_close(&cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -347,6 +382,7 @@ int main(void)
         cmocka_unit_test(requests_do_not_wait_for_many_ticks),
         cmocka_unit_test(a_change_right_after_an_outage_keeps_its_records),
         cmocka_unit_test(an_unchanged_declaration_writes_nothing),
+        cmocka_unit_test(the_dst_marker_plans_the_repeated_hour),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -17,9 +17,14 @@
 
 /* ---- declarers ---- */
 
+static struct slice declarer_name(struct slice holder)
+{
+    return slice_is_present(holder) ? holder : slice_of("");
+}
+
 static struct declarer_image declarer_of(struct slice holder, const struct declaration *declaration, int64_t wall_ms)
 {
-    return (struct declarer_image){.name = slice_is_present(holder) ? holder : slice_of(""),
+    return (struct declarer_image){.name = declarer_name(holder),
                                    .hash = timetable_definition_hash(&declaration->definition),
                                    .seen_wall_ms = wall_ms};
 }
@@ -106,15 +111,46 @@ bool timetable_is_abandoned(const struct timetable_image *timetable)
 
 /* ---- definitions ---- */
 
-enum declaration_status timetable_judge(const struct schedule_image *image, const struct declaration *declaration)
+/* Whether a host other than `holder` may declare the marker that is in force. A full list doesn't have all hosts. */
+static bool is_marker_shared(const struct timetable_image *timetable, struct slice holder)
+{
+    uint64_t hash = timetable_definition_hash(&timetable->definition);
+    size_t own = find_declarer(timetable, declarer_name(holder));
+    bool retracts = false;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct declarer_image *declarer = &timetable->declarers[i];
+        if (declarer->hash == hash && i == own) {
+            retracts = true;
+        } else if (declarer->hash == hash && !declarer_is_stale(timetable, declarer)) {
+            return true;
+        }
+    }
+    return timetable->n_declarers == LIMIT_DECLARERS && !retracts;
+}
+
+/* For a host whose definition differs from the one in force only in the marker. */
+static enum declaration_status judge_marker(const struct timetable_image *timetable, struct slice holder)
+{
+    bool stays = timetable->definition.is_enforced ||
+                 (timetable_has_marker(&timetable->definition) && is_marker_shared(timetable, holder));
+    return stays ? DECLARATION_UNCHANGED : DECLARATION_DECLARED;
+}
+
+enum declaration_status timetable_judge(const struct schedule_image *image, struct slice holder,
+                                        const struct declaration *declaration)
 {
     if (!image->has_timetable) {
         return DECLARATION_DECLARED;
     }
     const struct timetable_definition *in_force = &image->timetable.definition;
-    if (timetable_definition_hash(in_force) == timetable_definition_hash(&declaration->definition) &&
+    uint64_t hash_in_force = timetable_definition_hash(in_force);
+    uint64_t hash = timetable_definition_hash(&declaration->definition);
+    if (hash == hash_in_force &&
         (!declaration->is_admin || in_force->is_enforced == declaration->definition.is_enforced)) {
         return DECLARATION_UNCHANGED;
+    }
+    if (timetable_hashes_agree(hash, hash_in_force) && !declaration->is_admin) {
+        return judge_marker(&image->timetable, holder);
     }
     if (in_force->is_enforced && !declaration->is_admin) {
         return DECLARATION_ENFORCED;
@@ -129,7 +165,7 @@ bool timetable_would_change(const struct schedule_draft *draft, struct slice hol
         return false;
     }
     const struct declarer_image declarer = declarer_of(holder, declaration, wall_ms);
-    return timetable_judge(&draft->image, declaration) == DECLARATION_DECLARED ||
+    return timetable_judge(&draft->image, holder, declaration) == DECLARATION_DECLARED ||
            place_of(&draft->image.timetable, &declarer) != NO_DECLARER;
 }
 
@@ -158,6 +194,14 @@ static void note_change_of_instants(struct lock_table *table)
     drop_unasked(table);
 }
 
+/* The marker doesn't count: firings that were due before a host was upgraded are still due afterwards. */
+static bool has_other_times(const struct timetable_definition *a, const struct timetable_definition *b)
+{
+    const struct timetable_definition plain_a = timetable_without_marker(a);
+    const struct timetable_definition plain_b = timetable_without_marker(b);
+    return timetable_instants_hash(&plain_a) != timetable_instants_hash(&plain_b);
+}
+
 /* False: there is no room, and the draft must not be kept. */
 static bool install(struct lock_table *table, const struct table_node *node, bool no_growth,
                     const struct put_timetable_command *command)
@@ -166,6 +210,7 @@ static bool install(struct lock_table *table, const struct table_node *node, boo
     bool is_first = !image->has_timetable;
     bool has_other_instants =
         is_first || timetable_instants_hash(&image->timetable.definition) != command->facts.declared_hash;
+    bool is_change = !is_first && has_other_times(&image->timetable.definition, &command->declaration.definition);
     image->has_timetable = true;
     image->timetable.definition = command->declaration.definition;
     if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) || !table_draft_fits(table, node, no_growth)) {
@@ -176,7 +221,7 @@ static bool install(struct lock_table *table, const struct table_node *node, boo
     } else if (has_other_instants) {
         image->timetable.next_s = 0; /* the first tick places it */
     }
-    if (has_other_instants && !is_first) {
+    if (is_change) {
         note_change_of_instants(table);
     }
     draft_set_forgetting(&table->draft, table->numbers.now_ms);
@@ -223,7 +268,7 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
     if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return (struct declared){.status = DECLARATION_CAPACITY, .field = "max_schedules", .is_rejected = true};
     }
-    return (struct declared){.status = timetable_judge(image, &command->declaration)};
+    return (struct declared){.status = timetable_judge(image, command->holder, &command->declaration)};
 }
 
 struct declared timetable_declare(struct lock_table *table, bool no_growth, const struct put_timetable_command *command)

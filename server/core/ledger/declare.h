@@ -19,7 +19,8 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
                                         const struct put_timetable_command *command);
 
 /* What a declaration within its ranges comes to, room aside; and whether it or its declarer would be stored. */
-enum declaration_status timetable_judge(const struct schedule_image *image, const struct declaration *declaration);
+enum declaration_status timetable_judge(const struct schedule_image *image, struct slice holder,
+                                        const struct declaration *declaration);
 bool timetable_would_change(const struct schedule_draft *draft, struct slice holder,
                             const struct declaration *declaration, int64_t wall_ms);
 

@@ -37,7 +37,8 @@ size_t timetable_conflicts(const struct timetable_image *timetable, struct slice
     uint64_t hash = timetable_definition_hash(&timetable->definition);
     size_t n = 0;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
-        if (timetable->declarers[i].hash != hash && !declarer_is_stale(timetable, &timetable->declarers[i])) {
+        if (!timetable_hashes_agree(timetable->declarers[i].hash, hash) &&
+            !declarer_is_stale(timetable, &timetable->declarers[i])) {
             names[n++] = timetable->declarers[i].name;
         }
     }
@@ -50,7 +51,8 @@ static void view_declarers(const struct timetable_image *timetable, struct timet
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         const struct declarer_image *declarer = &timetable->declarers[i];
         if (!declarer_is_stale(timetable, declarer)) {
-            view->declarers[view->n_declarers++] = (struct declarer_view){declarer->name, declarer->hash != hash};
+            view->declarers[view->n_declarers++] =
+                (struct declarer_view){declarer->name, !timetable_hashes_agree(declarer->hash, hash)};
         }
     }
 }

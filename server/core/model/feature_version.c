@@ -10,7 +10,7 @@
  * read every ISO 8601 instant with an offset as that instant, where earlier rules read only RFC 3339. They add timetables, the
  * ledger of firings, provisional grants, downtime, and late outcomes other than success.
  *
- * Rules 5 are not released yet, so they may still change. */
+ * Rules 5 are not released yet, so they may still change. They add the DST marker in expressions. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -40,10 +40,17 @@ static uint32_t version_needed_by_holder(struct slice bound_holder)
     return slice_is_present(bound_holder) ? RULES_VERSION_GROUPS : RULES_VERSION_FIRST;
 }
 
+static uint32_t version_needed_by_declaration(const struct declaration *declaration)
+{
+    return timetable_has_marker(&declaration->definition) ? RULES_VERSION_DST_MARKER : RULES_VERSION_FIRINGS;
+}
+
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
-    if (acquire->wants_firing || acquire->is_provisional || acquire->is_standby || acquire->declaration != NULL ||
-        acquire->facts.hash != 0) {
+    if (acquire->declaration != NULL) {
+        return version_needed_by_declaration(acquire->declaration);
+    }
+    if (acquire->wants_firing || acquire->is_provisional || acquire->is_standby || acquire->facts.hash != 0) {
         return RULES_VERSION_FIRINGS;
     }
     if (slice_is_present(acquire->quota_prefixes)) {
@@ -92,6 +99,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_TRANSFER:
         return RULES_VERSION_GROUPS;
     case COMMAND_PUT_TIMETABLE:
+        return version_needed_by_declaration(&command->put_timetable.declaration);
     case COMMAND_DELETE_TIMETABLE:
     case COMMAND_TICK:
     case COMMAND_TRIGGER:

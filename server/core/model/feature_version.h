@@ -24,6 +24,8 @@
 #define RULES_VERSION_ISO_8601           4u
 /* … and since when there are timetables, ledgers and provisional grants, and downtime counts. */
 #define RULES_VERSION_FIRINGS            4u
+/* … and since when an expression may have the DST marker. */
+#define RULES_VERSION_DST_MARKER         5u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -3,6 +3,9 @@
 #include "base/check.h"
 #include "base/checksum.h"
 
+#define MARKER_BYTES (sizeof TIMETABLE_DST_MARKER - 1)
+#define MARKER_BIT   UINT64_C(1) /* the only bit of a definition's hash that the marker changes */
+
 const char *timetable_field_out_of_range(const struct timetable_definition *definition)
 {
     bool has_cron = slice_is_present(definition->cron);
@@ -25,6 +28,21 @@ const char *timetable_field_out_of_range(const struct timetable_definition *defi
     return definition->retry_delay_ms > LIMIT_WINDOW_MS ? "retry_delay_ms" : NULL;
 }
 
+bool timetable_has_marker(const struct timetable_definition *definition)
+{
+    return slice_begins(definition->cron, slice_of(TIMETABLE_DST_MARKER));
+}
+
+struct timetable_definition timetable_without_marker(const struct timetable_definition *definition)
+{
+    struct timetable_definition plain = *definition;
+    if (timetable_has_marker(definition)) {
+        plain.cron.base += MARKER_BYTES;
+        plain.cron.len -= MARKER_BYTES;
+    }
+    return plain;
+}
+
 /* Both hashes are stored and replicated, so the bytes that are hashed never change. */
 uint64_t timetable_instants_hash(const struct timetable_definition *definition)
 {
@@ -37,12 +55,18 @@ uint64_t timetable_instants_hash(const struct timetable_definition *definition)
 
 uint64_t timetable_definition_hash(const struct timetable_definition *definition)
 {
+    const struct timetable_definition plain = timetable_without_marker(definition);
     uint8_t bytes[32];
-    bytes_put_u64(bytes, timetable_instants_hash(definition));
+    bytes_put_u64(bytes, timetable_instants_hash(&plain));
     bytes_put_u64(bytes + 8, definition->window_ms);
     bytes_put_u64(bytes + 16, definition->retry_delay_ms);
     bytes_put_u64(bytes + 24, definition->max_attempts);
-    return checksum_64(bytes, sizeof bytes);
+    return checksum_64(bytes, sizeof bytes) ^ (timetable_has_marker(definition) ? MARKER_BIT : 0);
+}
+
+bool timetable_hashes_agree(uint64_t a, uint64_t b)
+{
+    return (a | MARKER_BIT) == (b | MARKER_BIT);
 }
 
 const char *declaration_status_name(enum declaration_status status)

@@ -21,6 +21,14 @@
  *  7. Events: TIMETABLE when DECLARED; then MISMATCH (conflict) if the definition or this declarer's hash changed and there is
  *     a conflict.
  *
+ * The DST marker (since rules 5) selects cron's rule for clock changes. Hosts with and without it share a timetable, which
+ * has the marker while one of them declares it. For two definitions that differ in nothing else:
+ *  - In 3, unless the declarer is an admin: UNCHANGED if the one in force is enforced. UNCHANGED if it has the marker, and
+ *    another declarer that is not stale has it too; or may have it, because the list is full and this declarer isn't
+ *    retracting its own. Otherwise DECLARED, even with `keeps_existing`.
+ *  - In 6 they are no conflict.
+ * In 4, an expression that only gains or loses the marker moves the cursor and nothing else.
+ *
  * In 2 and 4 the cursor is placed as firing.h describes; by the first tick if `declared_next_s` is 0.
  *
  * Withdrawing a declarer deletes the timetable if it is not enforced and all remaining declarers are stale. Deleting it drops
@@ -33,6 +41,8 @@
 #define BATON_CORE_MODEL_TIMETABLE_H
 
 #include "core/model/firing.h"
+
+#define TIMETABLE_DST_MARKER "DST=cron " /* the start of a normalized expression */
 
 struct timetable_definition {
     struct slice cron;       /* normalized, 1 … LIMIT_CRON_BYTES; absent: by every_ms */
@@ -51,6 +61,11 @@ const char *timetable_field_out_of_range(const struct timetable_definition *defi
 uint64_t timetable_instants_hash(const struct timetable_definition *definition);
 /* Of everything but is_enforced. */
 uint64_t timetable_definition_hash(const struct timetable_definition *definition);
+/* Whether two such hashes are of definitions that differ at most in the DST marker. */
+bool timetable_hashes_agree(uint64_t a, uint64_t b);
+
+bool timetable_has_marker(const struct timetable_definition *definition);
+struct timetable_definition timetable_without_marker(const struct timetable_definition *definition);
 
 struct declaration {
     struct timetable_definition definition;

@@ -46,8 +46,8 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
         return is_stored;
     }
     resolve_declaration(replica, now, &declaration->definition, is_stored ? plan : NULL, &acquire->facts);
-    if (acquire->facts.declared_hash == 0 ||
-        (is_stored && (declaration->keeps_existing || plan->definition.is_enforced))) {
+    if (acquire->facts.declared_hash == 0 || (is_stored && (plan->hash == acquire->facts.declared_hash ||
+                                                            !lock_table_acquire_declares(replica->table, acquire)))) {
         return is_stored;
     }
     *plan = (struct timetable_plan){

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "time/cron.h"
+#include "time/timetable.h"
 #include "time/zone.h"
 
 enum { BEGIN_S = 1767225600 /* 2026-01-01T00:00:00Z */, MINUTES = 10 * 366 * 1440, MARGIN = 3 * 1440 };
@@ -110,6 +111,10 @@ static const struct line lines[] = {
     {"@weekly", N(0), N(0), ALL, ALL, N(0), false},
     {"@monthly", N(0), N(0), N(1), ALL, ALL, false},
     {"@yearly", N(0), N(0), N(1), N(1), ALL, false},
+    {"DST=cron */20 0-6 * * *", N(0) | N(20) | N(40), 0x7f, ALL, ALL, ALL, false},
+    {"DST=cron 10 */2 * * *", N(10), 0x555555, ALL, ALL, ALL, false},
+    {"DST=cron 45 0-23 * * *", N(45), ALL, ALL, ALL, ALL, false},
+    {"DST=cron 0-59/30 2 * * *", N(0) | N(30), N(2), ALL, ALL, ALL, false},
 };
 
 static bool has_minute(const struct line *line, const struct moment *at)
@@ -120,11 +125,20 @@ static bool has_minute(const struct line *line, const struct moment *at)
            (line->either_day ? date || weekday : date && weekday);
 }
 
+static bool follows_clock(const struct line *line)
+{
+    if (strncmp(line->text, "DST=cron ", 9) != 0) {
+        return (line->hours & 0xffffff) == 0xffffff;
+    }
+    const char *minute = line->text + 9;
+    return minute[0] == '*' || strchr(minute, ' ')[1] == '*';
+}
+
 /* Whether the line fires at the minute i: marks what is shown, and takes the minutes that were jumped over. */
-static bool model_fires(const struct line *line, int i)
+static bool model_fires(bool is_by_clock, int i)
 {
     int64_t now = calendar_index(local_minutes[i]);
-    if ((line->hours & 0xffffff) == 0xffffff) {
+    if (is_by_clock) {
         return shown[now];
     }
     bool fires = shown[now] && !seen[now];
@@ -149,10 +163,11 @@ static void compare(const struct line *line, const struct zone *zone, int minute
     }
     int64_t next_s = 0;
     bool has_next = cron_next(&cron, zone, BEGIN_S - 1, &next_s);
-    int firings = 0;
+    bool is_by_clock = follows_clock(line);
+    uint64_t firings = 0;
     for (int i = 0; i < minutes; i++) {
         int64_t at_s = BEGIN_S + (int64_t)i * 60;
-        bool fires = model_fires(line, i);
+        bool fires = model_fires(is_by_clock, i);
         if (fires != (has_next && next_s == at_s)) {
             fail_msg("%s in %s: at %lld the model says %d, and cron_next %lld", line->text, zone->name, (long long)at_s,
                      fires, (long long)next_s);
@@ -163,6 +178,7 @@ static void compare(const struct line *line, const struct zone *zone, int minute
         }
     }
     assert_true(firings > 0);
+    assert_int_equal(cron_count(&cron, zone, BEGIN_S - 1, BEGIN_S + (int64_t)minutes * 60 - 1), firings);
 }
 
 static void compare_all(const char *name, int years)
@@ -216,6 +232,10 @@ static void test_clock_changes_by_hand(void **state)
         {"30 2 * * *", 1774746000, 1774830600 /* 30th, 02:30 */},
         {"30 2 * * *", 1792888200 /* 25 October, 02:30 in summer time */, 1792978200 /* 26th: not once more */},
         {"30 * * * *", 1792888200, 1792888200 + 3600 /* 02:30 again, an hour later */},
+        {"DST=cron @hourly", 1792886400 /* 02:00 in summer time */, 1792886400 + 3600},
+        {"DST=cron @daily", 1792886400, 1792969200 /* 26th, 00:00 */},
+        {"DST=cron */5 0-6 * * *", 1792889700 /* 02:55 in summer time */, 1792889700 + 300},
+        {"DST=cron */5 2 * * *", 1774662900 /* 28 March, 02:55 */, 1774828800 /* 30th, 02:00: nothing on the 29th */},
     };
     char why[256];
     struct zone zone;
@@ -226,6 +246,50 @@ static void test_clock_changes_by_hand(void **state)
         assert_true(cron_parse(cases[i].line, &cron, why, sizeof why));
         assert_true(cron_next(&cron, &zone, cases[i].after_s, &next_s));
         assert_int_equal(next_s, cases[i].next_s);
+    }
+}
+
+static void test_the_marker_is_added_only_where_it_changes_a_firing(void **state)
+{
+    (void)state;
+    enum { BACK_S = 1792890000 /* 2026-10-25, 03:00 becomes 02:00 in Berlin */ };
+    static const struct {
+        const char *text;
+        const char *zone;
+        int64_t after_s;
+        int64_t until_s;
+        const char *marked; /* NULL: it is left alone */
+    } cases[] = {
+        {"*/5 0-6 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, "DST=cron */5 0-6 * * *"},
+        {" TZ=Europe/Berlin 0 */2 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX,
+         " TZ=Europe/Berlin DST=cron 0 */2 * * *"},
+        {"30 0-23 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, "DST=cron 30 0-23 * * *"},
+        {"DST=cron */5 0-6 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
+        {"*/5 0-6 * * *", "UTC", BEGIN_S, INT64_MAX, NULL},
+        {"*/5 0-6 * * *", "America/Sao_Paulo", BEGIN_S, INT64_MAX, NULL}, /* its last change was in 2019 */
+        {"*/5 9-17 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
+        {"*/5 0-6 * * mon-fri", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
+        {"*/5 * * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
+        {"30 2 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
+        {"@every 5m", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
+        {"* 2 * * *", "Europe/Berlin", BACK_S - 120, BACK_S - 1, NULL},
+        {"* 2 * * *", "Europe/Berlin", BACK_S - 120, BACK_S, "DST=cron * 2 * * *"},
+        {"* 2 * * *", "Europe/Berlin", BACK_S + 3599, BACK_S + 86400, "DST=cron * 2 * * *"},
+        {"* 2 * * *", "Europe/Berlin", BACK_S + 3600, BACK_S + 86400, NULL},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        char why[256];
+        char name[ZONE_NAME_BYTES];
+        char marked[TIMETABLE_MARKED_BYTES];
+        struct zone zone;
+        struct timetable timetable = {.zone = &zone};
+        struct timetable parsed = {0};
+        assert_true(zone_make(&zone, cases[i].zone, BEGIN_S, why, sizeof why));
+        assert_true(timetable_parse(cases[i].text, &timetable, name, why, sizeof why));
+        bool is_marked = timetable_mark_dst(&timetable, cases[i].text, cases[i].after_s, cases[i].until_s, marked);
+        assert_string_equal(is_marked ? marked : "", cases[i].marked != NULL ? cases[i].marked : "");
+        assert_true(timetable_parse(is_marked ? marked : cases[i].text, &parsed, name, why, sizeof why));
+        assert_int_equal(timetable.cron.follows_clock, parsed.cron.follows_clock);
     }
 }
 
@@ -278,6 +342,10 @@ static void test_wrong_lines(void **state)
         "1/ * * * *",
         "*/ * * * *",
         "99999999999999999999 * * * *",
+        "DST=cron",
+        "DST=cron* * * * *",
+        "DST=other * * * * *",
+        "DST=cron DST=cron * * * * *",
     };
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         struct cron cron;
@@ -326,6 +394,7 @@ int main(void)
         cmocka_unit_test(test_three_years_with_changes_of_half_an_hour),
         cmocka_unit_test(test_three_years_with_changes_at_midnight),
         cmocka_unit_test(test_clock_changes_by_hand),
+        cmocka_unit_test(test_the_marker_is_added_only_where_it_changes_a_firing),
         cmocka_unit_test(test_days_that_never_come),
         cmocka_unit_test(test_wrong_lines),
         cmocka_unit_test(test_zones_that_do_not_exist),
