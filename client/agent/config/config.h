@@ -22,7 +22,7 @@ enum {
 
 struct config_job {
     const char *schedule;
-    const char *cron; /* the expression as written; unused if timetable.every_s is set */
+    const char *cron; /* as written, but a crontab line may gain the DST marker; unused if timetable.every_s is set */
     struct timetable timetable;
     const char *user;                          /* NULL: the agent's own */
     const char *directory;                     /* NULL: the agent's own */

@@ -111,6 +111,17 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
     return timetable->zone != NULL;
 }
 
+/* When the clocks change, a crontab line fires as under cron. The marker tells the service. */
+static bool mark_dst(struct loader *loader, struct config_job *job)
+{
+    char marked[TIMETABLE_MARKED_BYTES];
+    if (!timetable_mark_dst(&job->timetable, job->cron, loader->now_s, INT64_MAX, marked)) {
+        return true;
+    }
+    job->cron = config_arena_copy(&loader->config->arena, marked);
+    return job->cron != NULL;
+}
+
 static bool read_timetable(struct loader *loader, const struct value *mapping, const struct value *defaults,
                            struct config_job *job)
 {
@@ -128,7 +139,7 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
                      : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
         return loader_fail(loader, value->place, "%s: %s", value->key, why);
     }
-    if (!read_zone(loader, mapping, defaults, cron_zone, job)) {
+    if (!read_zone(loader, mapping, defaults, cron_zone, job) || (job->is_crontab_line && !mark_dst(loader, job))) {
         return false;
     }
     if (!timetable_next(&job->timetable, loader->now_s, &next_s)) {

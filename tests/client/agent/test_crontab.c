@@ -133,6 +133,24 @@ static void test_time_is_local_unless_cron_tz_says_otherwise(void **state)
 }
 
 /* Other values would make two releases run one job twice. */
+static void test_lines_follow_cron_when_the_clocks_change(void **state)
+{
+    (void)state;
+    const int64_t back_s = 1792890000; /* 2026-10-25, when 03:00 becomes 02:00 */
+    struct config *config = load("*/5 0-6 * * * job\nCRON_TZ=UTC\n*/5 0-6 * * * other\n");
+    assert_string_equal(config->jobs[0].cron, "DST=cron */5 0-6 * * *");
+    assert_true(timetable_fires_at(&config->jobs[0].timetable, back_s));
+    assert_string_equal(config->jobs[0].schedule, "cron.job-110d105863a7");
+    assert_string_equal(config->jobs[1].cron, "*/5 0-6 * * *");
+    config_close(config);
+
+    const char yaml[] = "jobs: [{schedule: a, cron: '*/5 0-6 * * *', timezone: Europe/Berlin, command: [/bin/true]}]";
+    config = load_bytes(yaml, strlen(yaml), CONFIG_YAML);
+    assert_non_null(config);
+    assert_false(timetable_fires_at(&config->jobs[0].timetable, back_s));
+    config_close(config);
+}
+
 static void test_ids_are_fixed(void **state)
 {
     (void)state;
@@ -268,6 +286,7 @@ int main(void)
         cmocka_unit_test(test_variables_apply_to_the_jobs_below),
         cmocka_unit_test(test_percent_signs_and_backslashes),
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),
+        cmocka_unit_test(test_lines_follow_cron_when_the_clocks_change),
         cmocka_unit_test(test_ids_are_fixed),
         cmocka_unit_test(test_an_id_depends_on_its_own_line_only),
         cmocka_unit_test(test_comments_set_keys),
