@@ -9,6 +9,7 @@
 #include "lib/call.h"
 #include "lib/random.h"
 #include "lib/result.h"
+#include "time/cron.h"
 
 enum {
     RETRY_FIRST_MS = 250, /* after a request without an answer; doubled up to 16 times that */
@@ -127,6 +128,7 @@ void declarations_repeat(struct sync *sync)
 {
     for (size_t i = 0; i < sync->declarations.count; i++) {
         sync->declarations.list[i].due_ms = 0;
+        sync->declarations.list[i].is_unmarked = false;
     }
 }
 
@@ -252,10 +254,47 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
         (void)snprintf(problem, sizeof problem,
                        "\"%.256s\"%s declared a different timetable: give all hosts the same job", first,
                        json_array_size(conflicts) > 1 ? " and others" : "");
+    } else if (declaration->is_unmarked) {
+        (void)snprintf(problem, sizeof problem,
+                       "the service doesn't know " CRON_DST_MARKER ": the job runs, but its ledger may be wrong when "
+                       "the clocks change. Upgrade all nodes of the service from 0.4.0");
     }
     uint64_t age_ms;
     answer(sync, declaration, result_number(timetable, "changed_age_ms", &age_ms) ? (int64_t)age_ms : -1, problem);
-    declaration->due_ms = SYNC_NEVER;
+    declaration->due_ms = declaration->is_unmarked ? sync_now_ms() + REFUSED_MS : SYNC_NEVER;
+}
+
+/* NULL: its expression has no DST marker. */
+static json_t *body_without_marker(const json_t *body)
+{
+    const char *cron = json_string_value(json_object_get(body, "cron"));
+    const char *marker = cron != NULL ? strstr(cron, CRON_DST_MARKER) : NULL;
+    json_t *copy = marker != NULL ? json_deep_copy(body) : NULL;
+    if (copy != NULL) {
+        const char *rest = marker + strlen(CRON_DST_MARKER);
+        (void)json_object_set_new(copy, "cron", json_sprintf("%.*s%s", (int)(marker - cron), cron, rest));
+    }
+    return copy;
+}
+
+/* A node of 0.4.0 rejects the DST marker, so it gets the expression without. Once the service is upgraded, the next acquire
+ * adds the marker. */
+static bool put_timetable(struct sync *sync, const char *path, struct declaration *declaration, json_t **timetable,
+                          struct baton_result *result)
+{
+    struct baton_call call = {
+        .method = "PUT", .path = path, .body = declaration->body, .may_repeat = true, .is_one_round = true};
+    bool is_accepted = baton_call(sync->client, &call, timetable, result) == BATON_OK;
+    json_t *unmarked = result->http_status == 400 ? body_without_marker(declaration->body) : NULL;
+    if (unmarked != NULL) {
+        json_decref(*timetable);
+        *timetable = NULL;
+        call.body = unmarked;
+        is_accepted = baton_call(sync->client, &call, timetable, result) == BATON_OK;
+    }
+    declaration->is_unmarked = is_accepted && unmarked != NULL;
+    json_decref(unmarked);
+    return is_accepted;
 }
 
 static void declare(struct sync *sync, struct declaration *declaration)
@@ -266,11 +305,14 @@ static void declare(struct sync *sync, struct declaration *declaration)
     }
     char path[PATH_BYTES];
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", declaration->schedule);
-    struct baton_call call = {
-        .method = "PUT", .path = path, .body = declaration->body, .may_repeat = true, .is_one_round = true};
     struct baton_result result;
+    /* Such a service rejects the timetable of each acquire too, so only this would bring back one that was deleted. */
+    if (declaration->is_unmarked && (sync_get(sync, path, NULL, &result) == BATON_OK || result.http_status != 404)) {
+        declaration->due_ms = sync_now_ms() + REFUSED_MS;
+        return;
+    }
     json_t *timetable = NULL;
-    bool is_accepted = baton_call(sync->client, &call, &timetable, &result) == BATON_OK;
+    bool is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
     if (is_accepted || !pause_if_general(sync, &result)) {
         clear_failures(&sync->declarations);
         if (is_accepted) {

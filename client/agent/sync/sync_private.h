@@ -17,6 +17,7 @@ struct declaration {
     json_int_t since_s;
     uint64_t due_ms;
     bool is_answered; /* the loop has had its SYNC_DECLARED */
+    bool is_unmarked; /* the service took it only without the DST marker */
 };
 
 struct declarations {
