@@ -45,6 +45,15 @@ def clock_at(instant, **variables):
     return fake_clock(FAKETIME=f"{seconds:+d}", **variables)
 
 
+def run_below(parent, line, variables):
+    """The output of a shell line whose shell is a process named `parent`."""
+    shell = os.path.join(harness.ROOT, unique("daemon"), parent)
+    os.makedirs(os.path.dirname(shell))
+    shutil.copy("/bin/sh", shell)
+    environment = {"PATH": os.defpath, "BATON_ENDPOINT": f"http://127.0.0.1:{node().http_port}", **variables}
+    return subprocess.run([shell, "-c", f"{line}; exit"], env=environment, capture_output=True, text=True, timeout=30, check=True).stdout
+
+
 # ---- names and windows ----
 
 
@@ -65,12 +74,8 @@ def test_firings_are_named_across_clock_changes():
 
 def test_the_zone_is_the_one_that_cron_schedules_by():
     def named(parent, daemon_tz, variables):
-        shell = os.path.join(harness.ROOT, unique("daemon"), parent)
-        os.makedirs(os.path.dirname(shell))
-        shutil.copy("/bin/sh", shell)
-        line = f"{variables} {harness.BATON} run {fresh()} --cron '0 0 1 1 *' -- printenv BATON_OCCURRENCE; exit"
-        environment = {"PATH": os.defpath, "BATON_ENDPOINT": f"http://127.0.0.1:{node().http_port}", "TZ": daemon_tz}
-        return subprocess.run([shell, "-c", line], env=environment, capture_output=True, text=True, timeout=30, check=True).stdout[11:16]
+        line = f"{variables} {harness.BATON} run {fresh()} --cron '0 0 1 1 *' -- printenv BATON_OCCURRENCE"
+        return run_below(parent, line, {"TZ": daemon_tz})[11:16]
 
     tokyo, lagos, bogota = "15:00", "23:00", "05:00"
     both = "CRON_TZ=Asia/Tokyo TZ=Africa/Lagos"
@@ -79,6 +84,22 @@ def test_the_zone_is_the_one_that_cron_schedules_by():
     equal(named("cron", "America/Bogota", both), bogota, "Debian's cron ignores both")
     equal(named("crond", "America/Bogota", both), tokyo, "cronie obeys CRON_TZ")
     equal(named("crond", "America/Bogota", "TZ=Africa/Lagos"), bogota, "cronie ignores TZ")
+
+
+def test_a_wildcard_line_of_a_cron_daemon_runs_in_the_repeated_hour():
+    schedule = fresh()
+    rows = [
+        ("cron", "00:50", "00:50", ""),
+        ("cron", "00:55", "00:55", "DST=cron "),  # the service learns the rule before it plans the next firing
+        ("cron", "01:05", "01:05", "DST=cron "),  # 02:05 for the second time
+        ("sh", "01:10", "", ""),
+        ("cron", "02:00", "02:00", ""),
+    ]
+    for parent, now, name, marker in rows:
+        line = f"{harness.BATON} run {schedule} --cron '*/5 0-6 * * *' -- printenv BATON_OCCURRENCE"
+        out = run_below(parent, line, clock_at(f"2100-10-31 {now}:05", TZ="Europe/Berlin"))
+        declared = node().request("GET", f"/schedules/{schedule}/timetable").json["cron"]
+        equal((out[11:16], declared), (name, f"{marker}*/5 0-6 * * *"), f"below {parent} at {now} UTC")
 
 
 def test_bad_input_is_named_and_changes_nothing():

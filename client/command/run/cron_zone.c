@@ -112,3 +112,15 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
     *source = !has_daemon && getenv("TZ") != NULL ? "TZ" : "this host's time zone";
     return zone_host_name(!has_daemon, name, why, why_size);
 }
+
+/* Only for wildcard lines, since BusyBox's cron differs from Debian's and cronie on the others. Only near a change, since a
+ * service of 0.4.0 rejects a declaration with the marker. */
+bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
+                        char marked[TIMETABLE_MARKED_BYTES])
+{
+    struct process daemon;
+    int64_t next_s;
+    return timetable->every_s == 0 && timetable->cron.is_wildcard && !timetable->cron.follows_clock &&
+           timetable_next(timetable, now_s + TIMETABLE_EARLY_MS / 1000, &next_s) && find_daemon(&daemon) &&
+           timetable_mark_dst(timetable, text, now_s, next_s, marked);
+}

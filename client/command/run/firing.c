@@ -108,6 +108,10 @@ static bool place_in_time(struct firing *firing, const struct run_options *optio
     int64_t now_ms = (int64_t)run_wall_ms();
     int64_t planned_s = 0;
     firing->is_by_clock = firing->name[0] == 0;
+    if (firing->is_by_clock &&
+        cron_zone_mark_dst(&firing->timetable, options->cron, now_ms / RUN_SECOND_MS, firing->marked_cron)) {
+        firing->declaration.cron = firing->marked_cron;
+    }
     if (next_firing_ms(firing, now_ms / RUN_SECOND_MS) == INT64_MAX ||
         (firing->is_by_clock && !timetable_name(&firing->timetable, now_ms, &planned_s))) {
         command_complain("%s \"%.200s\": it never fires", place_of(options->cron, "--cron", "BATON_CRON"),

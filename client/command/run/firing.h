@@ -17,8 +17,9 @@ struct firing {
     struct zone zone;
     struct timetable timetable;
     struct baton_timetable declaration;
-    int64_t planned_ms;    /* for a name that is no instant: when this process began */
-    int64_t window_end_ms; /* INT64_MAX: there is no window */
+    char marked_cron[TIMETABLE_MARKED_BYTES]; /* its expression, if that has gained the DST marker */
+    int64_t planned_ms;                       /* for a name that is no instant: when this process began */
+    int64_t window_end_ms;                    /* INT64_MAX: there is no window */
     int64_t last_start_ms;
 };
 
