@@ -326,7 +326,13 @@ static void a_timetable_has_the_marker_while_a_host_declares_it(void **state)
     struct fixture f;
     firings_open(&f);
     for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        expect_in_force(&f, put_cron_command(&f, steps[i][0], steps[i][1]), steps[i][2]);
+        const struct command put = put_cron_command(&f, steps[i][0], steps[i][1]);
+        const struct acquire_command acquire = {.schedule_id = slice_of("job"),
+                                                .holder = put.put_timetable.holder,
+                                                .declaration = &put.put_timetable.declaration};
+        bool is_predicted = lock_table_acquire_declares(f.table, &acquire);
+        expect_in_force(&f, put, steps[i][2]);
+        assert_int_equal(is_predicted, f.outcome.notes.declaration == DECLARATION_DECLARED);
     }
     expect_firing_events("timetable, timetable, timetable, timetable, timetable");
     fixture_close(&f);
