@@ -71,6 +71,7 @@ static struct firing_image firing_from_wire(struct wire_reader *reader, const Wi
         .is_ahead = wire->is_ahead != 0,
         .is_unplanned = wire->is_unplanned != 0,
         .is_claimed = wire->is_claimed != 0,
+        .was_missed = wire->was_missed != 0,
         .has_exit_code = wire->has_exit_code != 0,
         .exit_code = wire->exit_code,
         .token = wire->token,

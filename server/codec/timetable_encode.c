@@ -86,6 +86,7 @@ static Wire__Firing *firing_to_wire(const struct firing_image *record, struct ar
     WIRE_SET(wire, is_ahead, record->is_ahead);
     WIRE_SET(wire, is_unplanned, record->is_unplanned);
     WIRE_SET(wire, is_claimed, record->is_claimed);
+    WIRE_SET(wire, was_missed, record->was_missed);
     wire->has_exit_code = record->has_exit_code;
     wire->exit_code = record->exit_code;
     WIRE_SET(wire, token, record->token);

@@ -463,6 +463,7 @@ static const struct firing_image *longest_firings(struct arena *arena)
             .is_ahead = true,
             .is_unplanned = true,
             .is_claimed = true,
+            .was_missed = true,
             .has_exit_code = true,
             .exit_code = INT32_MIN,
             .token = UINT64_MAX,

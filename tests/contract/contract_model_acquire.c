@@ -374,7 +374,8 @@ static void record_refusal(struct contract_model *model, const struct contract_c
                                          ? NULL
                                          : refused_firing(model, schedule, &command->facts, text, &answer->notes);
     if (firing != NULL && model_firing_is(firing, "open") && firing->attempts == 0 && !firing->is_claimed &&
-        !model_text_equal(firing->reason, reason)) {
+        !model_text_equal(firing->reason, reason) &&
+        (model->rules < 5 || !model_ledger_is_over(model, schedule, firing))) {
         firing->reason = reason;
         schedule->timetable.idle_since_s = 0;
     }

@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#define SHORTEST_OUTAGE_MS 100
-
 static void make_room(struct contract_downtime *downtime)
 {
     size_t shortest = 1;
@@ -25,7 +23,7 @@ void model_measure_downtime(struct contract_model *model)
     }
     uint64_t passed_ms = model->now_ms - downtime->anchor_ms;
     int64_t lost_ms = model->wall_ms - downtime->anchor_wall_ms - (int64_t)passed_ms;
-    if (downtime->has_anchor && lost_ms >= SHORTEST_OUTAGE_MS) {
+    if (downtime->has_anchor && lost_ms >= MODEL_SHORTEST_OUTAGE_MS) {
         if (downtime->n_outages == MODEL_OUTAGES) {
             make_room(downtime);
         }

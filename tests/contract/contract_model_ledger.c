@@ -38,6 +38,9 @@ struct contract_firing_answer model_ledger_answer(const struct contract_schedule
 {
     struct contract_firing_answer answer = {.firing = *firing};
     const struct contract_run *run = model_run((struct contract_schedule *)schedule, firing->token);
+    if (model_firing_is(firing, "running")) {
+        answer.firing.reason = NULL;
+    }
     model_text(answer.message, run == NULL ? "" : run->report.message);
     return answer;
 }
@@ -149,7 +152,8 @@ void model_ledger_enter(struct contract_model *model, struct contract_schedule *
                         struct contract_firing *firing, const char *state)
 {
     struct contract_timetable *timetable = &schedule->timetable;
-    bool is_news = !model_firing_is(firing, state);
+    firing->was_missed = model->rules >= 5 && (firing->was_missed || model_firing_is(firing, "missed"));
+    bool is_news = !model_firing_is(firing, state) && !(firing->was_missed && model_text_equal(state, "missed"));
     firing->state = state;
     firing->has_moved = true;
     if (is_news && (model_firing_is(firing, "missed") || model_firing_is(firing, "failed"))) {
@@ -210,16 +214,51 @@ static const char *reason_of(const struct contract_run *run)
     return "holder_lost";
 }
 
+static bool is_miss(const char *reason)
+{
+    return reason != NULL && !is_failure(reason);
+}
+
+static bool is_any(const struct contract_run *run)
+{
+    (void)run;
+    return true;
+}
+
+/* Since rules 5, for a record with the reason of a miss whose newest run came in time. `run` NULL: it isn't kept. */
+static const char *reason_after(const struct contract_firing *firing, const struct contract_run *run)
+{
+    if (run != NULL && (run->report.has_exit_code || run->report.message[0] != '\0')) {
+        return "could_not_start";
+    }
+    if (!model_text_equal(firing->reason, "nobody_asked")) {
+        return firing->reason;
+    }
+    if (run == NULL) {
+        return "could_not_start";
+    }
+    int64_t resumed_wall_ms = run->ended_wall_ms - (int64_t)(run->ended_ms - run->granted_ms);
+    bool was_down = resumed_wall_ms >= run->acquired_wall_ms + MODEL_SHORTEST_OUTAGE_MS;
+    return was_down && resumed_wall_ms >= firing->window_end_ms ? "service_down" : "could_not_start";
+}
+
 static void settle_unattempted(struct contract_model *model, struct contract_schedule *schedule,
-                               struct contract_firing *firing)
+                               struct contract_firing *firing, const struct contract_run *newest)
 {
     if (firing->is_unplanned || (firing->is_ahead && firing->planned_s >= schedule->timetable.next_s)) {
         model_ledger_remove(schedule, firing);
         return;
     }
-    firing->reason = "could_not_start";
     attribute(firing, &(struct contract_run){0});
-    bool is_missed = model_firing_is(firing, "missed") || model_ledger_is_over(model, schedule, firing);
+    bool was_missed = model_firing_is(firing, "missed") || firing->was_missed;
+    bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
+    if (model->rules < 5 || !is_miss(firing->reason)) {
+        firing->reason = "could_not_start";
+    } else if (was_missed || (newest != NULL && newest->acquired_wall_ms >= firing->window_end_ms)) {
+        is_missed = was_missed || !schedule->has_timetable;
+    } else {
+        firing->reason = reason_after(firing, newest);
+    }
     model_ledger_enter(model, schedule, firing, is_missed ? "missed" : "open");
 }
 
@@ -256,7 +295,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     } else if (is_claimed) {
         firing->is_claimed = true;
     } else if (running != NULL) {
-        firing->reason = NULL;
+        firing->reason = model->rules >= 5 && is_miss(firing->reason) ? firing->reason : NULL;
         attribute(firing, running);
         model_ledger_enter(model, schedule, firing, "running");
     } else if (firing->attempts > 0) {
@@ -267,7 +306,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
             firing->attempts >= model_attempts_allowed(schedule) || model_ledger_is_over(model, schedule, firing);
         model_ledger_enter(model, schedule, firing, is_failed ? "failed" : "open");
     } else {
-        settle_unattempted(model, schedule, firing);
+        settle_unattempted(model, schedule, firing, newest_run(schedule, name, is_any));
     }
 }
 

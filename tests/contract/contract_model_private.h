@@ -15,6 +15,7 @@ enum {
     MODEL_CHANGE_MS = 60000,  /* an instant this long before a change of expression is still due */
     MODEL_OPEN_FIRINGS = 64,
     MODEL_OUTAGES = 16,
+    MODEL_SHORTEST_OUTAGE_MS = 100,
     MODEL_OCCURRENCES = 3 * CONTRACT_OCCURRENCES + CONTRACT_SLOTS + 1,
 };
 

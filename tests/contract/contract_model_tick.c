@@ -124,13 +124,32 @@ static bool is_in_order(const struct contract_tick *tick)
     return tick->next_s >= least_s || (tick->gap_count == 0 && tick->n_instants == 0);
 }
 
+static void blame_outage(const struct contract_tick *tick, struct contract_firing *firing)
+{
+    int64_t planned_ms = firing->planned_s * 1000;
+    int64_t needed_ms = planned_ms + 1000 < firing->window_end_ms ? planned_ms + 1000 : firing->window_end_ms;
+    if (tick->outage_from_ms <= planned_ms && tick->outage_to_ms >= needed_ms && firing->reason != NULL &&
+        model_text_equal(firing->reason, "nobody_asked") && !model_firing_is(firing, "missed") && !firing->was_missed) {
+        firing->reason = "service_down";
+    }
+}
+
+/* A request has made the record before the tick. */
+static void adopt(const struct contract_model *model, const struct contract_tick *tick, struct contract_firing *firing)
+{
+    firing->is_unplanned = false;
+    firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);
+    if (model->rules >= 5) {
+        blame_outage(tick, firing);
+    }
+}
+
 static void open_instant(struct contract_model *model, struct contract_schedule *schedule,
                          const struct contract_tick *tick, int64_t planned_s, int64_t next_s)
 {
     struct contract_firing *known = model_ledger_at(schedule, planned_s);
     if (known != NULL) {
-        known->is_unplanned = false;
-        known->is_ahead = known->is_ahead && model_firing_is_closed(known);
+        adopt(model, tick, known);
         return;
     }
     struct contract_firing firing = model_ledger_planned(schedule, planned_s, next_s);
@@ -139,10 +158,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     if (model_is_below_floor(model, schedule, name)) {
         return;
     }
-    int64_t needed_ms = planned_s * 1000 + 1000 < firing.window_end_ms ? planned_s * 1000 + 1000 : firing.window_end_ms;
-    if (tick->outage_from_ms <= planned_s * 1000 && tick->outage_to_ms >= needed_ms) {
-        firing.reason = "service_down";
-    }
+    blame_outage(tick, &firing);
     model_ledger_settle(model, schedule, model_ledger_add(schedule, &firing));
 }
 
@@ -162,7 +178,7 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
         struct contract_firing *firing = &schedule->firings[i];
         bool is_inside = firing->planned_s >= tick->gap_first_s && firing->planned_s <= tick->gap_last_s;
         if (is_inside && firing->trigger == 0 && !firing->is_unplanned) {
-            firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);
+            adopt(model, tick, firing);
             n++;
         }
     }

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/model/feature_version.h"
 #include "core/model/instant.h"
 
 #define TEXT_BYTES 4096
@@ -50,18 +51,30 @@ void expect_firing_events(const char *expected)
     heard[0] = 0;
 }
 
-void firings_open(struct fixture *f)
+static void open_under(struct fixture *f, uint32_t rules_version)
 {
-    fixture_open_newest(f);
+    fixture_open(f);
+    expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_RULES, .rules = {.version = rules_version}}),
+                OUTCOME_DONE);
     f->wall_ahead_ms = (T0_S - 30) * 1000LL - (int64_t)f->now_ms;
     f->wall_is_agreed = true;
     lock_table_observe(f->table, hear, NULL);
     heard[0] = 0;
 }
 
+void firings_open(struct fixture *f)
+{
+    open_under(f, rules_version_newest());
+}
+
 void firings_open_with(struct fixture *f, struct timetable_definition given)
 {
-    firings_open(f);
+    firings_open_under(f, rules_version_newest(), given);
+}
+
+void firings_open_under(struct fixture *f, uint32_t rules_version, struct timetable_definition given)
+{
+    open_under(f, rules_version);
     expect_code(firings_put(f, "h1", (struct declaration){.definition = every(given), .is_admin = true}), OUTCOME_DONE);
     expect_firing_events("timetable");
 }

@@ -11,8 +11,9 @@
 
 void firings_open(struct fixture *f);                                         /* without a timetable */
 void firings_open_with(struct fixture *f, struct timetable_definition given); /* declared by "h1" */
-void firings_at(struct fixture *f, int64_t s);                                /* moves both clocks forward */
-int64_t firings_wall_ms(const struct fixture *f);                             /* of the next entry */
+void firings_open_under(struct fixture *f, uint32_t rules_version, struct timetable_definition given); /* the same */
+void firings_at(struct fixture *f, int64_t s);    /* moves both clocks forward */
+int64_t firings_wall_ms(const struct fixture *f); /* of the next entry */
 
 /* What is 0 or absent becomes every minute, UTC and one attempt. */
 struct timetable_definition every(struct timetable_definition given);

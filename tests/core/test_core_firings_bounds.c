@@ -95,6 +95,7 @@ static int fill_ledger(struct schedule_image *image, size_t n_ahead, size_t n_ot
     X(range_with_key, records[RANGE].trigger_key = 1)                                                                  \
     X(range_ahead, records[RANGE].is_ahead = true)                                                                     \
     X(claimed_range, records[RANGE].is_claimed = true)                                                                 \
+    X(missed_twice, records[RANGE].was_missed = true)                                                                  \
     X(key_of_no_trigger, records[SHOWN].trigger_key = 1)                                                               \
     X(future_trigger, records[TRIGGER].trigger = specimen->numbers.next_token)                                         \
     X(trigger_ahead, records[TRIGGER].is_ahead = true)                                                                 \

@@ -173,7 +173,7 @@ static void damage(struct schedule_image *image, struct firing_image *record)
                                  &image->timetable.changed_wall_ms};
     uint64_t *const numbers[] = {&record->count, &record->trigger, &record->token, &image->timetable.changed_ms,
                                  &image->timetable.definition.window_ms};
-    bool *const flags[] = {&record->is_ahead, &record->is_unplanned, &record->is_claimed};
+    bool *const flags[] = {&record->is_ahead, &record->is_unplanned, &record->is_claimed, &record->was_missed};
     switch (below(5)) {
     case 0:
         *instants[below(9)] ^= (int64_t)bit;
@@ -182,7 +182,7 @@ static void damage(struct schedule_image *image, struct firing_image *record)
         *numbers[below(5)] ^= bit;
         break;
     case 2:
-        *flags[below(3)] ^= true;
+        *flags[below(4)] ^= true;
         break;
     case 3:
         record->state = (enum firing_state)(record->state ^ 1u << below(3));

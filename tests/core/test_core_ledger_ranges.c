@@ -76,17 +76,20 @@ static void an_early_miss_stays_single_when_a_timetable_is_deleted_and_declared_
     fixture_close(&f);
 }
 
-/* The ticks lag, and hosts abandon every firing but the one at 60. */
+/* The ticks lag, and hosts abandon every firing but the one at 60 when its window ends. */
 static void a_range_never_covers_an_instant_that_no_tick_has_opened(void **state)
 {
     (void)state;
     struct fixture f;
     const int64_t last_s = (LIMIT_SINGLE_MISSES + 2) * (int64_t)60;
     firings_open_with(&f, MINUTELY);
-    firings_at(&f, last_s + 62);
     for (int64_t at_s = 0; at_s <= last_s; at_s += at_s == 0 ? 120 : 60) {
-        firings_run(&f, at_s, RUN_ABANDONED);
+        firings_at(&f, at_s + 59);
+        uint64_t token = firings_grant(&f, (struct firing_ask){.at_s = at_s});
+        firings_at(&f, at_s + 60);
+        expect_code(fixture_release(&f, "job", token, RUN_ABANDONED), OUTCOME_DONE);
     }
+    firings_at(&f, last_s + 62);
     assert_int_equal(firings_count(&f), LIMIT_SINGLE_MISSES + 2);
     int64_t instants_s[LIMIT_TICK_INSTANTS] = {T0_S, T0_S + 60};
     int64_t unused_s[LIMIT_TICK_INSTANTS];

@@ -99,9 +99,22 @@ static bool may_have_run_unremembered(struct lock_table *table, int64_t planned_
            draft_find_history(&table->draft, &key, RULES_VERSION_FIRINGS).newest == NULL;
 }
 
-/* For a record that was made before its time. If it fails from now on, that is a problem like any other. */
-static void mark_due(struct firing_image *record)
+static void note_outage(const struct tick_command *command, struct firing_image *record)
 {
+    int64_t from_ms = record->planned_s * 1000;
+    int64_t until_ms = from_ms + DOWN_AT_LEAST_MS;
+    if (was_down(command, from_ms, record->window_end_ms < until_ms ? record->window_end_ms : until_ms)) {
+        record->reason = FIRING_REASON_SERVICE_DOWN;
+    }
+}
+
+/* For a record that was made before its tick. If it fails from now on, that is a problem like any other. */
+static void mark_due(const struct ticking *ticking, struct firing_image *record)
+{
+    if (ticking->table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS &&
+        record->reason == FIRING_REASON_NOBODY_ASKED && !firing_has_been_missed(record)) {
+        note_outage(ticking->command, record);
+    }
     record->is_unplanned = false;
     record->is_ahead = record->is_ahead && firing_is_closed(record);
 }
@@ -111,7 +124,7 @@ static void open_instant(const struct ticking *ticking, int64_t planned_s, int64
     struct schedule_draft *draft = &ticking->table->draft;
     size_t position = ledger_find_instant(draft, planned_s);
     if (position != LEDGER_NONE) {
-        mark_due(&draft->firings[position]);
+        mark_due(ticking, &draft->firings[position]);
         return;
     }
     if (may_have_run_unremembered(ticking->table, planned_s)) {
@@ -119,11 +132,7 @@ static void open_instant(const struct ticking *ticking, int64_t planned_s, int64
     }
     struct firing_image record =
         firing_new(planned_s, firing_window_end_ms(&draft->image.timetable.definition, planned_s, next_s));
-    int64_t until_ms = planned_s * 1000 + DOWN_AT_LEAST_MS;
-    if (was_down(ticking->command, planned_s * 1000,
-                 record.window_end_ms < until_ms ? record.window_end_ms : until_ms)) {
-        record.reason = FIRING_REASON_SERVICE_DOWN;
-    }
+    note_outage(ticking->command, &record);
     firing_settle(ticking->table, ledger_insert(draft, &record));
 }
 
@@ -136,7 +145,7 @@ static uint64_t adopt_within_gap(const struct ticking *ticking)
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= command->gap_first_s; i++) {
         struct firing_image *record = &draft->firings[i];
         if (record->planned_s <= command->gap_last_s && record->trigger == 0 && !record->is_unplanned) {
-            mark_due(record);
+            mark_due(ticking, record);
             n++;
         }
     }

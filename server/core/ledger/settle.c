@@ -33,6 +33,11 @@ static bool window_is_over(const struct lock_table *table, const struct firing_i
            (table->numbers.wall_is_agreed && table->numbers.wall_ms >= record->window_end_ms);
 }
 
+static bool keeps_reasons(const struct lock_table *table)
+{
+    return table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS;
+}
+
 /* ---- states ---- */
 
 /* The one door through which a record changes its state. */
@@ -41,8 +46,10 @@ static void move(struct lock_table *table, size_t position, enum firing_state st
     struct schedule_draft *draft = &table->draft;
     struct timetable_image *timetable = &draft->image.timetable;
     struct firing_image *record = &draft->firings[position];
-    bool is_new = record->state != state;
+    bool was_missed = firing_has_been_missed(record);
+    bool is_new = state == FIRING_MISSED ? !was_missed : record->state != state;
     record->state = state;
+    record->was_missed = keeps_reasons(table) && was_missed && state != FIRING_MISSED && state != FIRING_SUCCEEDED;
     bool is_planned = record->trigger == 0 && !record->is_ahead && !record->is_unplanned;
     if (draft->image.has_timetable && is_planned && firing_is_closed(record) &&
         record->planned_s > timetable->last_closed_s) {
@@ -91,7 +98,9 @@ static void settle_started(struct lock_table *table, size_t position, const stru
         show_run(record, run);
     }
     record->attempts = record->attempts > 0 ? record->attempts : 1;
-    record->reason = FIRING_REASON_NONE;
+    if (state == FIRING_SUCCEEDED || !keeps_reasons(table) || !firing_reason_is_miss(record->reason)) {
+        record->reason = FIRING_REASON_NONE;
+    }
     record->is_claimed = false;
     move(table, position, state);
 }
@@ -109,7 +118,28 @@ static void settle_failure(struct lock_table *table, size_t position, const stru
     move(table, position, is_exhausted || window_is_over(table, record) ? FIRING_FAILED : FIRING_OPEN);
 }
 
-static void settle_never_started(struct lock_table *table, size_t position)
+/* Cluster time stands still while there is no leader, and the wall clock goes on. */
+static bool outage_outlasted_window(const struct firing_image *record, const struct run_image *run)
+{
+    int64_t outage_ms = run->ended_wall_ms - run->acquired_wall_ms - (int64_t)(run->ended_ms - run->granted_ms);
+    return outage_ms >= OUTAGE_MIN_MS && run->acquired_wall_ms + outage_ms >= record->window_end_ms;
+}
+
+/* After a grant that came in time and was abandoned. */
+static enum firing_reason reason_of_abandonment(const struct firing_image *record, const struct run_image *run)
+{
+    if (!firing_reason_is_miss(record->reason) || (run != NULL && !run_report_is_empty(&run->report))) {
+        return FIRING_REASON_COULD_NOT_START;
+    }
+    if (record->reason != FIRING_REASON_NOBODY_ASKED) {
+        return record->reason;
+    }
+    return run != NULL && outage_outlasted_window(record, run) ? FIRING_REASON_SERVICE_DOWN
+                                                               : FIRING_REASON_COULD_NOT_START;
+}
+
+/* `run` is the newest one. */
+static void settle_never_started(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct schedule_draft *draft = &table->draft;
     struct firing_image *record = &draft->firings[position];
@@ -118,9 +148,15 @@ static void settle_never_started(struct lock_table *table, size_t position)
         return;
     }
     show_run(record, &(struct run_image){0});
-    record->reason = FIRING_REASON_COULD_NOT_START;
-    move(table, position,
-         record->state == FIRING_MISSED || window_is_over(table, record) ? FIRING_MISSED : FIRING_OPEN);
+    bool was_missed = firing_has_been_missed(record);
+    bool is_late = was_missed || (run != NULL && run->acquired_wall_ms >= record->window_end_ms);
+    if (keeps_reasons(table) && is_late && firing_reason_is_miss(record->reason)) {
+        /* An open record is left to the tick, which knows whether there was an outage. */
+        move(table, position, was_missed || !draft->image.has_timetable ? FIRING_MISSED : FIRING_OPEN);
+        return;
+    }
+    record->reason = keeps_reasons(table) ? reason_of_abandonment(record, run) : FIRING_REASON_COULD_NOT_START;
+    move(table, position, was_missed || window_is_over(table, record) ? FIRING_MISSED : FIRING_OPEN);
 }
 
 void firing_settle(struct lock_table *table, size_t position)
@@ -154,7 +190,7 @@ void firing_settle(struct lock_table *table, size_t position)
     } else if (record->attempts > 0) {
         settle_failure(table, position, runs.counted);
     } else {
-        settle_never_started(table, position);
+        settle_never_started(table, position, draft_find_run_by_occurrence(draft, &key, RULES_VERSION_FIRINGS));
     }
 }
 
@@ -266,7 +302,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     bool has_changed = ledger_find(draft, request->key) == LEDGER_NONE && open_for_refusal(table, request);
     size_t position = ledger_find(draft, request->key);
     struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
-    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason) {
+    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason &&
+        !(keeps_reasons(table) && window_is_over(table, record))) {
         record->reason = reason;
         has_changed = true;
     }

@@ -63,14 +63,19 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
 
 /* ---- records ---- */
 
-static bool reason_is_sound(const struct firing_image *record)
+static bool reason_is_sound(const struct firing_image *record, const struct table_image *numbers)
 {
     bool is_failure = firing_reason_is_failure(record->reason);
-    bool is_miss = record->reason >= FIRING_REASON_NOBODY_ASKED && record->reason <= FIRING_REASON_SERVICE_DOWN;
+    bool is_miss = firing_reason_is_miss(record->reason);
+    bool keeps_reasons = numbers->rules_version >= RULES_VERSION_KEPT_REASONS;
+    if (record->was_missed && (!keeps_reasons || record->state == FIRING_MISSED || record->state == FIRING_SUCCEEDED)) {
+        return false;
+    }
     switch (record->state) {
     case FIRING_OPEN:
         return is_failure || is_miss;
     case FIRING_RUNNING:
+        return record->reason == FIRING_REASON_NONE || (keeps_reasons && is_miss);
     case FIRING_SUCCEEDED:
         return record->reason == FIRING_REASON_NONE;
     case FIRING_FAILED:
@@ -107,7 +112,7 @@ static bool record_is_sound(const struct firing_image *record, const struct tabl
 {
     return is_instant(record->first_s) && is_instant(record->planned_s) && record->first_s <= record->planned_s &&
            record->window_end_ms >= 0 && record->window_end_ms <= FIRING_NEVER_S * 1000 + (int64_t)LIMIT_WINDOW_MS &&
-           subject_is_sound(record, numbers) && reason_is_sound(record) && shown_run_is_sound(record, numbers);
+           subject_is_sound(record, numbers) && reason_is_sound(record, numbers) && shown_run_is_sound(record, numbers);
 }
 
 static bool is_in_order(const struct firing_image *newer, const struct firing_image *older)

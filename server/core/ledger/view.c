@@ -11,9 +11,13 @@
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record)
 {
     const struct run_image *run = schedule_image_find_run(&draft->image, record->token);
-    return (struct firing_view){.schedule_id = draft->image.id,
-                                .record = *record,
-                                .message = run == NULL ? slice_of(NULL) : run->report.message};
+    struct firing_view view = {.schedule_id = draft->image.id,
+                               .record = *record,
+                               .message = run == NULL ? slice_of(NULL) : run->report.message};
+    if (record->state == FIRING_RUNNING) {
+        view.record.reason = FIRING_REASON_NONE;
+    }
+    return view;
 }
 
 struct timetable_plan timetable_plan_of(const struct schedule_draft *draft)

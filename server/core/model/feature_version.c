@@ -10,7 +10,8 @@
  * read every ISO 8601 instant with an offset as that instant, where earlier rules read only RFC 3339. They add timetables, the
  * ledger of firings, provisional grants, downtime, and late outcomes other than success.
  *
- * Rules 5 are not released yet, so they may still change. They add the DST marker in expressions. */
+ * Rules 5 are not released yet, so they may still change. They add the DST marker in expressions. They keep the reason of a miss
+ * when a grant is abandoned or a refusal comes after the window. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>

@@ -26,6 +26,8 @@
 #define RULES_VERSION_FIRINGS            4u
 /* … and since when an expression may have the DST marker. */
 #define RULES_VERSION_DST_MARKER         5u
+/* … and since when an abandoned grant or a late refusal keeps the reason why a firing was missed. */
+#define RULES_VERSION_KEPT_REASONS       5u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

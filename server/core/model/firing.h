@@ -28,8 +28,19 @@
  *     unplanned, or ahead and not yet reached by the cursor, it is removed.
  * `attempts` leaves out an unconfirmed run. Holder, token, times and exit code are those of the run that decided.
  *
+ * Since rules 5 a running record keeps the reason of a miss that it had, which views hide. If a record has such a reason in case
+ * 6, the first of these applies to the newest run:
+ *  a. The record has been missed, or the run was granted at or after the window's end: the reason stays. The record is missed if
+ *     it has been or if there is no timetable, else open.
+ *  b. The run reported an exit code or a message: could_not_start.
+ *  c. The reason is not nobody_asked: it stays.
+ *  d. During the run the wall gained OUTAGE_MIN_MS or more over cluster time, and as much as was left of the window at the grant:
+ *     service_down.
+ *  e. Otherwise: could_not_start.
+ *
  * A refusal is *recorded* as the reason of an open record without attempts or claim: frozen, group_full, cooling_down, and
- * previous_running for lock_held while that occurrence itself is not running. The last one wins.
+ * previous_running for lock_held while that occurrence itself is not running. The last one wins. Since rules 5 none is
+ * recorded once the window is over.
  *
  * A tick does nothing unless the wall is agreed, and its hash and expected cursor are the timetable's. In this order it
  *  - places the cursor if that was 0, or rewinds if its cursor is below the old one;
@@ -37,6 +48,8 @@
  *    record). The reason is service_down if the outage overlaps the gap, else nobody_asked. A gap that begins at or
  *    below the floor gets no range, since its firings may have run;
  *  - opens its instants. One that has a record already is no longer `unplanned`;
+ *  - since rules 5, replaces nobody_asked by service_down in the records that its instants and its gap had already, by the same
+ *    condition as for a new record, unless they have been missed;
  *  - takes the mark `ahead` off the open and running records of those instants, and of those that its gap left out;
  *  - closes, oldest first, each open unclaimed record whose window ended FIRING_GRACE_MS ago, and the oldest ones beyond
  *    LIMIT_OPEN_FIRINGS (triggers and ahead ones aside): failed if it has attempts, else missed.
@@ -46,9 +59,10 @@
  * window start at the wall instead. *Placing* the cursor is a rewind that keeps single records up to FIRING_EARLY_MS after the
  * wall, and marks the remaining later ones, except triggers, `unplanned`.
  *
- * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it. Then, and
- * when a tick passes them, adjacent unmarked, unclaimed misses with one reason become one range if their counts add up to
- * more than LIMIT_SINGLE_MISSES. Only misses before the cursor of a timetable are merged.
+ * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it; since
+ * rules 5 EVENT_MISSED only the first time. Then, and when a tick passes them,
+ * adjacent unmarked, unclaimed misses with one reason become one range if their counts add up to more than LIMIT_SINGLE_MISSES.
+ * Only misses before the cursor of a timetable are merged.
  *
  * At the end of a command the oldest closed records are dropped (the oldest of any state if none is closed) while more than
  * LIMIT_FIRINGS are not ahead. If the state is at half of LIMIT_STATE_BYTES that bound is their number before the command, or
@@ -109,6 +123,11 @@ static inline bool firing_reason_is_failure(enum firing_reason reason)
     return reason >= FIRING_REASON_EXIT_CODE && reason <= FIRING_REASON_MAX_RUNTIME;
 }
 
+static inline bool firing_reason_is_miss(enum firing_reason reason)
+{
+    return reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_SERVICE_DOWN;
+}
+
 /* What a release says besides its outcome. All zero: nothing. */
 struct run_report {
     struct slice message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
@@ -134,11 +153,12 @@ struct firing_image {
     uint64_t trigger;      /* its number; 0: it is about an instant */
     uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; else 0 */
     enum firing_state state;
-    enum firing_reason reason; /* while it is open: the pending one */
+    enum firing_reason reason; /* while it is open or running: the pending one */
     uint32_t attempts;
     bool is_ahead;
     bool is_unplanned;
     bool is_claimed;
+    bool was_missed; /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
     bool has_exit_code;
     int32_t exit_code;
@@ -147,6 +167,11 @@ struct firing_image {
     int64_t started_wall_ms;
     int64_t ended_wall_ms; /* 0 while it runs */
 };
+
+static inline bool firing_has_been_missed(const struct firing_image *record)
+{
+    return record->state == FIRING_MISSED || record->was_missed;
+}
 
 struct firing_view {
     struct slice schedule_id;

@@ -77,6 +77,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
 #define RECORD_IS_AHEAD      16u
 #define RECORD_IS_UNPLANNED  32u
 #define RECORD_IS_CLAIMED    64u
+#define RECORD_WAS_MISSED    128u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -85,7 +86,7 @@ static unsigned record_flags(const struct firing_image *record)
     return (record->token != 0 ? RECORD_HAS_RUN : 0) | (record->has_exit_code ? RECORD_HAS_EXIT_CODE : 0) |
            (firing_is_range(record) ? RECORD_IS_RANGE : 0) | (record->trigger != 0 ? RECORD_IS_TRIGGER : 0) |
            (record->is_ahead ? RECORD_IS_AHEAD : 0) | (record->is_unplanned ? RECORD_IS_UNPLANNED : 0) |
-           (record->is_claimed ? RECORD_IS_CLAIMED : 0);
+           (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -127,6 +128,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .is_ahead = (flags & RECORD_IS_AHEAD) != 0,
                                     .is_unplanned = (flags & RECORD_IS_UNPLANNED) != 0,
                                     .is_claimed = (flags & RECORD_IS_CLAIMED) != 0,
+                                    .was_missed = (flags & RECORD_WAS_MISSED) != 0,
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);
     record->first_s = record->planned_s;

@@ -28,7 +28,7 @@ const REASONS = {
     frozen: "the schedule was frozen",
     group_full: "its group had no free slot",
     cooling_down: "the schedule was in its cool-down",
-    could_not_start: "the job could not be started",
+    could_not_start: "a host got the lock but did not start the job",
     service_down: "the lock service was down",
     exit_code: "the job reported a failure",
     holder_lost: "the lock expired, so the result is unknown",

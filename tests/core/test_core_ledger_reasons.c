@@ -1,0 +1,169 @@
+/* What an abandoned grant and a late refusal do to the reason of a firing that never started. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "core/model/feature_version.h"
+#include "firings.h"
+
+#define WINDOW_S 20
+
+static const struct timetable_definition hourly = {.every_ms = HOUR_MS, .window_ms = WINDOW_S * (uint64_t)1000};
+
+enum ending { LAPSES, GIVEN_BACK, CONFIRMED_AND_GIVEN_BACK, REPORTS_EXIT_CODE, REPORTS_MESSAGE, ENDINGS };
+
+static bool is_reported(enum ending ending)
+{
+    return ending == REPORTS_EXIT_CODE || ending == REPORTS_MESSAGE;
+}
+
+static uint64_t grant(struct fixture *f, enum ending ending)
+{
+    uint64_t token = firings_grant(f, (struct firing_ask){.is_provisional = true});
+    if (ending != LAPSES && ending != GIVEN_BACK) {
+        expect_code(fixture_renew(f, "job", token, 0), OUTCOME_DONE);
+        expect_ledger(f, "0 running");
+    }
+    return token;
+}
+
+static void abandon(struct fixture *f, uint64_t token, enum ending ending)
+{
+    if (ending == LAPSES) {
+        f->now_ms += LIMIT_PROVISIONAL_MS;
+        expect_code(fixture_renew(f, "job", token, 0), OUTCOME_LOCK_LOST);
+        return;
+    }
+    const struct run_report report = {.has_exit_code = ending == REPORTS_EXIT_CODE,
+                                      .exit_code = ending == REPORTS_EXIT_CODE ? 127 : 0,
+                                      .message = slice_of(ending == REPORTS_MESSAGE ? "no such user" : NULL)};
+    expect_code(firings_report(f, token, RUN_ABANDONED, report), OUTCOME_DONE);
+}
+
+/* The first tick after an outage that began before the firing and has just ended. */
+static void tick_after_outage(struct fixture *f)
+{
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    struct command command = firings_tick_command(f, instants_s);
+    command.tick.outage_from_ms = (T0_S - 1) * 1000LL;
+    command.tick.outage_to_ms = firings_wall_ms(f);
+    assert_false(fixture_apply(f, &command)->repeated);
+}
+
+static void expect_one_miss_by_outage(struct fixture *f)
+{
+    firings_tick_at(f, 60);
+    expect_ledger(f, "0 missed service_down");
+    expect_firing_events("missed 0 service_down");
+    fixture_close(f);
+}
+
+static void a_late_grant_leaves_the_record_as_it_was(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (enum ending ending = 0; ending < ENDINGS; ending++) {
+        for (int is_closed = 0; is_closed <= 1; is_closed++) {
+            firings_open_with(&f, hourly);
+            firings_at(&f, is_closed ? WINDOW_S + 2 : WINDOW_S);
+            tick_after_outage(&f);
+            abandon(&f, grant(&f, ending), ending);
+            expect_ledger(&f, is_closed ? "0 missed service_down" : "0 open service_down");
+            expect_one_miss_by_outage(&f);
+        }
+    }
+}
+
+static void a_late_grant_before_the_tick_does_not_hide_the_outage(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (enum ending ending = 0; ending < ENDINGS; ending++) {
+        for (int ends_first = 0; ends_first <= 1; ends_first++) {
+            firings_open_with(&f, hourly);
+            firings_at(&f, WINDOW_S + 10);
+            uint64_t token = grant(&f, ending);
+            if (ends_first) {
+                abandon(&f, token, ending);
+            }
+            tick_after_outage(&f);
+            if (!ends_first) {
+                abandon(&f, token, ending);
+            }
+            expect_one_miss_by_outage(&f);
+        }
+    }
+}
+
+static void only_a_report_replaces_a_pending_reason(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (enum ending ending = 0; ending < ENDINGS; ending++) {
+        firings_open_with(&f, hourly);
+        firings_at(&f, 2);
+        tick_after_outage(&f);
+        abandon(&f, grant(&f, ending), ending);
+        expect_ledger(&f, is_reported(ending) ? "0 open could_not_start" : "0 open service_down");
+        fixture_close(&f);
+    }
+}
+
+/* Cluster time stands still without a leader, and the wall clock goes on. */
+static void an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (int64_t outage_s = WINDOW_S - 1; outage_s <= WINDOW_S; outage_s++) {
+        firings_open_with(&f, hourly);
+        firings_tick_at(&f, 0);
+        uint64_t token = grant(&f, LAPSES);
+        f.wall_ahead_ms += outage_s * 1000;
+        abandon(&f, token, LAPSES);
+        expect_firing_events(outage_s < WINDOW_S ? "missed 0 could_not_start" : "missed 0 service_down");
+        fixture_close(&f);
+    }
+}
+
+static void a_refusal_after_the_window_is_no_reason(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (uint32_t version = RULES_VERSION_FIRINGS; version <= RULES_VERSION_KEPT_REASONS; version++) {
+        firings_open_under(&f, version, hourly);
+        firings_at(&f, WINDOW_S);
+        tick_after_outage(&f);
+        (void)firings_grant(&f, (struct firing_ask){.occurrence = "manual"});
+        expect_code(firings_acquire(&f, (struct firing_ask){.holder = "h2"}), OUTCOME_LOCK_HELD);
+        expect_ledger(&f, version == RULES_VERSION_FIRINGS ? "0 open previous_running" : "0 open service_down");
+        fixture_close(&f);
+    }
+}
+
+static void under_version_4_every_abandoned_grant_is_could_not_start(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_under(&f, RULES_VERSION_FIRINGS, hourly);
+    firings_at(&f, WINDOW_S + 2);
+    tick_after_outage(&f);
+    abandon(&f, grant(&f, CONFIRMED_AND_GIVEN_BACK), CONFIRMED_AND_GIVEN_BACK);
+    expect_firing_events("missed 0 service_down, missed 0 could_not_start");
+    fixture_close(&f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_late_grant_leaves_the_record_as_it_was),
+        cmocka_unit_test(a_late_grant_before_the_tick_does_not_hide_the_outage),
+        cmocka_unit_test(only_a_report_replaces_a_pending_reason),
+        cmocka_unit_test(an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window),
+        cmocka_unit_test(a_refusal_after_the_window_is_no_reason),
+        cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
