@@ -1,4 +1,4 @@
 # The agent's side. It shares nothing with the server but the contract.
-foreach(part lib job time crontab common command agent baton)
+foreach(part lib job time crontab firing common command agent baton)
     add_subdirectory(${part})
 endforeach()

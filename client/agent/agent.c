@@ -12,13 +12,13 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/signalfd.h>
-#include <sys/stat.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
 #include "agent/command.h"
-#include "agent/spawn/process.h"
+#include "agent/process.h"
 #include "baton.h"
+#include "command/run/clock.h"
 #include "common/errors.h"
 #include "common/options.h"
 
@@ -36,37 +36,6 @@ static int signals_open(void)
     (void)signal(SIGPIPE, SIG_IGN);
     (void)sigprocmask(SIG_SETMASK, &set, NULL);
     return signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
-}
-
-/* A directory of its own for status files, in memory if there is such a place. malloc'd. */
-static char *directory_make(void)
-{
-    const char *const places[] = {
-        getenv("RUNTIME_DIRECTORY"), getenv("XDG_RUNTIME_DIR"), "/run", getenv("TMPDIR"), "/tmp", "/dev/shm"};
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
-        char *path = NULL;
-        if (places[i] != NULL && places[i][0] == '/' && asprintf(&path, "%s/baton-agent-XXXXXX", places[i]) >= 0) {
-            if (mkdtemp(path) != NULL) {
-                return path;
-            }
-            free(path);
-        }
-    }
-    return NULL;
-}
-
-void agent_keep_directory(struct agent *agent)
-{
-    struct stat there;
-    bool is_ours = lstat(agent->directory, &there) == 0 && S_ISDIR(there.st_mode) && there.st_uid == geteuid();
-    if (is_ours || mkdir(agent->directory, 0700) == 0) {
-        return; /* at its old place what runs finds it, too */
-    }
-    char *another = directory_make();
-    if (another != NULL) {
-        free(agent->directory);
-        agent->directory = another;
-    }
 }
 
 static void print_firings(const struct config_job *job, int64_t now_s)
@@ -101,9 +70,8 @@ static struct sync *sync_start(void)
 {
     const char *directory = getenv("STATE_DIRECTORY");
     char path[PATH_MAX];
-    bool has_state =
-        directory != NULL && directory[0] == '/' &&
-        snprintf(path, sizeof path, "%.*s/timetables.json", (int)strcspn(directory, ":"), directory) < PATH_MAX;
+    bool has_state = directory != NULL && directory[0] == '/' &&
+                     snprintf(path, sizeof path, "%.*s", (int)strcspn(directory, ":"), directory) < PATH_MAX;
     return sync_open(has_state ? path : NULL);
 }
 
@@ -113,20 +81,14 @@ static int begin(struct agent *agent, struct config *config)
     char why[256];
     agent->signals = signals_open();
     agent->clock = timerfd_create(CLOCK_REALTIME, TFD_CLOEXEC | TFD_NONBLOCK);
-    agent->progress = epoll_create1(EPOLL_CLOEXEC);
-    agent->directory = directory_make();
+    agent->channels = epoll_create1(EPOLL_CLOEXEC);
     process_raise_file_limit();
     agent->sync = sync_start();
     agent->link = link_open();
-    if (agent->signals < 0 || agent->clock < 0 || agent->progress < 0 || agent->sync == NULL || agent->link == NULL ||
+    if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->sync == NULL || agent->link == NULL ||
         !agent_take_config(agent, config)) {
         command_complain("the agent can't start: %s", strerror(errno));
         config_close(config);
-        return EXIT_OUTPUT;
-    }
-    if (agent->directory == NULL) {
-        command_complain(
-            "there is no writable temporary directory: make /run, /tmp or /dev/shm writable, or set TMPDIR");
         return EXIT_OUTPUT;
     }
     if (!agent_open_web(agent, NULL, why, sizeof why)) {
@@ -136,7 +98,6 @@ static int begin(struct agent *agent, struct config *config)
         }
         log_event(&agent->log, LOG_WARNING, "monitoring endpoint not started", "reason", why, NULL);
     }
-    agent_watch_clock(agent);
     return EXIT_DONE;
 }
 
@@ -145,16 +106,11 @@ static void end(struct agent *agent)
     web_close(agent->web);
     sync_close(agent->sync);
     link_close(agent->link);
-    spawner_close(&agent->spawner);
     agent_free_job_states(agent);
     config_close(agent->config);
-    if (agent->directory != NULL) {
-        (void)rmdir(agent->directory);
-        free(agent->directory);
-    }
     (void)close(agent->signals);
     (void)close(agent->clock);
-    (void)close(agent->progress);
+    (void)close(agent->channels);
 }
 
 /* --crontab overrides BATON_CONFIG, but not --config. */
@@ -211,17 +167,14 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
 
 int command_agent(int argc, char **argv)
 {
-    if (spawner_is_invoked(argc, argv)) {
-        return spawner_serve(argv);
-    }
-    struct agent agent = {.signals = -1, .clock = -1, .progress = -1, .spawner.socket = -1};
+    struct agent agent = {.signals = -1, .clock = -1, .channels = -1};
     bool only_check = false;
     int code = parse(argc, argv, &agent, &only_check);
     if (code != OPTIONS_GO_ON) {
         return code;
     }
     char why[CONFIG_WHY_BYTES];
-    agent.began = agent.now = moment_now();
+    agent.began = agent.now = run_now();
     struct config *config = config_load(agent.path, agent.format, agent.now.wall_ms / 1000, why);
     if (config == NULL) {
         command_complain("%s", why);

@@ -1,7 +1,8 @@
 /* agent: what the parts of `baton agent` share: its configuration, and what it knows of each job.
  *
- * One loop (loop.c) owns all of it. It wakes for a signal, a clock that was set, a request for its page, the progress of a
- * `baton run`, a notice of the sync thread, a response of the link, or a time that has come. */
+ * One loop (loop.c) owns all of it. It wakes for a signal, a clock that was set, a request for its page, an event of a
+ * `baton run`, a notice of the sync thread, a response of the link, or a time that has come. Each file below calls only those
+ * that precede it. */
 #ifndef BATON_AGENT_AGENT_H
 #define BATON_AGENT_AGENT_H
 
@@ -11,16 +12,12 @@
 
 #include "agent/config/config.h"
 #include "agent/job_state.h"
-#include "agent/link/link.h"
+#include "agent/link.h"
 #include "agent/monitor/log.h"
 #include "agent/monitor/web.h"
-#include "agent/spawn/spawner.h"
 #include "agent/sync/sync.h"
 
-struct child; /* child.h */
-struct hook;  /* hook.c */
-
-enum { AGENT_GATHER_MS = 100 }; /* firings that come due within at most this time after a request share the next one */
+struct hook; /* hook.c */
 
 struct agent {
     const char *path; /* of the configuration */
@@ -28,79 +25,91 @@ struct agent {
     struct config *config;
     struct job_state **job_states; /* one for each job, in the file's order, then those that only run to their end */
     int job_state_count;
+    void *job_index; /* a tsearch tree of the same, by schedule */
     struct log log;
     struct moment now;
     struct moment began;
     int64_t loaded_s;               /* when the configuration in force was read */
     char refused[CONFIG_WHY_BYTES]; /* why the last reload was refused; "": it wasn't */
-    char *directory;                /* for status files */
-    uint64_t launches;
-    struct web *web; /* NULL: none */
-    int signals;     /* signalfd */
-    int clock;       /* timerfd that tells when somebody sets the wall clock */
-    int progress;    /* epoll set of the children's progress pipes */
-    struct child *children;
+    struct web *web;                /* NULL: none */
+    int signals;                    /* signalfd */
+    int clock;                      /* timerfd that tells when somebody sets the wall clock */
+    int channels;                   /* epoll set of the children's channels */
+    struct pending *children;       /* those that have a process */
     struct hook *hooks;
     struct sync *sync;
     struct link *link;
-    struct spawner spawner;
-    uint64_t gather_until_ms; /* CLOCK_BOOTTIME */
-    uint64_t gather_ms;       /* how long that was after the last request */
     uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
     bool stops;
     bool drains;      /* while it stops: running commands get their `drain` */
     uint64_t stop_ms; /* CLOCK_BOOTTIME of the last signal to stop */
 };
 
-/* agent.c: the directory for status files, made again when somebody removed it, as a logout or a cleaner does. */
-void agent_keep_directory(struct agent *agent);
+/* The configuration that a state's job belongs to. */
+static inline struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state)
+{
+    return job_state->former != NULL ? job_state->former : agent->config;
+}
 
-/* loop.c */
-struct moment moment_now(void);
-/* To be told when somebody sets the wall clock, or the machine wakes up. */
-void agent_watch_clock(struct agent *agent);
-/* Until a signal asks for the end, and then until nothing runs any more. */
-void agent_loop(struct agent *agent);
-
-/* child.c */
-void child_start(struct agent *agent, struct job_state *job_state, struct firing *firing);
-void children_read(struct agent *agent);
-/* After a reload: marks those whose job was edited. */
-void children_compare(struct agent *agent);
-/* Drains those that are marked or cancelled, and all during a stop. When a marked one has ended, its firing starts again with the present job. */
-void children_drain(struct agent *agent);
-/* Sends the lock requests that are due. Returns the time until the next. */
-uint64_t children_ask(struct agent *agent);
-bool children_reap(struct agent *agent, pid_t pid, int wait_status); /* false: it isn't one */
+/* firing_log.c. `text` is a reason, or a whole sentence of the service's, or "". */
+void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
+                     enum outcome_skip reason, const char *text);
+void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
+/* Records a refusal or an outage as the firing's last one, and logs it unless it repeats that. */
+void firing_log_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal);
+/* `code` as in acquire_warn, or "". */
+void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text);
+/* Once, until a declaration has succeeded. */
+void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text);
 
 /* hook.c */
 enum { HOOK_LIMIT_MS = 60000 };
-void hook_start(struct agent *agent, const struct config *config, const struct config_job *job, const char *occurrence,
-                const struct outcome *outcome);
+void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status);
 /* Kills those that are over their limit. Returns the time until the next limit. */
 uint64_t hooks_tend(struct agent *agent, bool kills_all);
+
+/* launch.c: starts the `baton run` for the grant in pending->request, and sets the child's pid and channel. The process holds
+ * the lock, watches the command and ends it in time, also when the agent is gone. False: errno says why. */
+bool launch_start(struct pending *pending, const char *records);
+
+/* child.c */
+bool child_start(struct agent *agent, struct pending *pending); /* false: the error was logged */
+void children_read(struct agent *agent);
+void child_drain(struct pending *pending);
+/* After the process has ended: forgets it, and returns what follows for its firing. */
+enum firing_event child_end(struct agent *agent, struct pending *pending, int wait_status);
+void child_forget(struct agent *agent, struct pending *pending);
+
+/* request.c */
+struct baton_timetable request_timetable(const struct config_job *job); /* borrows from `job` */
+/* Gives it to the link. False: that failed, and was logged. */
+bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
+/* Of a request that the link has returned with a reply. It borrows from that. */
+struct firing_response request_read(struct pending *pending);
+void request_log_refusal(struct agent *agent, struct pending *pending);
+/* After a reload: takes the present job if that makes the same request, and else sets is_outdated. */
+void request_compare(const struct agent *agent, struct pending *pending);
+
+/* dispatch.c */
+void dispatch_plan(struct agent *agent); /* makes what is due pending */
+/* Acts on responses and on all pending firings. Returns how long that will do. */
+uint64_t dispatch_work(struct agent *agent);
+bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status); /* false: it isn't a `baton run` */
+bool dispatch_is_idle(const struct agent *agent);
 
 /* stop.c */
 void stop_begin(struct agent *agent, int signal_number);
 uint64_t stop_tend(struct agent *agent); /* returns the time until its next step */
 
 /* ledger.c */
+struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule); /* NULL: none */
+/* Orders job states by schedule, for `job_index`. */
+int agent_compare_job_states(const void *one, const void *other);
+/* A client for the configuration in force. NULL: `result` says why not. */
+struct baton *agent_open_client(const struct agent *agent, struct baton_result *result);
 void ledger_declare(struct agent *agent); /* the timetables of the configuration in force */
 void ledger_take_notices(struct agent *agent);
-
-/* firing_log.c. `text` is a reason, or a whole sentence of the service's, or "". */
-#define FIRING_LOG_STOPPING "the agent is stopping"
-void firing_log_refusal(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                        const struct outcome *refusal);
-void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                     enum outcome_skip reason, const char *text);
-void firing_log_run(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                    const struct outcome *outcome);
-/* Also makes the job's health degraded. */
-void firing_log_unavailable(struct agent *agent, struct job_state *job_state, const char *occurrence, const char *text);
-/* Once, until a declaration has succeeded. */
-void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text);
 
 /* report.c: GET /health and /metrics. A web_answer, whose context is the agent. */
 bool report_answer(void *context, const char *path, struct web_page *page);
@@ -109,19 +118,17 @@ bool report_answer(void *context, const char *path, struct web_page *page);
 
 /* Puts `config` in force, and keeps what goes on: runs, counts, and what waits. False: no memory, and nothing has changed. */
 bool agent_take_config(struct agent *agent, struct config *config);
-/* A client for the configuration in force. NULL: `result` says why not. */
-struct baton *agent_open_client(const struct agent *agent, struct baton_result *result);
 /* Reads the file again; what is wrong with it is logged, and the old configuration stays. */
 void agent_reload(struct agent *agent);
 /* Opens the page where the configuration wants it, unless it is there. False: `why` says what is in the way. */
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size);
-struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule); /* NULL: none */
-/* The configuration that a state's job belongs to. */
-struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state);
 /* Removes the edited crontab lines whose due firings have ended. */
 void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
 /* Forgets the jobs that aren't in the configuration and have no firing left. */
 void agent_forget_job_states(struct agent *agent);
+
+/* loop.c: until a signal asks for the end, and then until nothing runs any more. */
+void agent_loop(struct agent *agent);
 
 #endif

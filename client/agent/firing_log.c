@@ -27,12 +27,6 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
               outcome_skip_names[reason], NULL);
 }
 
-void firing_log_refusal(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                        const struct outcome *refusal)
-{
-    log_skip(agent, LOG_DEBUG, job_state->schedule, occurrence, refusal->skip, refusal->text);
-}
-
 void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
                      enum outcome_skip reason, const char *text)
 {
@@ -40,14 +34,50 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
              occurrence, reason, reason == SKIP_LOCK_HELD ? "another run still holds the lock" : text);
 }
 
-void firing_log_unavailable(struct agent *agent, struct job_state *job_state, const char *occurrence, const char *text)
+/* Also makes the job's health degraded. */
+static void log_outage(struct agent *agent, const struct pending *pending, const char *text, bool is_new)
 {
+    struct job_state *job_state = pending->job_state;
     job_state->lacks_service = true;
     (void)snprintf(job_state->why, sizeof job_state->why, "%s", text);
     bool is_outage = !result_text_blames_endpoints(text);
-    log_event(&agent->log, is_outage ? LOG_INFO : LOG_ERROR,
-              is_outage ? "lock service unavailable, retrying" : "invalid endpoint, the job keeps trying", "schedule",
-              job_state->schedule, "occurrence", occurrence, "reason", text, NULL);
+    if (is_new) {
+        log_event(&agent->log, is_outage ? LOG_INFO : LOG_ERROR,
+                  is_outage ? "lock service unavailable, retrying" : "invalid endpoint, the job keeps trying",
+                  "schedule", job_state->schedule, "occurrence", pending->firing.name, "reason", text, NULL);
+    }
+}
+
+void firing_log_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal)
+{
+    struct job_state *job_state = pending->job_state;
+    bool is_new = !pending->was_refused || pending->refusal.skip != refusal->skip;
+    if (refusal->skip == SKIP_UNAVAILABLE) {
+        log_outage(agent, pending, refusal->text, is_new);
+    } else {
+        job_state->lacks_service = false;
+        if (refusal->skip <= SKIP_FROZEN && (is_new || strcmp(pending->refusal.text, refusal->text) != 0)) {
+            log_skip(agent, LOG_DEBUG, job_state->schedule, pending->firing.name, refusal->skip, refusal->text);
+        }
+    }
+    pending->was_refused = true;
+    pending->refusal = *refusal;
+    if (refusal->is_other_occurrence && job_state_count(job_state, PENDING_RUNNING) > 0) {
+        pending->refusal.is_held_here = true;
+    }
+}
+
+void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text)
+{
+    struct job_state *job_state = pending->job_state;
+    bool is_about_timetable = strcmp(code, "timetable") == 0;
+    /* Sync warns of a service without a ledger, and the agent's own declaration may still be on its way. */
+    if (is_about_timetable && job_state->is_declared && pending->job == job_state->job) {
+        firing_log_timetable(agent, job_state, text);
+    } else if (!is_about_timetable && strcmp(code, "no_ledger") != 0) {
+        log_event(&agent->log, LOG_WARNING, "job warning", "schedule", job_state->schedule, "occurrence",
+                  pending->firing.name, "reason", text, NULL);
+    }
 }
 
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text)
@@ -58,8 +88,7 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
     job_state->has_timetable_warning = true;
 }
 
-void firing_log_run(struct agent *agent, const struct job_state *job_state, const char *occurrence,
-                    const struct outcome *outcome)
+void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
     char duration[32];
     char token[32];
@@ -70,8 +99,8 @@ void firing_log_run(struct agent *agent, const struct job_state *job_state, cons
     (void)snprintf(exit_code, sizeof exit_code, "%d", outcome->exit_code);
     (void)snprintf(attempt, sizeof attempt, "%" PRId64, outcome->attempt);
     log_event(&agent->log, outcome->run == RUN_SUCCEEDED ? LOG_INFO : LOG_WARNING, "job ended", "schedule",
-              job_state->schedule, "occurrence", occurrence, "outcome", outcome_run_names[outcome->run], "duration_ms",
-              duration, "exit_code", outcome->exit_code >= 0 ? exit_code : NULL, "token",
-              outcome->token != 0 ? token : NULL, "attempt", outcome->attempt > 1 ? attempt : NULL, "reason",
-              outcome->text[0] != 0 ? outcome->text : NULL, NULL);
+              pending->job_state->schedule, "occurrence", pending->firing.name, "outcome",
+              outcome_run_names[outcome->run], "duration_ms", duration, "exit_code",
+              outcome->exit_code >= 0 ? exit_code : NULL, "token", outcome->token != 0 ? token : NULL, "attempt",
+              outcome->attempt > 1 ? attempt : NULL, "reason", outcome->text[0] != 0 ? outcome->text : NULL, NULL);
 }

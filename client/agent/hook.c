@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 
 #include "agent/agent.h"
-#include "agent/spawn/process.h"
+#include "agent/process.h"
 
 enum { HOOKS_PER_SCHEDULE = 8 };
 
@@ -55,9 +55,9 @@ static void add_facts(struct words *environment, const struct hook *hook, const 
 static void add_job(struct words *environment, const struct config_job *job, const struct user *user)
 {
     char **variables = config_job_environment(job);
-    environment->is_broken |= variables == NULL;
-    for (char **variable = variables; variable != NULL && *variable != NULL; variable++) {
-        words_set(environment, *variable);
+    environment->is_broken = environment->is_broken || variables == NULL;
+    for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
+        words_set(environment, variables[i]);
     }
     free((void *)variables);
     const char *const names[] = {"HOME", "USER", "LOGNAME"};
@@ -98,9 +98,10 @@ static bool start(struct hook *hook, const struct config *config, const struct c
     return hook->pid > 0;
 }
 
-void hook_start(struct agent *agent, const struct config *config, const struct config_job *job, const char *occurrence,
-                const struct outcome *outcome)
+void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
+    const struct config_job *job = pending->job;
+    const char *occurrence = pending->firing.name;
     int running = 0;
     for (const struct hook *other = agent->hooks; other != NULL; other = other->next) {
         running += strcmp(other->schedule, job->schedule) == 0;
@@ -115,7 +116,7 @@ void hook_start(struct agent *agent, const struct config *config, const struct c
         *hook = (struct hook){.next = agent->hooks, .deadline_ms = agent->now.boot_ms + HOOK_LIMIT_MS};
         (void)snprintf(hook->schedule, sizeof hook->schedule, "%s", job->schedule);
         (void)snprintf(hook->occurrence, sizeof hook->occurrence, "%s", occurrence);
-        if (start(hook, config, job, outcome, why, sizeof why)) {
+        if (start(hook, pending->config, job, outcome, why, sizeof why)) {
             agent->hooks = hook;
             return;
         }

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RESTART_FIRST_MS = 1000, RESTART_MOST_MS = 30000, SECOND_MS = 1000, YEAR_S = 366 * 86400 };
+#include "firing/times.h"
+
+enum { SECOND_MS = 1000, YEAR_S = 366 * 86400 };
 enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is withdrawn */
 
 static int64_t smaller(int64_t a, int64_t b)
@@ -19,27 +21,50 @@ static int64_t larger(int64_t a, int64_t b)
 
 /* ---- the plan ---- */
 
+static int64_t offset_at(const struct job_state *job_state, int64_t at_s)
+{
+    const struct timetable *timetable = &job_state->job->timetable;
+    return timetable->every_s == 0 ? zone_offset(timetable->zone, at_s) : 0;
+}
+
 static void plan_after(struct job_state *job_state, int64_t after_s)
 {
     job_state->has_next = timetable_next(&job_state->job->timetable, after_s, &job_state->next_s);
+    job_state->after_s = after_s;
+    job_state->after_offset_s = offset_at(job_state, after_s);
+    job_state->next_offset_s = offset_at(job_state, job_state->next_s);
 }
 
-/* For how long after its planned instant a firing is on time. */
+/* After an update of tzdata, the plan goes on from the same local time: none comes twice, and none is left out. */
+static void follow_zone(struct job_state *job_state, const struct moment *now)
+{
+    int64_t shift_s = job_state->after_offset_s - offset_at(job_state, job_state->after_s);
+    if (shift_s == 0 && job_state->next_offset_s == offset_at(job_state, job_state->next_s)) {
+        return;
+    }
+    if (job_state->next_s * SECOND_MS + FIRING_ON_TIME_MS >= now->wall_ms) {
+        job_state->excused_ms = now->wall_ms;
+    }
+    plan_after(job_state, job_state->after_s + (timetable_has_fixed_times(&job_state->job->timetable) ? shift_s : 0));
+}
+
 static int64_t on_time_ms(const struct config_job *job)
 {
-    int64_t delays_ms = (int64_t)(job->jitter_ms + job->wait_ms);
-    return JOB_STATE_LATE_MS + (job->window_ms != 0 ? smaller(delays_ms, (int64_t)job->window_ms) : delays_ms);
+    int64_t ms = (int64_t)firing_on_time_ms(job->jitter_ms, job->wait_ms);
+    return job->window_ms != 0 ? smaller(ms, FIRING_ON_TIME_MS + (int64_t)job->window_ms) : ms;
 }
 
+/* A new line of a crontab never runs a firing that it may have run under another id. A YAML job does if the cluster knew it. */
 void job_state_begin(struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
+    int64_t now_s = now->wall_ms / SECOND_MS;
     int64_t back_ms = larger(on_time_ms(job), job->makes_up ? (int64_t)job->window_ms : 0);
-    job_state->has_next = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS,
-                                           now->wall_ms / SECOND_MS, &job_state->next_s);
-    if (!job_state->has_next || job_state->next_s <= job_state->since_s) {
-        job_state_plan(job_state, now);
-    }
+    int64_t latest_s;
+    bool is_due = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS, now_s, &latest_s) &&
+                  !(job->is_crontab_line && latest_s <= job_state->since_s);
+    job_state->new_until_s = job->makes_up ? now_s : job_state->since_s;
+    plan_after(job_state, is_due ? latest_s - 1 : now_s);
 }
 
 void job_state_plan(struct job_state *job_state, const struct moment *now)
@@ -52,7 +77,7 @@ static bool was_dealt_with(const struct job_state *job_state, int64_t planned_s)
     return planned_s >= job_state->dealt_from_s && planned_s <= job_state->dealt_to_s;
 }
 
-void job_state_set_back(struct job_state *job_state, const struct moment *now)
+static void set_back(struct job_state *job_state, const struct moment *now)
 {
     int64_t after_s = now->wall_ms / SECOND_MS;
     int64_t next_s;
@@ -68,83 +93,111 @@ void job_state_set_back(struct job_state *job_state, const struct moment *now)
     }
 }
 
-/* ---- the list of firings ---- */
-
-static struct firing firing_planned(const struct job_state *job_state, int64_t planned_s)
+/* A clock that is set back by much was wrong before, and so was all of the plan. */
+void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now)
 {
-    struct firing firing = {.planned_s = planned_s, .phase = FIRING_DELAYED};
-    log_instant(planned_s, firing.occurrence);
-    if (!timetable_next(&job_state->job->timetable, planned_s, &firing.ends_s)) {
-        firing.ends_s = planned_s + YEAR_S;
+    bool was_late = job_state->next_s * SECOND_MS + on_time_ms(job_state->job) < now->wall_ms - by_ms;
+    job_state->excused_ms = by_ms > 0 && by_ms <= JOB_STATE_STEP_MS && !was_late ? now->wall_ms : 0;
+    if (by_ms < -JOB_STATE_STEP_MS) {
+        job_state->new_until_s = 0;
+        job_state_plan(job_state, now);
+    } else if (by_ms < 0) {
+        set_back(job_state, now);
     }
-    return firing;
 }
 
-/* Appends a copy. False: no memory. */
-static bool firing_add(struct job_state *job_state, const struct firing *firing, const struct moment *now)
-{
-    struct firing **end = &job_state->firings;
-    while (*end != NULL) {
-        end = &(*end)->next;
-    }
-    *end = malloc(sizeof **end);
-    if (*end == NULL) {
-        return false;
-    }
-    uint64_t delay_ms = firing_delay_ms(firing, job_state->job, job_state->holder, job_state->recent_runs);
-    int64_t from_ms = firing->is_trigger ? now->wall_ms : firing->planned_s * SECOND_MS;
-    **end = *firing;
-    (*end)->start_at_ms = now->boot_ms + (uint64_t)larger(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
-    job_state->recent_runs <<= 1;
-    job_state->recent_losses <<= 1;
-    return true;
-}
+/* ---- the pending firings ---- */
 
-static void firing_remove(struct job_state *job_state, struct firing *firing)
+/* Inserts one, with its delay. NULL: no memory. */
+static struct pending *pending_add(struct job_state *job_state, const struct pending *model, const struct moment *now)
 {
-    struct firing **link = &job_state->firings;
-    while (*link != firing) {
+    struct pending **link = &job_state->pendings;
+    while (*link != NULL && (*link)->firing.planned_ms <= model->firing.planned_ms) {
         link = &(*link)->next;
     }
-    *link = firing->next;
-    free(firing);
-}
-
-struct firing *job_state_find(const struct job_state *job_state, const char *occurrence)
-{
-    struct firing *firing = job_state->firings;
-    while (firing != NULL && strcmp(firing->occurrence, occurrence) != 0) {
-        firing = firing->next;
+    struct pending *pending = malloc(sizeof *pending);
+    if (pending == NULL) {
+        return NULL;
     }
-    return firing;
+    *pending = *model;
+    pending->next = *link;
+    *link = pending;
+    struct firing *firing = &pending->firing;
+    uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
+    int64_t from_ms = pending->is_trigger ? now->wall_ms : firing->planned_ms;
+    firing->ask_ms = now->boot_ms + (uint64_t)larger(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
+    firing->seed = firing_times_draw_ms(job_state->holder, job_state->schedule, firing->name, UINT32_MAX);
+    job_state->recent_runs <<= 1;
+    job_state->recent_losses <<= 1;
+    return pending;
 }
 
-int job_state_count(const struct job_state *job_state, enum firing_phase phase)
+static struct pending pending_planned(struct job_state *job_state, int64_t planned_s, int64_t least_end_s)
+{
+    struct pending pending = {.job_state = job_state, .firing.planned_ms = planned_s * SECOND_MS};
+    log_instant(planned_s, pending.firing.name);
+    if (!timetable_next(&job_state->job->timetable, planned_s, &pending.ends_s)) {
+        pending.ends_s = planned_s + YEAR_S;
+    }
+    pending.ends_s = larger(pending.ends_s, least_end_s);
+    pending_apply_job(&pending, job_state->job);
+    return pending;
+}
+
+static void pending_remove(struct job_state *job_state, struct pending *pending)
+{
+    struct pending **link = &job_state->pendings;
+    while (*link != pending) {
+        link = &(*link)->next;
+    }
+    *link = pending->next;
+    pending_drop_key(pending);
+    free(pending);
+}
+
+struct pending *job_state_find(const struct job_state *job_state, const char *occurrence)
+{
+    struct pending *pending = job_state->pendings;
+    while (pending != NULL && strcmp(pending->firing.name, occurrence) != 0) {
+        pending = pending->next;
+    }
+    return pending;
+}
+
+int job_state_count(const struct job_state *job_state, enum pending_phase phase)
 {
     int count = 0;
-    for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-        count += firing->phase == phase;
+    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        count += pending->phase == phase;
     }
     return count;
 }
 
 void job_state_close(struct job_state *job_state)
 {
-    while (job_state->firings != NULL) {
-        firing_remove(job_state, job_state->firings);
+    while (job_state->pendings != NULL) {
+        pending_remove(job_state, job_state->pendings);
     }
     free(job_state->schedule);
 }
 
 /* ---- what is due ---- */
 
-static enum job_state_step skip(struct job_state *job_state, const char *occurrence, enum outcome_skip reason,
-                                const char *text, struct job_state_action *action)
+/* Whether the schedule had no such firing, as far as the service has told. */
+static bool predates_schedule(const struct job_state *job_state, int64_t planned_ms)
 {
-    *action = (struct job_state_action){.reason = reason, .text = text};
-    (void)snprintf(action->occurrence, sizeof action->occurrence, "%s", occurrence);
+    int64_t planned_s = planned_ms / SECOND_MS;
+    return planned_ms + FIRING_ON_TIME_MS < job_state->changed_ms ||
+           (planned_s <= job_state->new_until_s && planned_s < job_state->known_since_s);
+}
+
+static bool drop(struct job_state *job_state, int64_t planned_s, enum outcome_skip reason, const char *text,
+                 struct job_state_miss *miss)
+{
+    *miss = (struct job_state_miss){.reason = reason, .text = text};
+    log_instant(planned_s, miss->occurrence);
     job_state->skips[reason]++;
-    return JOB_STATE_SKIP;
+    return true;
 }
 
 /* After a pause or a step of the clock: the oldest due firing that is on time and within its window, else the latest. */
@@ -163,117 +216,94 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     return smaller(first_s, latest_s);
 }
 
-/* Moves the plan on by one firing, or over all that were passed. */
-static enum job_state_step take_due(struct job_state *job_state, const struct moment *now,
-                                    struct job_state_action *action)
+/* Moves the plan on by one firing, or over all that were passed. Returns as job_state_advance. */
+static bool take_up_next(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss)
 {
-    struct firing firing = firing_planned(job_state, job_state->next_s);
+    int64_t planned_s = job_state->next_s;
+    struct pending pending = pending_planned(job_state, planned_s, 0);
     int64_t first_s = first_worth_asking(job_state, now);
-    if (first_s != firing.planned_s) {
-        job_state->next_s = first_s;
+    if (first_s != planned_s) {
+        plan_after(job_state, first_s - 1);
         job_state->dealt_from_s = job_state->dealt_to_s = 0;
-        return skip(job_state, firing.occurrence, SKIP_MISSED,
-                    first_s == firing.ends_s ? "" : ", and the firings that followed it", action);
+        return drop(job_state, planned_s, SKIP_MISSED,
+                    first_s == pending.ends_s ? "" : ", and the firings that followed it", miss);
     }
-    bool follows = job_state->dealt_to_s != 0 && firing.planned_s > job_state->dealt_to_s;
-    job_state->dealt_from_s = follows ? job_state->dealt_from_s : firing.planned_s;
-    job_state->dealt_to_s = firing.planned_s;
-    plan_after(job_state, firing.planned_s);
-    int64_t late_ms = now->wall_ms - now->forward_ms - firing.planned_s * SECOND_MS;
+    bool follows = job_state->dealt_to_s != 0 && planned_s > job_state->dealt_to_s;
+    job_state->dealt_from_s = follows ? job_state->dealt_from_s : planned_s;
+    job_state->dealt_to_s = planned_s;
+    plan_after(job_state, planned_s);
+    int64_t late_ms = now->wall_ms - larger(planned_s * SECOND_MS, job_state->excused_ms);
     if (late_ms > on_time_ms(job_state->job) && !job_state->job->makes_up) {
-        return skip(job_state, firing.occurrence, SKIP_MISSED, "", action);
+        return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
-    firing.phase = late_ms > JOB_STATE_LATE_MS && !job_state->is_declared ? FIRING_HELD : FIRING_DELAYED;
-    if (job_state_find(job_state, firing.occurrence) == NULL && !firing_add(job_state, &firing, now)) {
-        return skip(job_state, firing.occurrence, SKIP_OTHER, "out of memory", action);
+    bool is_catch_up = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;
+    if ((is_catch_up && job_state->is_declared && predates_schedule(job_state, planned_s * SECOND_MS)) ||
+        job_state_find(job_state, pending.firing.name) != NULL) {
+        return false;
     }
-    return JOB_STATE_NOTHING;
+    pending.is_catch_up = is_catch_up && !job_state->is_declared;
+    return pending_add(job_state, &pending, now) == NULL &&
+           drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }
 
-static enum job_state_step drop(struct job_state *job_state, struct firing *firing, enum outcome_skip reason,
-                                const char *text, struct job_state_action *action)
+bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss)
 {
-    (void)skip(job_state, firing->occurrence, reason, text, action);
-    firing_remove(job_state, firing);
-    return JOB_STATE_SKIP;
+    if (job_state->job != NULL && job_state->has_next) {
+        follow_zone(job_state, now);
+    }
+    while (job_state->job != NULL && job_state->has_next && job_state->next_s * SECOND_MS <= now->wall_ms) {
+        if (take_up_next(job_state, now, miss)) {
+            return true;
+        }
+    }
+    return false;
 }
 
-/* Each pending firing may be a connection or a process, so a job that hangs must not collect them without a bound. */
-static struct firing *surplus_firing(const struct job_state *job_state)
+static bool is_waiting(const struct pending *pending)
 {
+    return pending->phase != PENDING_RUNNING && !pending->firing.is_cancelled;
+}
+
+/* Each pending firing may be a connection, so a job that hangs must not collect them without a bound. */
+static void cancel_surplus(struct job_state *job_state)
+{
+    int surplus = -JOB_STATE_PENDING_MAX;
+    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        surplus += is_waiting(pending);
+    }
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (job_state->job == NULL) {
+            pending_cancel(pending, "its job was removed from the configuration");
+        } else if (surplus > 0 && is_waiting(pending)) {
+            pending_cancel(pending, "too many firings are pending");
+            surplus--;
+        }
+    }
+}
+
+/* A newer firing still asks once, so that the ledger has its reason. The oldest then asks with it, and before it. */
+void job_state_order(struct job_state *job_state, const struct moment *now)
+{
+    cancel_surplus(job_state);
     struct firing *oldest = NULL;
-    int count = 0;
-    for (struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-        if (firing->phase != FIRING_RUNNING && !firing->is_cancelled && count++ == 0) {
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        struct firing *firing = &pending->firing;
+        bool is_backlog = firing->rules.has_window && !pending->is_trigger && is_waiting(pending);
+        firing->is_held = pending->is_catch_up || (is_backlog && oldest != NULL && firing->is_blocked);
+        if (is_backlog && oldest != NULL && !firing->has_asked && !firing->is_held && firing->ask_ms <= now->boot_ms) {
+            oldest->ask_ms = 0;
+        }
+        if (is_backlog && oldest == NULL && firing->is_blocked && firing_left_ms(firing, now->wall_ms) > 0) {
             oldest = firing;
         }
     }
-    return count > JOB_STATE_PENDING_MAX ? oldest : NULL;
-}
-
-/* `baton run` knows only the present expression, so the window of a firing of an earlier one is watched here. */
-static bool is_watched(const struct job_state *job_state, const struct firing *firing)
-{
-    return firing->phase == FIRING_STANDBY && !firing->is_cancelled && !firing->is_trigger &&
-           !timetable_fires_at(&job_state->job->timetable, firing->planned_s);
-}
-
-static enum job_state_step decide(struct job_state *job_state, struct firing *firing, const struct moment *now,
-                                  struct job_state_action *action)
-{
-    bool is_over = now->wall_ms > firing_last_start_ms(firing, job_state->job);
-    if (firing_has_child(firing)) {
-        firing->is_cancelled = firing->is_cancelled || (is_over && is_watched(job_state, firing));
-        return JOB_STATE_NOTHING;
-    }
-    if (firing->is_cancelled) {
-        return drop(job_state, firing, SKIP_OTHER, "too many firings are pending, or the service closed it", action);
-    }
-    if (is_over) {
-        return job_state->lacks_service ? drop(job_state, firing, SKIP_UNAVAILABLE, job_state->why, action)
-                                        : drop(job_state, firing, SKIP_WINDOW_OVER, "", action);
-    }
-    *action = (struct job_state_action){.firing = firing};
-    return firing->phase == FIRING_DELAYED && firing->start_at_ms <= now->boot_ms ? JOB_STATE_START : JOB_STATE_NOTHING;
-}
-
-static enum job_state_step wind_up(struct job_state *job_state, struct job_state_action *action)
-{
-    for (struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-        if (!firing_has_child(firing)) {
-            return drop(job_state, firing, SKIP_OTHER, "its job was removed from the configuration", action);
-        }
-        firing->is_cancelled = true;
-    }
-    return JOB_STATE_NOTHING;
-}
-
-enum job_state_step job_state_next(struct job_state *job_state, const struct moment *now,
-                                   struct job_state_action *action)
-{
-    if (job_state->job == NULL) {
-        return wind_up(job_state, action);
-    }
-    enum job_state_step step = JOB_STATE_NOTHING;
-    while (step == JOB_STATE_NOTHING && job_state->has_next && job_state->next_s * SECOND_MS <= now->wall_ms) {
-        step = take_due(job_state, now, action);
-    }
-    for (struct firing *firing; (firing = surplus_firing(job_state)) != NULL;) {
-        firing->is_cancelled = true;
-    }
-    for (struct firing *firing = job_state->firings; step == JOB_STATE_NOTHING && firing != NULL;) {
-        struct firing *next = firing->next;
-        step = decide(job_state, firing, now, action);
-        firing = next;
-    }
-    return step;
 }
 
 /* It ends before the next planned instant, which the ledger would record as missed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
 {
-    for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-        if (!firing->is_cancelled) {
+    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (!pending->firing.is_cancelled) {
             return (uint64_t)larger(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms, 0);
         }
     }
@@ -282,21 +312,12 @@ uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct
 
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now)
 {
-    if (job_state->job == NULL) {
-        return UINT64_MAX;
-    }
-    int64_t wake_ms = job_state->has_next ? job_state->next_s * SECOND_MS - now->wall_ms : INT64_MAX;
     if (job_state->former != NULL) {
-        wake_ms = (int64_t)job_state_retirement_ms(job_state, now);
+        return job_state_retirement_ms(job_state, now);
     }
-    for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-        if (firing->phase == FIRING_DELAYED) {
-            wake_ms = smaller(wake_ms, (int64_t)firing->start_at_ms - (int64_t)now->boot_ms);
-        } else if (firing->phase == FIRING_HELD || is_watched(job_state, firing)) {
-            wake_ms = smaller(wake_ms, firing_last_start_ms(firing, job_state->job) + 1 - now->wall_ms);
-        }
-    }
-    return (uint64_t)larger(wake_ms, 0);
+    return job_state->job != NULL && job_state->has_next
+               ? (uint64_t)larger(job_state->next_s * SECOND_MS - now->wall_ms, 0)
+               : UINT64_MAX;
 }
 
 /* ---- what the service says ---- */
@@ -304,14 +325,13 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 void job_state_declared(struct job_state *job_state, int64_t changed_ms)
 {
     job_state->is_declared = true;
-    for (struct firing *firing = job_state->firings, *next; firing != NULL; firing = next) {
-        next = firing->next;
-        if (firing->phase != FIRING_HELD) {
-            continue;
-        }
-        firing->phase = FIRING_DELAYED;
-        if (firing->planned_s * SECOND_MS + JOB_STATE_LATE_MS < changed_ms) {
-            firing_remove(job_state, firing); /* it never was a firing, so nothing is dropped */
+    job_state->changed_ms = changed_ms;
+    for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
+        next = pending->next;
+        if (pending->is_catch_up && predates_schedule(job_state, pending->firing.planned_ms)) {
+            pending_remove(job_state, pending); /* it never was a firing, so nothing is dropped */
+        } else {
+            pending->is_catch_up = false;
         }
     }
 }
@@ -326,16 +346,15 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     if (late_ms < 0 || !is_wanted) {
         return;
     }
-    struct firing firing = firing_planned(job_state, planned_s);
-    struct firing *known = job_state_find(job_state, firing.occurrence);
-    if (known != NULL && known->phase == FIRING_HELD) {
-        known->phase = FIRING_DELAYED;
-    }
-    if (!timetable_fires_at(&job->timetable, planned_s)) { /* of an earlier expression, whose next firing is unknown */
-        firing.ends_s = larger(firing.ends_s, (now->wall_ms + JOB_STATE_LATE_MS) / SECOND_MS);
-    }
-    if (known == NULL && !was_dealt_with(job_state, planned_s) && now->wall_ms <= firing_last_start_ms(&firing, job)) {
-        (void)firing_add(job_state, &firing, now);
+    /* The next firing of an earlier expression is unknown. */
+    bool is_planned = timetable_fires_at(&job->timetable, planned_s);
+    struct pending pending =
+        pending_planned(job_state, planned_s, is_planned ? 0 : (now->wall_ms + FIRING_ON_TIME_MS) / SECOND_MS);
+    struct pending *known = job_state_find(job_state, pending.firing.name);
+    if (known != NULL) {
+        known->is_catch_up = false;
+    } else if (!was_dealt_with(job_state, planned_s) && firing_left_ms(&pending.firing, now->wall_ms) > 0) {
+        (void)pending_add(job_state, &pending, now);
     }
 }
 
@@ -346,22 +365,26 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, cons
             return;
         }
     }
-    struct firing firing = {.planned_s = now->wall_ms / SECOND_MS, .is_trigger = true, .phase = FIRING_DELAYED};
-    firing.ends_s = firing.planned_s + FIRING_TRIGGER_WINDOW_MS / SECOND_MS;
-    (void)snprintf(firing.occurrence, sizeof firing.occurrence, "%s", occurrence);
-    if (job_state_find(job_state, occurrence) == NULL && firing_add(job_state, &firing, now)) {
-        memcpy(job_state->triggers[job_state->trigger_count++ % JOB_STATE_TRIGGERS], firing.occurrence,
-               FIRING_NAME_BYTES);
+    int64_t now_s = now->wall_ms / SECOND_MS;
+    struct pending pending = {.job_state = job_state,
+                              .firing.planned_ms = now_s * SECOND_MS,
+                              .ends_s = now_s + PENDING_TRIGGER_WINDOW_MS / SECOND_MS,
+                              .is_trigger = true};
+    (void)snprintf(pending.firing.name, sizeof pending.firing.name, "%s", occurrence);
+    pending_apply_job(&pending, job_state->job);
+    if (job_state_find(job_state, occurrence) == NULL && pending_add(job_state, &pending, now) != NULL) {
+        (void)snprintf(job_state->triggers[job_state->trigger_count++ % JOB_STATE_TRIGGERS], JOB_STATE_TRIGGER_BYTES,
+                       "%s", occurrence);
     }
 }
 
 /* ---- what becomes of a firing ---- */
 
-void job_state_started(struct job_state *job_state, struct firing *firing)
+void job_state_started(struct pending *pending)
 {
-    firing->phase = FIRING_RUNNING;
-    firing->has_run = true;
-    job_state->recent_runs |= 1;
+    pending->phase = PENDING_RUNNING;
+    pending->has_run = true;
+    pending->job_state->recent_runs |= 1;
 }
 
 void job_state_lost(struct job_state *job_state)
@@ -376,11 +399,11 @@ void job_state_drop_handicap(struct job_state *job_state)
     }
 }
 
-void job_state_attempt_ended(struct job_state *job_state, struct firing *firing, const struct outcome *outcome,
-                             const struct moment *now)
+void job_state_attempt_ended(struct pending *pending, const struct outcome *outcome, const struct moment *now)
 {
-    firing->phase = FIRING_STANDBY;
-    firing->has_run = true;
+    struct job_state *job_state = pending->job_state;
+    pending->phase = PENDING_STANDBY;
+    pending->has_run = true;
     job_state->runs[outcome->run]++;
     job_state->has_run = true;
     job_state->last_run = outcome->run;
@@ -391,23 +414,8 @@ void job_state_attempt_ended(struct job_state *job_state, struct firing *firing,
     }
 }
 
-bool job_state_restart(struct job_state *job_state, struct firing *firing, bool is_error, const struct moment *now)
+void job_state_finish(struct pending *pending, enum outcome_skip reason)
 {
-    if (job_state->job == NULL || firing->is_cancelled) {
-        return false;
-    }
-    int64_t pause_ms = is_error ? smaller(RESTART_FIRST_MS << smaller(firing->restarts++, 5), RESTART_MOST_MS) : 0;
-    int64_t left_ms = firing_last_start_ms(firing, job_state->job) - now->wall_ms;
-    if (left_ms <= (is_error ? RESTART_FIRST_MS : 0)) {
-        return false;
-    }
-    firing->phase = FIRING_DELAYED;
-    firing->start_at_ms = now->boot_ms + (uint64_t)smaller(pause_ms, left_ms / 2);
-    return true;
-}
-
-void job_state_finish(struct job_state *job_state, struct firing *firing, enum outcome_skip reason)
-{
-    job_state->skips[reason] += !firing->has_run;
-    firing_remove(job_state, firing);
+    pending->job_state->skips[reason] += !pending->has_run;
+    pending_remove(pending->job_state, pending);
 }

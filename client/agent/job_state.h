@@ -1,29 +1,18 @@
-/* job_state: one job of the configuration as it lives in the agent: when it is due next, and its firings that are under way.
- * It decides what starts and what is dropped. It starts and logs nothing itself, and takes the time as it is given.
- *
- * Firings are independent of each other: one that stands by or runs never keeps the next one from being asked for. */
+/* job_state: one job of the configuration as it lives in the agent: when it is due next, its pending firings, and its counts.
+ * It decides which firings this host takes up. It starts and logs nothing, and takes the time as it is given. */
 #ifndef BATON_AGENT_JOB_STATE_H
 #define BATON_AGENT_JOB_STATE_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "agent/config/config.h"
-#include "agent/firing.h"
-#include "agent/outcome.h"
+#include "agent/pending.h"
 
 enum {
-    JOB_STATE_LATE_MS = 60000,           /* a firing is on time for so long after its jitter and wait */
     JOB_STATE_STEP_MS = 3 * 3600 * 1000, /* a change of the clock up to this makes nobody late */
     JOB_STATE_PENDING_MAX = 16,          /* firings that don't run; beyond it the oldest is dropped */
     JOB_STATE_TRIGGERS = 16,             /* twice as many as the service keeps open */
-};
-
-struct moment {
-    int64_t wall_ms;
-    uint64_t boot_ms; /* CLOCK_BOOTTIME, which goes on while the machine sleeps, and which nobody sets */
-    int64_t
-        forward_ms; /* by how much the wall clock was set forward since the moment before; 0 beyond JOB_STATE_STEP_MS */
+    JOB_STATE_TRIGGER_BYTES = 64,
 };
 
 struct job_state {
@@ -31,17 +20,29 @@ struct job_state {
     const struct config_job *job; /* borrowed; NULL: it left the configuration, and only its processes remain */
     const char *holder;           /* borrowed; who draws the delay */
     struct config *former;        /* retained by reload.c: the owner of `job` while an edited line retires; else NULL */
-    int64_t since_s;              /* firings up to then may have run under another id; 0: none did */
     bool outlives_timetable;      /* it was removed with firings under way, whose requests may declare it again */
+
+    /* The plan: `next_s` is the first firing after `after_s`, under the zone's rules that gave the two offsets. */
     bool has_next;
     int64_t next_s;
-    int64_t dealt_from_s;   /* firings that followed one another, and were dealt with one by one, … */
-    int64_t dealt_to_s;     /* … the last of them; 0: none yet */
-    struct firing *firings; /* owned; oldest first */
-    bool is_declared;       /* the service has answered its declaration, if only with a refusal */
-    unsigned recent_runs;   /* bit N: this host ran the firing N before the newest */
-    unsigned recent_losses; /* bit N: another host had it */
-    char triggers[JOB_STATE_TRIGGERS][FIRING_NAME_BYTES]; /* a ring of those that were taken up */
+    int64_t after_s;
+    int64_t next_offset_s;
+    int64_t after_offset_s;
+    int64_t excused_ms;   /* wall clock; until then a firing was not due, or the clock was set forward over it */
+    int64_t dealt_from_s; /* firings that followed one another, and were dealt with one by one, … */
+    int64_t dealt_to_s;   /* … the last of them; 0: none yet */
+
+    /* Which past firings are this schedule's. */
+    int64_t since_s;       /* those up to then may have run under another id; 0: none did */
+    int64_t new_until_s;   /* those up to then count only … */
+    int64_t known_since_s; /* … if the cluster knew the id by then */
+    int64_t changed_ms;    /* when expression or zone last changed in the service; 0: never */
+    bool is_declared;      /* the service has answered its declaration, if only with a refusal */
+
+    struct pending *pendings; /* owned */
+    unsigned recent_runs;     /* bit N: this host ran the firing N before the newest */
+    unsigned recent_losses;   /* bit N: another host had it */
+    char triggers[JOB_STATE_TRIGGERS][JOB_STATE_TRIGGER_BYTES]; /* a ring of those that were taken up */
     unsigned trigger_count;
 
     bool lacks_service; /* the last request got no answer … */
@@ -59,39 +60,34 @@ struct job_state {
 
 /* For a job that is new to this agent. Its latest firing is due if it is on time, or with misfire: run within its window. */
 void job_state_begin(struct job_state *job_state, const struct moment *now);
-/* After the timetable changed, or the clock was set back far: what is due begins at `now`. Firings under way stay. */
+/* After the timetable changed, or the clock was set back far: what is due begins at `now`. Pending firings stay. */
 void job_state_plan(struct job_state *job_state, const struct moment *now);
-/* When the clock was set back by less: what it had been set forward over comes after all, what was dealt with doesn't come
- * again. */
-void job_state_set_back(struct job_state *job_state, const struct moment *now);
+/* The wall clock was set by `by_ms`. What it had been set forward over comes after all, what was dealt with doesn't come again. */
+void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now);
 void job_state_close(struct job_state *job_state); /* frees what it owns */
 
-enum job_state_step {
-    JOB_STATE_NOTHING, /* until job_state_wake_ms is over */
-    JOB_STATE_START,   /* give `firing` a child and its phase, or finish it; ask again */
-    JOB_STATE_SKIP,    /* `occurrence` was dropped and counted; ask again */
-};
-
-struct job_state_action {
-    struct firing *firing;
-    char occurrence[FIRING_NAME_BYTES];
+/* A firing that was not taken up. */
+struct job_state_miss {
+    char occurrence[32];
     enum outcome_skip reason;
     const char *text; /* details, or "" */
 };
 
-enum job_state_step job_state_next(struct job_state *job_state, const struct moment *now,
-                                   struct job_state_action *action);
+/* Makes what is due pending. True: it dropped and counted a firing instead; call it again. */
+bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss);
 
-/* How long the firings under way may still keep their edited line in force; 0: no longer. */
+/* Sets which pending firings are cancelled or held. Of several that are blocked, as by a freeze, only the oldest asks again. */
+void job_state_order(struct job_state *job_state, const struct moment *now);
+
+/* How long the pending firings may still keep their edited line in force; 0: no longer. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 
-/* How long job_state_next has nothing to say unless something happens. */
+/* Until its next firing, or the end of its retirement. */
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now);
 
 /* ---- what the service says ---- */
 
-/* The declaration was answered. Held firings go on, but for those more than a minute before `changed_ms`, the wall-clock time
- * at which expression or zone last changed (INT64_MIN: never). */
+/* The declaration was answered. Catch-ups go on, unless they are older than the id, or than `changed_ms` by over a minute. */
 void job_state_declared(struct job_state *job_state, int64_t changed_ms);
 
 /* How far a firing has come that the ledger shows as open or running. */
@@ -105,18 +101,15 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, cons
 
 /* ---- what becomes of a firing ---- */
 
-struct firing *job_state_find(const struct job_state *job_state, const char *occurrence); /* NULL: none */
-int job_state_count(const struct job_state *job_state, enum firing_phase phase);
+struct pending *job_state_find(const struct job_state *job_state, const char *occurrence); /* NULL: none */
+int job_state_count(const struct job_state *job_state, enum pending_phase phase);
 
-void job_state_started(struct job_state *job_state, struct firing *firing);
+void job_state_started(struct pending *pending);
 void job_state_lost(struct job_state *job_state); /* another host has a firing */
 /* The next firing is not delayed for this host's recent runs, unless another host has had one of the last 32. */
 void job_state_drop_handicap(struct job_state *job_state);
-void job_state_attempt_ended(struct job_state *job_state, struct firing *firing, const struct outcome *outcome,
-                             const struct moment *now);
-/* Its process ended too early. True: another one follows, after a growing pause if `is_error`. False: it is too late. */
-bool job_state_restart(struct job_state *job_state, struct firing *firing, bool is_error, const struct moment *now);
+void job_state_attempt_ended(struct pending *pending, const struct outcome *outcome, const struct moment *now);
 /* Frees it. Without an attempt on this host it counts as skipped for `reason`. */
-void job_state_finish(struct job_state *job_state, struct firing *firing, enum outcome_skip reason);
+void job_state_finish(struct pending *pending, enum outcome_skip reason);
 
 #endif

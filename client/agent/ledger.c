@@ -1,28 +1,50 @@
 /* The loop's side of sync: what is declared, and what the notices mean for the jobs. */
 #include <inttypes.h>
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/agent.h"
+#include "lib/acquire_body.h"
+#include "lib/result.h"
+#include "time/duration.h"
 
 enum { NOTICES_PER_TURN = 256 };
+
+int agent_compare_job_states(const void *one, const void *other)
+{
+    return strcmp(((const struct job_state *)one)->schedule, ((const struct job_state *)other)->schedule);
+}
+
+struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule)
+{
+    struct job_state key;
+    key.schedule = (char *)schedule;
+    struct job_state *const *found = tfind(&key, &agent->job_index, agent_compare_job_states);
+    return found != NULL ? *found : NULL;
+}
+
+struct baton *agent_open_client(const struct agent *agent, struct baton_result *result)
+{
+    struct baton *client;
+    struct baton_options options = config_client_options(agent->config);
+    const char *timeout = getenv("BATON_TIMEOUT");
+    if (timeout != NULL && timeout[0] != 0 && !duration_parse(timeout, &options.timeout_ms)) {
+        (void)result_set(result, BATON_INVALID, "BATON_TIMEOUT requires a duration such as 10s, not \"%.100s\"",
+                         timeout);
+        return NULL;
+    }
+    return baton_open(&options, &client, result) == BATON_OK ? client : NULL;
+}
 
 /* ---- declaring ---- */
 
 static json_t *timetable_render(const struct config_job *job, const char *holder)
 {
-    json_t *body = json_pack("{s:s, s:I, s:I}", "holder", holder, "max_attempts", (json_int_t)job->attempts,
-                             "retry_delay_ms", (json_int_t)job->retry_delay_ms);
-    if (job->timetable.every_s != 0) {
-        (void)json_object_set_new(body, "every_ms", json_integer(job->timetable.every_s * 1000));
-    } else {
-        (void)json_object_set_new(body, "cron", json_string(job->cron));
-        (void)json_object_set_new(body, "timezone", json_string(job->timetable.zone->name));
-    }
-    if (job->window_ms != 0) {
-        (void)json_object_set_new(body, "window_ms", json_integer((json_int_t)job->window_ms));
-    }
+    const struct baton_timetable timetable = request_timetable(job);
+    json_t *body = acquire_body_timetable(&timetable);
+    (void)json_object_set_new(body, "holder", json_string(holder));
     return body;
 }
 
@@ -31,7 +53,7 @@ static void give_up(struct agent *agent, const char *why)
 {
     log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, NULL);
     for (int i = 0; i < agent->job_state_count; i++) {
-        job_state_declared(agent->job_states[i], INT64_MIN);
+        job_state_declared(agent->job_states[i], 0);
     }
 }
 
@@ -64,11 +86,12 @@ void ledger_declare(struct agent *agent)
 
 static void take_declared(struct agent *agent, struct job_state *job_state, const struct sync_notice *notice)
 {
-    if (job_state_count(job_state, FIRING_HELD) > 0) {
-        job_state->lacks_service = false;
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (pending->is_catch_up) {
+            job_state->lacks_service = pending->was_refused = false;
+        }
     }
-    job_state_declared(job_state,
-                       notice->changed_age_ms >= 0 ? agent->now.wall_ms - notice->changed_age_ms : INT64_MIN);
+    job_state_declared(job_state, notice->changed_age_ms >= 0 ? agent->now.wall_ms - notice->changed_age_ms : 0);
     if (notice->text[0] != 0) {
         firing_log_timetable(agent, job_state, notice->text);
     } else {
@@ -79,11 +102,12 @@ static void take_declared(struct agent *agent, struct job_state *job_state, cons
 static void take_unavailable(struct agent *agent, const struct sync_notice *notice)
 {
     log_event(&agent->log, LOG_DEBUG, "timetables not declared yet", "reason", notice->text, NULL);
+    struct outcome outage = {.skip = SKIP_UNAVAILABLE};
+    result_clean(outage.text, sizeof outage.text, notice->text);
     for (int i = 0; i < agent->job_state_count; i++) {
-        struct job_state *job_state = agent->job_states[i];
-        for (const struct firing *firing = job_state->firings; firing != NULL; firing = firing->next) {
-            if (firing->phase == FIRING_HELD && !job_state->lacks_service) {
-                firing_log_unavailable(agent, job_state, firing->occurrence, notice->text);
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+            if (pending->is_catch_up) {
+                firing_log_refusal(agent, pending, &outage);
             }
         }
     }
@@ -111,9 +135,9 @@ static void take_closed(struct agent *agent, struct job_state *job_state, const 
               "occurrence", notice->occurrence, "reason", notice->reason, "holder",
               notice->holder[0] != 0 ? notice->holder : NULL, "count", notice->count > 1 ? count : NULL, NULL);
     /* Only the service knows when a trigger's window began. That of a planned firing is for this host's clock. */
-    struct firing *firing = job_state_find(job_state, notice->occurrence);
-    if (firing != NULL && firing->is_trigger) {
-        firing->is_cancelled = true;
+    struct pending *pending = job_state_find(job_state, notice->occurrence);
+    if (pending != NULL && pending->is_trigger) {
+        pending_cancel(pending, "the service closed it");
     }
 }
 
@@ -134,6 +158,8 @@ static void take_notice(struct agent *agent, const struct sync_notice *notice)
         return;
     } else if (notice->kind == SYNC_DECLARED) {
         take_declared(agent, job_state, notice);
+    } else if (notice->kind == SYNC_HISTORY) {
+        job_state->known_since_s = notice->planned_s;
     } else if (notice->kind == SYNC_CLOSED) {
         take_closed(agent, job_state, notice);
     } else if (notice->kind == SYNC_OPEN && !agent->stops) {

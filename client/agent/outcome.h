@@ -1,4 +1,4 @@
-/* outcome: what became of one `baton run`, from its progress events and its status file, and the counts that are kept of it. */
+/* outcome: what became of one `baton run`, from its events, or of a request of the agent's own. */
 #ifndef BATON_AGENT_OUTCOME_H
 #define BATON_AGENT_OUTCOME_H
 
@@ -8,8 +8,7 @@
 
 #include "baton.h"
 
-/* The command was started, and ended so. Names are those of the status file; "unknown": there is none, since `baton run` was
- * killed or couldn't write it. */
+/* The command was started, and ended so. Names are those of the status file; "unknown": `baton run` was killed. */
 #define OUTCOME_RUNS(X)                                                                                                \
     X(SUCCEEDED, "succeeded")                                                                                          \
     X(FAILED, "failed")                                                                                                \
@@ -58,26 +57,20 @@ struct outcome {
     int64_t attempt;       /* of the firing, on any host; -1: unknown */
     int64_t attempts_left; /* -1: unknown */
 
-    /* Whose lock refused it. A service without a ledger says neither of the first two. */
-    bool is_same_occurrence;
-    bool is_other_occurrence;
-    bool is_held_here;
+    bool is_other_occurrence; /* holds the lock that refused it, … */
+    bool is_held_here;        /* … and runs on this host */
 };
 
 /* The text `key` of an event or a status; "" if there is none. */
 const char *outcome_member(const json_t *object, const char *key);
 
-void outcome_parse(const json_t *status, struct outcome *outcome); /* also of an "ended" event */
-void outcome_parse_refusal(const json_t *event, struct outcome *outcome);
-void outcome_parse_start(const json_t *event, struct outcome *outcome);
+void outcome_parse(const json_t *event, struct outcome *outcome); /* of any event but "warning" */
 
-/* Whether a problem's code is an everyday refusal. */
-bool outcome_is_skip_code(const char *code);
-/* Of such a refusal, or of an outage, that the agent has met itself. */
+/* Of a refusal or an outage that the agent has met itself, without its text. */
 void outcome_of_result(const struct baton_result *result, struct outcome *outcome);
 
-/* `wait_status` is waitpid's for `baton run`. The file is removed. */
-void outcome_read(const char *status_file, int wait_status, struct outcome *outcome);
+/* Of a `baton run` that ended without its last event. `wait_status` is waitpid's. */
+void outcome_of_crash(int wait_status, struct outcome *outcome);
 
 /* False for a skip which shows that another host has or had the firing. */
 bool outcome_is_dropped(const struct outcome *skip);

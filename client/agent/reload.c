@@ -1,66 +1,53 @@
 /* A configuration takes the place of another: whole, or not at all. */
 #include <errno.h>
+#include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/agent.h"
-#include "time/duration.h"
 
-struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule)
+static void job_state_free(struct agent *agent, struct job_state *job_state)
 {
-    for (int i = 0; i < agent->job_state_count; i++) {
-        if (strcmp(agent->job_states[i]->schedule, schedule) == 0) {
-            return agent->job_states[i];
-        }
-    }
-    return NULL;
-}
-
-static void job_state_free(struct job_state *job_state)
-{
-    if (job_state != NULL) {
-        config_close(job_state->former);
-        job_state_close(job_state);
-        free(job_state);
-    }
+    (void)tdelete(job_state, &agent->job_index, agent_compare_job_states);
+    config_close(job_state->former);
+    job_state_close(job_state);
+    free(job_state);
 }
 
 void agent_free_job_states(struct agent *agent)
 {
     for (int i = 0; i < agent->job_state_count; i++) {
-        job_state_free(agent->job_states[i]);
+        job_state_free(agent, agent->job_states[i]);
     }
     free((void *)agent->job_states);
 }
 
-struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state)
-{
-    return job_state->former != NULL ? job_state->former : agent->config;
-}
-
-static struct job_state *job_state_new(const char *schedule)
+/* NULL: no memory. */
+static struct job_state *job_state_new(struct agent *agent, const char *schedule)
 {
     struct job_state *job_state = calloc(1, sizeof *job_state);
-    if (job_state != NULL && (job_state->schedule = strdup(schedule)) == NULL) {
+    if (job_state != NULL && ((job_state->schedule = strdup(schedule)) == NULL ||
+                              tsearch(job_state, &agent->job_index, agent_compare_job_states) == NULL)) {
+        free(job_state->schedule);
         free(job_state);
-        job_state = NULL;
+        return NULL;
     }
     return job_state;
 }
 
 /* The states of all jobs of `config`, old ones where there are, with room for those that are left over. NULL: no memory. */
-static struct job_state **job_states_gather(const struct agent *agent, const struct config *config)
+static struct job_state **job_states_gather(struct agent *agent, const struct config *config)
 {
     struct job_state **job_states =
         calloc((size_t)config->job_count + (size_t)agent->job_state_count + 1, sizeof(struct job_state *));
     for (int i = 0; job_states != NULL && i < config->job_count; i++) {
         struct job_state *old = agent_find_job_state(agent, config->jobs[i].schedule);
-        job_states[i] = old != NULL ? old : job_state_new(config->jobs[i].schedule);
+        job_states[i] = old != NULL ? old : job_state_new(agent, config->jobs[i].schedule);
         if (job_states[i] == NULL) {
             for (int j = 0; j < i; j++) {
-                if (agent_find_job_state(agent, job_states[j]->schedule) == NULL) {
-                    job_state_free(job_states[j]);
+                if (job_states[j]->job == NULL && job_states[j]->pendings == NULL) { /* no old one lacks both */
+                    job_state_free(agent, job_states[j]);
                 }
             }
             free((void *)job_states);
@@ -78,15 +65,39 @@ static bool has_same_timetable(const struct config_job *a, const struct config_j
     return strcmp(a->cron, b->cron) == 0 && strcmp(a->timetable.zone->name, b->timetable.zone->name) == 0;
 }
 
-/* A new id in a crontab may be an edited line that ran a moment ago under its former id. */
-static int64_t since_s(const struct agent *agent, const struct config_job *job)
+/* The ids of the last configuration, each with its since_s. At the start they come from the state file; NULL: there is none. */
+static json_t *previous_ids(const struct agent *agent)
+{
+    if (agent->config == NULL) {
+        return sync_saved_ids(agent->sync);
+    }
+    json_t *ids = json_object();
+    for (int i = 0; i < agent->config->job_count; i++) {
+        (void)json_object_set_new(ids, agent->job_states[i]->schedule, json_integer(agent->job_states[i]->since_s));
+    }
+    return ids;
+}
+
+static bool has_lost_id(const json_t *previous, const struct config *config)
+{
+    size_t kept = 0;
+    for (int i = 0; i < config->job_count; i++) {
+        kept += json_object_get(previous, config->jobs[i].schedule) != NULL;
+    }
+    return kept < json_object_size(previous);
+}
+
+/* A new id may be an edited crontab line, or a renamed YAML job, that ran a moment ago under its former id. */
+static int64_t since_s(const struct agent *agent, const struct config_job *job, const json_t *previous,
+                       bool may_be_renamed)
 {
     int64_t now_s = agent->now.wall_ms / 1000;
-    if (agent->format == CONFIG_YAML) {
-        return 0;
+    const json_t *saved = json_object_get(previous, job->schedule);
+    if (saved == NULL) {
+        return previous != NULL && (job->is_crontab_line || may_be_renamed) ? now_s : 0;
     }
-    int64_t saved_s = agent->config != NULL ? now_s : sync_since_s(agent->sync, job->schedule, now_s);
-    return saved_s < now_s ? saved_s : now_s; /* the clock may have been far ahead */
+    return json_integer_value(saved) < now_s ? json_integer_value(saved)
+                                             : now_s; /* the clock may have been far ahead */
 }
 
 static void remove_job(struct job_state *job_state)
@@ -95,7 +106,7 @@ static void remove_job(struct job_state *job_state)
     job_state->former = NULL;
     job_state->job = NULL;
     job_state->holder = NULL;
-    job_state->outlives_timetable = job_state->outlives_timetable || job_state->firings != NULL;
+    job_state->outlives_timetable = job_state->outlives_timetable || job_state->pendings != NULL;
 }
 
 static bool has_same_service(const struct config *a, const struct config *b)
@@ -130,14 +141,13 @@ void agent_end_retirements(struct agent *agent)
         }
     }
     if (has_removed) {
-        agent->gather_until_ms = 0;
         ledger_declare(agent);
     }
 }
 
 /* Firings that are under way stay, whatever has changed. */
 static void give_job(const struct agent *agent, struct job_state *job_state, const struct config *config,
-                     const struct config_job *job)
+                     const struct config_job *job, int64_t new_since_s)
 {
     if (job_state->former != NULL) {
         remove_job(job_state);
@@ -147,22 +157,14 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
     job_state->holder = config->holder;
     job_state->is_declared = false;
     if (old == NULL) {
-        job_state->since_s = since_s(agent, job);
+        job_state->since_s = new_since_s;
         job_state_begin(job_state, &agent->now);
     } else if (!has_same_timetable(old, job)) {
         job_state_plan(job_state, &agent->now);
     }
-}
-
-struct baton *agent_open_client(const struct agent *agent, struct baton_result *result)
-{
-    struct baton *client;
-    struct baton_options options = config_client_options(agent->config);
-    const char *timeout = getenv("BATON_TIMEOUT");
-    if (timeout != NULL) {
-        (void)duration_parse(timeout, &options.timeout_ms); /* `baton run` reports a wrong one */
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        pending_apply_job(pending, job);
     }
-    return baton_open(&options, &client, result) == BATON_OK ? client : NULL;
 }
 
 bool agent_take_config(struct agent *agent, struct config *config)
@@ -171,12 +173,16 @@ bool agent_take_config(struct agent *agent, struct config *config)
     if (job_states == NULL) {
         return false;
     }
+    json_t *previous = previous_ids(agent);
+    bool may_be_renamed = has_lost_id(previous, config);
     bool may_have_edits = false;
     for (int i = 0; i < config->job_count; i++) {
         bool is_new = job_states[i]->job == NULL || job_states[i]->former != NULL;
-        may_have_edits = may_have_edits || (is_new && agent->format != CONFIG_YAML);
-        give_job(agent, job_states[i], config, &config->jobs[i]);
+        may_have_edits = may_have_edits || (is_new && config->jobs[i].is_crontab_line);
+        give_job(agent, job_states[i], config, &config->jobs[i],
+                 since_s(agent, &config->jobs[i], previous, may_be_renamed));
     }
+    json_decref(previous);
     int count = config->job_count;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
@@ -196,8 +202,13 @@ bool agent_take_config(struct agent *agent, struct config *config)
     for (int i = 0; i < config->warning_count; i++) {
         log_event(&agent->log, LOG_WARNING, "configuration warning", "reason", config->warnings[i], NULL);
     }
-    children_compare(agent);
-    link_configure(agent->link, agent_open_client(agent, NULL));
+    for (int i = 0; i < agent->job_state_count; i++) {
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+            request_compare(agent, pending);
+        }
+    }
+    struct baton_result failure;
+    link_configure(agent->link, agent_open_client(agent, &failure), &failure);
     ledger_declare(agent);
     return true;
 }
@@ -207,11 +218,11 @@ void agent_forget_job_states(struct agent *agent)
     int kept = 0;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
-        if (job_state->job == NULL && job_state->firings == NULL) {
+        if (job_state->job == NULL && job_state->pendings == NULL) {
             if (job_state->outlives_timetable) {
                 sync_withdraw(agent->sync, job_state->schedule);
             }
-            job_state_free(job_state);
+            job_state_free(agent, job_state);
         } else {
             agent->job_states[kept++] = job_state;
         }

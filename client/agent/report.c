@@ -8,20 +8,19 @@
 #include "agent/agent.h"
 #include "lib/result.h"
 
-/* The firing that has come farthest; NULL: none. One that runs goes before one that asks, and that before a standby. */
-static const struct firing *foremost(const struct job_state *job_state)
+/* The firing that has come farthest; NULL: none. */
+static const struct pending *foremost(const struct job_state *job_state)
 {
-    static const int ranks[] = {[FIRING_STANDBY] = 1, [FIRING_ASKING] = 2, [FIRING_RUNNING] = 3};
-    const struct firing *found = job_state->firings;
-    for (const struct firing *firing = found; firing != NULL; firing = firing->next) {
-        found = ranks[firing->phase] > ranks[found->phase] ? firing : found;
+    const struct pending *found = job_state->pendings;
+    for (const struct pending *pending = found; pending != NULL; pending = pending->next) {
+        found = pending->phase > found->phase ? pending : found;
     }
     return found;
 }
 
-static bool is_running(const struct firing *firing)
+static bool is_running(const struct pending *pending)
 {
-    return firing != NULL && (firing->phase == FIRING_ASKING || firing->phase == FIRING_RUNNING);
+    return pending != NULL && pending->phase >= PENDING_ASKING;
 }
 
 /* ---- /health ---- */
@@ -35,14 +34,15 @@ static json_t *instant_or_null(bool is_known, int64_t at_s)
 
 static json_t *job_render(const struct job_state *job_state)
 {
-    const struct firing *firing = foremost(job_state);
-    const char *state = firing == NULL ? "idle" : is_running(firing) ? "running" : "waiting";
+    const struct pending *pending = foremost(job_state);
+    const char *state = pending == NULL ? "idle" : is_running(pending) ? "running" : "waiting";
     return json_pack("{s:s, s:s, s:s?, s:i, s:o, s:s?, s:o, s:o}", //
                      "schedule", job_state->schedule, "state", state, "occurrence",
-                     firing != NULL ? firing->occurrence : NULL, "standbys", job_state_count(job_state, FIRING_STANDBY),
-                     "next_at", instant_or_null(job_state->job != NULL && job_state->has_next, job_state->next_s),
-                     "last_outcome", job_state->has_run ? outcome_run_names[job_state->last_run] : NULL,
-                     "last_ended_at", instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
+                     pending != NULL ? pending->firing.name : NULL, "standbys",
+                     job_state_count(job_state, PENDING_STANDBY), "next_at",
+                     instant_or_null(job_state->job != NULL && job_state->has_next, job_state->next_s), "last_outcome",
+                     job_state->has_run ? outcome_run_names[job_state->last_run] : NULL, "last_ended_at",
+                     instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
                      instant_or_null(job_state->last_success_s != 0, job_state->last_success_s));
 }
 
@@ -129,7 +129,7 @@ static void print_running(FILE *out, const char *name, const struct job_state *j
 
 static void print_standbys(FILE *out, const char *name, const struct job_state *job_state)
 {
-    print_value(out, name, job_state, job_state_count(job_state, FIRING_STANDBY));
+    print_value(out, name, job_state, job_state_count(job_state, PENDING_STANDBY));
 }
 
 static void print_next(FILE *out, const char *name, const struct job_state *job_state)

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "agent/child.h"
+#include "agent/agent.h"
 #include "common/run_defaults.h"
 
 enum { REPORT_MS = 15000 }; /* for killing what is left, and for the release */
@@ -12,12 +12,11 @@ enum { REPORT_MS = 15000 }; /* for killing what is left, and for the release */
 void stop_begin(struct agent *agent, int signal_number)
 {
     int running = 0;
-    for (struct child *child = agent->children; child != NULL; child = child->next) {
-        running += child->firing->phase == FIRING_RUNNING;
-        if (agent->stops &&
-            child->pid > 0) { /* each further signal is passed on: `baton run` ends the grace at its second */
-            (void)kill(child->pid, SIGTERM);
-            child->was_stopped = true;
+    for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+        running += pending->phase == PENDING_RUNNING;
+        if (agent->stops) { /* each further signal is passed on: `baton run` ends the grace at its second */
+            (void)kill(pending->child.pid, SIGTERM);
+            pending->child.is_stopped = true;
         }
     }
     char count[16];
@@ -31,57 +30,50 @@ void stop_begin(struct agent *agent, int signal_number)
 }
 
 /* The present `drain` counts, so that it can be raised for a command that already runs. */
-static uint64_t drain_end_ms(const struct agent *agent, const struct child *child)
+static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pending)
 {
-    const struct config_job *job = child->job_state->job != NULL ? child->job_state->job : child->job;
-    return agent->stop_ms + (agent->drains && child->firing->has_run ? job->drain_ms : 0);
+    const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
+    return agent->stop_ms + (agent->drains && pending->child.has_started ? job->drain_ms : 0);
 }
 
 /* If this report is lost, another host runs the job again. `baton run` bounds it, and ends it on a signal. */
 static bool is_reporting_success(const struct child *child)
 {
-    return child->has_attempted && child->attempt.run == RUN_SUCCEEDED && child->attempt.attempts_left != 0 &&
-           !child->was_stopped;
+    return child->has_ended && child->attempt.run == RUN_SUCCEEDED && child->attempt.attempts_left != 0 &&
+           !child->is_stopped;
 }
 
-static void await_report(struct agent *agent, struct child *child)
+static void warn(struct agent *agent, const struct pending *pending, const char *message)
 {
-    if (!child->is_awaited) {
-        log_event(&agent->log, LOG_WARNING, "waiting until a success is reported; another signal ends the wait",
-                  "schedule", child->job_state->schedule, "occurrence", child->firing->occurrence, NULL);
-        child->is_awaited = true;
-    }
+    log_event(&agent->log, LOG_WARNING, message, "schedule", pending->job_state->schedule, "occurrence",
+              pending->firing.name, NULL);
 }
 
 uint64_t stop_tend(struct agent *agent)
 {
     uint64_t now_ms = agent->now.boot_ms;
     uint64_t wake_ms = UINT64_MAX;
-    for (struct child *child = agent->children, *next; child != NULL; child = next) {
+    for (struct pending *pending = agent->children, *next; pending != NULL; pending = next) {
+        struct child *child = &pending->child;
         next = child->next;
-        if (child->pid == 0) {
-            link_hurry(agent->link); /* the child ends when its request returns */
-            continue;
-        }
-        uint64_t stop_ms = drain_end_ms(agent, child);
-        uint64_t grace_ms = child->job->kill_after_ms != 0 ? child->job->kill_after_ms : RUN_KILL_AFTER_MS;
+        uint64_t stop_ms = drain_end_ms(agent, pending);
+        uint64_t grace_ms = pending->job->kill_after_ms != 0 ? pending->job->kill_after_ms : RUN_KILL_AFTER_MS;
         uint64_t leave_ms = stop_ms + grace_ms + REPORT_MS;
-        if (now_ms >= stop_ms && child->firing->phase == FIRING_RUNNING && !child->was_stopped) {
+        if (now_ms >= stop_ms && pending->phase == PENDING_RUNNING && !child->is_stopped) {
             (void)kill(child->pid, SIGTERM);
-            child->was_stopped = true;
+            child->is_stopped = true;
         }
-        if (now_ms >= leave_ms && is_reporting_success(child)) {
-            await_report(agent, child);
-            continue;
+        if (now_ms < leave_ms) {
+            uint64_t left_ms = (now_ms < stop_ms ? stop_ms : leave_ms) - now_ms;
+            wake_ms = left_ms < wake_ms ? left_ms : wake_ms;
+        } else if (!is_reporting_success(child)) {
+            warn(agent, pending, "baton run has not exited, and is left running");
+            child_forget(agent, pending);
+            job_state_finish(pending, SKIP_OTHER);
+        } else if (!child->is_awaited) {
+            warn(agent, pending, "waiting until a success is reported; another signal ends the wait");
+            child->is_awaited = true;
         }
-        if (now_ms >= leave_ms) {
-            log_event(&agent->log, LOG_WARNING, "baton run has not exited, and is left running", "schedule",
-                      child->job_state->schedule, "occurrence", child->firing->occurrence, NULL);
-            child_remove(agent, child);
-            continue;
-        }
-        uint64_t left_ms = (now_ms < stop_ms ? stop_ms : leave_ms) - now_ms;
-        wake_ms = left_ms < wake_ms ? left_ms : wake_ms;
     }
     return wake_ms;
 }

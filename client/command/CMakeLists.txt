@@ -34,25 +34,27 @@ add_library(baton_command STATIC
     run/control.c
     run/cron_zone.c
     run/environment.c
-    run/firing.c
     run/handover.c
     run/kubernetes_job.c
     run/loop.c
+    run/naming.c
     run/occurrence.c
     run/options.c
     run/outcome.c
+    run/peers.c
     run/prepare.c
     run/progress.c
+    run/record.c
     run/refusal.c
     run/release.c
-    run/standby.c
     run/status.c
     run/ttl.c
+    run/zone_change.c
     schedule/get.c
     schedule/list.c
     schedule/rm.c
     schedule/set.c)
-target_link_libraries(baton_command PUBLIC baton_common baton_job baton_lib PkgConfig::JANSSON PkgConfig::CRYPTO)
+target_link_libraries(baton_command PUBLIC baton_common baton_firing baton_job baton_lib PkgConfig::JANSSON PkgConfig::CRYPTO)
 
 # `baton token new` uses either TLS library: GnuTLS like the server, unless only OpenSSL is there or is linked in anyway.
 if(BATON_STATIC)

@@ -2,7 +2,6 @@
 add_library(baton_common STATIC
     environment.c
     errors.c
-    firing_times.c
     global_options.c
     options.c
     options_nearest.c

@@ -135,6 +135,9 @@ static void print_entries(const struct option_entry *entry)
 {
     enum { COLUMN = 26 };
     for (; entry != NULL && entry->name != NULL; entry++) {
+        if (entry->help == NULL) {
+            continue;
+        }
         char letter[8] = "    ";
         if (entry->letter != 0) {
             (void)snprintf(letter, sizeof letter, "-%c, ", entry->letter);

@@ -35,7 +35,7 @@ struct option_entry {
     const char *name;  /* without dashes; NULL ends the table */
     char letter;       /* 0: none */
     const char *value; /* what --help calls the value; NULL for a flag */
-    const char *help;  /* one line or several */
+    const char *help;  /* one line or several; NULL: the option is internal, and is not listed */
 
     const char **text;     /* not empty; a "FILE" has no control characters */
     uint64_t *duration_ms; /* as duration.h has it */

@@ -5,6 +5,9 @@
 enum { RUN_MARGIN_MS = 30000 }; /* the API's safety margin for schedules without a policy */
 enum { RUN_KILL_AFTER_MS = 10000 };
 
+/* The message of a run that a signal has ended. */
+#define RUN_SIGNAL_MESSAGE "ended by signal %d"
+
 /* With --user, the variable RUN_USER_ENV_PREFIX "NAME" sets NAME for the command alone. `baton run` is root then, and must not
  * be steered by what is meant for the user, such as LD_LIBRARY_PATH. */
 #define RUN_USER_ENV_PREFIX "BATON_USER_ENV_"

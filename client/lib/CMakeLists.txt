@@ -23,7 +23,6 @@ add_library(baton_objects OBJECT
     lock.c
     name.c
     random.c
-    relay.c
     release.c
     response.c
     result.c

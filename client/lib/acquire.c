@@ -102,7 +102,7 @@ static enum baton_status take_grant(struct baton *client, const struct baton_req
     return BATON_OK;
 }
 
-enum baton_status acquire_ask(struct baton *client, const struct baton_request *request, uint64_t timeout_ms,
+enum baton_status acquire_ask(struct baton *client, const struct baton_request *request, const struct baton_call *times,
                               struct acquire_reply *reply)
 {
     char path[sizeof "/locks/" + BATON_NAME_MAX];
@@ -116,7 +116,8 @@ enum baton_status acquire_ask(struct baton *client, const struct baton_request *
                               .path = path,
                               .idempotency_key = request->idempotency_key,
                               .wait_ms = request->wait_ms,
-                              .timeout_ms = timeout_ms,
+                              .timeout_ms = times->timeout_ms,
+                              .repeat_until_ns = times->repeat_until_ns,
                               .may_repeat = true};
     enum baton_status status = acquire_send(client, body, &call, &reply->response, &reply->result);
     json_decref(body);
@@ -148,7 +149,8 @@ static bool run_ended_as(const json_t *problem, const char *outcome)
     return actual != NULL && strcmp(actual, outcome) == 0;
 }
 
-bool acquire_expired_unseen(const struct acquire_reply *reply)
+/* The key belongs to a grant that expired before its response arrived: another key may get the lock. */
+static bool expired_unseen(const struct acquire_reply *reply)
 {
     return strcmp(reply->result.code, "grant_ended") == 0 && run_ended_as(reply->response, "expired");
 }
@@ -213,7 +215,7 @@ static void give_back(struct baton_lock *lock)
 static bool settle(struct acquire_reply *reply, bool has_own_key)
 {
     if (reply->lock == NULL) {
-        return !has_own_key && acquire_expired_unseen(reply);
+        return !has_own_key && expired_unseen(reply);
     }
     enum confirmation confirmation = acquire_confirm(reply);
     if (confirmation == CONFIRMATION_FAILED) {
@@ -267,7 +269,7 @@ static bool try_once(struct baton *client, const struct baton_request *request, 
         }
         keyed.idempotency_key = key;
     }
-    (void)acquire_ask(client, &keyed, times->timeout_ms, reply);
+    (void)acquire_ask(client, &keyed, times, reply);
     acquire_each_warning(request, reply, log_warning, client);
     bool asks_again = settle(reply, request->idempotency_key != NULL);
     json_decref(reply->response);

@@ -17,8 +17,9 @@ struct acquire_reply {
     json_t *response;        /* the grant or the problem, or NULL; to be decref'd */
 };
 
-/* One request under request->idempotency_key, which is required. Logs nothing. timeout_ms 0: the client's. */
-enum baton_status acquire_ask(struct baton *client, const struct baton_request *request, uint64_t timeout_ms,
+/* One request under request->idempotency_key, which is required. Logs nothing. Of `times`, only timeout_ms and
+ * repeat_until_ns count. */
+enum baton_status acquire_ask(struct baton *client, const struct baton_request *request, const struct baton_call *times,
                               struct acquire_reply *reply);
 
 /* The same for `grant`, the response to a request that another process sent at `sent_ns` or later. */
@@ -28,9 +29,6 @@ enum baton_status acquire_adopt(struct baton *client, const struct baton_request
 /* The call of acquire_ask, for a caller with a body of its own. Removes from `body` what the service turns out not to know. */
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result);
-
-/* The key belongs to a grant that expired before its response arrived: another key may get the lock. */
-bool acquire_expired_unseen(const struct acquire_reply *reply);
 
 enum confirmation {
     CONFIRMATION_DONE,

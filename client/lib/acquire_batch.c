@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "lib/client.h"
 #include "lib/result.h"
 
 /* NULL: no memory. */
@@ -31,16 +32,27 @@ static void take_result(struct acquire_reply *reply, json_t *response)
     }
 }
 
+static void note_call(struct acquire_item *item, const struct baton *client, const struct baton_call *call)
+{
+    item->sent_ns = call->first_sent_ns;
+    (void)snprintf(item->endpoint, sizeof item->endpoint, "%s", client->endpoints[client->current].address);
+}
+
 void acquire_batch_send(struct baton *client, struct acquire_item *const *items, size_t count)
 {
     struct baton_result result;
     json_t *response = NULL;
     json_t *body = batch_render(items, count);
-    struct baton_call call = {.method = "POST", .path = "/acquisitions", .body = body, .may_repeat = true};
+    struct baton_call call = {
+        .method = "POST", .path = "/acquisitions", .body = body, .repeat_until_ns = UINT64_MAX, .may_repeat = true};
+    for (size_t i = 0; i < count; i++) {
+        call.repeat_until_ns =
+            items[i]->repeat_until_ns < call.repeat_until_ns ? items[i]->repeat_until_ns : call.repeat_until_ns;
+    }
     enum baton_status status = body != NULL ? baton_call(client, &call, &response, &result)
                                             : result_set(&result, BATON_INVALID, "no memory for the request");
     for (size_t i = 0; i < count; i++) {
-        items[i]->sent_ns = call.first_sent_ns;
+        note_call(items[i], client, &call);
         if (status == BATON_OK) {
             take_result(&items[i]->reply, json_array_get(json_object_get(response, "results"), i));
         } else {
@@ -55,8 +67,12 @@ void acquire_item_send(struct baton *client, struct acquire_item *item)
 {
     char path[sizeof "/locks/" + BATON_NAME_MAX];
     (void)snprintf(path, sizeof path, "/locks/%s", item->schedule);
-    struct baton_call call = {
-        .method = "POST", .path = path, .idempotency_key = item->key, .wait_ms = item->wait_ms, .may_repeat = true};
+    struct baton_call call = {.method = "POST",
+                              .path = path,
+                              .idempotency_key = item->key,
+                              .wait_ms = item->wait_ms,
+                              .repeat_until_ns = item->repeat_until_ns,
+                              .may_repeat = true};
     (void)acquire_send(client, item->body, &call, &item->reply.response, &item->reply.result);
-    item->sent_ns = call.first_sent_ns;
+    note_call(item, client, &call);
 }

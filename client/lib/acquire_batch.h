@@ -7,16 +7,18 @@
 #include "lib/acquire.h"
 #include "lib/random.h"
 
-enum { ACQUIRE_BATCH_MAX = 500 }; /* items with the longest names still fit into the route's 512 KiB */
+enum { ACQUIRE_BATCH_MAX = 64 };
 
 struct acquire_item {
     char schedule[BATON_NAME_MAX + 1];
     char key[RANDOM_KEY_BYTES];
-    json_t *body;     /* of acquire_body_make; owned */
-    uint64_t wait_ms; /* not in a batch */
+    json_t *body;             /* of acquire_body_make; owned */
+    uint64_t wait_ms;         /* not in a batch */
+    uint64_t repeat_until_ns; /* as in a call; in a batch, the earliest counts */
     /* out */
-    struct acquire_reply reply; /* without lock and facts */
-    uint64_t sent_ns;           /* before the first request that may have taken effect */
+    struct acquire_reply reply;        /* without lock and facts */
+    uint64_t sent_ns;                  /* before the first request that may have taken effect */
+    char endpoint[BATON_NAME_MAX + 1]; /* the address of the one to ask next */
 };
 
 /* POST /acquisitions. If the request as a whole fails, each item gets that result. */

@@ -8,7 +8,6 @@
 #include "lib/attempts.h"
 #include "lib/deadline.h"
 #include "lib/exchange.h"
-#include "lib/relay.h"
 #include "lib/response.h"
 #include "lib/result.h"
 #include "lib/retry.h"
@@ -51,21 +50,6 @@ static bool check_secret(struct baton *client, struct baton_result *result)
            secret_check_pipe(client->token_file, &client->piped_secret, result);
 }
 
-/* The relay's time is part of the call's, but at least half of that is left for direct attempts. */
-static json_t *try_relay(struct retry_plan *plan, struct baton_call *call, uint64_t timeout_ms)
-{
-    struct baton *client = plan->client;
-    if (!call->may_repeat || call->wait_ms > 0 || !relay_is_usable(client) || atomic_load(&client->stopping)) {
-        return NULL;
-    }
-    call->first_sent_ns = call->last_sent_ns = deadline_now_ns();
-    json_t *answer = relay_call(client, call, timeout_ms, &plan->http_status);
-    uint64_t least_ns = deadline_now_ns() + timeout_ms / 2 * NS_PER_MS;
-    plan->deadline_ns = least_ns > plan->deadline_ns ? least_ns : plan->deadline_ns;
-    plan->is_answered = answer != NULL;
-    return answer;
-}
-
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result)
 {
@@ -85,8 +69,7 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     plan.may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
     plan.is_one_round = call->is_one_round;
     plan.is_for_held_lock = call->is_for_held_lock;
-    json_t *got = try_relay(&plan, call, timeout_ms);
-    got = got != NULL ? got : attempts_run(&plan, call);
+    json_t *got = attempts_run(&plan, call);
     enum baton_status status = conclude(&plan, got, result);
     if (answer != NULL) {
         *answer = got;

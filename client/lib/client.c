@@ -71,7 +71,6 @@ static bool client_fill(struct baton *client, const struct baton_options *option
     client->log = options->log;
     client->log_context = options->log_context;
     client->process = getpid();
-    client->relay = -1;
     if (client->timeout_ms > INT32_MAX) {
         (void)result_set(result, BATON_INVALID, "timeout_ms: at most %d", INT32_MAX);
         return false;
@@ -169,7 +168,6 @@ struct baton *client_copy(const struct baton *client)
     if (client_open(&options, &copy, NULL) != BATON_OK) {
         return NULL;
     }
-    copy->relay = client->relay;
     copy->piped_secret = client->piped_secret;
     for (size_t i = 0; i < client->n_endpoints; i++) {
         copy->endpoints[i].suspects = client->endpoints[(client->current + i) % client->n_endpoints].suspects;
@@ -184,11 +182,6 @@ enum baton_status client_check(const struct baton *client, struct baton_result *
                : result_set(
                      result, BATON_INVALID,
                      "this client was opened before fork, and its connections belong to the parent: open another");
-}
-
-void client_keep_connections(struct baton *client, int count)
-{
-    (void)curl_multi_setopt(client->multi, CURLMOPT_MAXCONNECTS, (long)count);
 }
 
 void client_check_cancelled(struct baton *client)

@@ -49,7 +49,6 @@ struct baton {
     atomic_bool stopping;                /* every wait ends at once (keepalive.c) */
     bool (*is_cancelled)(void *context); /* sets `stopping`; see baton_call_cancel_when */
     void *cancel_context;
-    int relay;                   /* borrowed socket; -1: none. See relay.h */
     uint64_t is_legacy_until_ns; /* until then the service is taken to be 0.3.0, which refuses newer fields */
     pid_t process;               /* a child of fork has the memory, but not the connections */
     struct baton_lock *locks;    /* granted and not released */
@@ -60,9 +59,6 @@ struct baton *client_copy(const struct baton *client);
 
 /* Fills `result` and returns BATON_INVALID when this process may not use the client. */
 enum baton_status client_check(const struct baton *client, struct baton_result *result);
-
-/* Keeps so many idle connections open, rather than a few. */
-void client_keep_connections(struct baton *client, int count);
 
 /* Sets `stopping` if `is_cancelled` says so. */
 void client_check_cancelled(struct baton *client);

@@ -8,17 +8,15 @@
 #include "lib/call.h"
 #include "lib/deadline.h"
 #include "lib/random.h"
-#include "lib/relay.h"
 #include "lib/result.h"
 
 #define NEVER UINT64_MAX
 
 enum {
-    FIRST_MS = 200,           /* a job that is over by then has cost no stream */
-    RELAYED_FIRST_MS = 20000, /* the same while polls need no connection; up to twice as long */
-    LOOK_MS = 500,            /* with the renewal that follows, and a node that doesn't answer, still within a second */
-    PROBATION_MS = 1000,      /* between polls until a stream has delivered twice, at least this far apart */
-    RETRY_FIRST_MS = 1000,    /* doubled each time */
+    FIRST_MS = 200,        /* a job that is over by then has cost no stream */
+    LOOK_MS = 500,         /* with the renewal that follows, and a node that doesn't answer, still within a second */
+    PROBATION_MS = 1000,   /* between polls until a stream has delivered twice, at least this far apart */
+    RETRY_FIRST_MS = 1000, /* doubled each time */
     RETRY_MOST_MS = 64000,
     LASTING_MS = 30000,       /* a stream that lived so long was a good one */
     WITHOUT_LEADER_MS = 5000, /* an election takes less */
@@ -33,8 +31,7 @@ void revocation_watch_begin(struct revocation_watch *watch, struct baton *client
 {
     *watch = (struct revocation_watch){.client = client, .schedule = schedule, .token = token};
     (void)snprintf(watch->path, sizeof watch->path, "/events?schedule=%s", schedule);
-    uint64_t first_ms = relay_is_usable(client) ? RELAYED_FIRST_MS : FIRST_MS;
-    watch->open_ns = in_ms(first_ms + random_below(first_ms));
+    watch->open_ns = in_ms(FIRST_MS + random_below(FIRST_MS));
     watch->look_ns = in_ms(LOOK_MS);
     watch->at = random_below(client->n_endpoints);
 }

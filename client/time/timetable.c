@@ -147,6 +147,11 @@ uint64_t timetable_count(const struct timetable *timetable, int64_t after_s, int
                                    : cron_count(&timetable->cron, timetable->zone, after_s, until_s);
 }
 
+bool timetable_has_fixed_times(const struct timetable *timetable)
+{
+    return timetable->every_s == 0 && !timetable->cron.follows_clock;
+}
+
 bool timetable_fires_at(const struct timetable *timetable, int64_t at_s)
 {
     int64_t next_s;

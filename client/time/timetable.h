@@ -47,6 +47,9 @@ bool timetable_previous(const struct timetable *timetable, int64_t until_s, int6
 /* The number of firings after `after_s` and not after `until_s`, neither of which is before 1970. */
 uint64_t timetable_count(const struct timetable *timetable, int64_t after_s, int64_t until_s);
 
+/* Whether it names times of the day, each of which fires once, rather than following the time that passes. */
+bool timetable_has_fixed_times(const struct timetable *timetable);
+
 bool timetable_fires_at(const struct timetable *timetable, int64_t at_s);
 
 /* The firing that a start at `now_ms` belongs to: the newest one that is at most `early` ahead, where `early` is the smaller of

@@ -31,13 +31,12 @@ FOREIGN = [
     (r"libaio\.h", r"server/storage/"),
     (r"raft(/.*)?\.h", r"server/replica/"),
     (r"microhttpd\.h", r"server/http/|client/agent/"),
-    (r"jansson\.h", r"server/api/|client/(lib|command|agent)/"),
+    (r"jansson\.h", r"server/api/|client/(lib|firing|command|agent)/"),
     (r"gnutls/.*", r".*_tls\.[ch]$|client/command/cmd/token_secret\.c$"),
     (r"openssl/.*", r"client/command/cmd/token_secret\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
     (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
     (r"yaml\.h", r"client/agent/config/"),
-    (r"link\.h|gnu/lib-names\.h", r"client/job/fork\.c$"),  # the dynamic loader
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
 ]

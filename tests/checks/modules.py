@@ -19,6 +19,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 SIDES = ("server/", "client/")
+ACYCLIC = "client/agent/"
 MAX_SOURCES = 25
 MAX_PRIVATE_HEADER_LINES = 250
 
@@ -120,6 +121,16 @@ def check_calls(table: Table, defined: dict[str, set[str]], undefined: dict[str,
                 yield f"{path}: uses {symbol} of {home}, but {folder} may not use {folder_of(home)}"
 
 
+def check_file_cycles(defined: dict[str, set[str]], undefined: dict[str, set[str]]) -> Iterator[str]:
+    """The files of the agent call each other in one direction."""
+    homes = {symbol: path for path, symbols in defined.items() if path.startswith(ACYCLIC) for symbol in symbols}
+    graph = {path: {homes[symbol] for symbol in symbols & homes.keys()} for path, symbols in undefined.items()}
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        yield f"files call each other in a cycle: {' <- '.join(error.args[1])}"
+
+
 def read_symbols(root: Path, build: Path, files: Files, which: str) -> dict[str, set[str]]:
     """Source path -> the global symbols that `nm WHICH` lists for its object file."""
     sources = {}
@@ -163,6 +174,9 @@ def self_test() -> None:
     assert "no source files" in "".join(check_table(table | {"server/c": {"server/d"}}, tree))
     assert not list(check_calls(table, {"server/a/b/x.c": {"f"}}, {"server/c/x.c": {"f"}}))
     assert list(check_calls(table, {"server/a/x.c": {"f"}}, {"server/a/b/x.c": {"f"}}))
+    one, other = f"{ACYCLIC}a.c", f"{ACYCLIC}b.c"
+    assert not list(check_file_cycles({one: {"f"}, other: {"g"}}, {one: {"g"}}))
+    assert list(check_file_cycles({one: {"f"}, other: {"g"}}, {one: {"g"}, other: {"f"}}))
 
 
 def main() -> int:
@@ -178,7 +192,8 @@ def main() -> int:
     if len(sys.argv) == 2:
         build = Path(sys.argv[1])
         defined = read_symbols(root, build, files, "--defined-only")
-        problems += check_calls(table, defined, read_symbols(root, build, files, "--undefined-only"))
+        undefined = read_symbols(root, build, files, "--undefined-only")
+        problems += [*check_calls(table, defined, undefined), *check_file_cycles(defined, undefined)]
         checked = f"includes and the calls of {len(defined)} objects"
     print(*problems, f"{len(table)} folders, {checked} checked, {len(problems)} problems", sep="\n")
     return 1 if problems else 0

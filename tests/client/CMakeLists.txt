@@ -1,3 +1,3 @@
-foreach(part lib job time command agent)
+foreach(part lib job time firing command agent)
     add_subdirectory(${part})
 endforeach()

@@ -2,7 +2,6 @@
 
 import calendar
 import collections
-import glob
 import itertools
 import json
 import os
@@ -133,9 +132,16 @@ def job(schedule, script=FIRED, **fields):
 LATE = "2027-03-01 05:10:00"  # a clock by which a job `at_once` is due
 
 
+def known(schedule, node=None):
+    """Gives the schedule an earlier run, without which `misfire: run` catches up on nothing."""
+    node = node or nodes()[0]
+    node.release(schedule, node.acquire(schedule, ttl_ms=60000).json["token"])
+    return schedule
+
+
 def at_once(schedule, script=FIRED, **fields):
     """Runs as soon as the agent starts, and then not for long."""
-    return job(schedule, script, every="1h", window="50m", misfire="run", **fields)
+    return job(known(schedule), script, every="1h", window="50m", misfire="run", **fields)
 
 
 # ---- each firing once ----
@@ -252,7 +258,6 @@ def test_a_stop_gives_jobs_their_grace():
     equal(agent.lines[1:], ["ended"], "what the job did when it was asked to stop")
     equal(nodes()[0].status(schedule).json["held"], False, "the lock is free")
     check(agent.log.rstrip().endswith("msg=stopped"), f"the last line: {agent.log[-300:]}")
-    equal(glob.glob(os.path.join(agent.home, "baton-agent-*")), [], "its files are gone")
 
 
 def test_a_second_signal_ends_what_is_deaf():
@@ -303,7 +308,7 @@ def test_a_wrong_file_or_port_is_no_start():
 
 def test_what_was_missed_is_made_up_for_while_its_window_lasts():
     """The agents are started at 05:00 and at 06:30 for jobs of 03:00, which take 45 minutes and have four hours."""
-    made_up, left, late = fresh(), fresh(), fresh()
+    made_up, left, late = (known(fresh()) for _ in range(3))
     fields = {"cron": "0 3 * * *", "window": "4h", "estimate": "45m"}
     at_five = Agent(
         [job(made_up, misfire="run", **fields), job(left, misfire="skip", **fields)],
@@ -334,7 +339,7 @@ def test_without_a_service_nothing_runs_until_it_is_there():
     with Cluster(size=1) as cluster:
         node = cluster.nodes[0]
         agent = Agent(
-            [at_once("later", margin="30s"), job("never", every="3s", margin="30s")],
+            [job("later", cron="10 5 * * *", window="50m", margin="30s"), job("never", every="3s", margin="30s")],
             endpoints=[f"http://127.0.0.1:{node.http_port}"], env={"BATON_TIMEOUT": "300ms"}, at=LATE,
         )  # fmt: skip
         agent.wait_log("lock service unavailable, retrying")
@@ -362,17 +367,6 @@ def test_a_lock_whose_answer_was_lost_is_found_again():
     equal([run["attempt"] for run in runs if run["outcome"] != "abandoned"], [1], "attempts")
     equal(agent.stop(), 0, "exit code")
     gate.close()
-
-
-def test_its_directory_may_vanish():
-    schedule = fresh()
-    agent = Agent([job(schedule, every="1s")])
-    agent.wait_log("outcome=succeeded")
-    (directory,) = glob.glob(f"{agent.home}/baton-agent-*")
-    shutil.rmtree(directory)
-    seen = agent.log.count("outcome=succeeded")
-    agent.wait_log("outcome=succeeded", seen + 3)
-    equal(agent.stop(), 0, "exit code")
 
 
 def test_several_agents_on_one_host_need_no_ports():

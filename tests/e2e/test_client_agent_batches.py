@@ -1,6 +1,5 @@
-"""What a firing costs `baton agent`, in processes, connections and requests; and that jobs do not depend on what saves them."""
+"""What a firing costs `baton agent`, in processes, connections and requests; and that running jobs do not depend on the agent."""
 
-import os
 import pathlib
 import re
 import signal
@@ -26,10 +25,6 @@ def reaped_faults(agent):
     return int(pathlib.Path(f"/proc/{agent.process.pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()[8])
 
 
-def spawner(agent):
-    return next(pid for pid in children(agent) if pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().startswith(b"baton-spawner"))
-
-
 def test_skipped_firings_cost_one_request_and_no_process():
     schedules = [fresh() for _ in range(JOBS)]
     for schedule in schedules:
@@ -45,30 +40,13 @@ def test_skipped_firings_cost_one_request_and_no_process():
 
 
 def test_jobs_that_start_together_each_run_once():
-    """Whether their confirmations share a request depends on the machine's speed. tests/client/agent/test_relays.c covers that."""
-    schedules = [fresh() for _ in range(JOBS)]
+    """More than the agent starts at a time."""
+    schedules = [fresh() for _ in range(2 * JOBS)]
     agent = Agent([nightly(schedule) for schedule in schedules], at=ON_TIME)
     for schedule in schedules:
         wait_state(schedule, "succeeded")
     equal(sorted(agent.lines), sorted(f"{schedule} {THREE} node-a" for schedule in schedules), "the runs")
     stop(agent)
-
-
-def test_won_firings_are_confirmed_and_reported_over_kept_connections():
-    """One at a time, so that none waits for a connection."""
-    schedule = fresh()
-    with Balancer([nodes()[0].http_port]) as proxy:
-        agent = Agent([nightly(schedule, cron="* * * * * *")], endpoints=[proxy.url])
-        agent.wait_lines()
-
-        def cost_no_connection():
-            """A busy machine may make a process connect itself now and then."""
-            before, releases = proxy.connections, proxy.requests.count(b"DELETE /locks/")
-            wait_for(lambda: proxy.requests.count(b"DELETE /locks/") >= releases + 2, "a whole firing has run")
-            return proxy.connections == before
-
-        wait_for(cost_no_connection, "a firing without a new connection", 40)
-        stop(agent)
 
 
 @marks.takes(12)
@@ -121,23 +99,10 @@ def test_a_job_keeps_its_lock_while_the_agent_is_frozen():
     stop(agent)
 
 
-def test_a_revocation_stops_a_relayed_job():
+def test_a_revocation_stops_a_job():
     schedule = fresh()
     agent = Agent([nightly(schedule, f"{FIRED}; exec sleep 1000", ttl="1h")], at=ON_TIME)
     agent.wait_lines()
     equal(nodes()[0].request("POST", f"/locks/{schedule}/revoke", {"reason": "test", "actor": "test"}).status, 200, "revoked")
     agent.wait_log("outcome=revoked", seconds=15)
-    stop(agent)
-
-
-def test_a_killed_spawner_is_replaced_and_ends_no_job():
-    running, often, gate = fresh(), fresh(), new_path("gate")
-    agent = Agent([nightly(running, gated(gate)), nightly(often, "true", cron="* * * * * *")], at=ON_TIME)
-    agent.wait_lines()
-    first = spawner(agent)
-    os.kill(first, signal.SIGKILL)
-    agent.wait_log("outcome=succeeded", agent.log.count("outcome=succeeded") + 3)
-    check(spawner(agent) != first, "there is another spawner")
-    gate.touch()
-    wait_state(running, "succeeded")
     stop(agent)

@@ -14,7 +14,7 @@ from client_setups import Balancer
 from harness import Cluster, check, equal, unique, wait_for
 from runs import Gate
 from test_backup import restore, save
-from test_client_agent import FIRED, Agent, fresh, job, nodes
+from test_client_agent import FIRED, Agent, fresh, job, known, nodes
 from test_rolling_upgrade import released
 
 THREE = "2027-03-01T03:00:00Z"
@@ -317,7 +317,7 @@ def test_a_service_without_a_ledger_costs_one_warning():
         node.binary = released("0.3.0")
         cluster.start()
         with Balancer([node.http_port]) as balancer:
-            jobs = [job("often", every="1s", margin="30s", attempts=2), job("late", every="1h", window="2h", misfire="run"), yearly("rare")]
+            jobs = [job("often", every="1s", margin="30s", attempts=2), job(known("late", node), every="1h", window="2h", misfire="run"), yearly("rare")]
             agent = Agent(jobs, endpoints=[balancer.url])
             wait_for(lambda: {line.split()[0] for line in agent.lines} == {"often", "late"} and len(agent.lines) >= 4, "jobs run")
             # The agent may start at the very end of a one-second window, and rightly warns of that.
@@ -337,7 +337,7 @@ def test_a_catch_up_runs_during_a_rolling_upgrade():
     with Cluster() as cluster:
         cluster.nodes[2].binary = released("0.3.0")
         cluster.start()
-        late = job("late", every="1h", window="2h", ttl="2h", misfire="run")
+        late = job(known("late", cluster.leader()), every="1h", window="2h", ttl="2h", misfire="run")
         agent = Agent([late], endpoints=[f"http://127.0.0.1:{cluster.nodes[0].http_port}"])
         agent.wait_log("outcome=succeeded")
         stop(agent)
@@ -445,7 +445,7 @@ def test_the_environment_reaches_the_command_only():
     schedule, gate = fresh(), new_path("gate")
     url = f"http://127.0.0.1:{harness.free_port()}"
     line = f'echo "$http_proxy $PWD" >>"$JOURNAL"; until [ -e "{gate}" ]; do sleep 0.05; done'
-    agent = Agent([{"schedule": schedule, "every": "1h", "window": "2h", "misfire": "run", "shell": line, "directory": "/usr",
+    agent = Agent([{"schedule": known(schedule), "every": "1h", "window": "2h", "misfire": "run", "shell": line, "directory": "/usr",
                     "environment": {"http_proxy": url}}])  # fmt: skip
     equal(agent.wait_lines(), [f"{url} /usr"], "what the command got")
     variables = pathlib.Path(f"/proc/{children(agent)[0]}/environ").read_bytes().split(b"\0")

@@ -1,15 +1,14 @@
 """`baton agent` has won a lock, and something keeps its process from starting."""
 
+import contextlib
 import os
 import resource
-import signal
-import time
 
 from client_setups import Balancer
 from harness import check, equal, wait_for
 from test_client_agent import Agent, fresh, nodes
-from test_client_agent_batches import batches, spawner
-from test_client_agent_firings import ON_TIME, THREE, nightly, reload, stop, wait_state
+from test_client_agent_batches import batches
+from test_client_agent_firings import ON_TIME, nightly, reload, stop, wait_state
 
 
 def trigger(schedule):
@@ -17,13 +16,31 @@ def trigger(schedule):
     return nodes()[0].request("POST", f"/schedules/{schedule}/trigger", {}).json["occurrence"]
 
 
+@contextlib.contextmanager
+def file_limit(agent, limit):
+    before = resource.prlimit(agent.process.pid, resource.RLIMIT_NOFILE)
+    resource.prlimit(agent.process.pid, resource.RLIMIT_NOFILE, (limit, before[1]))
+    yield
+    resource.prlimit(agent.process.pid, resource.RLIMIT_NOFILE, before)
+
+
+def test_a_setting_that_no_process_accepts_takes_no_lock():
+    schedule = fresh()
+    agent = Agent([nightly(schedule)], env={"BATON_TIMEOUT": "soon"}, at=ON_TIME)
+    agent.wait_log("reason=invalid")
+    status = nodes()[0].status(schedule).json
+    equal((agent.lines, status["holders"], status["last_run"]), ([], [], None), "runs and grants")
+    stop(agent)
+
+
 def test_a_process_that_cannot_run_releases_its_grant():
     """Else the lock is blocked until the grant lapses, or for its TTL while a node runs 0.3.0."""
     schedule = fresh()
+    equal(nodes()[0].request("PUT", f"/schedules/{schedule}", {"safety_margin_ms": 0, "max_ttl_ms": 1500}).status, 200, "the policy")
     with Balancer([nodes()[0].http_port]) as proxy:
-        agent = Agent([nightly(schedule)], endpoints=[proxy.url], env={"BATON_TIMEOUT": "soon"}, at=ON_TIME)
+        agent = Agent([{"schedule": schedule, "cron": "0 3 * * *", "shell": 'echo ran >>"$JOURNAL"'}], endpoints=[proxy.url], at=ON_TIME)
         agent.wait_log("reason=invalid")
-        wait_for(lambda: b"&outcome=abandoned" in proxy.requests, "the grant is released")
+        check(b"&outcome=abandoned" in proxy.requests, "the grant is released")
         equal(agent.lines, [], "what ran")
         stop(agent)
 
@@ -33,51 +50,27 @@ def test_a_grant_is_found_again_after_a_failed_start():
     with Balancer([nodes()[0].http_port]) as proxy:
         agent = Agent([nightly(schedule)], endpoints=[proxy.url], at=ON_TIME)
         wait_state(schedule, "succeeded")
-        frozen = spawner(agent)
-        os.kill(frozen, signal.SIGSTOP)
-        try:
+        wait_for(lambda: agent.health(schedule)["state"] == "idle" and b"GET /events?types" in proxy.requests, "it has its connections")
+        used = {int(fd) for fd in os.listdir(f"/proc/{agent.process.pid}/fd")}
+        with file_limit(agent, min(set(range(len(used) + 1)) - used)):
             occurrence = trigger(schedule)
-            wait_for(lambda: nodes()[0].status(schedule).json["holders"], "the lock is granted")
-        finally:
-            os.kill(frozen, signal.SIGKILL)
+            agent.wait_log("baton run can't be started")
         wait_state(schedule, "succeeded", occurrence)
         equal(len(batches(proxy)), 2, "the number of keys for two firings")
         stop(agent)
 
 
-def test_grants_that_lapse_in_a_backlog_get_no_process():
-    """An overloaded host would spend its time on firings that other hosts have taken over."""
-    first, late = fresh(), [fresh() for _ in range(12)]
-    with Balancer([nodes()[0].http_port]) as proxy:
-        agent = Agent([nightly(first)], endpoints=[proxy.url], at=ON_TIME)
-        wait_state(first, "succeeded")
-        frozen = spawner(agent)
-        os.kill(frozen, signal.SIGSTOP)
-        try:
-            reload(agent, [nightly(schedule) for schedule in (first, *late)])
-            wait_for(lambda: nodes()[0].status(late[0]).json["holders"], "the locks are granted")
-            wait_for(lambda: not any(nodes()[0].status(schedule).json["holders"] for schedule in late), "the grants lapse", pause=0.1)
-            for schedule in late[1:]:
-                nodes()[0].release(schedule, nodes()[0].acquire(schedule, occurrence=THREE).json["token"], "succeeded")
-            time.sleep(1)  # the agent counts from when the response arrived
-        finally:
-            os.kill(frozen, signal.SIGCONT)
-        wait_state(late[0], "succeeded")
-        agent.wait_log("reason=occurrence_done", len(late) - 1)
-        confirmed = [schedule for schedule in late[1:] if f"/locks/{schedule}/renew".encode() in proxy.requests]
-        check(len(confirmed) <= 1, f"only the start that was under way has a process: {confirmed}")
-        stop(agent)
-
-
 def test_standbys_leave_descriptors_for_won_locks():
     blocked, free = [fresh() for _ in range(30)], fresh()
-    for schedule in blocked:
-        nodes()[0].acquire(schedule, ttl_ms=600000)
+    tokens = [nodes()[0].acquire(schedule, ttl_ms=600000).json["token"] for schedule in blocked]
     agent = Agent([nightly(free)], at=ON_TIME)
     wait_state(free, "succeeded")
-    hard = resource.prlimit(agent.process.pid, resource.RLIMIT_NOFILE)[1]
-    resource.prlimit(agent.process.pid, resource.RLIMIT_NOFILE, (80, hard))
-    reload(agent, [nightly(free), *(nightly(schedule, window="4h") for schedule in blocked)])
-    wait_for(lambda: all(nodes()[0].status(schedule).json["waiting"] == 1 for schedule in blocked), "all are in the queue", 30, pause=0.2)
-    wait_state(free, "succeeded", trigger(free))
+    with file_limit(agent, 80):
+        reload(agent, [nightly(free), *(nightly(schedule, window="4h") for schedule in blocked)])
+        agent.wait_log("reason=lock_held", len(blocked))
+        wait_state(free, "succeeded", trigger(free))
+        for schedule, token in zip(blocked, tokens):
+            nodes()[0].release(schedule, token)
+        for schedule in blocked:
+            wait_state(schedule, "succeeded")
     stop(agent)

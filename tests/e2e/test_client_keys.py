@@ -5,12 +5,12 @@ import re
 from client_setups import Balancer, fault_library
 from harness import check, equal, shared_cluster, unique
 from program import UNAVAILABLE, Client
-from test_client_agent import Agent, job
+from test_client_agent import Agent, job, known
 
 
 def due():
     """A job that is within its window at any minute of the real clock."""
-    return job(unique("key"), every="1d", window="2d", misfire="run")
+    return job(known(unique("key")), every="1d", window="2d", misfire="run")
 
 
 def test_keys_differ_without_getrandom():

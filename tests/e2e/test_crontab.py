@@ -12,7 +12,7 @@ import time
 
 import harness
 import marks
-from fleet import Host, skewed_clock
+from fleet import Host, process_tree, skewed_clock
 from harness import Cluster, check, equal, shared_cluster, unique, wait_for
 from runs import environment
 from test_rolling_upgrade import released
@@ -174,7 +174,7 @@ def test_a_line_that_is_edited_while_it_runs_keeps_its_attempts():
 
 
 def test_a_line_that_is_removed_while_it_runs_leaves_no_timetable():
-    """After a failure, its process asks for the lock again, and that request declares the timetable."""
+    """A request for another attempt would declare the timetable again."""
     out, gate = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("gate"))
     head = f"# baton defaults: listen=off\n0 0 29 2 * true {out}\n"
     path = write_crontab(head + failing_line(out, gate))
@@ -190,13 +190,10 @@ def test_a_line_that_is_removed_while_it_runs_leaves_no_timetable():
         path.write_text(head, encoding="utf-8")
         host.process.send_signal(signal.SIGHUP)
         wait_for(lambda: not is_declared(), "the timetable is withdrawn")
-        host.process.send_signal(signal.SIGSTOP)  # so that the process is faster than the agent
-        try:
-            gate.touch()
-            wait_for(is_declared, "the process asks again")
-        finally:
-            host.process.send_signal(signal.SIGCONT)
-        wait_for(lambda: not is_declared(), "the timetable is withdrawn again")
+        gate.touch()
+        wait_for(lambda: "outcome=failed" in host.log and process_tree(host.process.pid) == [host.process.pid], "its process has ended")
+        host.process.terminate()
+        equal((host.process.wait(30), is_declared(), len(lines_of(out))), (0, False, 1), "exit code, timetable and runs")
 
 
 def test_a_restart_after_an_edit_does_not_repeat_the_firing():

@@ -16,7 +16,6 @@ enum {
     BLOCKED_MS = 10000,   /* when no declaration can succeed, as before an upgrade */
     REFUSED_MS = 300000,  /* when this one can't */
     LONE_FAILURES = 4,    /* in a row, so more than an election lies between the first and the last */
-    RECORDS = 32,         /* of the ledger, to look for firings to resume */
     PATH_BYTES = 4 * BATON_NAME_MAX + 64,
 };
 
@@ -71,15 +70,15 @@ void declarations_open(struct sync *sync)
     }
 }
 
-int64_t sync_since_s(const struct sync *sync, const char *schedule, int64_t now_s)
+json_t *sync_saved_ids(const struct sync *sync)
 {
+    json_t *ids = json_is_array(sync->saved) ? json_object() : NULL;
     for (size_t i = 0; i < json_array_size(sync->saved); i++) {
-        const char *listed = json_string_value(json_array_get(json_array_get(sync->saved, i), 1));
-        if (listed != NULL && strcmp(listed, schedule) == 0) {
-            return json_integer_value(json_array_get(json_array_get(sync->saved, i), 2));
-        }
+        const json_t *pair = json_array_get(sync->saved, i);
+        (void)json_object_set_new(ids, json_string_value(json_array_get(pair, 1)),
+                                  json_integer(json_integer_value(json_array_get(pair, 2))));
     }
-    return json_is_array(sync->saved) ? now_s : 0;
+    return ids;
 }
 
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables)
@@ -183,6 +182,10 @@ static void pause_blocked(struct sync *sync, int cause, const char *text)
     declarations->paused_until_ms = sync_now_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
         if (!declarations->list[i].is_answered) {
+            struct baton_result result;
+            if (cause == 404) { /* a service without a ledger still shows which ids are new */
+                (void)history_read(sync, declarations->list[i].schedule, &result);
+            }
             answer(sync, &declarations->list[i], -1, "");
         }
     }
@@ -221,24 +224,10 @@ static bool pause_if_general(struct sync *sync, const struct baton_result *resul
 /* ---- requests ---- */
 
 /* Before the declaration, which may change the expression and thereby drop open records. False: requests pause. */
-static bool read_ledger(struct sync *sync, const char *schedule)
+static bool read_history(struct sync *sync, const char *schedule)
 {
-    char path[PATH_BYTES];
     struct baton_result result;
-    json_t *ledger = NULL;
-    (void)snprintf(path, sizeof path, "/schedules/%s/firings?limit=%d", schedule, RECORDS);
-    bool goes_on = sync_get(sync, path, &ledger, &result) == BATON_OK || !pause_if_general(sync, &result);
-    const json_t *firings = json_object_get(ledger, "firings");
-    for (size_t i = json_array_size(firings); i-- > 0;) {
-        const json_t *firing = json_array_get(firings, i);
-        struct sync_notice notice;
-        if (!json_is_true(json_object_get(firing, "trigger")) && !json_is_true(json_object_get(firing, "unplanned")) &&
-            sync_notice_parse(SYNC_OPEN, schedule, firing, &notice) &&
-            (strcmp(notice.state, "open") == 0 || strcmp(notice.state, "running") == 0)) {
-            sync_notify(sync, &notice);
-        }
-    }
-    json_decref(ledger);
+    bool goes_on = history_read(sync, schedule, &result) == BATON_OK || !pause_if_general(sync, &result);
     if (goes_on) {
         (void)json_object_set_new(sync->declarations.resumed, schedule, json_true());
     }
@@ -300,7 +289,7 @@ static bool put_timetable(struct sync *sync, const char *path, struct declaratio
 static void declare(struct sync *sync, struct declaration *declaration)
 {
     if (json_object_get(sync->declarations.resumed, declaration->schedule) == NULL &&
-        !read_ledger(sync, declaration->schedule)) {
+        !read_history(sync, declaration->schedule)) {
         return;
     }
     char path[PATH_BYTES];

@@ -1,80 +1,15 @@
 /* The thread, and what passes between it and the loop. */
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <time.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "agent/sync/sync_private.h"
-#include "lib/call.h"
-#include "lib/deadline.h"
-#include "lib/result.h"
-
-_Static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
-
-/* ---- for the other parts ---- */
-
-uint64_t sync_now_ms(void)
-{
-    return deadline_now_ns() / NS_PER_MS;
-}
-
-bool sync_is_interrupted(const struct sync *sync)
-{
-    return atomic_load(&sync->client->stopping);
-}
-
-/* Blocks while the pipe is full, until the loop reads or closes it. */
-void sync_notify(struct sync *sync, const struct sync_notice *notice)
-{
-    while (write(sync->notices[1], notice, sizeof *notice) < 0 && errno == EINTR) {
-    }
-}
-
-void sync_warn(struct sync *sync, const char *message, const char *schedule, const char *text)
-{
-    struct sync_notice notice = {.kind = SYNC_WARNING, .message = message};
-    result_clean(notice.schedule, sizeof notice.schedule, schedule);
-    result_clean(notice.text, sizeof notice.text, text);
-    sync_notify(sync, &notice);
-}
-
-static void member_copy(const json_t *object, const char *key, char *to, size_t size)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    result_clean(to, size, text != NULL ? text : "");
-}
-
-bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *firing, struct sync_notice *notice)
-{
-    const char *occurrence = json_string_value(json_object_get(firing, "occurrence"));
-    const char *planned = json_string_value(json_object_get(firing, "planned_at"));
-    struct tm utc = {0};
-    if (occurrence == NULL || !name_is_printable(occurrence, sizeof notice->occurrence - 1) || planned == NULL ||
-        strptime(planned, "%Y-%m-%dT%H:%M:%S", &utc) == NULL) {
-        return false;
-    }
-    *notice = (struct sync_notice){.kind = kind, .planned_s = timegm(&utc)};
-    result_clean(notice->schedule, sizeof notice->schedule, schedule);
-    result_clean(notice->occurrence, sizeof notice->occurrence, occurrence);
-    member_copy(firing, "state", notice->state, sizeof notice->state);
-    member_copy(firing, kind == SYNC_OPEN ? "pending_reason" : "reason", notice->reason, sizeof notice->reason);
-    member_copy(firing, "holder", notice->holder, sizeof notice->holder);
-    (void)result_number(firing, "attempts", &notice->attempts);
-    (void)result_number(firing, "count", &notice->count);
-    return true;
-}
-
-enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer, struct baton_result *result)
-{
-    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
-    return baton_call(sync->client, &call, answer, result);
-}
 
 /* ---- the thread ---- */
 
@@ -126,9 +61,11 @@ static void *sync_run(void *context)
             (void)poll(&(struct pollfd){.fd = sync->wake, .events = POLLIN}, 1, -1);
             continue;
         }
+        uint64_t due_ms = orphans_work(sync);
         uint64_t declare_ms = declarations_work(sync);
         uint64_t feed_ms = feed_work(sync);
-        uint64_t due_ms = declare_ms < feed_ms ? declare_ms : feed_ms;
+        due_ms = declare_ms < due_ms ? declare_ms : due_ms;
+        due_ms = feed_ms < due_ms ? feed_ms : due_ms;
         uint64_t now_ms = sync_now_ms();
         client_turn(sync->client, due_ms > now_ms ? due_ms - now_ms : 0);
     }
@@ -149,11 +86,20 @@ static void sync_free(struct sync *sync)
     (void)close(sync->wake);
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
+    json_decref(sync->orphans);
     free(sync->state_file);
+    free(sync->records);
     free(sync);
 }
 
-struct sync *sync_open(const char *state_file)
+/* malloc'd; NULL without a directory. */
+static char *path_in(const char *directory, const char *name)
+{
+    char *path;
+    return directory != NULL && asprintf(&path, "%s/%s", directory, name) >= 0 ? path : NULL;
+}
+
+struct sync *sync_open(const char *directory)
 {
     struct sync *sync = malloc(sizeof *sync);
     if (sync == NULL) {
@@ -161,10 +107,15 @@ struct sync *sync_open(const char *state_file)
     }
     *sync = (struct sync){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .notices = {-1, -1},
-                          .state_file = state_file != NULL ? strdup(state_file) : NULL,
+                          .state_file = path_in(directory, "timetables.json"),
+                          .records = path_in(directory, "locks"),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* before a second thread makes objects */
-    sync->saved = state_file != NULL ? json_load_file(state_file, 0, NULL) : NULL;
+    sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
+    if (sync->records != NULL) {
+        (void)mkdir(sync->records, 0700);
+    }
+    orphans_find(sync);
     bool is_ready =
         sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 && fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0;
     int error = is_ready ? pthread_create(&sync->thread, NULL, sync_run, sync) : errno;
@@ -218,6 +169,11 @@ void sync_close(struct sync *sync)
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)pthread_join(sync->thread, NULL);
     sync_free(sync);
+}
+
+const char *sync_records(const struct sync *sync)
+{
+    return sync->records;
 }
 
 int sync_fd(const struct sync *sync)

@@ -1,5 +1,6 @@
 /* sync: the agent's own conversation with the service. It declares and withdraws timetables, reads the ledger once for each
- * job, and follows the events for triggers and for missed and failed firings.
+ * job, follows the events for triggers and for missed and failed firings, and releases the locks of jobs that died with an
+ * earlier agent.
  *
  * All of it happens on one background thread, so a slow service never delays the loop or a firing. The thread knows nothing of
  * job states and logs nothing: it sends notices. */
@@ -15,11 +16,12 @@
 enum sync_kind {
     SYNC_DECLARED,    /* accepted or not; `changed_age_ms`, and `text` if something is wrong with it */
     SYNC_UNAVAILABLE, /* declarations get no answer: `text` */
-    SYNC_OPEN,        /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
-    SYNC_TRIGGERED,   /* `occurrence` is an open or running trigger; repeated while it is */
-    SYNC_CLOSED,      /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
-    SYNC_RESTORED,    /* the cluster is another one, restored from a backup; the names of triggers may recur */
-    SYNC_WARNING,     /* `message` and `text` */
+    SYNC_HISTORY, /* before the first SYNC_DECLARED: the cluster knows the id from `planned_s` on; INT64_MAX: it is new */
+    SYNC_OPEN,    /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
+    SYNC_TRIGGERED, /* `occurrence` is an open or running trigger; repeated while it is */
+    SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
+    SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */
+    SYNC_WARNING,   /* `message` and `text` */
 };
 
 /* Texts are "" where they don't apply. */
@@ -40,13 +42,16 @@ struct sync_notice {
 
 struct sync;
 
-/* `state_file` (copied; may be NULL) remembers what was declared, so that a job that left the configuration while the agent
- * was down is withdrawn too. Call it with signals blocked. NULL: errno says why. */
-struct sync *sync_open(const char *state_file);
+/* `directory` (may be NULL) keeps the agent's state: what was declared, so that a job that left the configuration while the agent
+ * was down is withdrawn too, and the records of running jobs. Call it with signals blocked. NULL: errno says why. */
+struct sync *sync_open(const char *directory);
 void sync_close(struct sync *sync); /* withdraws nothing; NULL is allowed */
 
-/* The `since_s` that an earlier run saved for `schedule`. `now_s` if its state file doesn't list it, 0 without that file. */
-int64_t sync_since_s(const struct sync *sync, const char *schedule, int64_t now_s);
+/* What an earlier run had declared: an object of `since_s` by schedule id, to be decref'd. NULL: there is no state file. */
+json_t *sync_saved_ids(const struct sync *sync);
+
+/* The directory for command/run/record.h; NULL: there is none. */
+const char *sync_records(const struct sync *sync);
 
 /* Declares `timetables`, an object by schedule id, and withdraws what was declared before and isn't in it. Each value has
  * the PUT's `body`, and `since_s` for the state file. Takes over both arguments. */

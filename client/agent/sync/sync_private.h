@@ -53,6 +53,7 @@ struct sync {
     int wake;       /* eventfd: something was handed over */
     int notices[2]; /* a pipe of struct sync_notice */
     char *state_file;
+    char *records; /* a directory, or NULL; read by both threads */
     json_t *saved; /* its content at the start, or NULL; read by both threads */
 
     pthread_mutex_t mutex; /* for these four, and for replacing `client` */
@@ -65,9 +66,11 @@ struct sync {
     json_t *timetables;
     struct declarations declarations;
     struct feed feed;
+    json_t *orphans; /* an array: the paths of the records that were there at the start */
+    uint64_t orphans_due_ms;
 };
 
-/* sync.c */
+/* notices.c */
 uint64_t sync_now_ms(void);
 bool sync_is_interrupted(const struct sync *sync); /* requests fail because of a reload or the end */
 void sync_notify(struct sync *sync, const struct sync_notice *notice);
@@ -84,6 +87,14 @@ void declarations_withdraw(struct sync *sync, const json_t *schedules);
 void declarations_repeat(struct sync *sync);
 uint64_t declarations_work(struct sync *sync);
 void declarations_close(struct sync *sync);
+
+/* history.c: reads what the cluster has of a schedule, and sends SYNC_HISTORY and SYNC_OPEN. Unless it returns BATON_OK, `result`
+ * is that of the request that failed. */
+enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result);
+
+/* orphans.c */
+void orphans_find(struct sync *sync); /* on the loop's thread, before it starts a job */
+uint64_t orphans_work(struct sync *sync);
 
 /* feed.c */
 uint64_t feed_work(struct sync *sync);

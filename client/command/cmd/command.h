@@ -32,8 +32,6 @@ int command_health(int argc, char **argv);
 int command_fence_check(int argc, char **argv);
 int command_token(int argc, char **argv);
 int command_run(int argc, char **argv);
-/* `baton run` with the agent's relay socket, whose first message is a handover (command/run/handover.h). */
-int command_run_for_agent(int argc, char **argv, int relay);
 
 /* Runs the one of `table` (ended by a NULL name) that argv[1] names, and knows help, --help and --version. `program` is what
  * stands before the name: "baton", "baton schedule". */

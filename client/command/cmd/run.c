@@ -3,12 +3,14 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "command/cmd/command.h"
 #include "command/run/kubernetes_job.h"
-#include "lib/relay.h"
+#include "lib/client.h"
 
 static const char about[] =
     "Runs COMMAND, without a shell, while it holds the lock of SCHEDULE. If another host has the lock or has run this\n"
@@ -109,6 +111,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"standby", 0, NULL, "stand by as with --attempts, without setting their number", .flag = &options->standby},
         {"keep-timetable", 0, NULL, "don't replace a different timetable in the service",
          .flag = &options->keeps_timetable},
+        {"handover", 0, NULL, NULL, .flag = &options->is_agents},
         {0},
     };
     const struct usage usage = {
@@ -149,24 +152,38 @@ static void open_standard_streams(void)
     }
 }
 
+/* An agent's process goes on without its user, since it has a grant to give back. */
 static bool open_user(struct run *run)
 {
     char why[256];
-    if (run->options.user != NULL && (run->user = user_open(run->options.user, why, sizeof why)) == NULL) {
-        command_complain("--user: %s", why);
+    if (run->options.user == NULL || (run->user = user_open(run->options.user, why, sizeof why)) != NULL) {
+        return true;
+    }
+    command_complain("--user: %s", why);
+    run->report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
+    (void)snprintf(run->report.text, sizeof run->report.text, "user: %s", why);
+    run->firing.is_settled = true;
+    return run->options.is_agents;
+}
+
+static bool accept_handover(struct run *run)
+{
+    if (!handover_receive((int)run->options.progress_fd, &run->handover, &run->firing, &run->naming.declaration)) {
+        command_complain("--handover is only for baton agent");
         return false;
     }
+    (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
+    endpoints_follow(run->client, run->handover.endpoint);
     return true;
 }
 
 /* OPTIONS_GO_ON, or the exit code. */
-static int run_open(struct run *run, bool is_agents)
+static int run_open(struct run *run)
 {
-    /* The agent has just checked its directory, and never repeats a name. */
-    if (run->options.status_file != NULL && !is_agents && !run_status_prepare(run->options.status_file)) {
+    if (run->options.status_file != NULL && !run_status_prepare(run->options.status_file)) {
         return EXIT_OUTPUT;
     }
-    if (!firing_open(&run->firing, &run->options) || !open_user(run)) {
+    if (!naming_open(&run->naming, &run->firing, &run->options) || !open_user(run)) {
         return EXIT_USAGE;
     }
     int code = common_open(&run->common, &run->client);
@@ -177,7 +194,7 @@ static int run_open(struct run *run, bool is_agents)
     if (!control_open(&run->control, &run->options, &run->heritage)) {
         return 126;
     }
-    return run_prepare(run) ? OPTIONS_GO_ON : EXIT_USAGE;
+    return (run->options.is_agents ? accept_handover(run) : run_prepare(run)) ? OPTIONS_GO_ON : EXIT_USAGE;
 }
 
 /* So that the shell above sees ^C. It has no effect on PID 1. */
@@ -191,29 +208,24 @@ static void die_of(int number)
     (void)sigprocmask(SIG_UNBLOCK, &only, NULL);
 }
 
-/* `relay`: the agent's socket, or -1. */
-static int run_command(int argc, char **argv, int relay)
+int command_run(int argc, char **argv)
 {
     struct run run = {.options = RUN_OPTIONS_UNSET, .control = CONTROL_CLOSED, .report = {.command_exit_code = -1}};
     open_standard_streams();
     job_heritage_get(&run.heritage);
     int code = parse(argc, argv, &run.options, &run.common);
-    code = code == OPTIONS_GO_ON ? run_open(&run, relay >= 0) : code;
-    if (code == OPTIONS_GO_ON && relay >= 0) {
-        handover_receive(relay, &run.handover);
-        run.control.is_draining = run.handover.is_drained;
-        relay_use(run.client, relay);
-    } else if (relay >= 0) {
-        handover_decline(relay);
-    }
+    code = code == OPTIONS_GO_ON ? run_open(&run) : code;
     if (code == OPTIONS_GO_ON) {
         run_loop(&run);
         if (run.options.status_file != NULL) {
             (void)run_status_write(&run);
         }
+        if (run.options.is_agents) {
+            run_progress_exited(&run);
+        }
         code = run.report.exit_code;
     }
-    json_decref(run.handover.grant);
+    json_decref(run.handover.message);
     baton_close(run.client);
     control_close(&run.control);
     user_close(run.user);
@@ -221,14 +233,4 @@ static int run_command(int argc, char **argv, int relay)
         die_of(run.dies_of);
     }
     return code;
-}
-
-int command_run(int argc, char **argv)
-{
-    return run_command(argc, argv, -1);
-}
-
-int command_run_for_agent(int argc, char **argv, int relay)
-{
-    return run_command(argc, argv, relay);
 }

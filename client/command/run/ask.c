@@ -6,6 +6,7 @@
 
 #include "lib/acquire_body.h"
 #include "lib/call.h"
+#include "lib/deadline.h"
 #include "lib/result.h"
 
 enum { RESPONSE_PATIENCE_MS = 1000 };
@@ -25,26 +26,29 @@ static void count_attempts(struct run *run, struct acquire_reply *reply)
     const struct run_policy *policy = run_policy(run);
     uint64_t most = policy->is_loaded ? policy->max_attempts : run->options.attempts;
     reply->result.attempts_left = most > attempt ? most - attempt : 0;
+    reply->result.facts |= BATON_ATTEMPTS_KNOWN;
 }
 
 static void take_grant(struct run *run, const struct acquire_reply *reply)
 {
     struct grant *grant = &run->grant;
-    *grant =
-        (struct grant){.lock = reply->lock, .attempts_left = reply->result.attempts_left, .acquired_ms = run_wall_ms()};
+    *grant = (struct grant){.lock = reply->lock,
+                            .attempts_left = reply->result.attempts_left,
+                            .acquired_ms = run_wall_ms(),
+                            .is_declared = (reply->result.facts & BATON_DECLARED) != 0};
     (void)result_number(reply->response, "attempt", &grant->attempt);
     (void)result_number(reply->response, "ttl_ms", &grant->ttl_ms);
-    if (run->options.standby && grant->attempt > 1 && (reply->result.facts & BATON_DECLARED) == 0) {
+    if (run->options.standby && grant->attempt > 1 && !grant->is_declared) {
         grant->delay_ms = run->options.retry_delay_ms;
     }
     uint64_t allowed = grant->attempt + grant->attempts_left;
-    if (allowed < run->options.attempts && (reply->result.facts & BATON_DECLARED) == 0) {
+    if (allowed < run->options.attempts && !grant->is_declared) {
         char text[RUN_TEXT_BYTES];
         (void)snprintf(text, sizeof text,
                        "schedule %s: --attempts is %" PRIu64 ", but the service allows %" PRIu64
                        ": %sraise it with baton schedule set --max-attempts",
                        run->options.schedule, run->options.attempts, allowed,
-                       run->firing.has_timetable ? "" : "add --cron or --every, or ");
+                       run->firing.rules.has_timetable ? "" : "add --cron or --every, or ");
         run_warn_as(run, json_object_get(reply->response, "timetable") != NULL ? "timetable" : "no_ledger", text);
     }
 }
@@ -54,7 +58,7 @@ static void take_grant(struct run *run, const struct acquire_reply *reply)
 void ask_open(struct ask *ask, struct run *run)
 {
     const struct run_options *options = &run->options;
-    const char *name = firing_name(&run->firing);
+    const char *name = run_occurrence(run);
     *ask = (struct ask){
         .request = {.schedule = options->schedule,
                     .estimated_duration_ms = options->estimate_ms,
@@ -62,13 +66,9 @@ void ask_open(struct ask *ask, struct run *run)
                     .idempotency_key = options->key,
                     .flags = (run_options_serve_firing(options) ? BATON_STANDBY : 0u) |
                              (options->keeps_timetable ? BATON_KEEP_TIMETABLE : 0u),
-                    .timetable = run->firing.has_timetable ? &run->firing.declaration : NULL},
+                    .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : NULL},
         .ttl = ttl_choose(options),
     };
-    if (run->handover.key[0] != 0) {
-        ask->request.idempotency_key = run->handover.key;
-        ask->ttl = run->handover.ttl;
-    }
     ask->request.ttl_ms = ask->ttl.ms;
 }
 
@@ -110,6 +110,7 @@ static enum baton_status take_reply(struct ask *ask, struct run *run)
 
 enum baton_status ask_adopt(struct ask *ask, struct run *run)
 {
+    ask->request.ttl_ms = 0; /* the agent has chosen it */
     (void)acquire_adopt(run->client, &ask->request, run->handover.grant, run->handover.sent_ns, &ask->reply);
     return take_reply(ask, run);
 }
@@ -126,7 +127,11 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
     }
     ask->request.wait_ms = wait_ms;
     control_cancel_calls(&run->control, run->client, patience_ms(run, wait_ms));
-    while (acquire_ask(run->client, &ask->request, 0, reply) != BATON_OK &&
+    struct baton_call times = {0};
+    if (run->firing.last_start_ms != INT64_MAX) {
+        times.repeat_until_ns = deadline_now_ns() + run_left_ms(run) * NS_PER_MS;
+    }
+    while (acquire_ask(run->client, &ask->request, &times, reply) != BATON_OK &&
            ttl_adapt(&ask->ttl, &run->options, reply)) {
         ask->request.ttl_ms = ask->ttl.ms;
         ask_close(ask);
@@ -141,7 +146,7 @@ void ask_declare(struct run *run)
         return;
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
-    json_t *body = acquire_body_timetable(&run->firing.declaration);
+    json_t *body = acquire_body_timetable(&run->naming.declaration);
     if (json_object_set_new(body, "holder", json_string(baton_holder(run->client))) == 0) {
         control_cancel_calls(&run->control, run->client, 0);
         (void)baton_call(run->client,

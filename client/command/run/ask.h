@@ -3,6 +3,7 @@
 #define BATON_COMMAND_RUN_ASK_H
 
 #include "command/run/run.h"
+#include "command/run/ttl.h"
 #include "lib/acquire.h"
 #include "lib/random.h"
 

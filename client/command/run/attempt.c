@@ -3,10 +3,12 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "command/run/record.h"
 #include "command/run/run.h"
 #include "common/errors.h"
 
@@ -16,15 +18,12 @@ struct attempt {
     struct job *job;       /* NULL between two starts */
     int news;              /* eventfd: `told` has changed */
     _Atomic unsigned told; /* bit N: enum baton_event N */
-    uint64_t keep_ms;      /* when to start the library's thread; 0: it runs */
-    uint64_t stopped_ms;   /* when it was first asked to stop; 0: it wasn't */
+    struct record record;
+    uint64_t stopped_ms; /* when it was first asked to stop; 0: it wasn't */
 };
 
 /* Some ask twice for one stop: `timeout` sends its signal to its child and to the group that this is in. */
 enum { AGAIN_MS = 1000 };
-
-/* An agent's job that ends this soon costs no thread. Its lock must last so much longer that no renewal is late. */
-enum { UNKEPT_MS = 100, UNKEPT_LEAST_LEFT_MS = 10000 };
 
 /* Asked again, the command has no more time. */
 static void stop(struct attempt *attempt)
@@ -79,22 +78,9 @@ static void hear_signals(struct attempt *attempt)
     }
 }
 
-static bool keep(struct attempt *attempt)
-{
-    bool is_kept = baton_keep(attempt->run->grant.lock, take_event, attempt) == BATON_OK;
-    attempt->keep_ms = is_kept ? 0 : run_boot_ms() + UNKEPT_MS;
-    return is_kept;
-}
-
-/* Returns when there is news, at the latest after `timeout_ms` unless that is -1. If the thread can never be started, the
- * guards end the command at the lock's deadline. */
+/* Returns when there is news, at the latest after `timeout_ms` unless that is -1. */
 static void hear(struct attempt *attempt, int timeout_ms)
 {
-    uint64_t now_ms = run_boot_ms();
-    if (attempt->keep_ms != 0 && (now_ms < attempt->keep_ms || !keep(attempt))) {
-        int left_ms = (int)(attempt->keep_ms - now_ms);
-        timeout_ms = timeout_ms >= 0 && timeout_ms < left_ms ? timeout_ms : left_ms;
-    }
     struct pollfd watched[] = {
         {.fd = attempt->run->control.events, .events = POLLIN},
         {.fd = attempt->news, .events = POLLIN},
@@ -128,6 +114,7 @@ static bool start(struct attempt *attempt, struct job_result *result)
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .reap_ms = run->grant.stop_times.reap_ms,
         .stop_signal = options->stop_signal,
+        .held_fd = attempt->record.fd,
     };
     *result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = ENOMEM};
     attempt->job = environment == NULL ? NULL : job_start(&job, result);
@@ -163,7 +150,7 @@ static bool rest(struct attempt *attempt, uint64_t ms)
         }
         uint64_t now_ms = run_boot_ms();
         if (now_ms >= until_ms) {
-            return firing_left_ms(&run->firing) > 0;
+            return run_left_ms(run) > 0;
         }
         left_ms = until_ms - now_ms;
     }
@@ -179,7 +166,7 @@ static bool retries(struct attempt *attempt, const struct job_result *result)
         return false;
     }
     bool is_overlong = options->max_runtime_ms > 0 && run->report.duration_ms >= options->max_runtime_ms;
-    if (is_overlong || firing_left_ms(&run->firing) <= options->retry_delay_ms) {
+    if (is_overlong || run_left_ms(run) <= options->retry_delay_ms) {
         command_complain("schedule %s: the command failed, and what is left of %s is too short to try again",
                          options->schedule, is_overlong ? "--max-runtime" : "the firing's window");
         return false;
@@ -196,16 +183,25 @@ static void begin_report(struct run *run)
         .token = baton_lock_token(run->grant.lock), .acquired_ms = run->grant.acquired_ms, .command_exit_code = -1};
 }
 
-/* Returns whether this host may ask for another attempt. */
-static bool supervise(struct attempt *attempt)
+static void open_record(struct attempt *attempt)
+{
+    const struct run *run = attempt->run;
+    struct record_lock lock = {.token = run->report.token};
+    (void)snprintf(lock.schedule, sizeof lock.schedule, "%s", run->options.schedule);
+    (void)snprintf(lock.holder, sizeof lock.holder, "%s", baton_holder(run->client));
+    record_open(&attempt->record, run->handover.records, &lock);
+}
+
+static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
     struct job_result result;
     if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms)) {
-        run_abandon(run);
-        return true;
+        run_abandon(run, NULL);
+        return FIRING_HANDED_BACK;
     }
     begin_report(run);
+    open_record(attempt);
     run->report.started_ms = run_wall_ms();
     run_progress_started(run);
     do {
@@ -214,24 +210,22 @@ static bool supervise(struct attempt *attempt)
     if (run->control.terminal_signal == SIGINT && result.signal == SIGINT) {
         run->dies_of = SIGINT;
     }
-    return run_conclude(run, &result);
+    enum firing_event event = run_conclude(run, &result);
+    record_close(&attempt->record, result.survivors == 0 && result.end != JOB_UNGUARDED);
+    return event;
 }
 
-bool run_attempt(struct run *run)
+enum firing_event run_attempt(struct run *run)
 {
     struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-    bool may_repeat = false;
-    if (run->handover.key[0] != 0 &&
-        baton_lock_left_ms(run->grant.lock) >= UNKEPT_LEAST_LEFT_MS + run->grant.stop_times.kill_after_ms) {
-        attempt.keep_ms = run_boot_ms() + UNKEPT_MS;
-    }
-    if (attempt.news >= 0 && (attempt.keep_ms != 0 || keep(&attempt))) {
-        may_repeat = supervise(&attempt);
+    enum firing_event event = FIRING_FINISHED;
+    if (attempt.news >= 0 && baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
+        event = supervise(&attempt);
     } else {
         struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
         begin_report(run);
         (void)run_conclude(run, &result);
     }
     (void)close(attempt.news);
-    return may_repeat;
+    return event;
 }

@@ -21,6 +21,11 @@ uint64_t run_boot_ms(void)
     return read_ms(CLOCK_BOOTTIME);
 }
 
+struct moment run_now(void)
+{
+    return (struct moment){.wall_ms = (int64_t)run_wall_ms(), .boot_ms = run_boot_ms()};
+}
+
 void run_time_format_s(int64_t at_s, char text[RUN_TIME_BYTES])
 {
     struct tm parts;

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "firing/firing.h"
+
 enum {
     RUN_TIME_BYTES = 32, /* "2026-01-02T03:04:05.678Z" */
     RUN_SECOND_MS = 1000,
@@ -13,6 +15,7 @@ enum {
 
 uint64_t run_wall_ms(void);
 uint64_t run_boot_ms(void); /* CLOCK_BOOTTIME */
+struct moment run_now(void);
 
 void run_time_format(uint64_t wall_ms, char text[RUN_TIME_BYTES]);
 

@@ -31,7 +31,8 @@ bool control_open(struct control *control, const struct run_options *options, st
     }
     if (options->progress_fd != OPTION_ABSENT) {
         /* A hang-up is always reported. A regular file has none, and is refused. */
-        event = (struct epoll_event){.events = EPOLLONESHOT, .data = {.fd = (int)options->progress_fd}};
+        event = (struct epoll_event){.events = EPOLLONESHOT | (options->is_agents ? EPOLLRDHUP : 0),
+                                     .data = {.fd = (int)options->progress_fd}};
         (void)epoll_ctl(control->events, EPOLL_CTL_ADD, event.data.fd, &event);
         control->drains_by_signal = true;
         (void)sigdelset(&heritage->blocked, SIGUSR2); /* a supervisor blocks it so that an early drain isn't fatal */

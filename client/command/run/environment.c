@@ -132,7 +132,7 @@ char **run_environment(const struct run *run)
         {"BATON_TOKEN", token},
         {"BATON_DEADLINE", deadline},
         {"BATON_ATTEMPT", attempt},
-        {"BATON_OCCURRENCE", firing_name(&run->firing)},
+        {"BATON_OCCURRENCE", run_occurrence(run)},
         {"PWD", directory != NULL && directory[0] == '/' ? directory : NULL},
         {"HOME", account->home},
         {"USER", account->name},

@@ -1,54 +1,45 @@
 #include "command/run/handover.h"
 
-#include <inttypes.h>
-#include <poll.h>
-#include <stdio.h>
+#include <sys/socket.h>
 
-#include "lib/relay.h"
-#include "lib/result.h"
-
-enum { DECLINE_MS = 2000 };
-
-bool handover_send(int socket, const struct handover *handover)
+bool handover_send(int channel, const struct handover *handover, const struct firing *firing)
 {
-    json_t *message =
-        json_pack("{s:s, s:I, s:b, s:O*, s:I, s:b}", "key", handover->key, "ttl_ms", (json_int_t)handover->ttl.ms,
-                  "may_adapt", handover->ttl.may_adapt, "grant", handover->grant, "sent_ns",
-                  (json_int_t)handover->sent_ns, "drained", handover->is_drained);
-    bool is_sent = relay_send(socket, message);
+    char bytes[HANDOVER_MESSAGE_BYTES];
+    json_t *message = json_pack(
+        "{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I}", "grant", handover->grant, "timetable", handover->timetable,
+        "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint, "records", handover->records,
+        "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms", (json_int_t)firing->window_end_ms,
+        "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms", (json_int_t)firing->rules.jitter_ms);
+    size_t len = json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT);
     json_decref(message);
-    return is_sent;
+    return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
 }
 
-void handover_receive(int socket, struct handover *handover)
+static int64_t integer_of(const json_t *message, const char *key)
 {
-    json_t *message = relay_receive(socket);
-    const char *key = json_string_value(json_object_get(message, "key"));
+    return json_integer_value(json_object_get(message, key));
+}
+
+bool handover_receive(int channel, struct handover *handover, struct firing *firing,
+                      struct baton_timetable *declaration)
+{
+    char bytes[HANDOVER_MESSAGE_BYTES];
+    ssize_t len = recv(channel, bytes, sizeof bytes, MSG_DONTWAIT);
+    json_t *message = len > 0 ? json_loadb(bytes, (size_t)len, 0, NULL) : NULL;
     *handover = (struct handover){
-        .ttl.may_adapt = json_is_true(json_object_get(message, "may_adapt")),
-        .grant = json_incref(json_object_get(message, "grant")),
-        .sent_ns = (uint64_t)json_integer_value(json_object_get(message, "sent_ns")),
-        .is_drained = json_is_true(json_object_get(message, "drained")),
+        .grant = json_object_get(message, "grant"),
+        .timetable = json_object_get(message, "timetable"),
+        .sent_ns = (uint64_t)integer_of(message, "sent_ns"),
+        .endpoint = json_string_value(json_object_get(message, "endpoint")),
+        .records = json_string_value(json_object_get(message, "records")),
+        .message = message,
     };
-    (void)result_number(message, "ttl_ms", &handover->ttl.ms);
-    (void)snprintf(handover->key, sizeof handover->key, "%s", key != NULL ? key : "");
-    json_decref(message);
-}
-
-/* It waits for the response, because the relay drops the call of a process that has ended. */
-void handover_decline(int socket)
-{
-    struct handover handover;
-    uint64_t token;
-    handover_receive(socket, &handover);
-    const char *schedule = json_string_value(json_object_get(handover.grant, "schedule_id"));
-    if (schedule != NULL && result_number(handover.grant, "token", &token)) {
-        json_t *path = json_sprintf("/locks/%s?token=%" PRIu64 "&outcome=abandoned", schedule, token);
-        json_t *request = json_pack("{s:s, s:o}", "method", "DELETE", "path", path);
-        if (relay_send(socket, request)) {
-            (void)poll(&(struct pollfd){.fd = socket, .events = POLLIN}, 1, DECLINE_MS);
-        }
-        json_decref(request);
-    }
-    json_decref(handover.grant);
+    declaration->cron = json_string_value(json_object_get(handover->timetable, "cron"));
+    declaration->timezone = json_string_value(json_object_get(handover->timetable, "timezone"));
+    firing->rules.has_timetable = true;
+    firing->rules.jitter_ms = (uint64_t)integer_of(message, "jitter_ms");
+    firing->planned_ms = integer_of(message, "planned_ms");
+    firing->window_end_ms = integer_of(message, "window_end_ms");
+    firing->last_start_ms = integer_of(message, "last_start_ms");
+    return handover->grant != NULL && handover->endpoint != NULL;
 }

@@ -1,47 +1,24 @@
-/* One firing on this host: ask, stand by and run, until it is done, over, or left to other hosts. */
+/* Carries out the decisions of firing_decide, one blocking step at a time, and explains a firing that did not start here. */
 #include <stdio.h>
 #include <string.h>
 
 #include "command/run/ask.h"
-#include "command/run/standby.h"
 #include "common/errors.h"
+#include "firing/refusal.h"
 #include "lib/result.h"
 
-enum {
-    UNUSED_GRANTS_MAX = 3, /* in a row, unless it stands by */
-    PAUSE_FIRST_MS = 250,
-    PAUSE_MOST_MS = 8000,
-    CONFIRM_PATIENCE_MS = 1000,
-};
+enum { CONFIRM_PATIENCE_MS = 1000 };
 
-/* Times are those of run_boot_ms. */
 struct loop {
     struct run *run;
     struct ask ask;
-    struct standby standby;
     struct baton_result setback; /* the last refusal or outage since the last grant; BATON_OK: none */
-    uint64_t until_ms;           /* the next request waits until then; 0: it doesn't */
-    uint64_t heard_ms;           /* when the service last responded */
-    uint64_t pause_ms;
-    unsigned unused_grants;
     bool has_waited;
 };
 
-static uint64_t smaller(uint64_t a, uint64_t b)
+static struct firing_response respond(enum firing_event event)
 {
-    return a < b ? a : b;
-}
-
-/* Without --attempts and a timetable there is one request, which waits for --wait. */
-static bool is_plain(const struct run *run)
-{
-    return !run->options.standby && !run->firing.has_timetable;
-}
-
-static uint64_t left_ms(const struct loop *loop, uint64_t until_ms)
-{
-    uint64_t now_ms = run_boot_ms();
-    return smaller(until_ms > now_ms ? until_ms - now_ms : 0, firing_left_ms(&loop->run->firing));
+    return (struct firing_response){.event = event};
 }
 
 /* ---- no lock ---- */
@@ -66,152 +43,111 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
     }
 }
 
-/* A freeze, for one, is refused at once however long the request may wait. */
-static void back_off(struct loop *loop, uint64_t until_ms)
-{
-    uint64_t pause_ms = loop->pause_ms / 2 + random_below(loop->pause_ms);
-    control_sleep(&loop->run->control, smaller(pause_ms, left_ms(loop, until_ms)));
-    loop->pause_ms = smaller(2 * loop->pause_ms, PAUSE_MOST_MS);
-}
-
-/* A standby outlasts an outage while its firing may start; without a window, for an hour. */
-static uint64_t outage_until_ms(const struct loop *loop)
-{
-    const struct run *run = loop->run;
-    if (!run->options.standby) {
-        return is_plain(run) ? 0 : loop->standby.wait_until_ms;
-    }
-    if (loop->until_ms != 0 && loop->until_ms == loop->standby.last_until_ms) {
-        return loop->until_ms;
-    }
-    return run->firing.has_timetable ? UINT64_MAX : loop->heard_ms + RUN_HOUR_MS;
-}
-
-/* Each take_ function returns whether to ask again. */
-static bool take_outage(struct loop *loop, const struct baton_result *result)
-{
-    uint64_t until_ms = outage_until_ms(loop);
-    bool goes_on = left_ms(loop, until_ms) > 0;
-    if (!goes_on && (loop->setback.facts & BATON_SAME_OCCURRENCE) != 0 && loop->setback.attempts_left == 0) {
-        return false; /* the last attempt is another host's: the refusal stands */
-    }
-    announce(loop, result, goes_on);
-    if (goes_on) {
-        loop->pause_ms = PAUSE_FIRST_MS;
-        back_off(loop, until_ms);
-    }
-    return goes_on;
-}
-
-static bool take_refusal(struct loop *loop)
+static void report_setback(struct loop *loop, const struct firing_response *response)
 {
     struct run *run = loop->run;
+    bool is_first = loop->setback.status == BATON_OK && !run->has_attempted;
+    announce(loop, response->result, !run->firing.is_settled);
+    if (response->result->status != BATON_UNAVAILABLE) {
+        loop->has_waited = loop->has_waited || !run->firing.is_settled;
+        if (is_first) {
+            run_check_repeat(run, response->problem);
+        }
+    }
+}
+
+/* A call that a signal has cut short is no outage. */
+static struct firing_response respond_refused(const struct loop *loop)
+{
     const struct acquire_reply *reply = &loop->ask.reply;
-    bool has_own_key = run->options.key != NULL && !run->options.standby;
-    bool is_key_used =
-        run->options.standby ? strcmp(reply->result.code, "grant_ended") == 0 : acquire_expired_unseen(reply);
-    if (is_key_used && !has_own_key && ++loop->unused_grants < UNUSED_GRANTS_MAX) {
-        ask_drop_key(&loop->ask);
-        return true;
+    if (reply->result.status == BATON_UNAVAILABLE && control_is_stopping(&loop->run->control)) {
+        return respond(FIRING_NOTHING);
     }
-    uint64_t token = 0;
-    (void)result_number(reply->response, "token", &token);
-    loop->until_ms =
-        is_plain(run) ? 0 : standby_until_ms(&loop->standby, &run->options, &reply->result, token, run_boot_ms());
-    bool goes_on = left_ms(loop, loop->until_ms) > 0;
-    bool is_repeated = loop->setback.status != BATON_OK;
-    announce(loop, &reply->result, goes_on);
-    if (!is_repeated && !run->has_attempted) {
-        run_check_repeat(run, reply->response);
-    }
-    if (goes_on && is_repeated) {
-        back_off(loop, loop->until_ms);
-    }
-    loop->has_waited = loop->has_waited || goes_on;
-    return goes_on;
+    return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
 }
 
 /* ---- a lock ---- */
 
-/* Whether a grant is still wanted. With @firing, a later request may be given the next firing. */
-static bool is_wanted(struct run *run)
-{
-    struct firing *firing = &run->firing;
-    const char *granted = baton_lock_occurrence(run->grant.lock);
-    bool is_named_by_service = run->options.occurrence == NULL || strcmp(run->options.occurrence, BATON_FIRING) == 0;
-    if (granted != NULL && is_named_by_service && !firing->has_timetable) {
-        if (run->has_attempted && strcmp(granted, firing->name) != 0) {
-            firing->last_start_ms = (int64_t)run_wall_ms();
-            return false;
-        }
-        (void)snprintf(firing->name, sizeof firing->name, "%s", granted);
-    }
-    return !control_poll(&run->control) && firing_left_ms(firing) > 0;
-}
-
-static bool take_unconfirmed(struct loop *loop, enum confirmation confirmation)
+/* With @firing, a later request may be given the next firing, which is not this process's to run. */
+static struct firing_response respond_to_request(struct loop *loop, enum baton_status status)
 {
     struct run *run = loop->run;
-    const struct baton_result *result = &loop->ask.reply.result;
+    struct firing *firing = &run->firing;
+    if (status != BATON_OK) {
+        return respond_refused(loop);
+    }
+    loop->setback = (struct baton_result){0};
+    const char *granted = baton_lock_occurrence(run->grant.lock);
+    bool is_named_by_service = run->options.occurrence == NULL || strcmp(run->options.occurrence, BATON_FIRING) == 0;
+    if (granted != NULL && is_named_by_service && !firing->rules.has_timetable) {
+        if (run->has_attempted && strcmp(granted, firing->name) != 0) {
+            firing->last_start_ms = (int64_t)run_wall_ms();
+        } else {
+            (void)snprintf(firing->name, sizeof firing->name, "%s", granted);
+        }
+    }
+    return respond(FIRING_GRANTED);
+}
+
+/* False: the grant was given back, and the report says why. */
+static bool check_grant(struct run *run)
+{
+    char other[RUN_TIME_BYTES];
+    struct run_report *report = &run->report;
+    if (!run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
+        *report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
+        run_abandon(run, NULL);
+        return false;
+    }
+    if (!run->has_attempted && run_find_shifted_run(run, other)) {
+        struct baton_result skip = {.status = BATON_REFUSED, .code = "occurrence_done"};
+        (void)snprintf(
+            skip.text, sizeof skip.text,
+            "this local time has already run as %s, under other time zone rules: install the same tzdata everywhere",
+            other);
+        run_refuse(run, &skip);
+        run_warn(run, "schedule %s: not run, because %s", run->options.schedule, skip.text);
+        run_abandon(run, skip.text);
+        return false;
+    }
+    return true;
+}
+
+static struct firing_response confirm(struct loop *loop)
+{
+    struct run *run = loop->run;
+    if (!check_grant(run)) {
+        return respond(FIRING_FINISHED);
+    }
+    control_cancel_calls(&run->control, run->client, CONFIRM_PATIENCE_MS);
+    enum confirmation confirmation = acquire_confirm(&loop->ask.reply);
+    if (confirmation == CONFIRMATION_DONE) {
+        run->grant.is_confirmed = true;
+        return respond(FIRING_GRANTED);
+    }
     if (confirmation == CONFIRMATION_FAILED && run_may_give_back(run)) {
-        run_abandon(run);
+        run_abandon(run, NULL);
         ask_drop_key(&loop->ask);
     } else if (confirmation == CONFIRMATION_FAILED) {
         baton_forget(run->grant.lock);
     }
     run->grant.lock = NULL;
-    if (control_is_stopping(&run->control)) {
-        return true;
+    struct firing_response response =
+        control_is_stopping(&run->control) ? respond(FIRING_NOTHING) : respond_refused(loop);
+    if (response.result != NULL && strcmp(response.result->code, "lock_lost") == 0) {
+        response.event = confirmation == CONFIRMATION_LAPSED ? FIRING_GRANT_LAPSED : FIRING_GRANT_LOST;
     }
-    if (result->status == BATON_UNAVAILABLE) {
-        return take_outage(loop, result);
-    }
-    bool goes_on =
-        strcmp(result->code, "lock_lost") == 0 &&
-        (run->options.standby || (confirmation == CONFIRMATION_LAPSED && ++loop->unused_grants < UNUSED_GRANTS_MAX));
-    if (!goes_on) {
-        announce(loop, result, false);
-    }
-    return goes_on;
+    return response;
 }
 
-static bool take_grant(struct loop *loop)
+static struct firing_response attempt(struct loop *loop)
 {
-    struct run *run = loop->run;
-    loop->setback = (struct baton_result){0};
-    if (!run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
-        run_abandon(run);
-        run->report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
-        return false;
-    }
-    if (is_wanted(run)) {
-        control_cancel_calls(&run->control, run->client, CONFIRM_PATIENCE_MS);
-        enum confirmation confirmation = acquire_confirm(&loop->ask.reply);
-        if (confirmation != CONFIRMATION_DONE) {
-            return take_unconfirmed(loop, confirmation);
-        }
-    }
     ask_drop_key(&loop->ask);
-    if (!is_wanted(run)) {
-        run_abandon(run);
-        return true; /* the loop ends for the same reason */
-    }
-    loop->until_ms = loop->unused_grants = 0;
-    loop->pause_ms = PAUSE_FIRST_MS;
-    return run_attempt(run) && run->options.standby;
+    enum firing_event event = run_attempt(loop->run);
+    return (struct firing_response){.event = event, .attempts_left = loop->run->grant.attempts_left};
 }
 
-/* ---- the whole ---- */
-
-static bool take_reply(struct loop *loop, enum baton_status status)
-{
-    struct run *run = loop->run;
-    if (status == BATON_UNAVAILABLE) {
-        return control_is_stopping(&run->control) || take_outage(loop, &loop->ask.reply.result);
-    }
-    loop->heard_ms = run_boot_ms();
-    return status == BATON_OK ? take_grant(loop) : take_refusal(loop);
-}
+/* ---- the end ---- */
 
 static void conclude_stopped(struct loop *loop)
 {
@@ -239,9 +175,12 @@ static void conclude_refused(struct loop *loop)
 {
     struct run *run = loop->run;
     const struct baton_result *result = &loop->setback;
+    if (!run->firing.is_settled) { /* the window ended during a pause */
+        announce(loop, result, false);
+    }
     run_refuse(run, result);
-    bool has_waited_in_vain = loop->has_waited && !is_plain(run) && standby_is_blocked(result) &&
-                              (result->facts & BATON_ENOUGH_STANDBYS) == 0;
+    bool has_waited_in_vain = loop->has_waited && run_options_serve_firing(&run->options) &&
+                              refusal_is_blocked(result) && (result->facts & BATON_ENOUGH_STANDBYS) == 0;
     if (has_waited_in_vain) {
         run_warn(run, "schedule %s: firing %s did not run, because the wait timed out: %s", run->options.schedule,
                  loop->ask.request.occurrence, result->text);
@@ -250,33 +189,74 @@ static void conclude_refused(struct loop *loop)
     }
 }
 
-void run_loop(struct run *run)
+static void conclude(struct loop *loop)
 {
-    struct loop loop = {.run = run, .heard_ms = run_boot_ms(), .pause_ms = PAUSE_FIRST_MS};
-    if (run->options.wait_ms > 0) {
-        loop.standby.wait_until_ms = loop.heard_ms + run->options.wait_ms;
-        loop.has_waited = is_plain(run);
-        loop.until_ms = is_plain(run) ? loop.standby.wait_until_ms : 0;
+    struct run *run = loop->run;
+    if (run->grant.lock != NULL) {
+        run_abandon(run, NULL);
     }
-    if (firing_left_ms(&run->firing) == 0) {
-        ask_declare(run);
+    if (run->report.outcome != NULL || run->hands_back) {
+        return;
     }
-    ask_open(&loop.ask, run);
-    bool goes_on = run->handover.grant == NULL || take_reply(&loop, ask_adopt(&loop.ask, run));
-    while (goes_on && !control_poll(&run->control) && firing_left_ms(&run->firing) > 0) {
-        goes_on = take_reply(&loop, ask_send(&loop.ask, run, smaller(left_ms(&loop, loop.until_ms), RUN_HOUR_MS)));
-    }
-    if (run->report.outcome != NULL) {
-        /* an attempt has filled it */
-    } else if (goes_on && control_is_stopping(&run->control)) {
-        conclude_stopped(&loop);
-    } else if (loop.setback.status == BATON_OK) {
+    if (!run->firing.is_settled && control_is_stopping(&run->control)) {
+        conclude_stopped(loop);
+    } else if (loop->setback.status == BATON_OK) {
         run_miss_window(run);
     } else {
-        if (goes_on) { /* the window ended during a pause */
-            announce(&loop, &loop.setback, false);
-        }
-        conclude_refused(&loop);
+        conclude_refused(loop);
     }
+}
+
+/* ---- the loop ---- */
+
+static struct firing_response carry_out(struct loop *loop, const struct firing_decision *decision)
+{
+    struct run *run = loop->run;
+    switch (decision->action) {
+    case FIRING_WAIT:
+        control_sleep(&run->control, decision->ms);
+        break;
+    case FIRING_CHECK_PEERS:
+        return respond(run_has_untried_peer(run) ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
+    case FIRING_ASK:
+        if (run->handover.grant != NULL) {
+            run->hands_back = true;
+            return respond(FIRING_FINISHED);
+        }
+        return respond_to_request(loop, ask_send(&loop->ask, run, decision->ms));
+    case FIRING_RUN:
+        return run->grant.is_confirmed ? attempt(loop) : confirm(loop);
+    case FIRING_GIVE_UP:
+        break;
+    }
+    return respond(FIRING_NOTHING);
+}
+
+void run_loop(struct run *run)
+{
+    struct loop loop = {.run = run, .has_waited = run->options.wait_ms > 0 && !run_options_serve_firing(&run->options)};
+    struct firing_response response = respond(FIRING_NOTHING);
+    ask_open(&loop.ask, run);
+    if (run->handover.grant != NULL) {
+        response = respond_to_request(&loop, ask_adopt(&loop.ask, run));
+    } else if (run_left_ms(run) == 0) {
+        ask_declare(run);
+    }
+    for (;;) {
+        run->firing.is_cancelled = control_poll(&run->control);
+        const struct moment now = run_now();
+        const struct firing_decision decision = firing_decide(&run->firing, &response, &now);
+        if (decision.needs_new_key) {
+            ask_drop_key(&loop.ask);
+        }
+        if (response.result != NULL && !decision.is_silent) {
+            report_setback(&loop, &response);
+        }
+        if (decision.action == FIRING_GIVE_UP) {
+            break;
+        }
+        response = carry_out(&loop, &decision);
+    }
+    conclude(&loop);
     ask_close(&loop.ask);
 }

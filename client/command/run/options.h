@@ -51,6 +51,7 @@ struct run_options {
     uint64_t skip_exit_code;
     const char *status_file;
     uint64_t progress_fd;
+    bool is_agents; /* `progress_fd` is the channel of handover.h */
 };
 
 #define RUN_OPTIONS_UNSET                                                                                              \

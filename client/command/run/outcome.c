@@ -5,6 +5,7 @@
 
 #include "command/run/run.h"
 #include "common/errors.h"
+#include "common/run_defaults.h"
 
 struct verdict {
     const char *outcome;
@@ -152,9 +153,9 @@ static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
     if (outcome != BATON_SUCCEEDED || run->grant.attempts_left == 0) {
         return 0;
     }
-    uint64_t lock_ms = baton_lock_left_ms(run->grant.lock);
-    uint64_t window_ms = firing_window_left_ms(&run->firing);
-    uint64_t beyond_ms = window_ms > lock_ms ? window_ms - lock_ms : 0;
+    int64_t deadline_ms = (int64_t)(run_wall_ms() + baton_lock_left_ms(run->grant.lock));
+    uint64_t beyond_ms =
+        run->firing.window_end_ms > deadline_ms ? (uint64_t)(run->firing.window_end_ms - deadline_ms) : 0;
     return beyond_ms < RUN_HOUR_MS ? beyond_ms : RUN_HOUR_MS;
 }
 
@@ -163,7 +164,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
     char signal_text[48];
     struct baton_result result;
     const struct run_report *facts = &run->report;
-    (void)snprintf(signal_text, sizeof signal_text, "ended by signal %d", facts->command_signal);
+    (void)snprintf(signal_text, sizeof signal_text, RUN_SIGNAL_MESSAGE, facts->command_signal);
     const struct baton_ending ending = {
         .outcome = verdict->told,
         .has_exit_code = true,
@@ -183,7 +184,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
     }
 }
 
-bool run_conclude(struct run *run, const struct job_result *result)
+enum firing_event run_conclude(struct run *run, const struct job_result *result)
 {
     struct verdict verdict = judge(run, result);
     const char *reason = reason_of(&verdict, result);
@@ -201,7 +202,9 @@ bool run_conclude(struct run *run, const struct job_result *result)
         run->grant.lock = NULL;
     }
     if (result->survivors > 0 || result->end == JOB_UNGUARDED || run->grant.is_revoked) {
-        return false;
+        return FIRING_FINISHED;
     }
-    return verdict.told == BATON_FAILED ? run->grant.attempts_left > 0 : result->end == JOB_LATE;
+    return verdict.told == BATON_FAILED ? FIRING_FAILED
+           : result->end == JOB_LATE    ? FIRING_HANDED_BACK
+                                        : FIRING_FINISHED;
 }

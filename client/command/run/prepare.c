@@ -1,16 +1,47 @@
 /* Before the first request: the time that the command needs of its window, and likely mistakes on the command line. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "command/run/occurrence.h"
 #include "command/run/run.h"
 #include "common/errors.h"
 #include "common/run_defaults.h"
+#include "firing/times.h"
 #include "lib/call.h"
 #include "lib/result.h"
 #include "time/duration.h"
 
-enum { POLICY_TIMEOUT_MS = 3000 };
+enum {
+    GET_TIMEOUT_MS = 3000,
+    SPREAD_WITHIN_MS = 2000, /* of the planned instant */
+};
+
+static enum baton_status get(struct run *run, const char *rest, json_t **response)
+{
+    char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
+    *response = NULL;
+    if (!name_is_schedule(run->options.schedule)) {
+        return BATON_INVALID; /* the acquire says what is wrong with it */
+    }
+    (void)snprintf(path, sizeof path, "/schedules/%s%s", run->options.schedule, rest);
+    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
+    call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
+    control_cancel_calls(&run->control, run->client, 0);
+    enum baton_status status = baton_call(run->client, &call, response, NULL);
+    if (status != BATON_OK) {
+        json_decref(*response);
+        *response = NULL;
+    }
+    return status;
+}
+
+json_t *run_get(struct run *run, const char *rest)
+{
+    json_t *response;
+    (void)get(run, rest, &response);
+    return response;
+}
 
 const struct run_policy *run_policy(struct run *run)
 {
@@ -18,23 +49,14 @@ const struct run_policy *run_policy(struct run *run)
     if (policy->is_loaded) {
         return policy;
     }
+    json_t *response;
     *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
-    if (!name_is_schedule(run->options.schedule)) {
-        return policy; /* the acquire says what is wrong with it */
-    }
-    char path[sizeof "/schedules/" + BATON_NAME_MAX];
-    (void)snprintf(path, sizeof path, "/schedules/%s", run->options.schedule);
-    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
-    call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : POLICY_TIMEOUT_MS;
-    json_t *response = NULL;
-    control_cancel_calls(&run->control, run->client, 0);
-    enum baton_status status = baton_call(run->client, &call, &response, NULL);
-    if (status == BATON_OK) {
+    policy->is_loaded = get(run, "", &response) != BATON_UNAVAILABLE;
+    if (response != NULL) {
         (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
         (void)result_number(response, "safety_margin_ms", &policy->margin_ms);
         (void)result_number(response, "max_attempts", &policy->max_attempts);
     }
-    policy->is_loaded = status != BATON_UNAVAILABLE;
     json_decref(response);
     return policy;
 }
@@ -98,12 +120,23 @@ static void warn_of_mistakes(struct run *run)
         run_warn(run, "%s gets \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
                  options->command[0], find_shell_syntax(options->command));
     }
-    if (run->firing.declaration.cron != NULL && run->firing.timetable.cron.may_be_quartz) {
+    if (run->naming.declaration.cron != NULL && run->naming.timetable.cron.may_be_quartz) {
         run_warn(run, "--cron \"%.200s\": Sunday is 0 or 7 here, but 1 in Quartz. Use weekday names", options->cron);
     }
-    if (options->retry_delay_ms > 0 && options->retries == 0 && !options->standby && !run->firing.has_timetable) {
+    if (options->retry_delay_ms > 0 && options->retries == 0 && !options->standby && !run->firing.rules.has_timetable) {
         run_warn(run, "--retry-delay has no effect without --attempts or --retry");
     }
+}
+
+/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. */
+static uint64_t spread_ms(const struct run *run)
+{
+    if (!run->naming.is_by_clock || llabs((int64_t)run_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
+        return 0;
+    }
+    uint64_t most_ms = run_left_ms(run) / 4;
+    return firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name,
+                                most_ms < FIRING_SPREAD_MS ? most_ms : FIRING_SPREAD_MS);
 }
 
 bool run_prepare(struct run *run)
@@ -113,7 +146,7 @@ bool run_prepare(struct run *run)
     }
     if (run->options.progress_fd == OPTION_ABSENT) { /* a supervisor has checked the job, and spreads its starts */
         warn_of_mistakes(run);
-        control_sleep(&run->control, firing_spread_ms(&run->firing, run->options.schedule, baton_holder(run->client)));
+        run->firing.ask_ms = run_boot_ms() + spread_ms(run);
     }
     return true;
 }

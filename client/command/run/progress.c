@@ -2,6 +2,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/uio.h>
 
 #include "command/run/run.h"
 #include "common/errors.h"
@@ -10,8 +12,9 @@
 static void emit(const struct run *run, json_t *event)
 {
     char *line = run->options.progress_fd != OPTION_ABSENT ? json_dumps(event, JSON_COMPACT) : NULL;
-    if (line != NULL) {
-        (void)dprintf((int)run->options.progress_fd, "%s\n", line);
+    if (line != NULL) { /* in one call, which makes it one message on the agent's channel */
+        const struct iovec parts[] = {{line, strlen(line)}, {(char[]){'\n'}, 1}};
+        (void)!writev((int)run->options.progress_fd, parts, 2);
     }
     free(line);
     json_decref(event);
@@ -73,5 +76,14 @@ void run_progress_ended(struct run *run, const char *reason)
     json_t *event = json_pack("{s:s, s:I, s:I, s:s?}", "event", "ended", "attempt", (json_int_t)run->grant.attempt,
                               "attempts_left", (json_int_t)run->grant.attempts_left, "reason", reason);
     (void)json_object_update_new(event, run_status_document(run));
+    emit(run, event);
+}
+
+void run_progress_exited(struct run *run)
+{
+    json_t *event = json_pack("{s:s, s:b}", "event", "exited", "hands_back", run->hands_back);
+    if (run->report.outcome != NULL && !run->has_attempted) {
+        (void)json_object_update_new(event, run_status_document(run));
+    }
     emit(run, event);
 }

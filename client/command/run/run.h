@@ -1,10 +1,7 @@
 /* run: the state of one `baton run`, shared by the files of its steps. docs/reference/run.md describes the behavior.
  *
- *     prepare ── ask ── granted ── confirm ── attempt ── report ── failed, attempts left ──┐
- *                 ├──── refused or unavailable ── stand by ──┐                             │
- *                 └──────────────────────────────────────────┴─────────────────────────────┘
- *
- * One process serves one firing. `baton agent` starts one for each that it has won, and follows it through --progress-fd. */
+ * One process serves one firing: loop.c carries out the decisions of firing/firing.h. A process of `baton agent` begins with a
+ * grant (handover.h), and exits where any other would ask again. */
 #ifndef BATON_COMMAND_RUN_RUN_H
 #define BATON_COMMAND_RUN_RUN_H
 
@@ -13,8 +10,8 @@
 #include "baton.h"
 #include "command/run/clock.h"
 #include "command/run/control.h"
-#include "command/run/firing.h"
 #include "command/run/handover.h"
+#include "command/run/naming.h"
 #include "command/run/options.h"
 #include "common/global_options.h"
 #include "job/job.h"
@@ -46,6 +43,8 @@ struct grant {
     uint64_t acquired_ms;
     uint64_t delay_ms; /* --retry-delay, where the service doesn't enforce it */
     struct stop_times stop_times;
+    bool is_declared; /* the service has this host's timetable */
+    bool is_confirmed;
     bool is_lost;
     bool is_revoked;
 };
@@ -65,11 +64,13 @@ struct run {
     struct baton *client;
     struct handover handover; /* zero unless the agent has started this process */
     struct control control;
+    struct naming naming;
     struct firing firing;
     struct run_policy policy;
     struct grant grant;
     struct run_report report;
     bool has_attempted;
+    bool hands_back;                     /* the agent is to ask again */
     uint64_t warnings[RUN_WARNINGS_MAX]; /* hashes of those that were given */
     unsigned warning_count;
     int dies_of; /* 0, or the signal that `baton run` ends by */
@@ -81,24 +82,48 @@ bool run_prepare(struct run *run);
 /* prepare.c: the schedule's policy, read once. The defaults while the service is unavailable. */
 const struct run_policy *run_policy(struct run *run);
 
+/* prepare.c: GET /schedules/ID + `rest`, to be decref'd; NULL: it failed, or took too long. */
+json_t *run_get(struct run *run, const char *rest);
+
+/* The occurrence; NULL: there is none. */
+static inline const char *run_occurrence(const struct run *run)
+{
+    return run->firing.name[0] != 0 ? run->firing.name : NULL;
+}
+
+/* 0: nothing may start any more. */
+static inline uint64_t run_left_ms(const struct run *run)
+{
+    return firing_left_ms(&run->firing, (int64_t)run_wall_ms());
+}
+
+/* peers.c: whether the timetable has another declarer that has not tried this firing. */
+bool run_has_untried_peer(struct run *run);
+
+/* zone_change.c: whether the firing's local time has run already, under other rules of its time zone and as `name`. */
+bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);
+
 /* loop.c: asks, stands by and runs until this host is done with the firing, and fills the report. */
 void run_loop(struct run *run);
 
-/* attempt.c: runs the command under run->grant, and releases the lock. Returns whether this host may ask again. */
-bool run_attempt(struct run *run);
+/* attempt.c: runs the command under run->grant, and releases the lock. Returns what follows for the firing. */
+enum firing_event run_attempt(struct run *run);
 
 /* outcome.c: fills the report and tells the service. Returns as run_attempt. */
-bool run_conclude(struct run *run, const struct job_result *result);
+enum firing_event run_conclude(struct run *run, const struct job_result *result);
 
 /* release.c: reports until that no longer matters, or a signal ends it. */
 enum baton_status run_release(struct run *run, const struct baton_ending *ending, struct baton_result *result);
-/* Gives back a lock under which nothing has started. */
-void run_abandon(struct run *run);
+/* Gives back a lock under which nothing has started. `message` may be NULL. */
+void run_abandon(struct run *run, const char *message);
 bool run_may_give_back(const struct run *run);
 
 /* refusal.c. The first two fill the report. */
 void run_refuse(struct run *run, const struct baton_result *result);
 void run_miss_window(struct run *run);
+/* The text of a refusal, in terms of the options. */
+void run_describe_refusal(const struct run_options *options, const struct baton_result *result, char *text,
+                          size_t size);
 /* Warns if `problem` refuses what was probably meant as a new firing. */
 void run_check_repeat(struct run *run, const json_t *problem);
 
@@ -108,6 +133,7 @@ void run_warn_as(struct run *run, const char *code, const char *text);
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by);
 void run_progress_started(struct run *run);
 void run_progress_ended(struct run *run, const char *reason);
+void run_progress_exited(struct run *run); /* only to the agent */
 
 /* status.c. The first two print the error when they return false. */
 bool run_status_prepare(const char *file);

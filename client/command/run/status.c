@@ -73,8 +73,8 @@ json_t *run_status_document(const struct run *run)
                      "outcome", report->outcome, "code", report->code[0] != 0 ? report->code : NULL,   //
                      "text", report->text[0] != 0 ? run_status_text(report->text) : json_null(), "schedule",
                      run->options.schedule, "holder", run->client != NULL ? baton_holder(run->client) : NULL, "token",
-                     number_unless(report->token == 0, report->token), "occurrence", firing_name(&run->firing),
-                     "exit_code", report->exit_code, "command_exit_code",
+                     number_unless(report->token == 0, report->token), "occurrence", run_occurrence(run), "exit_code",
+                     report->exit_code, "command_exit_code",
                      number_unless(report->command_exit_code < 0, (uint64_t)report->command_exit_code),
                      "command_signal", number_unless(report->command_signal == 0, (uint64_t)report->command_signal),
                      "attempts", (int)report->attempts, "acquired_at", time_of(report->acquired_ms), "started_at",

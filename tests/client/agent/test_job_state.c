@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "agent/job_state.h"
+#include "firing/times.h"
 
 enum { HOUR_S = 3600, DAY_S = 24 * HOUR_S, MIDNIGHT_S = 20454 * DAY_S, BOOT_MS = 5000000 };
 
@@ -19,7 +20,7 @@ struct scene {
     struct config_job job;
     struct job_state job_state;
     struct moment now;
-    struct firing *firing; /* the last one that started */
+    struct pending *firing; /* the last one that was asked for */
 };
 
 static void scene_make(struct scene *scene)
@@ -43,7 +44,7 @@ static void scene_make(struct scene *scene)
 static void scene_begin(struct scene *scene)
 {
     job_state_begin(&scene->job_state, &scene->now);
-    job_state_declared(&scene->job_state, INT64_MIN);
+    job_state_declared(&scene->job_state, 0);
 }
 
 static void scene_end(struct scene *scene)
@@ -56,7 +57,9 @@ static void pass(struct scene *scene, int64_t seconds, int64_t set_s)
 {
     scene->now.wall_ms += (seconds + set_s) * 1000;
     scene->now.boot_ms += (uint64_t)seconds * 1000;
-    scene->now.forward_ms = set_s > 0 && set_s * 1000 <= JOB_STATE_STEP_MS ? set_s * 1000 : 0;
+    if (set_s != 0) {
+        job_state_clock_set(&scene->job_state, set_s * 1000, &scene->now);
+    }
 }
 
 static void pass_ms(struct scene *scene, uint64_t ms)
@@ -65,39 +68,60 @@ static void pass_ms(struct scene *scene, uint64_t ms)
     scene->now.boot_ms += ms;
 }
 
-/* The next step, at the end of the spread if a firing waits for that. One that starts gets its process. */
-static enum job_state_step step(struct scene *scene, struct job_state_action *action)
+struct action {
+    char what[64]; /* "start", "skip REASON" or "" */
+    char occurrence[FIRING_NAME_BYTES];
+};
+
+/* What the agent would do next about a firing that it has not asked for yet, up to the end of the spread. */
+static bool step(struct scene *scene, struct action *action)
 {
-    struct moment later = scene->now;
-    enum job_state_step found = job_state_next(&scene->job_state, &later, action);
-    if (found == JOB_STATE_NOTHING) {
-        later.boot_ms += FIRING_SPREAD_MS;
-        found = job_state_next(&scene->job_state, &later, action);
+    struct job_state_miss miss;
+    *action = (struct action){0};
+    if (job_state_advance(&scene->job_state, &scene->now, &miss)) {
+        (void)snprintf(action->what, sizeof action->what, "skip %s", outcome_skip_names[miss.reason]);
+        memcpy(action->occurrence, miss.occurrence, sizeof miss.occurrence);
+        return true;
     }
-    if (found == JOB_STATE_START) {
-        scene->firing = action->firing;
-        scene->firing->phase = FIRING_ASKING;
+    const struct moment later = {scene->now.wall_ms, scene->now.boot_ms + FIRING_SPREAD_MS};
+    job_state_order(&scene->job_state, &later);
+    for (struct pending *pending = scene->job_state.pendings; pending != NULL; pending = pending->next) {
+        enum firing_action next = pending->phase == PENDING_DELAYED
+                                      ? firing_decide(&pending->firing, &(struct firing_response){0}, &later).action
+                                      : FIRING_WAIT;
+        if (next == FIRING_WAIT) {
+            continue;
+        }
+        (void)snprintf(action->what, sizeof action->what, "%s",
+                       next == FIRING_ASK             ? "start"
+                       : pending->firing.is_cancelled ? "skip other"
+                                                      : "skip window_over");
+        memcpy(action->occurrence, pending->firing.name, FIRING_NAME_BYTES);
+        pending->phase = PENDING_ASKING;
+        scene->firing = next == FIRING_ASK ? pending : NULL;
+        if (next != FIRING_ASK) {
+            job_state_finish(pending, SKIP_OTHER);
+        }
+        return true;
     }
-    return found;
+    return false;
 }
 
-/* What it does now: "start", "skip REASON" or "", and with which firing, in seconds since midnight. */
+/* `firing_s`: in seconds since midnight. */
 static void expect_at(struct scene *scene, const char *wanted, int64_t firing_s)
 {
-    struct job_state_action action;
-    char got[64] = "";
+    struct action action;
     char instant[32];
-    enum job_state_step found = step(scene, &action);
-    if (found == JOB_STATE_SKIP) {
-        (void)snprintf(got, sizeof got, "skip %s", outcome_skip_names[action.reason]);
-    } else if (found == JOB_STATE_START) {
-        (void)snprintf(got, sizeof got, "start");
-    }
-    assert_string_equal(got, wanted);
+    bool is_found = step(scene, &action);
+    assert_string_equal(action.what, wanted);
     log_instant(MIDNIGHT_S + firing_s, instant);
-    if (found != JOB_STATE_NOTHING) {
-        assert_string_equal(found == JOB_STATE_SKIP ? action.occurrence : action.firing->occurrence, instant);
-    }
+    assert_string_equal(action.occurrence, is_found ? instant : "");
+}
+
+/* Until the first pending firing is asked for. */
+static uint64_t delay_left_ms(const struct scene *scene)
+{
+    return scene->job_state.pendings->firing.ask_ms - scene->now.boot_ms;
 }
 
 static void expect(struct scene *scene, const char *wanted, int hour)
@@ -107,15 +131,14 @@ static void expect(struct scene *scene, const char *wanted, int hour)
 
 static void run_ends(struct scene *scene, enum outcome_run run)
 {
-    job_state_started(&scene->job_state, scene->firing);
-    job_state_attempt_ended(&scene->job_state, scene->firing, &(struct outcome){.has_run = true, .run = run},
-                            &scene->now);
-    job_state_finish(&scene->job_state, scene->firing, SKIP_OTHER);
+    job_state_started(scene->firing);
+    job_state_attempt_ended(scene->firing, &(struct outcome){.has_run = true, .run = run}, &scene->now);
+    job_state_finish(scene->firing, SKIP_OTHER);
 }
 
 static uint64_t ttl_ms(const struct scene *scene)
 {
-    return firing_ttl_ms(scene->firing, &scene->job, scene->now.wall_ms);
+    return pending_ttl(scene->firing, &scene->job, scene->now.wall_ms).ms;
 }
 
 static void make_periodic(struct scene *scene, int64_t every_s, uint64_t window_ms)
@@ -250,20 +273,17 @@ static void test_a_clock_that_is_set_forward_and_back_loses_nothing(void **state
     scene_make(&scene);
     make_periodic(&scene, 900, 0);
     scene_begin(&scene);
-    struct job_state_action action;
+    struct action action;
     int64_t started[8];
     size_t n = 0;
     for (int minute = 0; minute < 80; minute++) {
         pass(&scene, 60, minute == 5 ? 3600 : minute == 10 ? -3600 : 0);
-        if (minute == 10) {
-            job_state_set_back(&scene.job_state, &scene.now);
-        }
-        while (step(&scene, &action) != JOB_STATE_NOTHING) {
-            if (action.firing == NULL) {
+        while (step(&scene, &action)) {
+            if (strcmp(action.what, "start") != 0) {
                 continue;
             }
             assert_true(n < 8);
-            started[n++] = scene.firing->planned_s - MIDNIGHT_S;
+            started[n++] = scene.firing->firing.planned_ms / 1000 - MIDNIGHT_S;
             run_ends(&scene, RUN_SUCCEEDED);
         }
     }
@@ -283,46 +303,20 @@ static void test_a_clock_that_is_set_back_a_little_repeats_nothing(void **state)
     scene_make(&scene);
     make_periodic(&scene, 10, 0);
     scene_begin(&scene);
-    struct job_state_action action;
+    struct action action;
     int64_t last_s = 0;
     for (int second = 0; second < 600; second++) {
         pass(&scene, 1, second % 60 == 30 ? -25 : 0);
-        if (second % 60 == 30) {
-            job_state_set_back(&scene.job_state, &scene.now);
-        }
-        while (step(&scene, &action) != JOB_STATE_NOTHING) {
-            if (action.firing == NULL) {
+        while (step(&scene, &action)) {
+            if (strcmp(action.what, "start") != 0) {
                 continue;
             }
-            assert_true(scene.firing->planned_s > last_s);
-            last_s = scene.firing->planned_s;
+            assert_true(scene.firing->firing.planned_ms / 1000 > last_s);
+            last_s = scene.firing->firing.planned_ms / 1000;
             run_ends(&scene, RUN_SUCCEEDED);
         }
     }
     assert_true(last_s >= scene.now.wall_ms / 1000 - 35);
-    scene_end(&scene);
-}
-
-static void test_a_process_that_fails_is_replaced_while_there_is_time(void **state)
-{
-    (void)state;
-    struct scene scene;
-    scene_make(&scene);
-    scene_begin(&scene);
-    pass(&scene, 3 * HOUR_S, 0);
-    expect(&scene, "start", 3);
-    int processes = 1;
-    while (job_state_restart(&scene.job_state, scene.firing, true, &scene.now)) {
-        uint64_t wake_ms = job_state_wake_ms(&scene.job_state, &scene.now);
-        assert_in_range(wake_ms, 500, 30000);
-        pass_ms(&scene, wake_ms);
-        expect(&scene, "start", 3);
-        processes++;
-    }
-    assert_in_range(processes, 380, 410); /* about each half minute in 3 h 14 min 30 s */
-    assert_int_equal(ttl_ms(&scene), 45 * 60000 + 30000);
-    job_state_finish(&scene.job_state, scene.firing, SKIP_UNAVAILABLE);
-    assert_int_equal(scene.job_state.skips[SKIP_UNAVAILABLE], 1);
     scene_end(&scene);
 }
 
@@ -347,10 +341,10 @@ static void test_neither_a_run_nor_a_standby_costs_the_next_firing(void **state)
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "start", 3);
-    job_state_started(&scene.job_state, scene.firing);
+    job_state_started(scene.firing);
     pass(&scene, DAY_S, 0);
     expect(&scene, "start", 27);
-    scene.firing->phase = FIRING_STANDBY;
+    scene.firing->phase = PENDING_STANDBY;
     pass(&scene, DAY_S, 0);
     expect(&scene, "start", 51);
     expect(&scene, "", 0);
@@ -365,16 +359,16 @@ static void test_pending_firings_are_bounded_and_the_oldest_goes(void **state)
     make_periodic(&scene, 10, 3600000);
     scene_begin(&scene);
     expect_at(&scene, "start", 0);
-    const struct firing *running = scene.firing;
-    job_state_started(&scene.job_state, scene.firing);
+    const struct pending *running = scene.firing;
+    job_state_started(scene.firing);
     for (int i = 1; i <= JOB_STATE_PENDING_MAX + 1; i++) {
-        assert_false(running->next != NULL && running->next->is_cancelled);
+        assert_false(running->next != NULL && running->next->firing.is_cancelled);
         pass(&scene, 10, 0);
         expect_at(&scene, "start", 10 * i);
-        scene.firing->phase = FIRING_STANDBY;
+        scene.firing->phase = PENDING_STANDBY;
     }
-    assert_true(!running->is_cancelled && running->next->is_cancelled && !running->next->next->is_cancelled);
-    assert_false(job_state_restart(&scene.job_state, running->next, false, &scene.now));
+    assert_true(!running->firing.is_cancelled && running->next->firing.is_cancelled &&
+                !running->next->next->firing.is_cancelled);
     scene_end(&scene);
 }
 
@@ -405,8 +399,8 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "", 0);
-    uint64_t delay_ms = job_state_wake_ms(&scene.job_state, &scene.now);
-    assert_in_range(delay_ms, 2 * JOB_STATE_LATE_MS, 3600000); /* this holder's draw is beyond what is on time anyway */
+    uint64_t delay_ms = delay_left_ms(&scene);
+    assert_in_range(delay_ms, 2 * FIRING_ON_TIME_MS, 3600000); /* this holder's draw is beyond what is on time anyway */
     scene_end(&scene);
 
     scene_make(&scene);
@@ -414,7 +408,7 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     pass_ms(&scene, 3 * 3600000 + delay_ms - 5000);
     scene_begin(&scene);
     expect(&scene, "", 0);
-    assert_int_equal(job_state_wake_ms(&scene.job_state, &scene.now), 5000);
+    assert_int_equal(delay_left_ms(&scene), 5000);
     pass(&scene, 5, 0);
     expect(&scene, "start", 3);
     scene_end(&scene);
@@ -478,12 +472,11 @@ static void test_only_a_catch_up_waits_for_the_declaration(void **state)
     struct scene scene;
     scene_make(&scene);
     scene.job.makes_up = true;
-    scene.job_state.lacks_service = true;
     pass(&scene, 5 * HOUR_S, 0);
     job_state_begin(&scene.job_state, &scene.now);
     expect(&scene, "", 0);
-    pass_ms(&scene, job_state_wake_ms(&scene.job_state, &scene.now));
-    expect(&scene, "skip unavailable", 3);
+    pass_ms(&scene, firing_left_ms(&scene.job_state.pendings->firing, scene.now.wall_ms));
+    expect(&scene, "skip window_over", 3);
     pass_ms(&scene, job_state_wake_ms(&scene.job_state, &scene.now));
     expect(&scene, "start", 27);
     scene_end(&scene);
@@ -498,16 +491,13 @@ static void test_a_new_expression_keeps_what_was_due(void **state)
     scene.job.jitter_ms = 1800000;
     scene_begin(&scene);
     expect(&scene, "", 0);
-    uint64_t delay_ms = job_state_wake_ms(&scene.job_state, &scene.now);
+    uint64_t delay_ms = delay_left_ms(&scene);
     scene.job.timetable.every_s = 11 * DAY_S; /* not at this midnight */
     job_state_plan(&scene.job_state, &scene.now);
     pass_ms(&scene, delay_ms);
     expect(&scene, "start", 0);
-    scene.firing->phase = FIRING_STANDBY;
-    assert_int_equal(job_state_wake_ms(&scene.job_state, &scene.now), 3600000 - delay_ms);
-    pass_ms(&scene, 3600000 - delay_ms);
-    expect(&scene, "", 0);
-    assert_true(scene.firing->is_cancelled); /* when its own window ends */
+    pending_apply_job(scene.firing, &scene.job);
+    assert_int_equal(firing_left_ms(&scene.firing->firing, scene.now.wall_ms), 3600000 - delay_ms); /* its own window */
     scene_end(&scene);
 }
 
@@ -522,7 +512,7 @@ static void test_a_job_that_leaves_drops_what_has_not_started(void **state)
     expect(&scene, "", 0);
     scene.job_state.job = NULL;
     expect(&scene, "skip other", 3);
-    assert_null(scene.job_state.firings);
+    assert_null(scene.job_state.pendings);
     scene_end(&scene);
 }
 
@@ -530,18 +520,102 @@ static void test_a_trigger_starts_once_and_waits_for_the_lock(void **state)
 {
     (void)state;
     struct scene scene;
-    struct job_state_action action;
+    struct action action;
     scene_make(&scene);
     scene.job.jitter_ms = 3600000;
     scene_begin(&scene);
     job_state_trigger(&scene.job_state, "trigger-7", &scene.now);
-    assert_int_equal(step(&scene, &action), JOB_STATE_START);
-    assert_string_equal(scene.firing->occurrence, "trigger-7");
-    assert_int_equal(firing_wait_ms(scene.firing, &scene.job, scene.now.wall_ms), 3600000);
+    assert_true(step(&scene, &action));
+    assert_string_equal(scene.firing->firing.name, "trigger-7");
+    assert_int_equal(scene.firing->firing.rules.wait_ms, 3600000);
     run_ends(&scene, RUN_FAILED);
     job_state_trigger(&scene.job_state, "trigger-7", &scene.now);
     expect(&scene, "", 0);
     scene_end(&scene);
+}
+
+static void test_a_new_id_catches_up_on_nothing(void **state)
+{
+    (void)state;
+    static const struct {
+        int late_s;
+        bool makes_up;
+        bool may_be_renamed;
+        int64_t known_since_s;
+        const char *wanted;
+    } cases[] = {
+        {2 * HOUR_S, true, false, INT64_MAX, ""},
+        {10, true, false, INT64_MAX, ""},
+        {2 * HOUR_S, true, false, MIDNIGHT_S + 27 * HOUR_S, ""}, /* another host has just declared it */
+        {2 * HOUR_S, true, true, 0, "start"},
+        {10, false, true, INT64_MAX, ""},
+        {10, false, true, 0, "start"},
+        {10, false, false, INT64_MAX, "start"},
+    };
+    for (size_t i = 0; i < 2 * sizeof cases / sizeof cases[0]; i++) {
+        struct scene scene;
+        struct job_state_miss miss;
+        scene_make(&scene);
+        scene.job.makes_up = cases[i / 2].makes_up;
+        pass(&scene, 3 * HOUR_S + cases[i / 2].late_s, 0);
+        scene.job_state.since_s = cases[i / 2].may_be_renamed ? scene.now.wall_ms / 1000 : 0;
+        job_state_begin(&scene.job_state, &scene.now);
+        assert_false(i % 2 == 0 && job_state_advance(&scene.job_state, &scene.now, &miss)); /* in either order */
+        scene.job_state.known_since_s = cases[i / 2].known_since_s;
+        job_state_declared(&scene.job_state, 0);
+        expect(&scene, cases[i / 2].wanted, 3);
+        scene_end(&scene);
+    }
+}
+
+/* The clock of the job's zone becomes `ahead_h` hours ahead of UTC, at `minute`. */
+static void test_new_zone_rules_neither_repeat_nor_lose_a_local_time(void **state)
+{
+    (void)state;
+    static const struct {
+        int minute;
+        int ahead_h;
+        int today_h; /* after the update; 0: it has run */
+    } cases[] = {{150, -1, 4}, {150, 1, 2}, {210, -1, 0}, {210, 1, 0}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct scene scene;
+        scene_make(&scene);
+        scene_begin(&scene);
+        for (int minute = 1; minute <= 26 * 60 + 1 + (cases[i].ahead_h < 0 ? 120 : 0); minute++) {
+            pass(&scene, 60, 0);
+            if (minute == cases[i].minute) {
+                scene.zone.spans[0].offset_s = cases[i].ahead_h * (int64_t)HOUR_S;
+            }
+            int today = cases[i].today_h == 0 ? 3 : cases[i].today_h;
+            bool is_today = minute == (today == 2 ? cases[i].minute : today * 60);
+            bool is_tomorrow = minute == (27 - cases[i].ahead_h) * 60;
+            expect(&scene, is_today || is_tomorrow ? "start" : "", is_today ? today : 27 - cases[i].ahead_h);
+        }
+        scene_end(&scene);
+    }
+}
+
+static void test_a_crontab_cuts_the_default_ttl_to_the_next_firing(void **state)
+{
+    (void)state;
+    static const struct {
+        int64_t every_s;
+        uint64_t estimate_ms;
+        uint64_t wanted_ms;
+    } cases[] = {{3, 0, 60000}, {300, 0, 300000}, {300, 600000, 630000}, {3, 5000, 35000}, {DAY_S, 0, 4 * 3600000}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct scene scene;
+        scene_make(&scene);
+        scene.job.timetable = (struct timetable){.every_s = cases[i].every_s};
+        scene.job.estimate_ms = cases[i].estimate_ms;
+        scene.job.needs_ms = cases[i].estimate_ms + 30000;
+        scene_begin(&scene);
+        expect(&scene, "start", 0);
+        assert_int_equal(ttl_ms(&scene), 4 * 3600000);
+        scene.job.is_crontab_line = true;
+        assert_int_equal(ttl_ms(&scene), cases[i].wanted_ms);
+        scene_end(&scene);
+    }
 }
 
 /* ---- delays ---- */
@@ -559,13 +633,14 @@ static int fast_share(int64_t every_s, uint64_t jitter_ms, bool remembers)
     make_periodic(&scene, every_s, 0);
     scene.job.jitter_ms = jitter_ms;
     for (int round = 0; round < ROUNDS; round++) {
-        struct firing firing = {.planned_s = MIDNIGHT_S + round * every_s,
-                                .ends_s = MIDNIGHT_S + (round + 1) * every_s};
+        struct pending pending = {.firing.planned_ms = (MIDNIGHT_S + round * every_s) * 1000,
+                                  .ends_s = MIDNIGHT_S + (round + 1) * every_s};
+        pending_apply_job(&pending, &scene.job);
         int64_t least_ms = INT64_MAX;
         int first = 0;
-        log_instant(firing.planned_s, firing.occurrence);
+        log_instant(pending.firing.planned_ms / 1000, pending.firing.name);
         for (int i = 0; i < HOSTS; i++) {
-            uint64_t delay_ms = firing_delay_ms(&firing, &scene.job, holders[i], recent_runs[i]);
+            uint64_t delay_ms = pending_delay_ms(&pending, &scene.job, holders[i], recent_runs[i]);
             assert_in_range(delay_ms, 0, jitter_ms != 0 ? jitter_ms : FIRING_SPREAD_MS);
             assert_true(delay_ms <= (uint64_t)every_s * 1000 * 3 / 4 || delay_ms + 2000 < (uint64_t)every_s * 1000);
             int64_t at_ms = (int64_t)delay_ms - (i == 0 ? 50 : 0);
@@ -602,7 +677,7 @@ static void test_a_job_that_another_host_ran_keeps_its_handicap(void **state)
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "start", 3);
     job_state_lost(&scene.job_state);
-    job_state_finish(&scene.job_state, scene.firing, SKIP_OCCURRENCE_DONE);
+    job_state_finish(scene.firing, SKIP_OCCURRENCE_DONE);
     for (int day = 1; day <= 40; day++) {
         pass(&scene, DAY_S, 0);
         expect(&scene, "start", 24 * day + 3);
@@ -633,21 +708,6 @@ static void test_jitter_leaves_time_to_start(void **state)
     assert_in_range(fast_share(2, 5000, true), 15, 27);
 }
 
-static void test_waiting_for_the_lock_ends_when_a_start_would_be_too_late(void **state)
-{
-    (void)state;
-    struct scene scene;
-    scene_make(&scene);
-    scene.job.wait_ms = 4 * 3600000;
-    scene_begin(&scene);
-    pass(&scene, 3 * HOUR_S, 0);
-    expect(&scene, "start", 3);
-    assert_int_equal(firing_wait_ms(scene.firing, &scene.job, scene.now.wall_ms) / 1000, 4 * HOUR_S - 45 * 60 - 30);
-    scene.job.wait_ms = 60000;
-    assert_int_equal(firing_wait_ms(scene.firing, &scene.job, scene.now.wall_ms), 60000);
-    scene_end(&scene);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -660,7 +720,6 @@ int main(void)
         cmocka_unit_test(test_a_clock_that_is_set_back_repeats_nothing),
         cmocka_unit_test(test_a_clock_that_is_set_forward_and_back_loses_nothing),
         cmocka_unit_test(test_a_clock_that_is_set_back_a_little_repeats_nothing),
-        cmocka_unit_test(test_a_process_that_fails_is_replaced_while_there_is_time),
         cmocka_unit_test(test_with_attempts_the_window_is_not_the_ttl),
         cmocka_unit_test(test_neither_a_run_nor_a_standby_costs_the_next_firing),
         cmocka_unit_test(test_pending_firings_are_bounded_and_the_oldest_goes),
@@ -672,11 +731,13 @@ int main(void)
         cmocka_unit_test(test_a_new_expression_keeps_what_was_due),
         cmocka_unit_test(test_a_job_that_leaves_drops_what_has_not_started),
         cmocka_unit_test(test_a_trigger_starts_once_and_waits_for_the_lock),
+        cmocka_unit_test(test_a_new_id_catches_up_on_nothing),
+        cmocka_unit_test(test_new_zone_rules_neither_repeat_nor_lose_a_local_time),
+        cmocka_unit_test(test_a_crontab_cuts_the_default_ttl_to_the_next_firing),
         cmocka_unit_test(test_a_fast_clock_does_not_win_most_runs),
         cmocka_unit_test(test_a_job_that_another_host_ran_keeps_its_handicap),
         cmocka_unit_test(test_a_trigger_keeps_an_edited_line_only_until_its_next_instant),
         cmocka_unit_test(test_jitter_leaves_time_to_start),
-        cmocka_unit_test(test_waiting_for_the_lock_ends_when_a_start_would_be_too_late),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-#include "agent/spawn/process.h"
+#include "agent/process.h"
 
 #include <errno.h>
 #include <fcntl.h>

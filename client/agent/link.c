@@ -1,4 +1,4 @@
-#include "agent/link/link.h"
+#include "agent/link.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -7,14 +7,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "agent/link/relays.h"
+#include "lib/client.h"
 #include "lib/deadline.h"
 
 enum {
     HURRY_MS = 1000,
-    PING_MS = 40000, /* and up to a third more. Nodes close a connection that is idle for 120 s, proxies after 60 s */
     UNSUPPORTED_MS = 60000, /* an upgrade of the service is noticed after so long */
-    BACKLOG_MOST = 64,      /* responses that the loop hasn't taken. More grants would only lapse behind them */
     WAITER_STACK_BYTES = 1 << 20,
 };
 
@@ -34,20 +32,18 @@ struct link {
     pthread_mutex_t mutex; /* guards this group */
     struct queue queued;
     struct queue done;
-    struct relay_socket *new_sockets;
+    size_t room; /* see link_flush */
     struct baton *next_client;
     bool is_reconfigured;
-    bool is_backlog_seen; /* the thread waits for `done` to empty */
     bool is_closing;
 
     /* the loop's */
     struct queue unflushed;
-    struct baton *template; /* for the clients of waiters; NULL: there is no client */
+    struct baton *template;      /* for the clients of waiters; NULL: there is no client … */
+    struct baton_result failure; /* … for this reason */
 
     /* the thread's */
     struct baton *client;
-    struct relays relays;
-    uint64_t ping_ms;
     uint64_t unsupported_until_ms;
 };
 
@@ -56,7 +52,7 @@ static uint64_t now_ms(void)
     return deadline_now_ns() / NS_PER_MS;
 }
 
-/* Waiters and relays may use only the lowest quarter of the descriptors. The rest is kept for starting processes. */
+/* Waiters may use only the lowest quarter of the descriptors. The rest is kept for starting processes. */
 static bool is_spare_descriptor(int fd)
 {
     struct rlimit files;
@@ -106,31 +102,24 @@ static bool queue_remove(struct queue *queue, const struct link_request *request
 }
 
 /* Gives them back to the loop. */
-static void finish_all(struct link *link, struct queue *requests, enum link_end end)
+static void finish_all(struct link *link, struct queue *requests)
 {
-    for (struct link_request *request = requests->first; request != NULL; request = request->next) {
-        request->end = end;
-        request->ended_ns = deadline_now_ns();
-    }
     (void)pthread_mutex_lock(&link->mutex);
+    if (requests->first != NULL) {
+        (void)eventfd_write(link->news, 1);
+    }
     queue_move(requests, &link->done);
-    (void)eventfd_write(link->news, 1);
     (void)pthread_mutex_unlock(&link->mutex);
 }
 
-static void finish(struct link *link, struct link_request *request, enum link_end end)
+static void finish(struct link *link, struct link_request *request)
 {
     struct queue one = {0};
     queue_push(&one, request);
-    finish_all(link, &one, end);
+    finish_all(link, &one);
 }
 
 /* ---- the thread ---- */
-
-static void plan_ping(struct link *link)
-{
-    link->ping_ms = now_ms() + PING_MS + random_below(PING_MS / 3);
-}
 
 static bool is_batch_cancelled(void *context)
 {
@@ -148,37 +137,65 @@ static bool is_route_refused(const struct acquire_reply *reply)
     return reply->response == NULL && status / 100 == 4 && (status == 404 || reply->result.status == BATON_UNAVAILABLE);
 }
 
-static enum link_end send_batch(struct link *link, const struct queue *batch)
+static bool is_outage(const struct acquire_reply *reply)
+{
+    return reply->response == NULL && reply->result.status == BATON_UNAVAILABLE;
+}
+
+static bool is_in_time(const struct link_request *request)
+{
+    return deadline_now_ns() < request->item.repeat_until_ns;
+}
+
+/* False: the service has no route for that. */
+static bool send_together(struct link *link, const struct queue *batch)
 {
     struct acquire_item *items[ACQUIRE_BATCH_MAX];
     size_t count = 0;
-    if (link->client == NULL || now_ms() < link->unsupported_until_ms) {
-        return LINK_UNSUPPORTED;
-    }
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
         items[count++] = &request->item;
     }
-    baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
     acquire_batch_send(link->client, items, count);
-    baton_call_cancel_when(link->client, link->wake, NULL, NULL);
-    plan_ping(link);
-    if (is_route_refused(&batch->first->item.reply)) {
-        link->unsupported_until_ms = now_ms() + UNSUPPORTED_MS;
-        return LINK_UNSUPPORTED;
+    bool is_served = !is_route_refused(&batch->first->item.reply);
+    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+        request->has_reply = is_served;
     }
-    return LINK_SENT;
+    link->unsupported_until_ms = is_served ? 0 : now_ms() + UNSUPPORTED_MS;
+    return is_served;
 }
 
-/* The first ping is due at once, so that the first firing finds a connection. */
-static void replace_client(struct link *link, struct baton *client)
+/* Returns the reply of an outage, or NULL. */
+static const struct acquire_reply *send_batch(struct link *link, const struct queue *batch)
 {
-    relays_reset(&link->relays, link->client);
-    baton_close(link->client);
-    link->client = client;
-    link->ping_ms = link->unsupported_until_ms = 0;
-    if (client != NULL) {
-        client_keep_connections(client, RELAYS_CONNECTIONS_MAX);
-        baton_call_cancel_when(client, link->wake, NULL, NULL);
+    baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
+    if (now_ms() >= link->unsupported_until_ms && send_together(link, batch)) {
+        return is_outage(&batch->first->item.reply) ? &batch->first->item.reply : NULL;
+    }
+    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+        request->has_reply = is_in_time(request);
+        if (request->has_reply) {
+            acquire_item_send(link->client, &request->item);
+        }
+        if (request->has_reply && is_outage(&request->item.reply)) {
+            return &request->item.reply;
+        }
+    }
+    return NULL;
+}
+
+/* Each further request would take a whole timeout to find the same. */
+static void share_outage(struct link *link, struct queue *batch, const struct acquire_reply *outage)
+{
+    (void)pthread_mutex_lock(&link->mutex);
+    if (!atomic_load(&link->client->stopping)) {
+        queue_move(&link->queued, batch);
+    }
+    (void)pthread_mutex_unlock(&link->mutex);
+    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+        if (!request->has_reply) {
+            request->item.reply = *outage;
+            request->has_reply = true;
+        }
     }
 }
 
@@ -186,63 +203,43 @@ static void replace_client(struct link *link, struct baton *client)
 static bool take_over(struct link *link, struct queue *batch)
 {
     eventfd_t count;
+    struct queue late = {0};
     (void)pthread_mutex_lock(&link->mutex);
     (void)eventfd_read(link->wake, &count);
     if (link->is_reconfigured) {
-        replace_client(link, link->next_client);
+        baton_close(link->client);
+        link->client = link->next_client;
         link->next_client = NULL;
         link->is_reconfigured = false;
+        link->unsupported_until_ms = 0;
     }
-    relays_add(&link->relays, link->new_sockets);
-    link->new_sockets = NULL;
-    for (int i = 0; i < ACQUIRE_BATCH_MAX && link->queued.first != NULL && link->done.count < BACKLOG_MOST; i++) {
-        queue_push(batch, queue_pop(&link->queued));
+    while (link->queued.first != NULL && batch->count < ACQUIRE_BATCH_MAX &&
+           batch->count + link->done.count < link->room) {
+        struct link_request *request = queue_pop(&link->queued);
+        queue_push(is_in_time(request) ? batch : &late, request);
     }
-    link->relays.is_launching = link->is_backlog_seen = link->done.first != NULL;
     atomic_store(&link->give_up_ms, 0);
     bool goes_on = !link->is_closing;
     (void)pthread_mutex_unlock(&link->mutex);
+    finish_all(link, &late);
     return goes_on;
-}
-
-static void relay_and_wait(struct link *link)
-{
-    struct baton *client = link->client;
-    if (client == NULL) {
-        relays_reset(&link->relays, NULL);
-        (void)poll(&(struct pollfd){.fd = link->wake, .events = POLLIN}, 1, -1);
-        return;
-    }
-    if (now_ms() >= link->ping_ms) {
-        relays_ping(&link->relays, client);
-        plan_ping(link);
-    }
-    uint64_t timeout_ms = relays_work(&link->relays, client, now_ms());
-    client->wake_fds[1] = (struct curl_waitfd){.fd = link->relays.events, .events = CURL_WAIT_POLLIN};
-    client->n_wake_fds = 2;
-    client_turn(client, timeout_ms);
-}
-
-/* On a slow service the next batch is always ready, and would keep confirmations and renewals waiting. */
-static void relay_between_batches(struct link *link)
-{
-    if (link->client != NULL) {
-        (void)relays_work(&link->relays, link->client, now_ms());
-    }
 }
 
 static void *link_run(void *context)
 {
     struct link *link = context;
     for (struct queue batch = {0}; take_over(link, &batch);) {
-        if (batch.first != NULL) {
-            finish_all(link, &batch, send_batch(link, &batch));
-            relay_between_batches(link);
-        } else {
-            relay_and_wait(link);
+        if (batch.first == NULL) {
+            (void)poll(&(struct pollfd){.fd = link->wake, .events = POLLIN}, 1, -1);
+            continue;
         }
+        const struct acquire_reply *outage = send_batch(link, &batch);
+        if (outage != NULL) {
+            share_outage(link, &batch, outage);
+        }
+        finish_all(link, &batch);
     }
-    replace_client(link, NULL);
+    baton_close(link->client);
     return NULL;
 }
 
@@ -260,7 +257,8 @@ static void *waiter_run(void *context)
     struct link_request *request = context;
     baton_call_cancel_when(request->waiter, request->cancel, is_waiter_cancelled, request);
     acquire_item_send(request->waiter, &request->item);
-    finish(request->link, request, LINK_SENT);
+    request->has_reply = true;
+    finish(request->link, request);
     return NULL;
 }
 
@@ -276,7 +274,7 @@ static void waiter_free(struct link_request *request)
 static bool waiter_start(struct link *link, struct link_request *request)
 {
     pthread_attr_t attributes;
-    if (link->template == NULL || pthread_attr_init(&attributes) != 0) {
+    if (pthread_attr_init(&attributes) != 0) {
         return false;
     }
     (void)pthread_attr_setstacksize(&attributes, WAITER_STACK_BYTES);
@@ -298,8 +296,6 @@ static void link_free(struct link *link)
 {
     baton_close(link->template);
     baton_close(link->next_client);
-    relays_free_sockets(link->new_sockets);
-    (void)close(link->relays.events);
     (void)close(link->wake);
     (void)close(link->news);
     free(link);
@@ -314,7 +310,7 @@ struct link *link_open(void)
     link->mutex = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     link->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     link->news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    bool is_ready = relays_open(&link->relays) && link->wake >= 0 && link->news >= 0;
+    bool is_ready = link->wake >= 0 && link->news >= 0;
     int error = is_ready ? pthread_create(&link->thread, NULL, link_run, link) : errno;
     if (error == 0) {
         return link;
@@ -344,39 +340,44 @@ void link_hurry(struct link *link)
     (void)eventfd_write(link->wake, 1);
 }
 
-void link_configure(struct link *link, struct baton *client)
+void link_configure(struct link *link, struct baton *client, const struct baton_result *failure)
 {
     baton_close(link->template);
     link->template = client != NULL ? client_copy(client) : NULL;
+    link->failure =
+        client == NULL ? *failure : (struct baton_result){.status = BATON_UNAVAILABLE, .text = "out of memory"};
     (void)pthread_mutex_lock(&link->mutex);
     baton_close(link->next_client);
     link->next_client = client;
     link->is_reconfigured = true;
-    relays_free_sockets(link->new_sockets);
-    link->new_sockets = NULL;
     queue_move(&link->queued, &link->unflushed);
     link_hurry(link);
     (void)pthread_mutex_unlock(&link->mutex);
-    finish_all(link, &link->unflushed, LINK_UNSENT);
+    finish_all(link, &link->unflushed);
 }
 
 void link_ask(struct link *link, struct link_request *request)
 {
-    if (request->item.wait_ms == 0) {
+    request->has_reply = link->template == NULL;
+    if (request->has_reply) {
+        request->item.reply.result = link->failure;
+        finish(link, request);
+    } else if (request->item.wait_ms == 0 || !waiter_start(link, request)) {
+        request->item.wait_ms = 0;
+        (void)json_object_del(request->item.body, "standby");
         queue_push(&link->unflushed, request);
-    } else if (!waiter_start(link, request)) {
-        finish(link, request, LINK_UNSUPPORTED);
     }
 }
 
-void link_flush(struct link *link)
+void link_flush(struct link *link, size_t room)
 {
-    if (link->unflushed.first != NULL) {
-        (void)pthread_mutex_lock(&link->mutex);
-        queue_move(&link->unflushed, &link->queued);
-        (void)pthread_mutex_unlock(&link->mutex);
+    (void)pthread_mutex_lock(&link->mutex);
+    queue_move(&link->unflushed, &link->queued);
+    link->room = room;
+    if (link->queued.first != NULL) {
         (void)eventfd_write(link->wake, 1);
     }
+    (void)pthread_mutex_unlock(&link->mutex);
 }
 
 void link_cancel(struct link *link, struct link_request *request)
@@ -389,7 +390,7 @@ void link_cancel(struct link *link, struct link_request *request)
     bool is_removed = queue_remove(&link->unflushed, request) || queue_remove(&link->queued, request);
     (void)pthread_mutex_unlock(&link->mutex);
     if (is_removed) {
-        finish(link, request, LINK_UNSENT);
+        finish(link, request);
     }
 }
 
@@ -406,28 +407,11 @@ struct link_request *link_take(struct link *link)
     if (link->done.first == NULL) {
         (void)eventfd_read(link->news, &count);
     }
-    bool is_awaited = link->done.first == NULL ? link->is_backlog_seen : link->done.count == BACKLOG_MOST - 1;
-    if (request != NULL && is_awaited) {
-        (void)eventfd_write(link->wake, 1);
-    }
+    link->room -= request != NULL && link->room > 0;
     (void)pthread_mutex_unlock(&link->mutex);
     if (request != NULL && request->waiter != NULL) {
         (void)pthread_join(request->thread, NULL);
         waiter_free(request);
     }
     return request;
-}
-
-void link_relay(struct link *link, int socket, uint64_t release_due_ms)
-{
-    struct relay_socket *added = is_spare_descriptor(socket) ? malloc(sizeof *added) : NULL;
-    if (added == NULL) {
-        (void)close(socket);
-        return;
-    }
-    (void)pthread_mutex_lock(&link->mutex);
-    *added = (struct relay_socket){.next = link->new_sockets, .fd = socket, .release_due_ms = release_due_ms};
-    link->new_sockets = added;
-    (void)pthread_mutex_unlock(&link->mutex);
-    (void)eventfd_write(link->wake, 1);
 }

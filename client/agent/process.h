@@ -1,6 +1,6 @@
-/* process: lists of arguments and variables, and what every process of the agent starts with. */
-#ifndef BATON_AGENT_SPAWN_PROCESS_H
-#define BATON_AGENT_SPAWN_PROCESS_H
+/* process: what every process of the agent starts with. */
+#ifndef BATON_AGENT_PROCESS_H
+#define BATON_AGENT_PROCESS_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -12,7 +12,7 @@
 /* Sets the agent's variables. Of those that begin with BATON_, only where the service is, and its token if `has_token`. */
 void words_inherit(struct words *words, bool has_token);
 
-enum { PROCESS_FIRST_FD = 3, PROCESS_FDS = 3 };
+enum { PROCESS_FIRST_FD = 3, PROCESS_FDS = 2 };
 enum { PROCESS_NOT_EXECUTABLE = 126, PROCESS_NOT_FOUND = 127 }; /* exit codes, as a shell's */
 
 struct process {

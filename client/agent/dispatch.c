@@ -1,0 +1,181 @@
+/* Carries out the decisions of firing_decide for all pending firings, without blocking: requests go to the link, and grants to a
+ * `baton run`, whose end is the next response. */
+#include "agent/agent.h"
+
+/* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
+enum { STARTS_MOST = 64, START_MS = 5000 };
+
+static uint64_t sooner(uint64_t a_ms, uint64_t b_ms)
+{
+    return a_ms < b_ms ? a_ms : b_ms;
+}
+
+/* For a response whose consequences the next pass carries out. */
+static void record_event(const struct agent *agent, struct pending *pending, enum firing_event event)
+{
+    (void)firing_decide(&pending->firing, &(struct firing_response){.event = event}, &agent->now);
+}
+
+/* ---- responses ---- */
+
+static void handle_reply(struct agent *agent, struct pending *pending)
+{
+    const struct firing_response response = request_read(pending);
+    const struct firing_decision decision = firing_decide(&pending->firing, &response, &agent->now);
+    if (response.event == FIRING_GRANTED && !child_start(agent, pending)) {
+        pending->phase = PENDING_STANDBY;
+        record_event(agent, pending, FIRING_ERROR);
+    } else if (response.event == FIRING_REFUSED && !decision.is_silent) {
+        pending->phase = PENDING_STANDBY;
+        request_log_refusal(agent, pending);
+    }
+    if (decision.needs_new_key) {
+        pending_drop_key(pending);
+    }
+}
+
+/* Any reply to an unwanted request but a grant may be the work of its cancellation. */
+static void handle_replies(struct agent *agent)
+{
+    for (struct link_request *request; (request = link_take(agent->link)) != NULL;) {
+        struct pending *pending = request->context;
+        bool is_wanted = !pending->firing.is_cancelled && !pending->is_outdated;
+        pending->is_asking = false;
+        if (request->has_reply && (is_wanted || request->item.reply.result.status == BATON_OK)) {
+            handle_reply(agent, pending);
+        }
+        json_decref(request->item.reply.response);
+    }
+}
+
+/* Two processes must never share a grant, so the key goes with the process. */
+bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status)
+{
+    struct pending *pending = agent->children;
+    while (pending != NULL && pending->child.pid != pid) {
+        pending = pending->child.next;
+    }
+    if (pending != NULL) {
+        record_event(agent, pending, child_end(agent, pending, wait_status));
+        pending->phase = PENDING_STANDBY;
+        pending_drop_key(pending);
+    }
+    return pending != NULL;
+}
+
+/* ---- decisions ---- */
+
+/* The last refusal tells more than that the window has ended since. */
+static void give_up(struct agent *agent, struct pending *pending)
+{
+    const struct job_state *job_state = pending->job_state;
+    const struct outcome *refusal = &pending->refusal;
+    enum outcome_skip reason = job_state->lacks_service ? SKIP_UNAVAILABLE : SKIP_WINDOW_OVER;
+    const char *text = job_state->why;
+    if (pending->was_refused) {
+        reason = refusal->is_held_here ? SKIP_STILL_RUNNING : refusal->skip;
+        text = refusal->is_held_here ? "" : refusal->text;
+    } else if (pending->firing.is_cancelled || firing_left_ms(&pending->firing, agent->now.wall_ms) > 0) {
+        reason = SKIP_OTHER;
+        text = pending->firing.is_cancelled ? pending->cancelled_by : "baton run was stopped";
+    }
+    if (!pending->has_run && (!pending->was_refused || outcome_is_dropped(refusal))) {
+        firing_log_drop(agent, job_state, pending->firing.name, reason, text);
+    }
+    job_state_finish(pending, reason);
+}
+
+/* For a firing without a request or a process. May free it. Returns how long that will do. */
+static uint64_t decide(struct agent *agent, struct pending *pending)
+{
+    if (pending->is_outdated) {
+        pending_drop_key(pending);
+        record_event(agent, pending, FIRING_HANDED_BACK);
+    }
+    const struct firing_decision decision =
+        firing_decide(&pending->firing, &(struct firing_response){.event = FIRING_NOTHING}, &agent->now);
+    if (decision.action == FIRING_WAIT) {
+        return decision.ms;
+    }
+    if (decision.action == FIRING_GIVE_UP) {
+        give_up(agent, pending);
+    } else if (request_send(agent, pending, decision.ms)) {
+        pending->phase = pending->phase == PENDING_DELAYED ? PENDING_ASKING : pending->phase;
+    } else {
+        record_event(agent, pending, FIRING_ERROR);
+        return 0;
+    }
+    return UINT64_MAX;
+}
+
+/* A command that runs is left alone unless the agent stops, since draining would also end its `retry`. */
+static void withdraw_unwanted(struct agent *agent, struct pending *pending)
+{
+    if (agent->stops) {
+        pending_cancel(pending, "the agent is stopping");
+    }
+    if (pending->is_asking && (pending->firing.is_cancelled || pending->is_outdated)) {
+        link_cancel(agent->link, &pending->request);
+    }
+    if (pending->child.pid != 0 && pending->firing.is_cancelled &&
+        (agent->stops || pending->phase != PENDING_RUNNING)) {
+        child_drain(pending);
+    }
+}
+
+void dispatch_plan(struct agent *agent)
+{
+    for (int i = 0; i < agent->job_state_count; i++) {
+        struct job_state *job_state = agent->job_states[i];
+        for (struct job_state_miss miss; job_state_advance(job_state, &agent->now, &miss);) {
+            firing_log_drop(agent, job_state, miss.occurrence, miss.reason, miss.text);
+        }
+        job_state_order(job_state, &agent->now);
+        for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+            withdraw_unwanted(agent, pending);
+        }
+    }
+}
+
+/* Sends as many requests as there is room for starts. Returns how long that will do. */
+static uint64_t flush(struct agent *agent)
+{
+    size_t starts = 0;
+    for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+        starts += !pending->child.has_started && agent->now.boot_ms < pending->child.launched_ms + START_MS;
+    }
+    link_flush(agent->link, starts < STARTS_MOST ? STARTS_MOST - starts : 0);
+    if (agent->stops) {
+        link_hurry(agent->link);
+    }
+    return starts < STARTS_MOST ? UINT64_MAX : START_MS;
+}
+
+uint64_t dispatch_work(struct agent *agent)
+{
+    dispatch_plan(agent); /* first, so that no grant starts what is no longer wanted */
+    handle_replies(agent);
+    uint64_t wake_ms = UINT64_MAX;
+    for (int i = 0; i < agent->job_state_count; i++) {
+        struct job_state *job_state = agent->job_states[i];
+        for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
+            next = pending->next;
+            job_state_order(job_state, &agent->now); /* each reply and each end may change who is the oldest */
+            if (!pending->is_asking && pending->child.pid == 0) {
+                wake_ms = sooner(wake_ms, decide(agent, pending));
+            }
+        }
+        wake_ms = sooner(wake_ms, job_state_wake_ms(job_state, &agent->now));
+    }
+    return sooner(wake_ms, flush(agent));
+}
+
+bool dispatch_is_idle(const struct agent *agent)
+{
+    for (int i = 0; i < agent->job_state_count; i++) {
+        if (agent->job_states[i]->pendings != NULL) {
+            return false;
+        }
+    }
+    return true;
+}

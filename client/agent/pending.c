@@ -1,0 +1,85 @@
+#include "agent/pending.h"
+
+#include "firing/times.h"
+
+enum { SECOND_MS = 1000, ASKING_MS = 2000 };
+
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
+void pending_apply_job(struct pending *pending, const struct config_job *job)
+{
+    struct firing *firing = &pending->firing;
+    bool has_window = job->window_ms != 0;
+    firing->rules = (struct firing_rules){
+        .has_timetable = true,
+        .has_window = has_window,
+        .stands_by = true,
+        .is_agents = true,
+        .attempts = job->attempts,
+        .retry_delay_ms = job->retry_delay_ms,
+        .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->wait_ms,
+        .jitter_ms = pending->is_trigger ? 0 : job->jitter_ms,
+    };
+    firing->window_end_ms = has_window ? firing->planned_ms + (int64_t)job->window_ms : pending->ends_s * SECOND_MS;
+    firing->last_start_ms =
+        has_window ? firing_times_last_start_ms(firing->window_end_ms, job->needs_ms) : firing->window_end_ms;
+}
+
+void pending_cancel(struct pending *pending, const char *reason)
+{
+    pending->cancelled_by = pending->firing.is_cancelled ? pending->cancelled_by : reason;
+    pending->firing.is_cancelled = true;
+}
+
+void pending_drop_key(struct pending *pending)
+{
+    config_close(pending->config);
+    json_decref(pending->request.item.body);
+    pending->config = NULL;
+    pending->job = NULL;
+    pending->request.item.body = NULL;
+    pending->is_outdated = false;
+}
+
+/* A random delay alone lets a slightly fast clock win too often, so a host that ran lately draws from the upper part only. */
+uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
+                          unsigned recent_runs)
+{
+    const struct firing *firing = &pending->firing;
+    uint64_t gap_ms = (uint64_t)(pending->ends_s * SECOND_MS - firing->planned_ms);
+    uint64_t room_ms = smaller(gap_ms, firing_left_ms(firing, firing->planned_ms));
+    uint64_t spread_ms = smaller(FIRING_SPREAD_MS, room_ms / 4);
+    uint64_t jitter_ms = smaller(firing->rules.jitter_ms, room_ms - smaller(room_ms / 4, ASKING_MS));
+    uint64_t percent = (recent_runs & 1) != 0 ? 80 : (recent_runs & 2) != 0 ? 55 : (recent_runs & 4) != 0 ? 30 : 0;
+    uint64_t least_ms = spread_ms * percent / 100;
+    return least_ms +
+           firing_times_draw_ms(holder, job->schedule, firing->name, larger(jitter_ms, spread_ms) - least_ms);
+}
+
+/* In whole seconds, so that a start on time has the window's full length. With several attempts the window is no default, since
+ * it would leave no time for a takeover. In a crontab it ends with the next firing, which a dead host's lock would block. */
+struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms)
+{
+    if (job->window_ms == 0 || (job->ttl_ms == 0 && job->attempts > 1)) {
+        return (struct ttl){.ms = job->ttl_ms};
+    }
+    int64_t late_ms = wall_ms - pending->firing.planned_ms;
+    uint64_t left_ms = late_ms > 0 ? job->window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->window_ms;
+    int64_t now_s = wall_ms / SECOND_MS;
+    int64_t next_s;
+    if (job->ttl_ms != 0 || !job->is_crontab_line || !timetable_next(&job->timetable, now_s, &next_s)) {
+        return (struct ttl){.ms = job->ttl_ms != 0 ? smaller(job->ttl_ms, left_ms) : left_ms};
+    }
+    uint64_t least_ms = larger(job->needs_ms, job->estimate_ms == 0 ? RUN_TTL_MS : 0);
+    uint64_t cut_ms = larger((uint64_t)(next_s - now_s) * SECOND_MS, least_ms);
+    return (struct ttl){.ms = smaller(cut_ms, left_ms), .may_adapt = cut_ms < left_ms};
+}

@@ -1,0 +1,81 @@
+/* pending: a firing that this agent has not finished with: its decision state, its request and its process. At any time it has
+ * at most one of the last two. */
+#ifndef BATON_AGENT_PENDING_H
+#define BATON_AGENT_PENDING_H
+
+#include <sys/types.h>
+
+#include "agent/config/config.h"
+#include "agent/link.h"
+#include "agent/outcome.h"
+#include "command/run/ttl.h"
+#include "firing/firing.h"
+
+enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's window for a trigger, unless the job has its own */
+
+/* For monitoring, in the order of precedence. */
+enum pending_phase {
+    PENDING_DELAYED, /* before its first request */
+    PENDING_STANDBY, /* refused or unanswered so far, or between two attempts */
+    PENDING_ASKING,  /* its first request is under way, or its grant is being confirmed */
+    PENDING_RUNNING,
+};
+
+/* One `baton run` process. */
+struct child {
+    pid_t pid;            /* 0: there is none */
+    int channel;          /* -1: closed */
+    struct pending *next; /* of all that have a process */
+    uint64_t launched_ms; /* CLOCK_BOOTTIME */
+    bool has_started;     /* its command */
+    bool has_ended;       /* its attempt, which `attempt` then describes */
+    struct outcome attempt;
+    bool has_exited; /* its last event has come, … */
+    bool hands_back; /* … and says that the agent is to ask again */
+    bool is_drained; /* it is to start nothing more */
+    bool is_stopped; /* it had its SIGTERM */
+    bool is_awaited; /* beyond the bound of the agent's stop, which was logged */
+};
+
+struct pending {
+    struct pending *next; /* of its job, by planned time */
+    struct job_state *job_state;
+    struct firing firing;
+    int64_t ends_s; /* the end of its window if the job has no explicit one */
+    bool is_trigger;
+    bool is_catch_up; /* held until the service has said whether it ever was a firing of this schedule */
+    enum pending_phase phase;
+    const char *cancelled_by; /* static; why firing.is_cancelled is set */
+    bool has_run;             /* an attempt was made on this host */
+    bool was_refused;
+    struct outcome refusal; /* the last one */
+
+    /* The job as it was when request.item.key was drawn. The service requires the same request under one key. */
+    struct config *config; /* retained; NULL: there is no key */
+    const struct config_job *job;
+    struct ttl ttl;
+    bool is_outdated; /* an edit has changed that request */
+    bool is_asking;   /* the link has `request` */
+    struct link_request request;
+
+    struct child child;
+};
+
+/* Derives its window and rules from `job`; again after an edit. */
+void pending_apply_job(struct pending *pending, const struct config_job *job);
+
+/* Nothing more of it starts. `reason` is static. */
+void pending_cancel(struct pending *pending, const char *reason);
+
+/* The next request gets a new key, and is made from the job as it is then. */
+void pending_drop_key(struct pending *pending);
+
+/* How long after its planned instant `holder` asks for it. The same after a restart, but for `recent_runs`: bit N is set if
+ * this host ran the firing N + 1 before. */
+uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
+                          unsigned recent_runs);
+
+/* The TTL that follows from the job's `ttl` and window for a request at `wall_ms`. 0: none does, and ttl_choose decides. */
+struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms);
+
+#endif

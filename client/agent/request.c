@@ -1,0 +1,188 @@
+/* The acquire for a pending firing: its key, its TTL, and what its reply means. */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/agent.h"
+#include "command/run/run.h"
+#include "common/run_defaults.h"
+#include "lib/acquire_body.h"
+#include "lib/deadline.h"
+#include "lib/result.h"
+
+struct baton_timetable request_timetable(const struct config_job *job)
+{
+    bool is_cron = job->timetable.every_s == 0;
+    return (struct baton_timetable){
+        .cron = is_cron ? job->cron : NULL,
+        .timezone = is_cron ? job->timetable.zone->name : NULL,
+        .every_ms = (uint64_t)job->timetable.every_s * 1000,
+        .window_ms = job->window_ms,
+        .max_attempts = job->attempts > 1 ? job->attempts : 0,
+        .retry_delay_ms = job->retry_delay_ms,
+    };
+}
+
+/* For the rules of ttl.h. Without a window, a default margin leaves the policy's in force. */
+static struct run_options options_of(const struct config_job *job)
+{
+    struct run_options options = RUN_OPTIONS_UNSET;
+    options.standby = true;
+    options.attempts = job->attempts;
+    options.ttl_ms = job->ttl_ms;
+    options.estimate_ms = job->estimate_ms;
+    options.margin_ms = job->window_ms != 0 || job->margin_ms != RUN_MARGIN_MS ? job->margin_ms : OPTION_ABSENT;
+    options.kill_after_ms = job->kill_after_ms != 0 ? job->kill_after_ms : OPTION_ABSENT;
+    return options;
+}
+
+/* The agent declares the timetable itself. Its firings must not replace it, or two hosts with different files would take turns. */
+static struct baton_request request_of(const struct pending *pending, struct baton_timetable *timetable)
+{
+    *timetable = request_timetable(pending->job);
+    return (struct baton_request){
+        .schedule = pending->job->schedule,
+        .ttl_ms = pending->ttl.ms,
+        .estimated_duration_ms = pending->job->estimate_ms,
+        .occurrence = pending->firing.name,
+        .wait_ms = pending->request.item.wait_ms,
+        .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE,
+        .timetable = timetable,
+    };
+}
+
+/* ---- sending ---- */
+
+static bool draw_key(struct agent *agent, struct pending *pending)
+{
+    const struct config_job *job = pending->job_state->job;
+    struct acquire_item *item = &pending->request.item;
+    if (!random_key(item->key)) {
+        return false;
+    }
+    (void)snprintf(item->schedule, sizeof item->schedule, "%s", job->schedule);
+    pending->request.context = pending;
+    pending->config = config_retain(agent_config_of(agent, pending->job_state));
+    pending->job = job;
+    pending->ttl = pending_ttl(pending, job, agent->now.wall_ms);
+    if (pending->ttl.ms == 0) {
+        const struct run_options options = options_of(job);
+        pending->ttl = ttl_choose(&options);
+    }
+    log_event(&agent->log, LOG_DEBUG, "acquiring the lock", "schedule", job->schedule, "occurrence",
+              pending->firing.name, NULL);
+    return true;
+}
+
+/* The key stays until a process has had the grant, so that a grant whose response was lost is found again. */
+bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
+{
+    struct acquire_item *item = &pending->request.item;
+    struct baton_result failure = {.text = RANDOM_KEY_FAILED};
+    if (pending->config != NULL || draw_key(agent, pending)) {
+        struct baton_timetable timetable;
+        item->wait_ms = wait_ms;
+        item->repeat_until_ns = (agent->now.boot_ms + firing_left_ms(&pending->firing, agent->now.wall_ms)) * NS_PER_MS;
+        item->reply = (struct acquire_reply){0};
+        const struct baton_request request = request_of(pending, &timetable);
+        json_decref(item->body);
+        item->body = acquire_body_make(pending->config->holder, &request, &failure);
+    }
+    pending->is_asking = item->body != NULL;
+    if (pending->is_asking) {
+        link_ask(agent->link, &pending->request);
+        return true;
+    }
+    struct outcome outcome = {.skip = SKIP_UNAVAILABLE};
+    result_clean(outcome.text, sizeof outcome.text, failure.text);
+    firing_log_refusal(agent, pending, &outcome);
+    return false;
+}
+
+/* ---- replies ---- */
+
+struct firing_response request_read(struct pending *pending)
+{
+    struct acquire_reply *reply = &pending->request.item.reply;
+    struct baton_timetable timetable;
+    const struct baton_request request = request_of(pending, &timetable);
+    const struct run_options options = options_of(pending->job);
+    if (reply->result.status == BATON_OK) {
+        return (struct firing_response){.event = FIRING_GRANTED};
+    }
+    if (ttl_adapt(&pending->ttl, &options, reply)) {
+        return (struct firing_response){.event = FIRING_NOTHING};
+    }
+    acquire_read_facts(&request, reply);
+    return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
+}
+
+struct warning_context {
+    struct agent *agent;
+    const struct pending *pending;
+};
+
+static void log_warning(void *context, const char *code, const char *line)
+{
+    const struct warning_context *to = context;
+    firing_log_warning(to->agent, to->pending, code, line);
+}
+
+void request_log_refusal(struct agent *agent, struct pending *pending)
+{
+    const struct acquire_reply *reply = &pending->request.item.reply;
+    const struct run_options options = options_of(pending->job);
+    struct outcome refusal;
+    char text[RUN_TEXT_BYTES];
+    if (!pending->was_refused || pending->refusal.skip == SKIP_UNAVAILABLE) {
+        struct baton_timetable timetable;
+        const struct baton_request request = request_of(pending, &timetable);
+        acquire_each_warning(&request, reply, log_warning, &(struct warning_context){agent, pending});
+    }
+    outcome_of_result(&reply->result, &refusal);
+    run_describe_refusal(&options, &reply->result, text, sizeof text);
+    result_clean(refusal.text, sizeof refusal.text, text);
+    firing_log_refusal(agent, pending, &refusal);
+    if (!outcome_is_dropped(&refusal)) {
+        agent->unrivalled_runs = 0;
+        job_state_lost(pending->job_state);
+    }
+}
+
+/* ---- edits ---- */
+
+static bool is_same_text(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+static bool is_same_request(const struct pending *pending, const struct config *config, const struct config_job *job)
+{
+    const struct config_job *old = pending->job;
+    const struct baton_timetable before = request_timetable(old);
+    const struct baton_timetable after = request_timetable(job);
+    return is_same_text(pending->config->holder, config->holder) &&
+           is_same_text(pending->config->endpoints, config->endpoints) &&
+           is_same_text(pending->config->token_file, config->token_file) &&
+           is_same_text(pending->config->ca_file, config->ca_file) && is_same_text(before.cron, after.cron) &&
+           is_same_text(before.timezone, after.timezone) && before.every_ms == after.every_ms &&
+           old->window_ms == job->window_ms && old->attempts == job->attempts &&
+           old->retry_delay_ms == job->retry_delay_ms && old->ttl_ms == job->ttl_ms &&
+           old->estimate_ms == job->estimate_ms && old->margin_ms == job->margin_ms &&
+           old->kill_after_ms == job->kill_after_ms;
+}
+
+void request_compare(const struct agent *agent, struct pending *pending)
+{
+    const struct config_job *job = pending->job_state->job;
+    struct config *config = agent_config_of(agent, pending->job_state);
+    if (pending->config == NULL || pending->child.pid != 0 || job == NULL) {
+        return;
+    }
+    pending->is_outdated = pending->is_outdated || !is_same_request(pending, config, job);
+    if (!pending->is_outdated) {
+        struct config *old = pending->config;
+        pending->config = config_retain(config);
+        pending->job = job;
+        config_close(old);
+    }
+}

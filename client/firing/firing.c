@@ -1,0 +1,335 @@
+#include "firing/firing.h"
+
+#include <string.h>
+
+#include "firing/refusal.h"
+#include "firing/times.h"
+#include "lib/result.h"
+
+#define FOREVER UINT64_MAX
+
+enum {
+    PAUSE_FIRST_MS = 250, /* doubled with each setback */
+    PAUSE_DOUBLINGS = 5,
+    UNUSED_GRANTS_MAX = 3, /* in a row, unless it stands by */
+    POLLING_MS = 10000,    /* most jobs end sooner, and their standbys then need no connection of their own */
+    POLL_PAUSE_MS = 1000,
+    POLL_PAUSE_LEAST_MS = 100,
+    EXPIRY_LAG_MS = 1500, /* by which the service may end a lock late */
+    /* After a failed attempt, other hosts go first. */
+    YIELD_MS = 1000,        /* always: for those in the queue, and those that are just arriving */
+    YIELD_POLL_MS = 2000,   /* for a known host that polls */
+    YIELD_CLOCK_MS = 15000, /* after the planned instant, for a known host whose clock is behind */
+    PEER_CHECK_MS = 500,
+};
+
+/* One decision in the making. */
+struct step {
+    struct firing *firing;
+    const struct firing_rules *rules;
+    const struct moment *now;
+    uint64_t left_ms; /* until the last start */
+    struct firing_decision decision;
+};
+
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms)
+{
+    return firing->last_start_ms > wall_ms ? (uint64_t)(firing->last_start_ms - wall_ms) : 0;
+}
+
+uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms)
+{
+    return FIRING_ON_TIME_MS + jitter_ms + wait_ms;
+}
+
+/* Until `until_ms`, or the last start if that is earlier. */
+static uint64_t time_until(const struct step *step, uint64_t until_ms)
+{
+    return until_ms > step->now->boot_ms ? smaller(until_ms - step->now->boot_ms, step->left_ms) : 0;
+}
+
+/* `ms` after the planned instant, on CLOCK_BOOTTIME; 0: that has passed. */
+static uint64_t after_planned(const struct step *step, uint64_t ms)
+{
+    int64_t left_ms = step->firing->planned_ms + (int64_t)ms - step->now->wall_ms;
+    return left_ms > 0 ? step->now->boot_ms + (uint64_t)left_ms : 0;
+}
+
+static void ask_after(const struct step *step, uint64_t pause_ms)
+{
+    step->firing->ask_ms = step->now->boot_ms + pause_ms;
+}
+
+/* Half to one and a half times the pause, so that hosts drift apart. It ends by `until_ms`. */
+static void back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
+{
+    uint64_t pause_ms = (uint64_t)PAUSE_FIRST_MS << smaller(doublings, PAUSE_DOUBLINGS);
+    uint64_t drawn_ms = firing_times_mix(step->firing->seed + step->now->boot_ms) % pause_ms;
+    ask_after(step, smaller(pause_ms / 2 + drawn_ms, time_until(step, until_ms)));
+}
+
+/* Without a timetable and attempts there is one request, which waits for `wait_ms`. */
+static bool is_plain(const struct firing_rules *rules)
+{
+    return !rules->stands_by && !rules->has_timetable;
+}
+
+static bool awaits_last_attempt(const struct firing *firing)
+{
+    return firing->standby_until_ms != 0 && firing->standby_until_ms == firing->last_attempt_until_ms;
+}
+
+/* ---- refusals ---- */
+
+/* Another host has the firing. Its last attempt comes to this host only if it never starts. */
+static uint64_t attempt_until_ms(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    const struct baton_result *result = response->result;
+    if (result->attempts_left > 0 ||
+        (result->facts & (BATON_RETRY_DELAY | BATON_ATTEMPTS_KNOWN)) != BATON_ATTEMPTS_KNOWN) {
+        return FOREVER;
+    }
+    uint64_t token;
+    (void)result_number(response->problem, "token", &token);
+    if (token != firing->last_attempt_token || firing->last_attempt_until_ms == 0) {
+        firing->last_attempt_token = token;
+        firing->last_attempt_until_ms = step->now->boot_ms + FIRING_LAST_ATTEMPT_MS;
+    }
+    return firing->last_attempt_until_ms;
+}
+
+/* Without a window, a blocked firing is skipped. But the lock of another firing may be a dead host's, or a grant that nobody
+ * received, and must not cost this firing too. */
+static uint64_t blocked_until_ms(const struct step *step, const struct firing_response *response)
+{
+    const struct firing_rules *rules = step->rules;
+    const json_t *holder = json_array_get(json_object_get(response->problem, "holders"), 0);
+    if (rules->has_window) {
+        return FOREVER;
+    }
+    if (!json_is_string(json_object_get(holder, "occurrence"))) {
+        return 0;
+    }
+    uint64_t on_time_until_ms = after_planned(step, firing_on_time_ms(rules->jitter_ms, rules->wait_ms));
+    uint64_t lapse_ms = step->now->boot_ms + response->result->remaining_ms + EXPIRY_LAG_MS;
+    bool is_provisional = json_is_true(json_object_get(holder, "provisional"));
+    return larger(rules->attempts > 1 ? on_time_until_ms : 0, is_provisional ? lapse_ms : 0);
+}
+
+static uint64_t standby_until_ms(const struct step *step, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    bool is_own = refusal_is_own_firing(result);
+    if (is_plain(step->rules) || (result->facts & BATON_ENOUGH_STANDBYS) != 0 ||
+        (!is_own && !refusal_is_blocked(result))) {
+        return 0;
+    }
+    uint64_t until_ms = !step->rules->stands_by ? 0
+                        : is_own                ? attempt_until_ms(step, response)
+                                                : blocked_until_ms(step, response);
+    return larger(until_ms, step->firing->wait_until_ms);
+}
+
+/* Several times within a short window, and when the other host's lock or the retry delay ends. Polls for a last attempt become
+ * rarer. */
+static void plan_poll(const struct step *step, const struct baton_result *result)
+{
+    struct firing *firing = step->firing;
+    uint64_t pause_ms = POLL_PAUSE_MS;
+    if (awaits_last_attempt(firing)) {
+        pause_ms += 2 * (FIRING_LAST_ATTEMPT_MS - (firing->last_attempt_until_ms - step->now->boot_ms));
+    }
+    pause_ms = smaller(pause_ms, larger(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
+    pause_ms = result->remaining_ms > 0 ? smaller(pause_ms, result->remaining_ms) : pause_ms;
+    ask_after(step, smaller(pause_ms, time_until(step, firing->standby_until_ms)));
+}
+
+static void handle_refusal(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    const struct baton_result *result = response->result;
+    firing->standby_until_ms = standby_until_ms(step, response);
+    firing->is_blocked = refusal_is_blocked(result);
+    firing->is_settled = time_until(step, firing->standby_until_ms) == 0;
+    if (firing->is_settled) {
+        return;
+    }
+    firing->poll_until_ms = firing->poll_until_ms != 0 ? firing->poll_until_ms : step->now->boot_ms + POLLING_MS;
+    bool polls = step->rules->is_agents && !firing->is_blocked &&
+                 (step->now->boot_ms < firing->poll_until_ms || awaits_last_attempt(firing));
+    bool is_frozen = strcmp(result->code, "frozen") == 0; /* the service lets no request wait for that */
+    if (polls) {
+        plan_poll(step, result);
+    } else if (is_frozen || firing->queues) {
+        back_off(step, firing->setbacks++, firing->standby_until_ms);
+    }
+    firing->queues = !polls && !is_frozen;
+}
+
+/* A standby outlasts an outage while its firing may start; without a timetable, for an hour. */
+static void handle_outage(struct step *step)
+{
+    struct firing *firing = step->firing;
+    const struct firing_rules *rules = step->rules;
+    uint64_t until_ms = !rules->stands_by             ? (is_plain(rules) ? 0 : firing->wait_until_ms)
+                        : awaits_last_attempt(firing) ? firing->standby_until_ms
+                        : rules->has_timetable        ? FOREVER
+                                                      : firing->heard_ms + FIRING_WAIT_MOST_MS;
+    step->decision.is_silent = awaits_last_attempt(firing); /* another host has the firing, so the refusal stands */
+    firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
+    firing->is_settled = time_until(step, until_ms) == 0;
+    firing->queues = firing->queues && !rules->is_agents;
+    back_off(step, 0, until_ms);
+}
+
+/* ---- grants ---- */
+
+/* The grant ended before a job could start under it. False: no further one is requested. */
+static bool retry_grant(struct step *step)
+{
+    struct firing *firing = step->firing;
+    if (++firing->unused_grants >= UNUSED_GRANTS_MAX) {
+        if (!step->rules->stands_by) {
+            return false;
+        }
+        back_off(step, firing->setbacks++, FOREVER);
+    }
+    step->decision.is_silent = true;
+    return true;
+}
+
+/* A caller that does not stand by learns of a grant that ended in any other way than by expiry. */
+static bool is_key_spent(const struct firing_rules *rules, const struct firing_response *response)
+{
+    const char *outcome = json_string_value(json_object_get(json_object_get(response->problem, "run"), "outcome"));
+    return strcmp(response->result->code, "grant_ended") == 0 &&
+           (rules->stands_by || (!rules->has_own_key && outcome != NULL && strcmp(outcome, "expired") == 0));
+}
+
+static void handle_response(struct step *step, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    if (result->status == BATON_UNAVAILABLE) {
+        handle_outage(step);
+        return;
+    }
+    step->firing->heard_ms = step->now->boot_ms;
+    if (is_key_spent(step->rules, response) && retry_grant(step)) {
+        step->decision.needs_new_key = true;
+    } else if (step->rules->is_agents && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
+        back_off(step, step->firing->setbacks++, FOREVER);
+    } else {
+        handle_refusal(step, response);
+    }
+}
+
+/* ---- attempts ---- */
+
+static void reset_standby(struct firing *firing)
+{
+    firing->standby_until_ms = 0;
+    firing->queues = false;
+}
+
+/* Each pause leaves enough of the window for a host that turns out to be alone. */
+static void handle_failure(const struct step *step, uint64_t attempts_left)
+{
+    struct firing *firing = step->firing;
+    const struct firing_rules *rules = step->rules;
+    reset_standby(firing);
+    firing->setbacks = firing->unused_grants = 0;
+    firing->is_settled = attempts_left == 0 || !rules->stands_by;
+    uint64_t delay_ms = smaller(rules->retry_delay_ms, step->left_ms);
+    uint64_t spare_ms = step->left_ms - delay_ms;
+    uint64_t delay_end_ms = step->now->boot_ms + delay_ms;
+    ask_after(step, smaller(YIELD_MS, spare_ms / (attempts_left + 1)));
+    uint64_t until_ms = larger(delay_end_ms + YIELD_POLL_MS, after_planned(step, rules->jitter_ms + YIELD_CLOCK_MS));
+    firing->yield_until_ms = rules->has_timetable ? smaller(until_ms, delay_end_ms + spare_ms / 2) : 0;
+}
+
+static void handle_event(struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    switch (response->event) {
+    case FIRING_NOTHING:
+        return;
+    case FIRING_GRANTED:
+        firing->heard_ms = step->now->boot_ms;
+        firing->is_blocked = false;
+        firing->last_attempt_until_ms = 0;
+        return;
+    case FIRING_REFUSED:
+        handle_response(step, response);
+        return;
+    case FIRING_GRANT_LOST:
+    case FIRING_GRANT_LAPSED:
+        firing->is_settled = (response->event == FIRING_GRANT_LOST && !step->rules->stands_by) || !retry_grant(step);
+        return;
+    case FIRING_FAILED:
+        handle_failure(step, response->attempts_left);
+        return;
+    case FIRING_PEER_UNTRIED:
+        ask_after(step, smaller(PEER_CHECK_MS, time_until(step, firing->yield_until_ms)));
+        return;
+    case FIRING_NO_PEER:
+        firing->yield_until_ms = 0;
+        return;
+    case FIRING_HANDED_BACK:
+        reset_standby(firing);
+        firing->is_settled = !step->rules->stands_by;
+        return;
+    case FIRING_ERROR:
+        reset_standby(firing);
+        back_off(step, firing->setbacks++, FOREVER);
+        return;
+    case FIRING_FINISHED:
+        firing->is_settled = true;
+        return;
+    }
+}
+
+static void begin_asking(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    firing->has_asked = true;
+    firing->heard_ms = step->now->boot_ms;
+    firing->wait_until_ms = step->rules->wait_ms > 0 ? step->now->boot_ms + step->rules->wait_ms : 0;
+    firing->queues = is_plain(step->rules);
+    firing->standby_until_ms = firing->queues ? firing->wait_until_ms : 0;
+}
+
+struct firing_decision firing_decide(struct firing *firing, const struct firing_response *response,
+                                     const struct moment *now)
+{
+    struct step step = {firing, &firing->rules, now, firing_left_ms(firing, now->wall_ms), {0}};
+    struct firing_decision *decision = &step.decision;
+    handle_event(&step, response);
+    if (firing->is_settled || firing->is_cancelled || step.left_ms == 0) {
+        decision->action = FIRING_GIVE_UP;
+    } else if (response->event == FIRING_GRANTED) {
+        decision->action = FIRING_RUN;
+    } else if (firing->is_held || firing->ask_ms > now->boot_ms) {
+        decision->action = FIRING_WAIT;
+        decision->ms = time_until(&step, firing->is_held ? FOREVER : firing->ask_ms);
+    } else if (firing->yield_until_ms > now->boot_ms) {
+        decision->action = FIRING_CHECK_PEERS;
+    } else {
+        if (!firing->has_asked) {
+            begin_asking(&step);
+        }
+        decision->action = FIRING_ASK;
+        decision->ms = firing->queues ? smaller(time_until(&step, firing->standby_until_ms), FIRING_WAIT_MOST_MS) : 0;
+    }
+    return *decision;
+}

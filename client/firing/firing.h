@@ -1,0 +1,122 @@
+/* firing: one firing as one host sees it, and the decision what to do about it next. `baton run` and `baton agent` both carry
+ * out what firing_decide returns, and feed back what came of it. Pure: no clock, no I/O, and no randomness but a hash of `seed`.
+ *
+ *          ┌─────────── refused, unavailable, failed ────────────┐
+ *          ▼                                                     │
+ *     ── WAIT ──▶ CHECK_PEERS (after a failure) ──▶ ASK ──▶ RUN ─┤
+ *          │                                                     │
+ *          └──── window closed, cancelled ──▶ GIVE_UP ◀── final ─┘
+ */
+#ifndef BATON_FIRING_FIRING_H
+#define BATON_FIRING_FIRING_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "baton.h"
+
+enum {
+    FIRING_NAME_BYTES = 160,        /* more than the service accepts, so that it reports a name that is too long */
+    FIRING_ON_TIME_MS = 60000,      /* a firing is on time for this long, plus its jitter and wait */
+    FIRING_LAST_ATTEMPT_MS = 10000, /* to stand by for another host's last attempt: twice a provisional grant's life */
+    FIRING_WAIT_MOST_MS = 3600000,  /* of one request */
+};
+
+struct moment {
+    int64_t wall_ms;
+    uint64_t boot_ms; /* CLOCK_BOOTTIME */
+};
+
+/* What the job allows. */
+struct firing_rules {
+    bool has_timetable;
+    bool has_window;  /* an explicit one */
+    bool stands_by;   /* for another host's attempt, and during an outage */
+    bool has_own_key; /* the caller chose the idempotency key, so there is no other */
+    bool is_agents;   /* requests that do not wait are batched, so a standby polls at first; errors are retried */
+    uint64_t attempts;
+    uint64_t retry_delay_ms;
+    uint64_t wait_ms;
+    uint64_t jitter_ms;
+};
+
+struct firing {
+    char name[FIRING_NAME_BYTES]; /* the occurrence; "": none, or the service has yet to name it */
+    struct firing_rules rules;
+    uint64_t seed; /* differs between hosts */
+
+    /* Wall-clock times. INT64_MAX: there is no window. */
+    int64_t planned_ms; /* for a name that is no instant: when this host learned of it */
+    int64_t window_end_ms;
+    int64_t last_start_ms; /* nothing starts from then on */
+
+    /* Set by the caller at any time. */
+    uint64_t ask_ms;   /* CLOCK_BOOTTIME; no request before then. firing_decide sets it after each response */
+    bool is_held;      /* no request for now */
+    bool is_cancelled; /* nothing more may start */
+
+    /* Set by firing_decide; zero at first. Times are on CLOCK_BOOTTIME. */
+    bool has_asked;
+    bool is_blocked; /* by something other than its own attempts: see refusal_is_blocked, or by an outage */
+    bool is_settled; /* a response has ended it, rather than the window or a cancellation */
+    bool queues;     /* the next request waits in the service's queue */
+    uint64_t heard_ms;
+    uint64_t wait_until_ms;
+    uint64_t standby_until_ms;
+    uint64_t poll_until_ms;
+    uint64_t yield_until_ms;
+    uint64_t last_attempt_token;
+    uint64_t last_attempt_until_ms;
+    unsigned setbacks;      /* since the last attempt; pauses grow with them */
+    unsigned unused_grants; /* in a row */
+};
+
+enum firing_event {
+    FIRING_NOTHING,      /* only time has passed */
+    FIRING_GRANTED,      /* or confirmed */
+    FIRING_REFUSED,      /* `result` and `problem`; also for BATON_UNAVAILABLE */
+    FIRING_GRANT_LOST,   /* it ended before its confirmation */
+    FIRING_GRANT_LAPSED, /* the same, because the confirmation came too late */
+    FIRING_FAILED,       /* this host's attempt; `attempts_left` remain */
+    FIRING_PEER_UNTRIED, /* another host has the job, and has not tried this firing */
+    FIRING_NO_PEER,
+    FIRING_HANDED_BACK, /* the lock is given back, and this host may ask again at once */
+    FIRING_ERROR,       /* on this host, such as a process that was killed or could not be started */
+    FIRING_FINISHED,    /* this host has nothing more to do */
+};
+
+struct firing_response {
+    enum firing_event event;
+    const struct baton_result *result; /* with its facts */
+    const json_t *problem;             /* may be NULL */
+    uint64_t attempts_left;
+};
+
+enum firing_action {
+    FIRING_WAIT,        /* for `ms` */
+    FIRING_CHECK_PEERS, /* respond with FIRING_PEER_UNTRIED or FIRING_NO_PEER */
+    FIRING_ASK,         /* the service may hold the request for `ms` */
+    FIRING_RUN,         /* only in response to FIRING_GRANTED */
+    FIRING_GIVE_UP,     /* a grant is to be given back */
+};
+
+struct firing_decision {
+    enum firing_action action;
+    uint64_t ms;
+    bool needs_new_key; /* the idempotency key belongs to a grant that has ended */
+    bool is_silent;     /* the response is no news: it is not logged, and is not the reason for a skip */
+};
+
+/* Updates `firing` with `response`. Calling it again with FIRING_NOTHING at the same moment gives the same action, except for
+ * FIRING_RUN. */
+struct firing_decision firing_decide(struct firing *firing, const struct firing_response *response,
+                                     const struct moment *now);
+
+/* Until its last start; 0: nothing may start any more. */
+uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms);
+
+/* For how long after its planned instant a firing is on time. */
+uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms);
+
+#endif

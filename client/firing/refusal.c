@@ -1,0 +1,42 @@
+#include "firing/refusal.h"
+
+#include <string.h>
+
+#include "lib/result.h"
+
+static bool has_code(const struct baton_result *result, const char *code)
+{
+    return strcmp(result->code, code) == 0;
+}
+
+static bool is_temporary(const struct baton_result *result)
+{
+    return has_code(result, "lock_held") || has_code(result, "group_full") || has_code(result, "cooling_down") ||
+           has_code(result, "frozen");
+}
+
+enum refusal_kind refusal_kind_of(const struct baton_result *result)
+{
+    int status = result->http_status;
+    if (is_temporary(result) || result->status == BATON_HELD || has_code(result, "occurrence_done") ||
+        has_code(result, "attempts_exhausted") || has_code(result, "outside_window")) {
+        return REFUSAL_SKIP;
+    }
+    if (status == 401 || status == 403 || status == 429) {
+        return REFUSAL_DENIED;
+    }
+    bool has_grant_ended = has_code(result, "lock_lost") || has_code(result, "grant_ended");
+    bool is_rejected = result->status == BATON_INVALID || result_blames_endpoints(result) ||
+                       (result->status == BATON_REFUSED && status / 100 == 4);
+    return is_rejected && !has_grant_ended ? REFUSAL_INVALID : REFUSAL_UNAVAILABLE;
+}
+
+bool refusal_is_own_firing(const struct baton_result *result)
+{
+    return (result->facts & (BATON_SAME_OCCURRENCE | BATON_RETRY_DELAY)) != 0;
+}
+
+bool refusal_is_blocked(const struct baton_result *result)
+{
+    return is_temporary(result) && !refusal_is_own_firing(result);
+}

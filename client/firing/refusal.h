@@ -1,0 +1,24 @@
+/* refusal: what a response other than a grant means for a firing. Pure. */
+#ifndef BATON_FIRING_REFUSAL_H
+#define BATON_FIRING_REFUSAL_H
+
+#include <stdbool.h>
+
+#include "baton.h"
+
+enum refusal_kind {
+    REFUSAL_SKIP,        /* the job runs elsewhere, has run, or must not run now */
+    REFUSAL_DENIED,      /* the API token */
+    REFUSAL_INVALID,     /* the request, or the endpoints */
+    REFUSAL_UNAVAILABLE, /* another request may succeed */
+};
+
+enum refusal_kind refusal_kind_of(const struct baton_result *result);
+
+/* Whether an attempt of this very firing, or the delay after one, is the cause. */
+bool refusal_is_own_firing(const struct baton_result *result);
+
+/* Whether something else keeps the firing from starting for now: another run, a full group, a cool-down or a freeze. */
+bool refusal_is_blocked(const struct baton_result *result);
+
+#endif

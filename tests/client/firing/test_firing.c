@@ -1,0 +1,368 @@
+/* firing_decide: by table, and in seeded runs of several hosts against a small model of the service. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "firing/firing.h"
+#include "firing/times.h"
+
+#define PLANNED_MS INT64_C(1800000000000)
+#define SAME       (BATON_SAME_OCCURRENCE | BATON_ATTEMPTS_KNOWN)
+
+enum { BOOT_MS = 5000000, WINDOW_MS = 600000 };
+
+static struct firing firing_with(struct firing_rules rules, int64_t window_ms)
+{
+    return (struct firing){.rules = rules, .planned_ms = PLANNED_MS, .last_start_ms = PLANNED_MS + window_ms};
+}
+
+/* `ms` after the planned instant. */
+static struct firing_decision decide(struct firing *firing, uint64_t ms, struct firing_response response)
+{
+    return firing_decide(firing, &response, &(struct moment){PLANNED_MS + (int64_t)ms, BOOT_MS + ms});
+}
+
+static struct firing_decision on(struct firing *firing, uint64_t ms, enum firing_event event)
+{
+    return decide(firing, ms, (struct firing_response){.event = event});
+}
+
+/* ---- tables ---- */
+
+struct refusal {
+    const char *code; /* NULL: an outage */
+    int http_status;
+    uint64_t facts;
+    uint64_t attempts_left;
+    const char *problem;
+};
+
+/* For how long the host goes on while each request is refused at the end of its wait, to the second. */
+static uint64_t persistence_s(struct firing_rules rules, const struct refusal *refusal)
+{
+    struct firing firing = firing_with(rules, WINDOW_MS);
+    struct baton_result result = {.status = refusal->code != NULL ? BATON_REFUSED : BATON_UNAVAILABLE,
+                                  .http_status = refusal->http_status,
+                                  .facts = refusal->facts,
+                                  .attempts_left = refusal->attempts_left};
+    (void)snprintf(result.code, sizeof result.code, "%s", refusal->code != NULL ? refusal->code : "");
+    json_t *problem = json_loads(refusal->problem != NULL ? refusal->problem : "{}", 0, NULL);
+    uint64_t ms = 0;
+    unsigned requests = 0;
+    for (struct firing_decision next = on(&firing, 0, FIRING_NOTHING); next.action != FIRING_GIVE_UP;) {
+        bool asks = next.action == FIRING_ASK;
+        assert_true(asks || (next.action == FIRING_WAIT && next.ms > 0));
+        assert_true((requests += asks) <= 10 + ms / 100);
+        ms += next.ms;
+        next = asks ? decide(&firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0})
+                    : on(&firing, ms, FIRING_NOTHING);
+    }
+    json_decref(problem);
+    return ms / 1000;
+}
+
+static void test_each_refusal_has_its_wait(void **state)
+{
+    (void)state;
+    static const char other[] = "{\"holders\": [{\"occurrence\": \"2027-01-15T07:00:00Z\"}]}";
+    static const char plain[] = "{\"holders\": [{\"occurrence\": null}]}";
+    static const struct firing_rules rules[] = {
+        {.has_timetable = true},
+        {.has_timetable = true, .wait_ms = 4000},
+        {.has_timetable = true, .stands_by = true, .attempts = 1},
+        {.has_timetable = true, .stands_by = true, .attempts = 3},
+        {.has_timetable = true, .stands_by = true, .attempts = 3, .is_agents = true, .jitter_ms = 5000},
+        {.has_timetable = true, .stands_by = true, .attempts = 1, .has_window = true},
+    };
+    static const struct {
+        struct refusal refusal;
+        uint64_t wanted_s[6];
+    } rows[] = {
+        {{"lock_held", 409, SAME, 2, NULL}, {0, 4, 600, 600, 600, 600}},
+        {{"lock_held", 409, SAME, 0, NULL}, {0, 4, 10, 10, 10, 10}},
+        {{"lock_held", 409, BATON_SAME_OCCURRENCE, 0, NULL}, {0, 4, 600, 600, 600, 600}}, /* 0.3.0 */
+        {{"lock_held", 409, SAME | BATON_ENOUGH_STANDBYS, 2, NULL}, {0, 0, 0, 0, 0, 0}},
+        {{"cooling_down", 409, BATON_RETRY_DELAY, 0, NULL}, {0, 4, 600, 600, 600, 600}},
+        {{"lock_held", 409, 0, 0, other}, {0, 4, 0, 60, 65, 600}},
+        {{"lock_held", 409, 0, 0, plain}, {0, 4, 0, 0, 0, 600}},
+        {{"cooling_down", 409, 0, 0, NULL}, {0, 4, 0, 0, 0, 600}},
+        {{"group_full", 409, 0, 0, NULL}, {0, 4, 0, 0, 0, 600}},
+        {{"frozen", 409, 0, 0, NULL}, {0, 4, 0, 0, 0, 600}},
+        {{"occurrence_done", 409, 0, 0, NULL}, {0, 0, 0, 0, 0, 0}},
+        {{"attempts_exhausted", 409, 0, 0, NULL}, {0, 0, 0, 0, 0, 0}},
+        {{"forbidden", 403, 0, 0, NULL}, {0, 0, 0, 0, 0, 0}},
+        {{"state_full", 507, 0, 0, NULL}, {0, 0, 0, 0, 600, 0}},
+        {{"grant_ended", 409, 0, 0, NULL}, {0, 0, 600, 600, 600, 600}},
+        {{NULL, 0, 0, 0, NULL}, {0, 4, 600, 600, 600, 600}},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        for (size_t j = 0; j < sizeof rules / sizeof rules[0]; j++) {
+            uint64_t got_s = persistence_s(rules[j], &rows[i].refusal);
+            if (got_s != rows[i].wanted_s[j]) {
+                fail_msg("row %zu, rules %zu: %d s", i, j, (int)got_s);
+            }
+        }
+    }
+}
+
+static struct firing_decision refuse(struct firing *firing, uint64_t ms, uint64_t facts, const char *problem_text)
+{
+    const struct baton_result result = {
+        .status = BATON_HELD, .http_status = 409, .code = "lock_held", .facts = facts, .remaining_ms = 4000};
+    json_t *problem = json_loads(problem_text, 0, NULL);
+    struct firing_decision decision = decide(firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0});
+    json_decref(problem);
+    return decision;
+}
+
+static void test_the_last_attempt_is_awaited_once_for_each_holder(void **state)
+{
+    (void)state;
+    struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
+    (void)on(&firing, 0, FIRING_NOTHING);
+    assert_int_equal(refuse(&firing, 0, SAME, "{\"token\": 7}").ms, 10000);
+    assert_int_equal(refuse(&firing, 10000, SAME, "{\"token\": 8}").action, FIRING_WAIT);
+    const struct baton_result outage = {.status = BATON_UNAVAILABLE};
+    assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0}).is_silent);
+    assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").action, FIRING_GIVE_UP);
+}
+
+static void test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing(void **state)
+{
+    (void)state;
+    struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
+    (void)on(&firing, 0, FIRING_NOTHING);
+    struct firing_decision next =
+        refuse(&firing, 0, 0, "{\"holders\": [{\"occurrence\": \"a\", \"provisional\": true}]}");
+    assert_true(next.action == FIRING_ASK && next.ms > 4000);
+}
+
+static void test_a_grant_runs_only_while_it_is_wanted(void **state)
+{
+    (void)state;
+    struct firing firing = firing_with((struct firing_rules){.has_timetable = true}, WINDOW_MS);
+    assert_int_equal(on(&firing, WINDOW_MS - 1, FIRING_GRANTED).action, FIRING_RUN);
+    assert_int_equal(on(&firing, WINDOW_MS, FIRING_GRANTED).action, FIRING_GIVE_UP);
+    firing.is_cancelled = true;
+    assert_int_equal(on(&firing, 0, FIRING_GRANTED).action, FIRING_GIVE_UP);
+}
+
+/* ---- seeded runs ---- */
+
+enum { HOSTS_MOST = 4, TICK_MS = 10 };
+
+struct host {
+    struct firing firing;
+    bool is_broken;
+    bool is_over;
+    bool has_tried;
+    int64_t ahead_ms; /* its clock */
+    uint64_t due_ms;  /* of its next step */
+    uint64_t queued;  /* its place among the waiters; 0: none */
+    struct firing_response response;
+    struct baton_result result;
+};
+
+/* One lock with a FIFO queue, and the attempts of one firing. Times count from 20 s before the planned instant. */
+struct world {
+    uint64_t seed;
+    uint64_t now_ms;
+    struct host hosts[HOSTS_MOST];
+    size_t count;
+    struct host *holder;
+    uint64_t attempts_left;
+    uint64_t retry_delay_ms;
+    uint64_t free_ms; /* the end of the retry delay */
+    uint64_t arrivals;
+    bool has_succeeded;
+};
+
+static uint64_t draw(struct world *world, uint64_t bound)
+{
+    return firing_times_mix(++world->seed) % bound;
+}
+
+static bool is_final(const struct world *world)
+{
+    return world->holder == NULL && (world->has_succeeded || world->attempts_left == 0);
+}
+
+static void serve(struct world *world, struct host *host)
+{
+    bool is_free = world->holder == NULL && world->now_ms >= world->free_ms;
+    const char *code = is_final(world) ? "occurrence_done" : world->holder != NULL ? "lock_held" : "cooling_down";
+    host->queued = 0;
+    host->due_ms = world->now_ms + TICK_MS;
+    host->result =
+        (struct baton_result){.status = BATON_REFUSED, .http_status = 409, .attempts_left = world->attempts_left};
+    (void)snprintf(host->result.code, sizeof host->result.code, "%s", code);
+    host->result.facts = is_final(world) ? 0 : world->holder != NULL ? SAME : BATON_RETRY_DELAY;
+    host->response = (struct firing_response){.event = FIRING_REFUSED, .result = &host->result};
+    if (is_free && !is_final(world)) {
+        world->holder = host;
+        world->attempts_left--;
+        host->response = (struct firing_response){.event = FIRING_GRANTED};
+    }
+}
+
+static void serve_waiters(struct world *world)
+{
+    struct host *first = NULL;
+    for (struct host *host = world->hosts; host < world->hosts + world->count; host++) {
+        first = host->queued != 0 && (first == NULL || host->queued < first->queued) ? host : first;
+    }
+    if (first != NULL && world->holder == NULL && (is_final(world) || world->now_ms >= world->free_ms)) {
+        serve(world, first);
+    }
+}
+
+static bool has_untried_peer(const struct world *world)
+{
+    bool is_found = false;
+    for (size_t i = 0; i < world->count; i++) {
+        is_found = is_found || !world->hosts[i].has_tried;
+    }
+    return is_found && !world->has_succeeded;
+}
+
+static void step(struct world *world, struct host *host)
+{
+    if (host->queued != 0) {
+        serve(world, host); /* its wait is over */
+        return;
+    }
+    if (world->holder == host && host->response.event != FIRING_GRANTED) {
+        world->holder = NULL;
+        world->has_succeeded = !host->is_broken;
+        world->free_ms = world->now_ms + world->retry_delay_ms;
+    }
+    const struct moment now = {PLANNED_MS - 20000 + (int64_t)world->now_ms + host->ahead_ms, BOOT_MS + world->now_ms};
+    struct firing_decision next = firing_decide(&host->firing, &host->response, &now);
+    assert_true(next.action == FIRING_GIVE_UP || now.wall_ms + (int64_t)next.ms <= host->firing.last_start_ms);
+    host->response = (struct firing_response){0};
+    host->due_ms = world->now_ms + next.ms;
+    host->is_over = next.action == FIRING_GIVE_UP;
+    if (next.action == FIRING_CHECK_PEERS) {
+        host->response.event = has_untried_peer(world) ? FIRING_PEER_UNTRIED : FIRING_NO_PEER;
+    } else if (next.action == FIRING_ASK && next.ms > 0) {
+        host->queued = ++world->arrivals;
+    } else if (next.action == FIRING_ASK) {
+        serve(world, host);
+    } else if (next.action == FIRING_RUN) {
+        assert_false(host->has_tried && has_untried_peer(world));
+        host->has_tried = true;
+        host->due_ms += draw(world, 2) * draw(world, 3000);
+        host->response = (struct firing_response){.event = host->is_broken ? FIRING_FAILED : FIRING_FINISHED,
+                                                  .attempts_left = world->attempts_left};
+    }
+}
+
+static void world_open(struct world *world, uint64_t seed)
+{
+    *world = (struct world){.seed = seed << 32};
+    world->count = 1 + draw(world, HOSTS_MOST);
+    world->attempts_left = 2 + draw(world, 4);
+    world->retry_delay_ms = draw(world, 2) * draw(world, 5000);
+    uint64_t jitter_ms = draw(world, 2) * 5000;
+    uint64_t skew_ms = draw(world, 2) * 12000;
+    for (struct host *host = world->hosts; host < world->hosts + world->count; host++) {
+        const struct firing_rules rules = {.has_timetable = true,
+                                           .stands_by = true,
+                                           .is_agents = draw(world, 2) == 0,
+                                           .attempts = world->attempts_left,
+                                           .retry_delay_ms = world->retry_delay_ms,
+                                           .jitter_ms = jitter_ms};
+        *host = (struct host){.firing = firing_with(rules, 120000), .is_broken = draw(world, 3) != 0};
+        host->firing.seed = draw(world, UINT32_MAX);
+        host->ahead_ms = (int64_t)draw(world, skew_ms + 1);
+        host->due_ms = 20000 - (uint64_t)host->ahead_ms + draw(world, jitter_ms + FIRING_SPREAD_MS);
+    }
+}
+
+/* No host has a second attempt while another has had none, no attempt is left unused, and every host comes to an end. */
+static void test_broken_hosts_let_the_others_go_first(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 3000; seed++) {
+        struct world world;
+        world_open(&world, seed);
+        for (size_t busy = 1; busy > 0; world.now_ms += TICK_MS) {
+            assert_true(world.now_ms < 150000);
+            busy = 0;
+            for (struct host *host = world.hosts; host < world.hosts + world.count; host++) {
+                serve_waiters(&world);
+                if (!host->is_over && host->due_ms <= world.now_ms) {
+                    step(&world, host);
+                }
+                busy += !host->is_over;
+            }
+        }
+        if (!is_final(&world)) {
+            fail_msg("seed %d: %d attempts are left", (int)seed, (int)world.attempts_left);
+        }
+    }
+}
+
+static void test_a_dead_peer_leaves_time_for_all_attempts(void **state)
+{
+    (void)state;
+    for (int64_t window_ms = 1000; window_ms <= WINDOW_MS; window_ms *= 5) {
+        struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, window_ms);
+        uint64_t ms = 0;
+        for (uint64_t left = 4; left > 0; left--) {
+            struct firing_decision next =
+                decide(&firing, ms, (struct firing_response){FIRING_FAILED, NULL, NULL, left});
+            while (next.action == FIRING_WAIT || next.action == FIRING_CHECK_PEERS) {
+                ms += next.ms;
+                next = on(&firing, ms, next.action == FIRING_WAIT ? FIRING_NOTHING : FIRING_PEER_UNTRIED);
+            }
+            assert_int_equal(next.action, FIRING_ASK);
+        }
+        assert_true(ms <= 21000);
+    }
+}
+
+/* Five hosts, of which the first has a clock that is 50 ms ahead. */
+static void test_the_fastest_clock_does_not_win_every_firing(void **state)
+{
+    (void)state;
+    enum { HOSTS = 5, FIRINGS = 2000, AHEAD_MS = 50 };
+    static const char *const holders[HOSTS] = {"host-1", "host-2", "host-3", "host-4", "host-5"};
+    int wins[HOSTS] = {0};
+    for (int64_t firing = 0; firing < FIRINGS; firing++) {
+        char name[32];
+        (void)snprintf(name, sizeof name, "2027-01-01T%02d:%02d:00Z", (int)(firing / 60), (int)(firing % 60));
+        size_t first = 0;
+        uint64_t first_ms = UINT64_MAX;
+        for (size_t host = 0; host < HOSTS; host++) {
+            uint64_t delay_ms = firing_times_draw_ms(holders[host], "job", name, FIRING_SPREAD_MS);
+            assert_true(delay_ms <= FIRING_SPREAD_MS);
+            uint64_t asks_ms = delay_ms + (host == 0 ? 0 : AHEAD_MS);
+            first = asks_ms < first_ms ? host : first;
+            first_ms = asks_ms < first_ms ? asks_ms : first_ms;
+        }
+        wins[first]++;
+    }
+    for (size_t host = 0; host < HOSTS; host++) {
+        assert_in_range(wins[host], FIRINGS / 10, FIRINGS * 35 / 100);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_refusal_has_its_wait),
+        cmocka_unit_test(test_the_last_attempt_is_awaited_once_for_each_holder),
+        cmocka_unit_test(test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing),
+        cmocka_unit_test(test_a_grant_runs_only_while_it_is_wanted),
+        cmocka_unit_test(test_broken_hosts_let_the_others_go_first),
+        cmocka_unit_test(test_a_dead_peer_leaves_time_for_all_attempts),
+        cmocka_unit_test(test_the_fastest_clock_does_not_win_every_firing),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
