@@ -1,14 +1,11 @@
 /* Carries out the decisions of firing_decide for all pending firings, without blocking: requests go to the link, and grants to a
  * `baton run`, whose end is the next response. */
+#include <sys/param.h>
+
 #include "agent/agent.h"
 
 /* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
-
-static uint64_t sooner(uint64_t a_ms, uint64_t b_ms)
-{
-    return a_ms < b_ms ? a_ms : b_ms;
-}
 
 /* For a response whose consequences the next pass carries out. */
 static void record_event(const struct agent *agent, struct pending *pending, enum firing_event event)
@@ -162,12 +159,14 @@ uint64_t dispatch_work(struct agent *agent)
             next = pending->next;
             job_state_order(job_state, &agent->now); /* each reply and each end may change who is the oldest */
             if (!pending->is_asking && pending->child.pid == 0) {
-                wake_ms = sooner(wake_ms, decide(agent, pending));
+                uint64_t decided_ms = decide(agent, pending);
+                wake_ms = MIN(wake_ms, decided_ms);
             }
         }
-        wake_ms = sooner(wake_ms, job_state_wake_ms(job_state, &agent->now));
+        wake_ms = MIN(wake_ms, job_state_wake_ms(job_state, &agent->now));
     }
-    return sooner(wake_ms, flush(agent));
+    uint64_t flushed_ms = flush(agent);
+    return MIN(wake_ms, flushed_ms);
 }
 
 bool dispatch_is_idle(const struct agent *agent)

@@ -3,21 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "firing/times.h"
 
 enum { SECOND_MS = 1000, YEAR_S = 366 * 86400 };
 enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is withdrawn */
-
-static int64_t smaller(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
 
 /* ---- the plan ---- */
 
@@ -51,7 +42,7 @@ static void follow_zone(struct job_state *job_state, const struct moment *now)
 static int64_t on_time_ms(const struct config_job *job)
 {
     int64_t ms = (int64_t)firing_on_time_ms(job->jitter_ms, job->wait_ms);
-    return job->window_ms != 0 ? smaller(ms, FIRING_ON_TIME_MS + (int64_t)job->window_ms) : ms;
+    return job->window_ms != 0 ? MIN(ms, FIRING_ON_TIME_MS + (int64_t)job->window_ms) : ms;
 }
 
 /* A new line of a crontab never runs a firing that it may have run under another id. A YAML job does if the cluster knew it. */
@@ -59,7 +50,7 @@ void job_state_begin(struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
     int64_t now_s = now->wall_ms / SECOND_MS;
-    int64_t back_ms = larger(on_time_ms(job), job->makes_up ? (int64_t)job->window_ms : 0);
+    int64_t back_ms = MAX(on_time_ms(job), job->makes_up ? (int64_t)job->window_ms : 0);
     int64_t latest_s;
     bool is_due = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS, now_s, &latest_s) &&
                   !(job->is_crontab_line && latest_s <= job_state->since_s);
@@ -125,7 +116,7 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     struct firing *firing = &pending->firing;
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
     int64_t from_ms = pending->is_trigger ? now->wall_ms : firing->planned_ms;
-    firing->ask_ms = now->boot_ms + (uint64_t)larger(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
+    firing->ask_ms = now->boot_ms + (uint64_t)MAX(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
     firing->seed = firing_times_draw_ms(job_state->holder, job_state->schedule, firing->name, UINT32_MAX);
     job_state->recent_runs <<= 1;
     job_state->recent_losses <<= 1;
@@ -139,7 +130,7 @@ static struct pending pending_planned(struct job_state *job_state, int64_t plann
     if (!timetable_next(&job_state->job->timetable, planned_s, &pending.ends_s)) {
         pending.ends_s = planned_s + YEAR_S;
     }
-    pending.ends_s = larger(pending.ends_s, least_end_s);
+    pending.ends_s = MAX(pending.ends_s, least_end_s);
     pending_apply_job(&pending, job_state->job);
     return pending;
 }
@@ -209,11 +200,10 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     if (job->window_ms == 0) {
         return latest_s;
     }
-    int64_t back_ms = smaller(on_time_ms(job), (int64_t)(job->window_ms - job->needs_ms));
+    int64_t back_ms = MIN(on_time_ms(job), (int64_t)(job->window_ms - job->needs_ms));
     int64_t first_s = latest_s;
-    (void)timetable_next(&job->timetable, larger((now->wall_ms - back_ms) / SECOND_MS, job_state->next_s) - 1,
-                         &first_s);
-    return smaller(first_s, latest_s);
+    (void)timetable_next(&job->timetable, MAX((now->wall_ms - back_ms) / SECOND_MS, job_state->next_s) - 1, &first_s);
+    return MIN(first_s, latest_s);
 }
 
 /* Moves the plan on by one firing, or over all that were passed. Returns as job_state_advance. */
@@ -232,7 +222,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     job_state->dealt_from_s = follows ? job_state->dealt_from_s : planned_s;
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
-    int64_t late_ms = now->wall_ms - larger(planned_s * SECOND_MS, job_state->excused_ms);
+    int64_t late_ms = now->wall_ms - MAX(planned_s * SECOND_MS, job_state->excused_ms);
     if (late_ms > on_time_ms(job_state->job) && !job_state->job->makes_up) {
         return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
@@ -304,7 +294,7 @@ uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct
 {
     for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (!pending->firing.is_cancelled) {
-            return (uint64_t)larger(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms, 0);
+            return (uint64_t)MAX(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms, 0);
         }
     }
     return 0;
@@ -316,7 +306,7 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
         return job_state_retirement_ms(job_state, now);
     }
     return job_state->job != NULL && job_state->has_next
-               ? (uint64_t)larger(job_state->next_s * SECOND_MS - now->wall_ms, 0)
+               ? (uint64_t)MAX(job_state->next_s * SECOND_MS - now->wall_ms, 0)
                : UINT64_MAX;
 }
 

@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -16,11 +17,6 @@ enum {
     TICK_MS = 50,         /* timeouts end on a multiple of this, so that the requests of many firings share a batch */
     STEP_LEAST_MS = 1000,
 };
-
-static uint64_t sooner(uint64_t a_ms, uint64_t b_ms)
-{
-    return a_ms < b_ms ? a_ms : b_ms;
-}
 
 /* A timer that never fires, and is cancelled when somebody sets the wall clock or the machine wakes up. */
 static void watch_clock(struct agent *agent)
@@ -76,10 +72,10 @@ static void read_signals(struct agent *agent)
 static int work(struct agent *agent)
 {
     agent_end_retirements(agent);
-    uint64_t timeout_ms = sooner(LOOK_MOST_MS, sooner(dispatch_work(agent), hooks_tend(agent, false)));
-    if (agent->stops) {
-        timeout_ms = sooner(timeout_ms, stop_tend(agent));
-    }
+    uint64_t firings_ms = dispatch_work(agent);
+    uint64_t hooks_ms = hooks_tend(agent, false);
+    uint64_t stop_ms = agent->stops ? stop_tend(agent) : UINT64_MAX;
+    uint64_t timeout_ms = MIN(MIN(firings_ms, hooks_ms), MIN(stop_ms, LOOK_MOST_MS));
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = run_boot_ms(); /* starting many jobs takes a while */
@@ -88,7 +84,7 @@ static int work(struct agent *agent)
         web_run(agent->web);
     }
     int web_ms = agent->web != NULL ? web_timeout_ms(agent->web) : -1;
-    return (int)(web_ms >= 0 ? sooner(timeout_ms, (uint64_t)web_ms) : timeout_ms);
+    return (int)(web_ms >= 0 ? MIN(timeout_ms, (uint64_t)web_ms) : timeout_ms);
 }
 
 void agent_loop(struct agent *agent)

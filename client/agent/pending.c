@@ -1,18 +1,10 @@
 #include "agent/pending.h"
 
+#include <sys/param.h>
+
 #include "firing/times.h"
 
 enum { SECOND_MS = 1000, ASKING_MS = 2000 };
-
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 /* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
 void pending_apply_job(struct pending *pending, const struct config_job *job)
@@ -56,13 +48,12 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
 {
     const struct firing *firing = &pending->firing;
     uint64_t gap_ms = (uint64_t)(pending->ends_s * SECOND_MS - firing->planned_ms);
-    uint64_t room_ms = smaller(gap_ms, firing_left_ms(firing, firing->planned_ms));
-    uint64_t spread_ms = smaller(FIRING_SPREAD_MS, room_ms / 4);
-    uint64_t jitter_ms = smaller(firing->rules.jitter_ms, room_ms - smaller(room_ms / 4, ASKING_MS));
+    uint64_t room_ms = MIN(gap_ms, firing_left_ms(firing, firing->planned_ms));
+    uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
+    uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
     uint64_t percent = (recent_runs & 1) != 0 ? 80 : (recent_runs & 2) != 0 ? 55 : (recent_runs & 4) != 0 ? 30 : 0;
     uint64_t least_ms = spread_ms * percent / 100;
-    return least_ms +
-           firing_times_draw_ms(holder, job->schedule, firing->name, larger(jitter_ms, spread_ms) - least_ms);
+    return least_ms + firing_times_draw_ms(holder, job->schedule, firing->name, MAX(jitter_ms, spread_ms) - least_ms);
 }
 
 /* In whole seconds, so that a start on time has the window's full length. With several attempts the window is no default, since
@@ -77,9 +68,9 @@ struct ttl pending_ttl(const struct pending *pending, const struct config_job *j
     int64_t now_s = wall_ms / SECOND_MS;
     int64_t next_s;
     if (job->ttl_ms != 0 || !job->is_crontab_line || !timetable_next(&job->timetable, now_s, &next_s)) {
-        return (struct ttl){.ms = job->ttl_ms != 0 ? smaller(job->ttl_ms, left_ms) : left_ms};
+        return (struct ttl){.ms = job->ttl_ms != 0 ? MIN(job->ttl_ms, left_ms) : left_ms};
     }
-    uint64_t least_ms = larger(job->needs_ms, job->estimate_ms == 0 ? RUN_TTL_MS : 0);
-    uint64_t cut_ms = larger((uint64_t)(next_s - now_s) * SECOND_MS, least_ms);
-    return (struct ttl){.ms = smaller(cut_ms, left_ms), .may_adapt = cut_ms < left_ms};
+    uint64_t least_ms = MAX(job->needs_ms, job->estimate_ms == 0 ? RUN_TTL_MS : 0);
+    uint64_t cut_ms = MAX((uint64_t)(next_s - now_s) * SECOND_MS, least_ms);
+    return (struct ttl){.ms = MIN(cut_ms, left_ms), .may_adapt = cut_ms < left_ms};
 }

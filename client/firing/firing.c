@@ -1,6 +1,7 @@
 #include "firing/firing.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "firing/refusal.h"
 #include "firing/times.h"
@@ -32,16 +33,6 @@ struct step {
     struct firing_decision decision;
 };
 
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms)
 {
     return firing->last_start_ms > wall_ms ? (uint64_t)(firing->last_start_ms - wall_ms) : 0;
@@ -55,7 +46,7 @@ uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms)
 /* Until `until_ms`, or the last start if that is earlier. */
 static uint64_t time_until(const struct step *step, uint64_t until_ms)
 {
-    return until_ms > step->now->boot_ms ? smaller(until_ms - step->now->boot_ms, step->left_ms) : 0;
+    return until_ms > step->now->boot_ms ? MIN(until_ms - step->now->boot_ms, step->left_ms) : 0;
 }
 
 /* `ms` after the planned instant, on CLOCK_BOOTTIME; 0: that has passed. */
@@ -73,9 +64,9 @@ static void ask_after(const struct step *step, uint64_t pause_ms)
 /* Half to one and a half times the pause, so that hosts drift apart. It ends by `until_ms`. */
 static void back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
 {
-    uint64_t pause_ms = (uint64_t)PAUSE_FIRST_MS << smaller(doublings, PAUSE_DOUBLINGS);
+    uint64_t pause_ms = (uint64_t)PAUSE_FIRST_MS << MIN(doublings, PAUSE_DOUBLINGS);
     uint64_t drawn_ms = firing_times_mix(step->firing->seed + step->now->boot_ms) % pause_ms;
-    ask_after(step, smaller(pause_ms / 2 + drawn_ms, time_until(step, until_ms)));
+    ask_after(step, MIN(pause_ms / 2 + drawn_ms, time_until(step, until_ms)));
 }
 
 /* Without a timetable and attempts there is one request, which waits for `wait_ms`. */
@@ -124,7 +115,7 @@ static uint64_t blocked_until_ms(const struct step *step, const struct firing_re
     uint64_t on_time_until_ms = after_planned(step, firing_on_time_ms(rules->jitter_ms, rules->wait_ms));
     uint64_t lapse_ms = step->now->boot_ms + response->result->remaining_ms + EXPIRY_LAG_MS;
     bool is_provisional = json_is_true(json_object_get(holder, "provisional"));
-    return larger(rules->attempts > 1 ? on_time_until_ms : 0, is_provisional ? lapse_ms : 0);
+    return MAX(rules->attempts > 1 ? on_time_until_ms : 0, is_provisional ? lapse_ms : 0);
 }
 
 static uint64_t standby_until_ms(const struct step *step, const struct firing_response *response)
@@ -138,7 +129,7 @@ static uint64_t standby_until_ms(const struct step *step, const struct firing_re
     uint64_t until_ms = !step->rules->stands_by ? 0
                         : is_own                ? attempt_until_ms(step, response)
                                                 : blocked_until_ms(step, response);
-    return larger(until_ms, step->firing->wait_until_ms);
+    return MAX(until_ms, step->firing->wait_until_ms);
 }
 
 /* Several times within a short window, and when the other host's lock or the retry delay ends. Polls for a last attempt become
@@ -150,9 +141,9 @@ static void plan_poll(const struct step *step, const struct baton_result *result
     if (awaits_last_attempt(firing)) {
         pause_ms += 2 * (FIRING_LAST_ATTEMPT_MS - (firing->last_attempt_until_ms - step->now->boot_ms));
     }
-    pause_ms = smaller(pause_ms, larger(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
-    pause_ms = result->remaining_ms > 0 ? smaller(pause_ms, result->remaining_ms) : pause_ms;
-    ask_after(step, smaller(pause_ms, time_until(step, firing->standby_until_ms)));
+    pause_ms = MIN(pause_ms, MAX(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
+    pause_ms = result->remaining_ms > 0 ? MIN(pause_ms, result->remaining_ms) : pause_ms;
+    ask_after(step, MIN(pause_ms, time_until(step, firing->standby_until_ms)));
 }
 
 static void handle_refusal(const struct step *step, const struct firing_response *response)
@@ -250,12 +241,12 @@ static void handle_failure(const struct step *step, uint64_t attempts_left)
     reset_standby(firing);
     firing->setbacks = firing->unused_grants = 0;
     firing->is_settled = attempts_left == 0 || !rules->stands_by;
-    uint64_t delay_ms = smaller(rules->retry_delay_ms, step->left_ms);
+    uint64_t delay_ms = MIN(rules->retry_delay_ms, step->left_ms);
     uint64_t spare_ms = step->left_ms - delay_ms;
     uint64_t delay_end_ms = step->now->boot_ms + delay_ms;
-    ask_after(step, smaller(YIELD_MS, spare_ms / (attempts_left + 1)));
-    uint64_t until_ms = larger(delay_end_ms + YIELD_POLL_MS, after_planned(step, rules->jitter_ms + YIELD_CLOCK_MS));
-    firing->yield_until_ms = rules->has_timetable ? smaller(until_ms, delay_end_ms + spare_ms / 2) : 0;
+    ask_after(step, MIN(YIELD_MS, spare_ms / (attempts_left + 1)));
+    uint64_t until_ms = MAX(delay_end_ms + YIELD_POLL_MS, after_planned(step, rules->jitter_ms + YIELD_CLOCK_MS));
+    firing->yield_until_ms = rules->has_timetable ? MIN(until_ms, delay_end_ms + spare_ms / 2) : 0;
 }
 
 static void handle_event(struct step *step, const struct firing_response *response)
@@ -280,7 +271,7 @@ static void handle_event(struct step *step, const struct firing_response *respon
         handle_failure(step, response->attempts_left);
         return;
     case FIRING_PEER_UNTRIED:
-        ask_after(step, smaller(PEER_CHECK_MS, time_until(step, firing->yield_until_ms)));
+        ask_after(step, MIN(PEER_CHECK_MS, time_until(step, firing->yield_until_ms)));
         return;
     case FIRING_NO_PEER:
         firing->yield_until_ms = 0;
@@ -329,7 +320,7 @@ struct firing_decision firing_decide(struct firing *firing, const struct firing_
             begin_asking(&step);
         }
         decision->action = FIRING_ASK;
-        decision->ms = firing->queues ? smaller(time_until(&step, firing->standby_until_ms), FIRING_WAIT_MOST_MS) : 0;
+        decision->ms = firing->queues ? MIN(time_until(&step, firing->standby_until_ms), FIRING_WAIT_MOST_MS) : 0;
     }
     return *decision;
 }

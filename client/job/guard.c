@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -54,11 +55,6 @@ uint64_t guard_earlier(uint64_t ns, uint64_t ms)
 static uint64_t later(uint64_t ns, uint64_t ms)
 {
     return ms < (UINT64_MAX - ns) / NS_PER_MS ? ns + ms * NS_PER_MS : UINT64_MAX;
-}
-
-static uint64_t sooner(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
 }
 
 void guard_give_reason(struct guard_shared *shared, enum job_end reason)
@@ -132,7 +128,7 @@ void guard_set_timer(int timer, uint64_t at_ns)
 /* Sleeps until there is something to look at, at the latest until `until_ns`. */
 static void guard_wait(struct guard *guard, uint64_t until_ns)
 {
-    guard_set_timer(guard->timer, sooner(until_ns, (uint64_t)INT64_MAX));
+    guard_set_timer(guard->timer, MIN(until_ns, (uint64_t)INT64_MAX));
     struct pollfd watched[] = {
         {.fd = guard->signals, .events = POLLIN},
         {.fd = guard->timer, .events = POLLIN},
@@ -203,7 +199,7 @@ static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
     uint64_t end = ended_ns != 0                 ? later(ended_ns, JOB_LINGER_MS)
                    : options->max_runtime_ms > 0 ? later(atomic_load(&shared->started_ns), options->max_runtime_ms)
                                                  : UINT64_MAX;
-    *wake = sooner(*wake, end);
+    *wake = MIN(*wake, end);
     return now < end ? GUARD_NO_REASON : ended_ns != 0 ? JOB_EXITED : JOB_MAX_RUNTIME;
 }
 
@@ -236,8 +232,8 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
         tree_signal(tree, guard->setup->options.stop_signal);
         guard->stopped_ns = now;
     }
-    uint64_t kill_ns = sooner(later(guard->stopped_ns, guard->setup->options.kill_after_ms),
-                              guard_earlier(atomic_load(&shared->deadline_ns), guard->setup->options.reap_ms));
+    uint64_t last_ns = guard_earlier(atomic_load(&shared->deadline_ns), guard->setup->options.reap_ms);
+    uint64_t kill_ns = MIN(later(guard->stopped_ns, guard->setup->options.kill_after_ms), last_ns);
     return now < kill_ns && atomic_load(&shared->stops) < 2 ? kill_ns : guard_kill(guard);
 }
 
@@ -283,11 +279,11 @@ static uint64_t outer_limit(struct guard *guard, uint64_t now)
         guard->alarmed_ns = now;
     }
     if (guard->alarmed_ns != 0) {
-        limit = sooner(limit, later(guard->alarmed_ns, patience_ms));
+        limit = MIN(limit, later(guard->alarmed_ns, patience_ms));
     }
     if (options->max_runtime_ms > 0) {
         uint64_t end = later(atomic_load(&shared->started_ns), options->max_runtime_ms);
-        limit = sooner(limit, later(end, JOB_LINGER_MS + patience_ms));
+        limit = MIN(limit, later(end, JOB_LINGER_MS + patience_ms));
     }
     return guard->inner_died ? 0 : limit;
 }

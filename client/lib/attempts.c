@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/deadline.h"
 #include "lib/response.h"
@@ -37,16 +38,6 @@ struct attempts {
     uint64_t check_pause_ms;
 };
 
-static uint64_t earlier(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static uint64_t later(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* The oldest open attempt other than `except`, or NULL. */
 static struct attempt *oldest(struct attempts *attempts, const struct attempt *except)
 {
@@ -62,9 +53,9 @@ static struct attempt *oldest(struct attempts *attempts, const struct attempt *e
 /* When it has been silent for too long. */
 static uint64_t overdue_ns(const struct retry_plan *plan, const struct attempt *attempt)
 {
-    uint64_t since_ns = later(attempt->sent_ns, attempt->exchange.heard_ns);
+    uint64_t since_ns = MAX(attempt->sent_ns, attempt->exchange.heard_ns);
     if (attempt->exchange.was_continued) {
-        since_ns = later(since_ns, plan->wait_until_ns);
+        since_ns = MAX(since_ns, plan->wait_until_ns);
     }
     return since_ns + plan->patience_ms * NS_PER_MS;
 }
@@ -73,7 +64,7 @@ static uint64_t overdue_ns(const struct retry_plan *plan, const struct attempt *
 
 static void note_sent(struct baton_call *call, const struct attempt *attempt)
 {
-    call->first_sent_ns = call->first_sent_ns == 0 ? attempt->sent_ns : earlier(call->first_sent_ns, attempt->sent_ns);
+    call->first_sent_ns = call->first_sent_ns == 0 ? attempt->sent_ns : MIN(call->first_sent_ns, attempt->sent_ns);
 }
 
 static void attempt_end(struct attempts *attempts, struct attempt *attempt)
@@ -228,13 +219,14 @@ static uint64_t start_ns(const struct attempts *attempts)
         if (!attempt->is_open) {
             continue;
         }
-        due_ns = later(due_ns, overdue_ns(plan, attempt));
+        due_ns = MAX(due_ns, overdue_ns(plan, attempt));
         if (attempts->n_open == OPEN_MAX) { /* behind a proxy that drops interim responses, all of them are waiting */
-            due_ns = later(due_ns, earlier(attempt->sent_ns + CHECK_FIRST_MS * NS_PER_MS, plan->wait_until_ns));
+            due_ns = MAX(due_ns, MIN(attempt->sent_ns + CHECK_FIRST_MS * NS_PER_MS, plan->wait_until_ns));
         }
     }
     bool is_first = attempts->n_open == 0 && plan->failures == 0;
-    return is_first || later(due_ns, deadline_now_ns()) < plan->repeat_until_ns ? due_ns : UINT64_MAX;
+    bool is_in_time = due_ns < plan->repeat_until_ns && deadline_now_ns() < plan->repeat_until_ns;
+    return is_first || is_in_time ? due_ns : UINT64_MAX;
 }
 
 /* ---- waits ---- */
@@ -272,7 +264,7 @@ static uint64_t tend_wait(struct attempts *attempts)
         return UINT64_MAX;
     }
     abandon_others(attempts, waiter);
-    uint64_t due_ns = later(attempts->check_ns, waiter->sent_ns + CHECK_FIRST_MS * NS_PER_MS);
+    uint64_t due_ns = MAX(attempts->check_ns, waiter->sent_ns + CHECK_FIRST_MS * NS_PER_MS);
     if (deadline_now_ns() < due_ns) {
         return due_ns;
     }
@@ -280,7 +272,7 @@ static uint64_t tend_wait(struct attempts *attempts)
         waiter->exchange.was_continued = false; /* it is overdue, and stays open until another one is confirmed */
     }
     attempts->check_ns = deadline_now_ns() + attempts->check_pause_ms * NS_PER_MS;
-    attempts->check_pause_ms = earlier(2 * attempts->check_pause_ms, CHECK_MOST_MS);
+    attempts->check_pause_ms = MIN(2 * attempts->check_pause_ms, CHECK_MOST_MS);
     return 0;
 }
 
@@ -297,7 +289,7 @@ static void step(struct attempts *attempts)
     } else if (now >= due_ns) {
         start(attempts);
     } else if (now < tend_ns) {
-        client_turn(plan->client, deadline_left_ms(earlier(earlier(due_ns, tend_ns), plan->deadline_ns), now) + 1);
+        client_turn(plan->client, deadline_left_ms(MIN(MIN(due_ns, tend_ns), plan->deadline_ns), now) + 1);
     }
     finish_ended(attempts);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -137,11 +138,6 @@ static void confirm(struct keeper *keeper)
     tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
 }
 
-static uint64_t earlier(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
 /* Relative, because libfaketime shifts absolute timers on every clock. It is set again if the thread was held up in between. */
 static void set_timer(const struct keeper *keeper, uint64_t at_ns)
 {
@@ -160,11 +156,11 @@ static void rest(struct keeper *keeper)
     uint64_t deadline = atomic_load(&keeper->lock->deadline_ns);
     uint64_t until = deadline;
     if (!keeper->is_revoked) {
-        until = earlier(earlier(until, keeper->near_ns), keeper->renew_ns);
+        until = MIN(MIN(until, keeper->near_ns), keeper->renew_ns);
     }
     set_timer(keeper, until);
     while (!atomic_load(&keeper->client->stopping)) {
-        uint64_t due = keeper->is_revoked ? until : earlier(until, revocation_watch_due_ns(&keeper->revocation));
+        uint64_t due = keeper->is_revoked ? until : MIN(until, revocation_watch_due_ns(&keeper->revocation));
         uint64_t now = deadline_now_ns();
         if (now >= due) {
             break;

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "command/run/occurrence.h"
 #include "command/run/run.h"
@@ -61,11 +62,6 @@ const struct run_policy *run_policy(struct run *run)
     return policy;
 }
 
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* Estimate and margin. The policy is read unless --margin says that the caller knows them. */
 static uint64_t needs_ms(struct run *run)
 {
@@ -73,9 +69,9 @@ static uint64_t needs_ms(struct run *run)
     uint64_t sum_ms = options->estimate_ms + options->margin_ms;
     if (options->margin_ms == OPTION_ABSENT) {
         const struct run_policy *policy = run_policy(run);
-        sum_ms = larger(options->estimate_ms, policy->estimate_ms) + policy->margin_ms;
+        sum_ms = MAX(options->estimate_ms, policy->estimate_ms) + policy->margin_ms;
     }
-    return larger(sum_ms, run_options_least_ttl_ms(options));
+    return MAX(sum_ms, run_options_least_ttl_ms(options));
 }
 
 static bool fit_window(struct run *run)
