@@ -9,6 +9,7 @@
 
 #include "agent/agent.h"
 #include "command/run/handover.h"
+#include "lib/result.h"
 
 /* After so many, a longer delay gives no other host a turn. It would only leave this one idle, and then start all jobs late. */
 enum { UNRIVALLED_RUNS = 64 };
@@ -86,11 +87,11 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
 
 static void handle_event(struct agent *agent, struct pending *pending, const json_t *event)
 {
-    const char *kind = outcome_member(event, "event");
+    const char *kind = result_string(event, "event");
     struct outcome outcome;
     outcome_parse(event, &outcome);
     if (strcmp(kind, "warning") == 0) {
-        firing_log_warning(agent, pending, outcome_member(event, "code"), outcome.text);
+        firing_log_warning(agent, pending, result_string(event, "code"), outcome.text);
     } else if (strcmp(kind, "refused") == 0) {
         firing_log_refusal(agent, pending, &outcome);
     } else if (strcmp(kind, "started") == 0) {

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "command/run/clock.h"
 #include "firing/times.h"
 
 enum { SECOND_MS = 1000, YEAR_S = 366 * 86400 };
@@ -126,7 +127,7 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
 static struct pending pending_planned(struct job_state *job_state, int64_t planned_s, int64_t least_end_s)
 {
     struct pending pending = {.job_state = job_state, .firing.planned_ms = planned_s * SECOND_MS};
-    log_instant(planned_s, pending.firing.name);
+    run_time_format_s(planned_s, pending.firing.name);
     if (!timetable_next(&job_state->job->timetable, planned_s, &pending.ends_s)) {
         pending.ends_s = planned_s + YEAR_S;
     }
@@ -186,7 +187,7 @@ static bool drop(struct job_state *job_state, int64_t planned_s, enum outcome_sk
                  struct job_state_miss *miss)
 {
     *miss = (struct job_state_miss){.reason = reason, .text = text};
-    log_instant(planned_s, miss->occurrence);
+    run_time_format_s(planned_s, miss->occurrence);
     job_state->skips[reason]++;
     return true;
 }

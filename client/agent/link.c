@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "command/run/clock.h"
 #include "lib/client.h"
 #include "lib/deadline.h"
 
@@ -46,11 +47,6 @@ struct link {
     struct baton *client;
     uint64_t unsupported_until_ms;
 };
-
-static uint64_t now_ms(void)
-{
-    return deadline_now_ns() / NS_PER_MS;
-}
 
 /* Waiters may use only the lowest quarter of the descriptors. The rest is kept for starting processes. */
 static bool is_spare_descriptor(int fd)
@@ -127,7 +123,7 @@ static bool is_batch_cancelled(void *context)
     eventfd_t count;
     (void)eventfd_read(link->wake, &count);
     uint64_t give_up_ms = atomic_load(&link->give_up_ms);
-    return give_up_ms != 0 && now_ms() >= give_up_ms;
+    return give_up_ms != 0 && run_boot_ms() >= give_up_ms;
 }
 
 /* By 0.3.0, or by a proxy that passes on only the paths that it knows. */
@@ -160,7 +156,7 @@ static bool send_together(struct link *link, const struct queue *batch)
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
         request->has_reply = is_served;
     }
-    link->unsupported_until_ms = is_served ? 0 : now_ms() + UNSUPPORTED_MS;
+    link->unsupported_until_ms = is_served ? 0 : run_boot_ms() + UNSUPPORTED_MS;
     return is_served;
 }
 
@@ -168,7 +164,7 @@ static bool send_together(struct link *link, const struct queue *batch)
 static const struct acquire_reply *send_batch(struct link *link, const struct queue *batch)
 {
     baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
-    if (now_ms() >= link->unsupported_until_ms && send_together(link, batch)) {
+    if (run_boot_ms() >= link->unsupported_until_ms && send_together(link, batch)) {
         return is_outage(&batch->first->item.reply) ? &batch->first->item.reply : NULL;
     }
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
@@ -336,7 +332,7 @@ void link_close(struct link *link)
 void link_hurry(struct link *link)
 {
     uint64_t none = 0;
-    (void)atomic_compare_exchange_strong(&link->give_up_ms, &none, now_ms() + HURRY_MS);
+    (void)atomic_compare_exchange_strong(&link->give_up_ms, &none, run_boot_ms() + HURRY_MS);
     (void)eventfd_write(link->wake, 1);
 }
 

@@ -8,6 +8,7 @@
 #include "common/errors.h"
 #include "common/run_defaults.h"
 #include "firing/refusal.h"
+#include "lib/result.h"
 
 #define OUTCOME_NAME(name_, text_) text_,
 const char *const outcome_run_names[RUN_KINDS] = {OUTCOME_RUNS(OUTCOME_NAME)};
@@ -21,12 +22,6 @@ static int name_find(const char *const *names, int count, const char *name)
         i++;
     }
     return i;
-}
-
-const char *outcome_member(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text != NULL ? text : "";
 }
 
 /* -1: there is none. */
@@ -44,14 +39,14 @@ static enum outcome_skip skip_find(const char *name)
 
 void outcome_parse(const json_t *event, struct outcome *outcome)
 {
-    const char *name = outcome_member(event, "outcome");
+    const char *name = result_string(event, "outcome");
     int run = name_find(outcome_run_names, RUN_KINDS, name);
     int signal = (int)number_get(event, "command_signal");
     bool is_named_by_code = name[0] == 0 || strcmp(name, "skipped") == 0;
     *outcome = (struct outcome){
         .has_run = run < RUN_KINDS,
         .run = run < RUN_KINDS ? (enum outcome_run)run : RUN_UNKNOWN,
-        .skip = skip_find(is_named_by_code ? outcome_member(event, "code") : name),
+        .skip = skip_find(is_named_by_code ? result_string(event, "code") : name),
         .duration_ms = (uint64_t)json_integer_value(json_object_get(event, "duration_ms")),
         .token = (uint64_t)json_integer_value(json_object_get(event, "token")),
         .exit_code = signal > 0 ? 128 + signal : (int)number_get(event, "command_exit_code"),
@@ -62,8 +57,8 @@ void outcome_parse(const json_t *event, struct outcome *outcome)
     if (run == RUN_ABANDONED && outcome->attempts_left >= 0) {
         outcome->attempts_left++; /* the service refunds an attempt that never started */
     }
-    (void)snprintf(outcome->reason, sizeof outcome->reason, "%s", outcome_member(event, "reason"));
-    (void)snprintf(outcome->text, sizeof outcome->text, "%s", outcome_member(event, "text"));
+    (void)snprintf(outcome->reason, sizeof outcome->reason, "%s", result_string(event, "reason"));
+    (void)snprintf(outcome->text, sizeof outcome->text, "%s", result_string(event, "text"));
     if (outcome->text[0] == 0 && signal > 0) {
         (void)snprintf(outcome->text, sizeof outcome->text, RUN_SIGNAL_MESSAGE, signal);
     }

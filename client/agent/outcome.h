@@ -61,9 +61,6 @@ struct outcome {
     bool is_held_here;        /* … and runs on this host */
 };
 
-/* The text `key` of an event or a status; "" if there is none. */
-const char *outcome_member(const json_t *object, const char *key);
-
 void outcome_parse(const json_t *event, struct outcome *outcome); /* of any event but "warning" */
 
 /* Of a refusal or an outage that the agent has met itself, without its text. */

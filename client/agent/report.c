@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "command/run/clock.h"
 #include "lib/result.h"
 
 /* The firing that has come farthest; NULL: none. */
@@ -28,7 +29,7 @@ static bool is_running(const struct pending *pending)
 static json_t *instant_or_null(bool is_known, int64_t at_s)
 {
     char text[32];
-    log_instant(at_s, text);
+    run_time_format_s(at_s, text);
     return is_known ? json_string(text) : json_null();
 }
 

@@ -203,9 +203,9 @@ static bool retry_grant(struct step *step)
 /* A caller that does not stand by learns of a grant that ended in any other way than by expiry. */
 static bool is_key_spent(const struct firing_rules *rules, const struct firing_response *response)
 {
-    const char *outcome = json_string_value(json_object_get(json_object_get(response->problem, "run"), "outcome"));
+    bool has_expired = result_has_string(json_object_get(response->problem, "run"), "outcome", "expired");
     return strcmp(response->result->code, "grant_ended") == 0 &&
-           (rules->stands_by || (!rules->has_own_key && outcome != NULL && strcmp(outcome, "expired") == 0));
+           (rules->stands_by || (!rules->has_own_key && has_expired));
 }
 
 static void handle_response(struct step *step, const struct firing_response *response)

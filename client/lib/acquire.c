@@ -32,8 +32,7 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
                                struct baton_result *result)
 {
     /* 0.3.0 would take the word for a name, and grant it once ever. */
-    const char *occurrence = json_string_value(json_object_get(body, "occurrence"));
-    bool may_downgrade = occurrence == NULL || strcmp(occurrence, BATON_FIRING) != 0;
+    bool may_downgrade = !result_has_string(body, "occurrence", BATON_FIRING);
     call->body = body;
     call->is_acquire = true;
     uint64_t begin_ns = deadline_now_ns();
@@ -95,8 +94,7 @@ static enum baton_status take_grant(struct baton *client, const struct baton_req
     if (lock == NULL) {
         return result_set(&reply->result, BATON_INVALID, "no memory");
     }
-    const char *occurrence = json_string_value(json_object_get(reply->response, "occurrence"));
-    result_clean(lock->occurrence, sizeof lock->occurrence, occurrence != NULL ? occurrence : "");
+    result_clean(lock->occurrence, sizeof lock->occurrence, result_string(reply->response, "occurrence"));
     lock->is_provisional = json_is_true(json_object_get(reply->response, "provisional"));
     lock->was_awaited = request->wait_ms > 0;
     return BATON_OK;
@@ -145,8 +143,7 @@ enum baton_status acquire_adopt(struct baton *client, const struct baton_request
 
 static bool run_ended_as(const json_t *problem, const char *outcome)
 {
-    const char *actual = json_string_value(json_object_get(json_object_get(problem, "run"), "outcome"));
-    return actual != NULL && strcmp(actual, outcome) == 0;
+    return result_has_string(json_object_get(problem, "run"), "outcome", outcome);
 }
 
 /* The key belongs to a grant that expired before its response arrived: another key may get the lock. */

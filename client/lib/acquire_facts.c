@@ -7,18 +7,12 @@
 
 enum { TEXT_BYTES = 768 };
 
-static bool has_text(const json_t *object, const char *key, const char *text)
-{
-    const char *value = json_string_value(json_object_get(object, key));
-    return value != NULL && text != NULL && strcmp(value, text) == 0;
-}
-
 /* For 0.3.0, which doesn't say so. */
 static bool is_held_for(const json_t *problem, const char *occurrence)
 {
     const json_t *holders = json_object_get(problem, "holders");
     for (size_t i = 0; i < json_array_size(holders); i++) {
-        if (has_text(json_array_get(holders, i), "occurrence", occurrence)) {
+        if (result_has_string(json_array_get(holders, i), "occurrence", occurrence)) {
             return true;
         }
     }
@@ -52,7 +46,7 @@ void acquire_read_facts(const struct baton_request *request, struct acquire_repl
     if (json_is_false(json_object_get(response, "standby"))) {
         result->facts |= BATON_ENOUGH_STANDBYS;
     }
-    if (has_text(timetable, "status", "unchanged") || has_text(timetable, "status", "declared")) {
+    if (result_has_string(timetable, "status", "unchanged") || result_has_string(timetable, "status", "declared")) {
         result->facts |= BATON_DECLARED;
     }
 }

@@ -84,13 +84,11 @@ static uint64_t time_for_calls_ms(const struct keeper *keeper)
  * the job can be ended in order, unless it was freed by force. */
 static void take_loss(struct keeper *keeper, const json_t *problem)
 {
-    const char *outcome = json_string_value(json_object_get(json_object_get(problem, "run"), "outcome"));
-    const char *holder = json_string_value(json_object_get(problem, "holder"));
-    keeper->is_revoked = outcome != NULL && strcmp(outcome, "revoked") == 0;
+    keeper->is_revoked = result_has_string(json_object_get(problem, "run"), "outcome", "revoked");
     bool is_taken = false;
     if (keeper->is_revoked) { /* of several holders the refusal names one, and it needn't be us */
         enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
-        is_taken = sight == REVOCATION_WATCH_UNKNOWN ? holder != NULL && strcmp(holder, keeper->client->holder) == 0
+        is_taken = sight == REVOCATION_WATCH_UNKNOWN ? result_has_string(problem, "holder", keeper->client->holder)
                                                      : sight != REVOCATION_WATCH_GONE;
     }
     if (!is_taken) {

@@ -12,9 +12,7 @@
 
 bool lock_read(const json_t *answer, const char *schedule, const char *holder, struct lock_terms *terms)
 {
-    const char *of = json_string_value(json_object_get(answer, "schedule_id"));
-    const char *by = json_string_value(json_object_get(answer, "holder"));
-    return of != NULL && by != NULL && strcmp(of, schedule) == 0 && strcmp(by, holder) == 0 &&
+    return result_has_string(answer, "schedule_id", schedule) && result_has_string(answer, "holder", holder) &&
            result_number(answer, "token", &terms->token) && terms->token > 0 &&
            result_number(answer, "ttl_ms", &terms->ttl_ms) && terms->ttl_ms > 0 &&
            result_number(answer, "remaining_ms", &terms->remaining_ms);

@@ -41,6 +41,18 @@ const char *result_code(const json_t *answer)
     return code != NULL && name_is_printable(code, sizeof((struct baton_result *)0)->code - 1) ? code : NULL;
 }
 
+const char *result_string(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text != NULL ? text : "";
+}
+
+bool result_has_string(const json_t *object, const char *key, const char *text)
+{
+    const char *value = json_string_value(json_object_get(object, key));
+    return value != NULL && text != NULL && strcmp(value, text) == 0;
+}
+
 bool result_number(const json_t *object, const char *key, uint64_t *number)
 {
     const json_t *value = json_object_get(object, key);
@@ -76,17 +88,12 @@ static void write_detail(char *text, size_t size, const char *detail, const json
 enum baton_status result_set_problem(struct baton_result *result, int http_status, const json_t *problem)
 {
     const char *code = result_code(problem);
-    const char *holder = json_string_value(json_object_get(problem, "holder"));
-    const char *detail = json_string_value(json_object_get(problem, "detail"));
-    bool is_held =
-        code != NULL && strcmp(code, "lock_held") == 0 && holder != NULL && name_is_printable(holder, BATON_NAME_MAX);
+    const char *holder = result_string(problem, "holder");
+    const char *detail = result_string(problem, "detail");
+    bool is_held = code != NULL && strcmp(code, "lock_held") == 0 && name_is_printable(holder, BATON_NAME_MAX);
     enum baton_status status = is_held ? BATON_HELD : BATON_REFUSED;
     char text[sizeof result->text];
-    write_detail(text, sizeof text,
-                 detail != NULL && detail[0] != 0 ? detail
-                 : code != NULL                   ? code
-                                                  : "refused",
-                 problem);
+    write_detail(text, sizeof text, detail[0] != 0 ? detail : code != NULL ? code : "refused", problem);
     (void)result_set(result, status, "%s", text);
     if (result != NULL) {
         result->http_status = http_status;

@@ -26,6 +26,12 @@ const char *result_outage_prefix(const char *text);
 /* The `code` of a problem; NULL when `answer` isn't one. Lives as long as `answer`. */
 const char *result_code(const json_t *answer);
 
+/* A member that is a string; else "". */
+const char *result_string(const json_t *object, const char *key);
+
+/* Whether a member is the string `text`. Never if that is NULL. */
+bool result_has_string(const json_t *object, const char *key, const char *text);
+
 /* A member that is a number from 0 to 2^53; else false, and 0. */
 bool result_number(const json_t *object, const char *key, uint64_t *number);
 

@@ -120,12 +120,3 @@ bool log_level_parse(const char *text, enum log_level *level)
     }
     return false;
 }
-
-void log_instant(int64_t at_s, char text[32])
-{
-    struct tm tm;
-    time_t at = (time_t)at_s;
-    if (gmtime_r(&at, &tm) == NULL || strftime(text, 32, "%Y-%m-%dT%H:%M:%SZ", &tm) == 0) {
-        text[0] = 0;
-    }
-}

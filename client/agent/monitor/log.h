@@ -21,7 +21,4 @@ void log_event(struct log *log, enum log_level level, const char *message, ...) 
 
 bool log_level_parse(const char *text, enum log_level *level);
 
-/* Unix time in RFC 3339 and UTC, "2026-01-02T03:04:05Z", as occurrences are written. */
-void log_instant(int64_t at_s, char text[32]);
-
 #endif

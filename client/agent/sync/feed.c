@@ -21,7 +21,7 @@ enum {
 
 static uint64_t in_about_ms(uint64_t ms)
 {
-    return sync_now_ms() + ms * 3 / 4 + random_below(ms / 2 + 1);
+    return run_boot_ms() + ms * 3 / 4 + random_below(ms / 2 + 1);
 }
 
 static bool is_ours(const struct sync *sync, const char *schedule)
@@ -114,7 +114,7 @@ static void stream_open(struct sync *sync)
                                      .connect_ms = CONNECT_MS,
                                      .needs_new_connection = feed->failures > 0};
     feed->is_open = true;
-    feed->opened_ms = sync_now_ms();
+    feed->opened_ms = run_boot_ms();
     feed->open_ms = SYNC_NEVER;
     if (!exchange_begin(sync->client, feed->endpoint, &feed->stream)) {
         feed->stream.end = CURLE_FAILED_INIT;
@@ -124,14 +124,14 @@ static void stream_open(struct sync *sync)
 static void stream_tend(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
-    if (sync_now_ms() >= feed->open_ms) {
+    if (run_boot_ms() >= feed->open_ms) {
         stream_close(sync);
         stream_open(sync);
     }
     if (!feed->is_open || exchange_poll(sync->client, &feed->stream)) {
         return;
     }
-    feed->failures = sync_now_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
+    feed->failures = run_boot_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
     size_t rounds = feed->failures++ / sync->client->n_endpoints;
     feed->open_ms = in_about_ms((uint64_t)RETRY_FIRST_MS << (rounds < RETRY_DOUBLINGS ? rounds : RETRY_DOUBLINGS));
     uint64_t poll_ms = in_about_ms(POLL_MS);
@@ -193,7 +193,7 @@ uint64_t feed_work(struct sync *sync)
         feed_reset(sync);
         return SYNC_NEVER;
     }
-    if (declarations->failures == 0 && sync_now_ms() >= feed->poll_ms) {
+    if (declarations->failures == 0 && run_boot_ms() >= feed->poll_ms) {
         /* Set first, since an event may ask for the next poll while this one is under way. */
         uint64_t next_ms = feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
         if (list_triggers(sync) == BATON_UNAVAILABLE && feed->poll_ms == next_ms) {

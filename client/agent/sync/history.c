@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "agent/sync/sync_private.h"
-#include "command/run/clock.h"
 #include "lib/result.h"
 
 static enum baton_status get(struct sync *sync, const char *schedule, const char *rest, json_t **response,
@@ -18,8 +17,7 @@ static enum baton_status get(struct sync *sync, const char *schedule, const char
 static bool has_planned_entry(const json_t *list)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
-        const char *occurrence = json_string_value(json_object_get(json_array_get(list, i), "occurrence"));
-        if (occurrence == NULL || strncmp(occurrence, "trigger-", strlen("trigger-")) != 0) {
+        if (strncmp(result_string(json_array_get(list, i), "occurrence"), "trigger-", strlen("trigger-")) != 0) {
             return true;
         }
     }

@@ -1,20 +1,13 @@
-/* What all parts of the sync thread use: its clock, its reads, and its notices to the loop. */
+/* What all parts of the sync thread use: its reads, and its notices to the loop. */
 #include <errno.h>
 #include <limits.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "agent/sync/sync_private.h"
 #include "lib/call.h"
-#include "lib/deadline.h"
 #include "lib/result.h"
 
 _Static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
-
-uint64_t sync_now_ms(void)
-{
-    return deadline_now_ns() / NS_PER_MS;
-}
 
 bool sync_is_interrupted(const struct sync *sync)
 {
@@ -36,27 +29,21 @@ void sync_warn(struct sync *sync, const char *message, const char *schedule, con
     sync_notify(sync, &notice);
 }
 
-static void member_copy(const json_t *object, const char *key, char *to, size_t size)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    result_clean(to, size, text != NULL ? text : "");
-}
-
 bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *firing, struct sync_notice *notice)
 {
-    const char *occurrence = json_string_value(json_object_get(firing, "occurrence"));
-    const char *planned = json_string_value(json_object_get(firing, "planned_at"));
-    struct tm utc = {0};
-    if (occurrence == NULL || !name_is_printable(occurrence, sizeof notice->occurrence - 1) || planned == NULL ||
-        strptime(planned, "%Y-%m-%dT%H:%M:%S", &utc) == NULL) {
+    const char *occurrence = result_string(firing, "occurrence");
+    int64_t planned_s;
+    if (!name_is_printable(occurrence, sizeof notice->occurrence - 1) ||
+        !run_time_parse(result_string(firing, "planned_at"), &planned_s)) {
         return false;
     }
-    *notice = (struct sync_notice){.kind = kind, .planned_s = timegm(&utc)};
+    *notice = (struct sync_notice){.kind = kind, .planned_s = planned_s};
     result_clean(notice->schedule, sizeof notice->schedule, schedule);
     result_clean(notice->occurrence, sizeof notice->occurrence, occurrence);
-    member_copy(firing, "state", notice->state, sizeof notice->state);
-    member_copy(firing, kind == SYNC_OPEN ? "pending_reason" : "reason", notice->reason, sizeof notice->reason);
-    member_copy(firing, "holder", notice->holder, sizeof notice->holder);
+    result_clean(notice->state, sizeof notice->state, result_string(firing, "state"));
+    result_clean(notice->reason, sizeof notice->reason,
+                 result_string(firing, kind == SYNC_OPEN ? "pending_reason" : "reason"));
+    result_clean(notice->holder, sizeof notice->holder, result_string(firing, "holder"));
     (void)result_number(firing, "attempts", &notice->attempts);
     (void)result_number(firing, "count", &notice->count);
     return true;

@@ -33,10 +33,9 @@ static bool is_held(const json_t *status, const struct record_lock *lock)
 {
     const json_t *holders = json_object_get(status, "holders");
     for (size_t i = 0; i < json_array_size(holders); i++) {
-        const char *holder = json_string_value(json_object_get(json_array_get(holders, i), "holder"));
         uint64_t token;
         if (result_number(json_array_get(holders, i), "token", &token) && token == lock->token) {
-            return holder != NULL && strcmp(holder, lock->holder) == 0;
+            return result_has_string(json_array_get(holders, i), "holder", lock->holder);
         }
     }
     return false;
@@ -69,7 +68,7 @@ static bool release(struct sync *sync, const struct record_lock *lock)
 
 uint64_t orphans_work(struct sync *sync)
 {
-    if (sync_now_ms() < sync->orphans_due_ms) {
+    if (run_boot_ms() < sync->orphans_due_ms) {
         return sync->orphans_due_ms;
     }
     for (size_t i = json_array_size(sync->orphans); i-- > 0;) {
@@ -87,6 +86,6 @@ uint64_t orphans_work(struct sync *sync)
             (void)json_array_remove(sync->orphans, i);
         }
     }
-    sync->orphans_due_ms = json_array_size(sync->orphans) > 0 ? sync_now_ms() + RECHECK_MS : SYNC_NEVER;
+    sync->orphans_due_ms = json_array_size(sync->orphans) > 0 ? run_boot_ms() + RECHECK_MS : SYNC_NEVER;
     return sync->orphans_due_ms;
 }

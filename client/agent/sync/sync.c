@@ -66,7 +66,7 @@ static void *sync_run(void *context)
         uint64_t feed_ms = feed_work(sync);
         due_ms = declare_ms < due_ms ? declare_ms : due_ms;
         due_ms = feed_ms < due_ms ? feed_ms : due_ms;
-        uint64_t now_ms = sync_now_ms();
+        uint64_t now_ms = run_boot_ms();
         client_turn(sync->client, due_ms > now_ms ? due_ms - now_ms : 0);
     }
     feed_reset(sync);

@@ -5,6 +5,7 @@
 #include <pthread.h>
 
 #include "agent/sync/sync.h"
+#include "command/run/clock.h"
 #include "lib/event_stream.h"
 #include "lib/exchange.h"
 
@@ -71,7 +72,6 @@ struct sync {
 };
 
 /* notices.c */
-uint64_t sync_now_ms(void);
 bool sync_is_interrupted(const struct sync *sync); /* requests fail because of a reload or the end */
 void sync_notify(struct sync *sync, const struct sync_notice *notice);
 void sync_warn(struct sync *sync, const char *message, const char *schedule, const char *text);

@@ -30,7 +30,9 @@ void run_time_format_s(int64_t at_s, char text[RUN_TIME_BYTES])
 {
     struct tm parts;
     time_t seconds = (time_t)at_s;
-    (void)strftime(text, RUN_TIME_BYTES, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &parts));
+    if (gmtime_r(&seconds, &parts) == NULL || strftime(text, RUN_TIME_BYTES, "%Y-%m-%dT%H:%M:%SZ", &parts) == 0) {
+        text[0] = 0;
+    }
 }
 
 void run_time_format(uint64_t wall_ms, char text[RUN_TIME_BYTES])

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "baton.h"
+#include "lib/result.h"
 #include "time/duration.h"
 
 struct period {
@@ -82,13 +83,11 @@ bool occurrence_is_suspect(const char *wanted, char warning[OCCURRENCE_WARNING_B
 
 uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
 {
-    const char *code = json_string_value(json_object_get(problem, "code"));
+    const char *code = result_string(problem, "code");
     const json_t *run = json_object_get(problem, "run");
-    const char *by = json_string_value(json_object_get(run, "holder"));
     int64_t at_s = 0;
-    if (code == NULL || (strcmp(code, "occurrence_done") != 0 && strcmp(code, "attempts_exhausted") != 0) ||
-        by == NULL || strcmp(by, holder) != 0 ||
-        !run_time_parse(json_string_value(json_object_get(run, "acquired_at")), &at_s)) {
+    if ((strcmp(code, "occurrence_done") != 0 && strcmp(code, "attempts_exhausted") != 0) ||
+        !result_has_string(run, "holder", holder) || !run_time_parse(result_string(run, "acquired_at"), &at_s)) {
         return 0;
     }
     int64_t age_ms = (int64_t)run_wall_ms() - at_s * RUN_SECOND_MS;

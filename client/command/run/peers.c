@@ -2,14 +2,14 @@
 #include <string.h>
 
 #include "command/run/run.h"
+#include "lib/result.h"
 
 /* Whether `runs` has a run of the firing whose `key` is `value`. */
 static bool has_run(const json_t *runs, const char *occurrence, const char *key, const char *value)
 {
     for (size_t i = 0; i < json_array_size(runs); i++) {
-        const char *name = json_string_value(json_object_get(json_array_get(runs, i), "occurrence"));
-        const char *found = json_string_value(json_object_get(json_array_get(runs, i), key));
-        if (name != NULL && found != NULL && strcmp(name, occurrence) == 0 && strcmp(found, value) == 0) {
+        const json_t *run = json_array_get(runs, i);
+        if (result_has_string(run, "occurrence", occurrence) && result_has_string(run, key, value)) {
             return true;
         }
     }

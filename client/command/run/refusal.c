@@ -79,9 +79,8 @@ static bool has_run_elsewhere(struct run *run)
     const json_t *runs = json_object_get(response, "runs");
     bool has_run = false;
     for (size_t i = 0; i < json_array_size(runs) && !has_run; i++) {
-        const char *occurrence = json_string_value(json_object_get(json_array_get(runs, i), "occurrence"));
-        const char *outcome = json_string_value(json_object_get(json_array_get(runs, i), "outcome"));
-        has_run = occurrence != NULL && outcome != NULL && strcmp(occurrence, run->firing.name) == 0 &&
+        const char *outcome = result_string(json_array_get(runs, i), "outcome");
+        has_run = result_has_string(json_array_get(runs, i), "occurrence", run->firing.name) && outcome[0] != 0 &&
                   strcmp(outcome, "abandoned") != 0;
     }
     json_decref(response);

@@ -33,12 +33,11 @@ struct ttl ttl_choose(const struct run_options *options)
 bool ttl_adapt(struct ttl *ttl, const struct run_options *options, const struct acquire_reply *refusal)
 {
     const struct baton_result *result = &refusal->result;
-    const char *field = json_string_value(json_object_get(refusal->response, "field"));
     uint64_t ttl_ms = 0;
     if (!ttl->may_adapt || result->status != BATON_REFUSED) {
         return false;
     }
-    if (ttl->ms == 0 && field != NULL && strcmp(field, "ttl_ms") == 0) {
+    if (ttl->ms == 0 && result_has_string(refusal->response, "field", "ttl_ms")) {
         ttl->ms = at_least_stoppable(options, RUN_TTL_MS);
         return true;
     }

@@ -5,6 +5,7 @@
 #include "command/api/listing.h"
 #include "command/format/timetable_summary.h"
 #include "command/schedule/schedule.h"
+#include "lib/result.h"
 
 enum { POLICY_COLUMNS = 8 };
 
@@ -42,12 +43,6 @@ static void row_add(struct listing *listing, json_t *policy, json_t *timetable)
     json_decref(row);
 }
 
-static const char *id_of(const json_t *row)
-{
-    const char *id = json_string_value(json_object_get(row, "schedule_id"));
-    return id != NULL ? id : "";
-}
-
 /* Both lists are sorted by schedule id. */
 static void print_table(struct pages *policies, struct pages *timetables)
 {
@@ -61,7 +56,10 @@ static void print_table(struct pages *policies, struct pages *timetables)
         if ((policy == NULL && timetable == NULL) || policies->request->code != 0) {
             break;
         }
-        int order = policy == NULL ? 1 : timetable == NULL ? -1 : strcmp(id_of(policy), id_of(timetable));
+        int order = policy == NULL ? 1
+                    : timetable == NULL
+                        ? -1
+                        : strcmp(result_string(policy, "schedule_id"), result_string(timetable, "schedule_id"));
         row_add(&listing, order <= 0 ? policy : NULL, order >= 0 ? timetable : NULL);
         if (order <= 0) {
             pages_advance(policies);
