@@ -187,10 +187,8 @@ int command_agent(int argc, char **argv)
     }
     code = begin(&agent, config);
     if (code == EXIT_DONE) {
-        char jobs[16];
-        (void)snprintf(jobs, sizeof jobs, "%d", config->job_count);
-        log_event(&agent.log, LOG_INFO, "started", "version", BATON_VERSION, "holder", config->holder, "jobs", jobs,
-                  "listen", agent.web != NULL ? config->listen : NULL, NULL);
+        log_event(&agent.log, LOG_INFO, "started", "version", BATON_VERSION, "holder", config->holder, "jobs",
+                  LOG_NUMBER(config->job_count), "listen", agent.web != NULL ? config->listen : NULL, NULL);
         agent_loop(&agent);
         log_event(&agent.log, LOG_INFO, "stopped", NULL);
     }

@@ -1,6 +1,5 @@
 /* A `baton run` process from the agent's side: its start, the events on its channel, and its end. */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -48,14 +47,10 @@ void child_drain(struct pending *pending)
 
 static void handle_start(struct agent *agent, struct pending *pending, const struct outcome *start)
 {
-    char token[24];
-    char attempt[24];
     pending->child.has_started = true;
     pending->child.attempt = *start;
-    (void)snprintf(token, sizeof token, "%" PRIu64, start->token);
-    (void)snprintf(attempt, sizeof attempt, "%" PRId64, start->attempt);
     log_event(&agent->log, LOG_DEBUG, "job started", "schedule", pending->job_state->schedule, "occurrence",
-              pending->firing.name, "token", token, "attempt", attempt, NULL);
+              pending->firing.name, "token", LOG_NUMBER(start->token), "attempt", LOG_NUMBER(start->attempt), NULL);
     pending->job_state->lacks_service = false;
     job_state_started(pending);
     if (++agent->unrivalled_runs > UNRIVALLED_RUNS) {

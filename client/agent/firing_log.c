@@ -1,5 +1,4 @@
 /* What is logged of a firing. A refusal is everyday life on all hosts but one; a firing that may run nowhere is a warning. */
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -90,17 +89,11 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
-    char duration[32];
-    char token[32];
-    char exit_code[16];
-    char attempt[32];
-    (void)snprintf(duration, sizeof duration, "%" PRIu64, outcome->duration_ms);
-    (void)snprintf(token, sizeof token, "%" PRIu64, outcome->token);
-    (void)snprintf(exit_code, sizeof exit_code, "%d", outcome->exit_code);
-    (void)snprintf(attempt, sizeof attempt, "%" PRId64, outcome->attempt);
     log_event(&agent->log, outcome->run == RUN_SUCCEEDED ? LOG_INFO : LOG_WARNING, "job ended", "schedule",
               pending->job_state->schedule, "occurrence", pending->firing.name, "outcome",
-              outcome_run_names[outcome->run], "duration_ms", duration, "exit_code",
-              outcome->exit_code >= 0 ? exit_code : NULL, "token", outcome->token != 0 ? token : NULL, "attempt",
-              outcome->attempt > 1 ? attempt : NULL, "reason", outcome->text[0] != 0 ? outcome->text : NULL, NULL);
+              outcome_run_names[outcome->run], "duration_ms", LOG_NUMBER(outcome->duration_ms), "exit_code",
+              outcome->exit_code >= 0 ? LOG_NUMBER(outcome->exit_code) : NULL, "token",
+              outcome->token != 0 ? LOG_NUMBER(outcome->token) : NULL, "attempt",
+              outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : NULL, "reason",
+              outcome->text[0] != 0 ? outcome->text : NULL, NULL);
 }

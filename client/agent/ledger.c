@@ -1,7 +1,5 @@
 /* The loop's side of sync: what is declared, and what the notices mean for the jobs. */
-#include <inttypes.h>
 #include <search.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -128,12 +126,11 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
 
 static void take_closed(struct agent *agent, struct job_state *job_state, const struct sync_notice *notice)
 {
-    char count[24];
-    (void)snprintf(count, sizeof count, "%" PRIu64, notice->count);
     bool is_missed = strcmp(notice->state, "missed") == 0;
     log_event(&agent->log, LOG_WARNING, is_missed ? "firing missed" : "firing failed", "schedule", notice->schedule,
               "occurrence", notice->occurrence, "reason", notice->reason, "holder",
-              notice->holder[0] != 0 ? notice->holder : NULL, "count", notice->count > 1 ? count : NULL, NULL);
+              notice->holder[0] != 0 ? notice->holder : NULL, "count",
+              notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, NULL);
     /* Only the service knows when a trigger's window began. That of a planned firing is for this host's clock. */
     struct pending *pending = job_state_find(job_state, notice->occurrence);
     if (pending != NULL && pending->is_trigger) {

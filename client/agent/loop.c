@@ -1,8 +1,6 @@
 /* The agent's one loop: it waits, reads the clocks, signals and channels, and lets each part act. */
-#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 #include <sys/param.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
@@ -34,9 +32,7 @@ static void read_time(struct agent *agent)
     if (set_ms > -STEP_LEAST_MS && set_ms < STEP_LEAST_MS) {
         return;
     }
-    char by[32];
-    (void)snprintf(by, sizeof by, "%" PRId64, set_ms / 1000);
-    log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", by, NULL);
+    log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", LOG_NUMBER(set_ms / 1000), NULL);
     for (int i = 0; i < agent->config->job_count; i++) {
         job_state_clock_set(agent->job_states[i], set_ms, &now);
     }

@@ -263,10 +263,9 @@ void agent_reload(struct agent *agent)
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);
         log_event(&agent->log, LOG_ERROR, "configuration rejected, keeping the previous one", "reason", why, NULL);
     } else {
-        char jobs[16];
         agent->refused[0] = 0;
-        (void)snprintf(jobs, sizeof jobs, "%d", config->job_count);
-        log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->path, "jobs", jobs, NULL);
+        log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->path, "jobs",
+                  LOG_NUMBER(config->job_count), NULL);
         if (!agent_open_web(agent, listen_before, why, sizeof why)) {
             log_event(&agent->log, LOG_ERROR, "monitoring endpoint not started", "reason", why, NULL);
         }

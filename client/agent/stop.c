@@ -2,7 +2,6 @@
  *
  * Every step has a bound, so a service manager needs no time-out of its own. */
 #include <signal.h>
-#include <stdio.h>
 
 #include "agent/agent.h"
 #include "common/run_defaults.h"
@@ -19,10 +18,8 @@ void stop_begin(struct agent *agent, int signal_number)
             pending->child.is_stopped = true;
         }
     }
-    char count[16];
-    (void)snprintf(count, sizeof count, "%d", running);
     log_event(&agent->log, LOG_INFO, "stopping", "signal", signal_number == SIGINT ? "SIGINT" : "SIGTERM", "running",
-              count, NULL);
+              LOG_NUMBER(running), NULL);
     (void)hooks_tend(agent, agent->stops);
     agent->drains = !agent->stops && signal_number == SIGTERM;
     agent->stops = true;

@@ -68,7 +68,7 @@ bool duration_parse(const char *text, uint64_t *ms)
     return true;
 }
 
-void duration_format(uint64_t ms, char *text, size_t size)
+const char *duration_format(uint64_t ms, char *text, size_t size)
 {
     size_t len = 0;
     for (int i = 0; i < UNITS && ms > 0 && len < size; i++) {
@@ -81,6 +81,7 @@ void duration_format(uint64_t ms, char *text, size_t size)
     if (len == 0) {
         (void)snprintf(text, size, "0s");
     }
+    return text;
 }
 
 uint64_t duration_coarse(uint64_t ms)

@@ -13,8 +13,11 @@
 bool duration_parse(const char *text, uint64_t *ms);
 
 /* Exact, and such that duration_parse gives the same again. Begins with the largest unit of which there are two or more, or
- * that says it all: "1m", "90s", "2m30s", "36h". At most 32 bytes with the zero. */
-void duration_format(uint64_t ms, char *text, size_t size);
+ * that says it all: "1m", "90s", "2m30s", "36h". At most 32 bytes with the zero. Returns `text`. */
+const char *duration_format(uint64_t ms, char *text, size_t size);
+
+/* The same for a message. It lives until the end of the caller's block. */
+#define DURATION_TEXT(ms_) duration_format(ms_, (char[32]){0}, 32)
 
 /* Without what nobody wants to read in a table: rounded down to seconds from 2 s on, to minutes from an hour
  * on, to hours from a day on. */

@@ -13,15 +13,6 @@
 
 enum { HOUR_MS = 3600000, YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
 
-/* A duration for a message. It lives until the end of the caller's block. */
-#define DURATION(ms_) render_duration(ms_, (char[32]){0})
-
-static const char *render_duration(uint64_t ms, char text[32])
-{
-    duration_format(ms, text, 32);
-    return text;
-}
-
 static int compare_texts(const void *a, const void *b)
 {
     return strcmp(((const struct value *)a)->text, ((const struct value *)b)->text);
@@ -66,20 +57,20 @@ static bool check_times(struct loader *loader, struct place place, struct config
         return loader_fail(loader, place,
                            "job \"%.60s\" could never start: with estimate, margin, jitter and the time to stop it, "
                            "it needs %s, and the window is %s",
-                           job->schedule, DURATION(job->needs_ms + job->jitter_ms), DURATION(job->window_ms));
+                           job->schedule, DURATION_TEXT(job->needs_ms + job->jitter_ms), DURATION_TEXT(job->window_ms));
     }
     if (job->ttl_ms != 0 && job->needs_ms > job->ttl_ms) {
         return loader_fail(
             loader, place,
             "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s",
-            job->schedule, DURATION(job->needs_ms), DURATION(job->ttl_ms));
+            job->schedule, DURATION_TEXT(job->needs_ms), DURATION_TEXT(job->ttl_ms));
     }
     if (job->ttl_ms == 0 && job->window_ms == 0 && job->estimate_ms != 0 && job->kill_after_ms != 0 &&
         expected_ms < least_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\": with the time to stop it, its lock has to last %s, and estimate and "
                            "margin are %s: give it a ttl",
-                           job->schedule, DURATION(least_ms), DURATION(expected_ms));
+                           job->schedule, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
     }
     return !job->makes_up || job->window_ms != 0 ||
            loader_fail(loader, place,
@@ -172,7 +163,7 @@ static void warn_of_long_ttl(struct loader *loader, const struct value *window, 
             loader_warn(loader, window->place,
                         "job \"%.60s\": the lock's TTL defaults to the window of %s, but the next firing can follow "
                         "after %s, so a dead host's lock would block later firings: set ttl",
-                        job->schedule, DURATION(job->window_ms), DURATION(gap_ms));
+                        job->schedule, DURATION_TEXT(job->window_ms), DURATION_TEXT(gap_ms));
             return;
         }
     }

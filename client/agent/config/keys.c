@@ -222,10 +222,8 @@ bool keys_read_job(struct loader *loader, const struct value *mapping, const str
             return false;
         }
         if (key->type == KEY_DURATION && *(uint64_t *)member > key->most) {
-            char most[32];
-            duration_format(key->most, most, sizeof most);
             return loader_fail(loader, mapping->place, "job \"%.60s\": locks and durations are limited to %s",
-                               job->schedule, most);
+                               job->schedule, DURATION_TEXT(key->most));
         }
     }
     return true;

@@ -110,6 +110,12 @@ void log_event(struct log *log, enum log_level level, const char *message, ...)
     log->dropped = line_write(&line) ? 0 : log->dropped + 1;
 }
 
+const char *log_render_number(int64_t number, char text[24])
+{
+    (void)snprintf(text, 24, "%" PRId64, number);
+    return text;
+}
+
 bool log_level_parse(const char *text, enum log_level *level)
 {
     for (int i = LOG_ERROR; i <= LOG_DEBUG; i++) {

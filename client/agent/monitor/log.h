@@ -19,6 +19,10 @@ struct log {
  * NULL value leaves its name out. */
 void log_event(struct log *log, enum log_level level, const char *message, ...) __attribute__((sentinel));
 
+/* A number as a value. It lives until the end of the caller's block. */
+#define LOG_NUMBER(number_) log_render_number((int64_t)(number_), (char[24]){0})
+const char *log_render_number(int64_t number, char text[24]);
+
 bool log_level_parse(const char *text, enum log_level *level);
 
 #endif

@@ -56,12 +56,9 @@ bool run_options_stop_times(const struct run_options *options, uint64_t ttl_ms, 
 {
     bool is_given = options->kill_after_ms != OPTION_ABSENT;
     if (ttl_ms < run_options_least_ttl_ms(options)) {
-        char ttl[32];
-        char least[32];
-        duration_format(ttl_ms, ttl, sizeof ttl);
-        duration_format(run_options_least_ttl_ms(options), least, sizeof least);
-        command_complain("a lock of %s leaves no time to stop the command and to renew: it takes a TTL of %s%s", ttl,
-                         least, is_given ? ", or a shorter --kill-after" : "");
+        command_complain("a lock of %s leaves no time to stop the command and to renew: it takes a TTL of %s%s",
+                         DURATION_TEXT(ttl_ms), DURATION_TEXT(run_options_least_ttl_ms(options)),
+                         is_given ? ", or a shorter --kill-after" : "");
         return false;
     }
     times->kill_after_ms = is_given                         ? options->kill_after_ms

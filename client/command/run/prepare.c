@@ -78,13 +78,9 @@ static bool fit_window(struct run *run)
 {
     uint64_t ms = needs_ms(run);
     if (ms > run->options.window_ms) {
-        char window[32];
-        char needs[32];
-        duration_format(run->options.window_ms, window, sizeof window);
-        duration_format(ms, needs, sizeof needs);
         command_complain("--window %s is too short: estimate, margin and the time to stop the command take %s. Give a "
                          "longer window, or a smaller --estimate or --margin",
-                         window, needs);
+                         DURATION_TEXT(run->options.window_ms), DURATION_TEXT(ms));
         return false;
     }
     run->firing.last_start_ms = firing_times_last_start_ms(run->firing.window_end_ms, ms);

@@ -128,9 +128,8 @@ static bool window_check(uint64_t window_ms, const struct policy_options *policy
     if (!has_estimate || window_ms == OPTION_ABSENT || window_ms >= policy->estimate_ms + margin_ms) {
         return true;
     }
-    char least[32];
-    duration_format(policy->estimate_ms + margin_ms, least, sizeof least);
-    command_complain("--window is shorter than the estimate plus the margin: give --window %s or more", least);
+    command_complain("--window is shorter than the estimate plus the margin: give --window %s or more",
+                     DURATION_TEXT(policy->estimate_ms + margin_ms));
     return false;
 }
 
