@@ -7,10 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-#include "job/tree.h"
+#include "job/process.h"
 
 static bool has_prefix(const char *text, const char *prefix)
 {
@@ -39,33 +38,16 @@ void process_raise_file_limit(void)
     }
 }
 
-static void close_unless_below(void *first, int file)
-{
-    if (file >= *(int *)first) {
-        (void)close(file);
-    }
-}
-
-/* musl has no closefrom, and Linux has close_range only from 5.9 on. */
-static void close_from(int first)
-{
-#ifdef SYS_close_range
-    if (syscall(SYS_close_range, first, ~0u, 0) == 0) {
-        return;
-    }
-#endif
-    (void)tree_each_number("/proc/self/fd", close_unless_below, &first);
-}
-
 /* The agent's long-lived descriptors fill the lowest numbers, so no source is also a target. */
 static bool arrange_files(const struct process *process)
 {
+    static const int targets[PROCESS_FDS] = {PROCESS_FIRST_FD, PROCESS_FIRST_FD + 1};
     int null = open("/dev/null", O_RDONLY);
     bool is_arranged = null >= 0 && dup2(null, STDIN_FILENO) >= 0;
     for (int i = 0; is_arranged && i < process->fd_count; i++) {
-        is_arranged = dup2(process->fds[i], PROCESS_FIRST_FD + i) >= 0;
+        is_arranged = dup2(process->fds[i], targets[i]) >= 0;
     }
-    close_from(PROCESS_FIRST_FD + process->fd_count);
+    process_close_but(targets, (size_t)process->fd_count);
     return is_arranged && (inherited_files.rlim_max == 0 || setrlimit(RLIMIT_NOFILE, &inherited_files) == 0);
 }
 

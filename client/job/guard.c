@@ -107,6 +107,10 @@ static void guard_settle(const struct guard *guard)
     (void)setsid();
     (void)!chdir("/");
     process_hurry(0);
+    int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
+    for (int file = 0; file <= STDERR_FILENO && nowhere >= 0; file++) {
+        (void)dup2(nowhere, file);
+    }
     const struct guard_setup *setup = guard->setup;
     const int kept[] = {guard->socket, guard->signals, guard->timer, setup->cgroup.kill, setup->options.held_fd};
     process_close_but(kept, sizeof kept / sizeof kept[0]);

@@ -124,10 +124,6 @@ static bool close_between_kept(const int *kept, size_t count)
 
 void process_close_but(const int *kept, size_t count)
 {
-    int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
-    for (int file = 0; file <= STDERR_FILENO && nowhere >= 0; file++) {
-        (void)dup2(nowhere, file);
-    }
     if (!close_between_kept(kept, count)) {
         (void)tree_each_number("/proc/self/fd", close_unless_kept, &(struct kept){kept, count});
     }

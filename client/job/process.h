@@ -10,7 +10,7 @@
  * `guard`, its parent. */
 _Noreturn void process_become(const struct guard_setup *setup, pid_t guard);
 
-/* Standard streams from and to nowhere; all descriptors are closed but those of `kept` (-1 is none). */
+/* Closes all descriptors but the standard streams and those of `kept` (-1 is none). */
 void process_close_but(const int *kept, size_t count);
 
 /* What `ps` and `pkill -f` see: whoever ends "baton run" by its name shouldn't end those that tidy up after it. */

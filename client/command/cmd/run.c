@@ -1,12 +1,10 @@
 /* baton run: its options and help, and the order of its steps. command/run has the steps. */
 #include "command/run/run.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
-#include <unistd.h>
 
 #include "command/cmd/command.h"
 #include "command/run/kubernetes_job.h"
@@ -140,18 +138,6 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     return kubernetes_job_apply(options) && run_options_settle(options) ? OPTIONS_GO_ON : EXIT_USAGE;
 }
 
-/* Else a descriptor of ours would be taken for standard input or output. */
-static void open_standard_streams(void)
-{
-    int file;
-    do {
-        file = open("/dev/null", O_RDWR);
-    } while (file >= 0 && file <= STDERR_FILENO);
-    if (file > STDERR_FILENO) {
-        (void)close(file);
-    }
-}
-
 /* An agent's process goes on without its user, since it has a grant to give back. */
 static bool open_user(struct run *run)
 {
@@ -211,7 +197,6 @@ static void die_of(int number)
 int command_run(int argc, char **argv)
 {
     struct run run = {.options = RUN_OPTIONS_UNSET, .control = CONTROL_CLOSED, .report = {.command_exit_code = -1}};
-    open_standard_streams();
     job_heritage_get(&run.heritage);
     int code = parse(argc, argv, &run.options, &run.common);
     code = code == OPTIONS_GO_ON ? run_open(&run) : code;

@@ -4,7 +4,6 @@
 #include <poll.h>
 #include <stdatomic.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
@@ -102,10 +101,11 @@ static bool start(struct attempt *attempt, struct job_result *result)
         (void)dup2((int)options->input_fd, STDIN_FILENO);
         (void)lseek(STDIN_FILENO, 0, SEEK_SET);
     }
-    char **environment = run_environment(run);
+    struct words environment = {0};
+    run_environment(run, &environment);
     struct job_options job = {
         .command = options->command,
-        .environment = environment,
+        .environment = environment.list,
         .heritage = &run->heritage,
         .user = run->user,
         .directory = options->directory,
@@ -117,8 +117,8 @@ static bool start(struct attempt *attempt, struct job_result *result)
         .held_fd = attempt->record.fd,
     };
     *result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = ENOMEM};
-    attempt->job = environment == NULL ? NULL : job_start(&job, result);
-    free(environment);
+    attempt->job = environment.is_broken ? NULL : job_start(&job, result);
+    words_close(&environment);
     return attempt->job != NULL;
 }
 

@@ -1,7 +1,6 @@
 /* What the command is told through its environment. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -74,49 +73,22 @@ static bool is_inherited(const struct run *run, const char *variable)
            !is_overridden(run, variable);
 }
 
-struct variable {
-    const char *name;
-    const char *value; /* NULL: not set */
-};
-
-/* The inherited variables, then `added`, whose texts lie behind the pointers. */
-static char **environment_make(const struct run *run, const struct variable *added, size_t added_count)
+/* Unless `value` is NULL, or the job sets the variable itself. */
+static void add(struct words *environment, const struct run *run, const char *name, const char *value)
 {
-    size_t count = 0;
-    while (environ[count] != NULL) {
-        count++;
+    if (value != NULL && !is_overridden(run, name)) {
+        words_add(environment, "%s=%s", name, value);
     }
-    size_t pointer_bytes = (count + added_count + 1) * sizeof(char *);
-    size_t text_bytes = 0;
-    for (size_t i = 0; i < added_count; i++) {
-        text_bytes += added[i].value != NULL ? strlen(added[i].name) + strlen(added[i].value) + sizeof "=" : 0;
-    }
-    char **environment = malloc(pointer_bytes + text_bytes);
-    if (environment == NULL) {
-        return NULL;
-    }
-    size_t kept = 0;
-    for (size_t i = 0; i < count; i++) {
-        char *set = unwrap(run, environ[i]);
-        if (set != NULL) {
-            environment[kept++] = set;
-        } else if (is_inherited(run, environ[i])) {
-            environment[kept++] = environ[i];
-        }
-    }
-    char *text = (char *)environment + pointer_bytes;
-    for (size_t i = 0; i < added_count; i++) {
-        if (added[i].value != NULL && !is_overridden(run, added[i].name)) {
-            environment[kept++] = text;
-            text = stpcpy(stpcpy(stpcpy(text, added[i].name), "="), added[i].value) + 1;
-        }
-    }
-    environment[kept] = NULL;
-    return environment;
 }
 
-char **run_environment(const struct run *run)
+void run_environment(const struct run *run, struct words *environment)
 {
+    for (char **entry = environ; *entry != NULL; entry++) {
+        const char *set = unwrap(run, *entry);
+        if (set != NULL || is_inherited(run, *entry)) {
+            words_add(environment, "%s", set != NULL ? set : *entry);
+        }
+    }
     char token[24];
     char attempt[24];
     char deadline[RUN_TIME_BYTES];
@@ -126,17 +98,14 @@ char **run_environment(const struct run *run)
     run_time_format(run_wall_ms() + baton_lock_left_ms(run->grant.lock), deadline);
     const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
     const char *directory = run->options.directory;
-    const struct variable added[] = {
-        {"BATON_SCHEDULE", run->options.schedule},
-        {"BATON_HOLDER", baton_holder(run->client)},
-        {"BATON_TOKEN", token},
-        {"BATON_DEADLINE", deadline},
-        {"BATON_ATTEMPT", attempt},
-        {"BATON_OCCURRENCE", run_occurrence(run)},
-        {"PWD", directory != NULL && directory[0] == '/' ? directory : NULL},
-        {"HOME", account->home},
-        {"USER", account->name},
-        {"LOGNAME", account->name},
-    };
-    return environment_make(run, added, sizeof added / sizeof added[0]);
+    add(environment, run, "BATON_SCHEDULE", run->options.schedule);
+    add(environment, run, "BATON_HOLDER", baton_holder(run->client));
+    add(environment, run, "BATON_TOKEN", token);
+    add(environment, run, "BATON_DEADLINE", deadline);
+    add(environment, run, "BATON_ATTEMPT", attempt);
+    add(environment, run, "BATON_OCCURRENCE", run_occurrence(run));
+    add(environment, run, "PWD", directory != NULL && directory[0] == '/' ? directory : NULL);
+    add(environment, run, "HOME", account->home);
+    add(environment, run, "USER", account->name);
+    add(environment, run, "LOGNAME", account->name);
 }

@@ -14,6 +14,7 @@
 #include "command/run/naming.h"
 #include "command/run/options.h"
 #include "common/global_options.h"
+#include "common/words.h"
 #include "job/job.h"
 
 enum { RUN_TEXT_BYTES = 1024, RUN_WARNINGS_MAX = 16 };
@@ -142,7 +143,7 @@ json_t *run_status_document(const struct run *run);
 /* A JSON string of a text that may not be UTF-8, such as a command's name. */
 json_t *run_status_text(const char *text);
 
-/* environment.c: what the command gets, malloc'd as one piece; NULL: no memory. */
-char **run_environment(const struct run *run);
+/* environment.c: what the command gets, added to an empty list. */
+void run_environment(const struct run *run, struct words *environment);
 
 #endif
