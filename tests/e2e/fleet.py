@@ -1,4 +1,4 @@
-"""Hosts that run `baton agent`, and can be killed, paused and restarted as a whole."""
+"""Hosts that run `baton agent`, and can be killed, paused, restarted and reloaded as a whole."""
 
 import contextlib
 import glob
@@ -50,6 +50,7 @@ class Host:
         })  # fmt: skip
         self.process = None
         self.paused = []
+        self.log_mark = 0  # the size of the log at the last start or reload
 
     def __enter__(self):
         return self.start()
@@ -63,6 +64,7 @@ class Host:
 
     def start(self):
         with open(self.home / "log", "ab") as log:
+            self.log_mark = log.tell()
             self.process = subprocess.Popen(
                 [harness.BATON, "agent", *self.arguments],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=self.env, start_new_session=True,
@@ -70,12 +72,23 @@ class Host:
         harness.PROCESSES.append(self.process)
         return self
 
-    def wait_started(self):
-        def is_started():
-            check(self.process.poll() is None, f"{self.name} ended with {self.process.returncode}: {self.log[-2000:]}")
-            return "msg=started" in self.log
+    def wait_logged(self, text):
+        def is_logged():
+            log.seek(self.log_mark)
+            fresh = log.read()
+            check(self.process.poll() is None, f"{self.name} ended with {self.process.returncode}: {fresh[-2000:]}")
+            return text.encode() in fresh
 
-        wait_for(is_started, f"{self.name} has started")
+        with open(self.home / "log", "rb") as log:
+            wait_for(is_logged, f"{self.name} logs {text}")
+
+    def wait_started(self):
+        self.wait_logged("msg=started")
+
+    def reload(self):
+        self.log_mark = (self.home / "log").stat().st_size
+        self.process.send_signal(signal.SIGHUP)
+        self.wait_logged('msg="configuration reloaded"')
 
     def pause(self):
         """Stops every process of the host, including those that are forked meanwhile."""

@@ -1,123 +1,223 @@
-"""Compares the ledger with what really ran, as the jobs wrote it into a journal."""
+"""Judges a firing: compares what the service says with the journal. Only a fault in the journal excuses anything."""
 
-import collections
-import dataclasses
-import datetime
-import os
-import time
+import math
 
-from harness import check
+from fleet_plan import HOSTS
 
-# Appends "start" and "end" lines to $JOURNAL. Only the sleep is another process.
-JOB = """run="$BATON_SCHEDULE $BATON_OCCURRENCE $BATON_HOLDER $BATON_TOKEN"
-echo "start $run" >>"$JOURNAL"; sleep "$JOB_SECONDS"; echo "end $run" >>"$JOURNAL"
-"""
-REPORT_S = 2  # a fault this soon after a job's end can come before its report
+KILLS = ("kill", "power_cut")
+RECOVERY_S = 2.5  # a fault counts for this much longer, since a client backs off for about 2 s
+REPORT_S = 3  # a holder that reaches the service for so long has reported
+CHANCE_S = 5  # a host that could take a firing for so long in all has taken it
+YIELD_S = 15  # after the planned instant, or half of the window: until then a host whose attempt failed leaves the firing to others
 
 
-def seconds_of(instant):
-    return int(datetime.datetime.fromisoformat(instant).timestamp())
+def merged(spans):
+    """Spans are (from, until) in seconds."""
+    result = []
+    for began, ended in sorted(span for span in spans if span[0] < span[1]):
+        if result and began <= result[-1][1]:
+            result[-1] = (result[-1][0], max(result[-1][1], ended))
+        else:
+            result.append((began, ended))
+    return result
 
 
-@dataclasses.dataclass
-class Run:
-    holder: str
-    started: float
-    ended: float | None = None
+def overlapping(spans, since, until):
+    return [(began, ended) for began, ended in spans if began <= until and ended >= since]
 
 
-class Journal:
-    """One file that jobs and faults append to. Its times come from the test's "time" lines, since the hosts' clocks differ."""
-
-    def __init__(self, path):
-        self.path = path
-        self.file = os.open(path, os.O_CREAT | os.O_WRONLY | os.O_APPEND, 0o666)
-        self.runs = collections.defaultdict(dict)  # (schedule, planned second) to token to Run
-        self.faults = []  # (kind, host or node, from, until)
-        self.running = {}  # token to holder
-        self.position = 0
-        self.now = time.time()
-
-    def close(self):
-        os.close(self.file)
-
-    def update(self):
-        os.write(self.file, f"time {time.time()}\n".encode())
-        with open(self.path, "rb") as file:
-            file.seek(self.position)
-            text = file.read().rpartition(b"\n")[0]
-        self.position += len(text) + 1
-        for kind, *words in (line.split() for line in text.decode().splitlines()):
-            if kind == "time":
-                self.now = float(words[0])
-                continue
-            schedule, occurrence, holder, token = words
-            runs = self.runs[schedule, seconds_of(occurrence)]
-            if kind == "start":
-                check(token not in runs, f"{schedule} {occurrence} started twice under token {token}")
-                runs[token] = Run(holder, self.now)
-                self.running[token] = runs[token]
-            else:
-                runs[token].ended = self.now
-                del self.running[token]
-
-    def busy_hosts(self):
-        return {run.holder for run in self.running.values() if run.started > self.now - 1}
-
-    def has_fault(self, kinds, since, until, target=None):
-        return any(
-            kind in kinds and target in (None, name) and began <= until and ended >= since
-            for kind, name, began, ended in self.faults
-        )
-
-    def could_not_report(self, run):
-        """The run's holder was killed or paused before its report arrived, or stopped the job for a restart."""
-        end = run.ended + REPORT_S
-        for kind, _, began, ended in self.faults:
-            if kind in ("leader", "quorum") and began <= end and ended >= run.ended:
-                end = max(end, ended + REPORT_S)  # the report had to wait for the service
-        return self.has_fault(("kill", "pause"), run.started, end, run.holder) or self.has_fault(
-            ("restart",), run.started, run.ended + 0.2, run.holder
-        )
+def gaps(spans, since, until):
+    """The parts of (since, until) that no span covers."""
+    edges = [since, *(edge for span in merged(overlapping(spans, since, until)) for edge in span), until]
+    return merged(zip(edges[::2], edges[1::2], strict=True))
 
 
-def account_of(records, planned_s):
-    """The one record of the ledger that covers a firing. A record of its own overrides a gap's."""
-    own = [record for record in records if record["count"] == 1 and seconds_of(record["planned_at"]) == planned_s]
-    gaps = [
-        record for record in records
-        if record["count"] > 1 and seconds_of(record["first_planned_at"]) <= planned_s <= seconds_of(record["planned_at"])
-    ]  # fmt: skip
-    found = own or gaps
-    return found[0] if len(found) == 1 else None
+def length(spans):
+    return sum(ended - began for began, ended in merged(spans))
 
 
-def disagreement(journal, record, runs, attempts):
-    """What is untrue in a firing's record, or wrong with its runs; None: nothing."""
-    if record is None:
-        return "the ledger has no single record of it"
-    completed = sorted((run for run in runs if run.ended is not None), key=lambda run: run.started)
-    if not len(runs) <= record["attempts"] <= attempts:
-        return f"it started {len(runs)} times"
-    if not all(journal.could_not_report(run) for run in completed[:-1]):
-        return "it ran twice although its first holder could report"
-    if record["state"] == "succeeded":
-        return None if completed else "it never ran to its end"
-    if record["state"] == "missed":
-        return None if not runs and record["attempts"] == 0 else "it started"
-    if record["state"] != "failed":
-        return "it is not closed"
-    if record["reason"] == "holder_lost":
+class Audit:
+    def __init__(self, plan, journal, offsets):
+        self.plan, self.journal = plan, journal
+        self.offsets = dict(zip(HOSTS, offsets, strict=True))
+        self.outages = self.spans_of(lambda fault: fault.host is None)
+        # When a host is down or does not reach the service, or the service is down.
+        self.absences = {host: self.spans_of(lambda fault, host=host: fault.host in (None, host)) for host in HOSTS}
+
+    def spans_of(self, matches):
+        return merged((fault.began, fault.ended + RECOVERY_S) for fault in self.journal.faults if matches(fault))
+
+    def runs(self, firing):
+        return self.journal.runs.get((firing.job.schedule, firing.occurrence), {})
+
+    def problem(self, firing):
+        """What is wrong with a firing; None: nothing."""
+        if firing.record is None and (firing.job.revision is None or firing.attempts):
+            return "the ledger has no single record of it"
+        checks = (self.miscount, self.wrong_result, self.repetition, self.wrong_revision, self.missing_handover, self.untrue_record, self.loss)
+        return next(filter(None, (check(firing) for check in checks)), None)
+
+    # ---- what the faults explain ----
+
+    def faults_during(self, grant, kinds):
+        return [
+            fault for fault in self.journal.faults
+            if fault.kind in kinds and fault.host == grant.holder and fault.began <= grant.ended and fault.ended >= grant.began
+        ]  # fmt: skip
+
+    def was_lost(self, grant):
+        """Its holder died, or was away for long enough to miss a renewal."""
+        absences = overlapping(self.absences[grant.holder], grant.began, grant.ended)
+        return bool(self.faults_during(grant, KILLS)) or any(ended - began >= self.plan.ttl_s / 3 for began, ended in absences)
+
+    def could_not_report(self, grant, run, until):
+        """Between the end of its job and `until`, the holder was dead, paused or cut off."""
+        if grant.outcome == "failed" and grant.exit_code != 0 and self.faults_during(grant, ("restart",)):
+            return True  # the stop came between the job's last line and its exit
+        until = min([until, *(fault.began for fault in self.faults_during(grant, KILLS))])
+        return self.was_lost(grant) and length(gaps(self.absences[grant.holder], run.ended, until)) < REPORT_S
+
+    def has_job_until(self, host, firing):
+        """When the host began to remove the job; -inf if it had not added the job when the firing came due."""
+        revision = firing.job.revision
+        if revision is None:
+            return math.inf
+        edits = {edit.revision: edit for edit in self.journal.edits if edit.host == host}
+        if revision > 0 and edits[revision].ended > self.due(host, firing):
+            return -math.inf
+        return edits[revision + 1].began if revision + 1 in edits else math.inf
+
+    def due(self, host, firing):
+        return firing.planned_s - self.offsets[host]
+
+    def chance_s(self, firing, hosts):
+        """For how long one of `hosts` was up, reached the service and was within the window, while the lock was free. A grant that was
+        abandoned counts as free, unless a fault explains it."""
+        held = [
+            (grant.began, grant.ended) for grant in firing.job_grants
+            if grant.is_attempt or overlapping(self.absences[grant.holder], grant.began, grant.ended)
+        ]  # fmt: skip
+        chances = []
+        for host in hosts:
+            earlier, later = sorted((firing.planned_s, self.due(host, firing)))
+            until = min(earlier + firing.window_s, self.has_job_until(host, firing))
+            chances += gaps(self.absences[host] + held, later, until)
+        return length(chances)
+
+    # ---- the checks ----
+
+    def miscount(self, firing):
+        holders = {grant.token: grant.holder for grant in firing.attempts}
+        if any(holders.get(token) != run.holder for token, run in self.runs(firing).items()):
+            return "it started without using an attempt"
+        if len(holders) > firing.job.attempts:
+            return "it used too many attempts"
+        return "the record has another number of attempts" if firing.record and firing.record["attempts"] != len(holders) else None
+
+    def wrong_result(self, firing):
+        for grant in firing.attempts:
+            run = self.runs(firing).get(grant.token)
+            if "succeeded" in (grant.outcome, grant.late_outcome):
+                if run is None or run.code != 0:
+                    return "a success was reported for a run that did not complete"
+            elif not (self.has_failed(firing, grant) or self.was_lost(grant) or self.faults_during(grant, ("restart",))):
+                return "an attempt was lost without a fault"
         return None
-    # A restart can stop a job before it has written its first line.
-    began, ended = seconds_of(record["started_at"]), seconds_of(record["ended_at"]) + 1
-    is_stopped = record["reason"] == "interrupted" and journal.has_fault(("restart",), began, ended, record["holder"])
-    return None if is_stopped and all(journal.could_not_report(run) for run in completed) else "it did not fail in this way"
 
+    def has_failed(self, firing, grant):
+        """The job failed by itself, and the holder reported its exit code."""
+        run = self.runs(firing).get(grant.token)
+        return run is not None and grant.holder in firing.job.failures and run.code not in (None, 0) and run.code == grant.exit_code
 
-def window_allowed(record, earlier, period_s, ttl_s, attempts):
-    """False when lost attempts, each of which blocks for a TTL, used up a firing's attempts or window, or reached into the next."""
-    if record["state"] == "failed":
-        return record["attempts"] < attempts and (record["attempts"] + 1) * ttl_s <= period_s
-    is_blocked = record["reason"] == "previous_running" and earlier is not None and earlier["attempts"] > 1
-    return not is_blocked
+    def repetition(self, firing):
+        attempts = firing.attempts
+        for number, grant in enumerate(attempts):
+            run = self.runs(firing).get(grant.token)
+            if run is None or run.code != 0:
+                continue
+            if number + 1 < len(attempts):
+                if not self.could_not_report(grant, run, attempts[number + 1].began):
+                    return "it ran again although the holder of a completed run could report"
+            elif firing.record["state"] != "succeeded" and not self.could_not_report(grant, run, grant.ended):
+                return "it is not a success although the holder of a completed run could report"
+        return None
+
+    def wrong_revision(self, firing):
+        for grant in firing.attempts:
+            if run := self.runs(firing).get(grant.token):
+                loaded = [edit.revision for edit in self.journal.edits if edit.host == run.holder and edit.ended + 1 < grant.began]
+                if run.line_revision != run.variable_revision or not firing.job.is_in(run.line_revision):
+                    return "it ran with a mix of two revisions"
+                if run.line_revision < max(loaded, default=0):
+                    return "it ran with a revision that its host had replaced"
+        return None
+
+    def missing_handover(self, firing):
+        attempts = firing.attempts
+        for number, grant in enumerate(attempts):
+            is_early = grant.began < self.due(grant.holder, firing) + min(YIELD_S, firing.window_s / 2) - 1
+            before = attempts[:number] if is_early else attempts[:number][-1:]
+            if not any(one.holder == grant.holder and one.outcome == "failed" and self.has_failed(firing, one) for one in before):
+                continue
+            hosts = [host for host in HOSTS if is_early or self.due(host, firing) + REPORT_S <= grant.began]
+            if any(self.could_take(host, firing, grant) for host in hosts):
+                return "a host that had failed got another attempt while a healthy one was up"
+        return None
+
+    def could_take(self, host, firing, grant):
+        """At the time of `grant` the host was healthy and up, reached the service, and had not tried the firing."""
+        if host in firing.job.failures or any(one.holder == host for one in firing.grants if one.token < grant.token):
+            return False
+        is_in_time = grant.began < min(self.due(host, firing) + firing.window_s - 1, self.has_job_until(host, firing))
+        return is_in_time and not overlapping(self.absences[host], grant.began - 1, grant.began)
+
+    def untrue_record(self, firing):
+        record = firing.record
+        if record is None:
+            return None
+        if record["state"] not in ("succeeded", "failed", "missed"):
+            return "it is not closed"
+        is_true = self.is_true_miss(firing) if record["state"] == "missed" else self.is_true_result(firing)
+        return None if is_true else f"`{record['reason'] or record['state']}` is not true"
+
+    def is_true_result(self, firing):
+        record = firing.record
+        grant = next((grant for grant in firing.attempts if grant.token == record["token"]), None)
+        if grant is None or grant.holder != record["holder"]:
+            return False
+        if record["state"] == "succeeded":
+            return "succeeded" in (grant.outcome, grant.late_outcome)
+        match record["reason"]:
+            case "exit_code":
+                return self.has_failed(firing, grant) and record["exit_code"] == grant.exit_code
+            case "holder_lost":
+                return self.was_lost(grant)
+            case "interrupted":
+                return bool(self.faults_during(grant, ("restart",)))
+        return False
+
+    def is_true_miss(self, firing):
+        if firing.attempts:
+            return False
+        match firing.record["reason"]:
+            case "service_down":
+                return bool(overlapping(self.outages, firing.planned_s, firing.planned_s + 1))
+            case "could_not_start":
+                return any(overlapping(self.absences[grant.holder], grant.began, grant.ended) for grant in firing.grants)
+            case "previous_running":
+                others = [(grant.began, grant.ended) for grant in firing.job_grants if grant.occurrence != firing.occurrence]
+                return bool(overlapping(others, firing.planned_s - max(self.offsets.values()), firing.planned_s + firing.window_s))
+            case "nobody_asked":
+                return not firing.grants and self.chance_s(firing, HOSTS) < CHANCE_S
+        return False
+
+    def loss(self, firing):
+        record = firing.record or {"state": "missed", "reason": None}
+        if record["state"] == "succeeded" or len(firing.attempts) == firing.job.attempts:
+            return None
+        if firing.job.attempts == 1 and (record["reason"] == "previous_running" or firing.grants):
+            return None  # with a single attempt, hosts wait neither for another firing nor for long for another host
+        healthy = [host for host in HOSTS if host not in firing.job.failures]
+        if self.chance_s(firing, healthy or HOSTS) >= CHANCE_S:
+            return "it was lost although attempts remained and a host could run it"
+        return None
