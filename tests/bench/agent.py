@@ -8,17 +8,18 @@ import re
 import subprocess
 import time
 import urllib.request
-from collections.abc import Iterator
 
 import skips
 import systems
 from harness import STARTED, Cluster, Node, check, equal, free_port, unique, wait_for
+from test_tls import Authority
 
 STAMP = ["/bin/date", "+%s.%N"]
-START_PERIODS_S = {50: 2, 500: 5}  # by the number of jobs
+START_JOBS = 50
+TURN_S = 3  # from one agent's firing to the next agent's
 SKIP_JOBS = (1, 50, 500)
-JUDGED_JOBS = 500
-TENFOLD_JOBS = 5000
+JUDGED_SKIP_JOBS = 500
+TENFOLD_SKIP_JOBS = 5000
 OTHER_ROUNDS = 2  # at most, for the other sizes
 RIVAL_RUNS_S = 0.7
 STANDBY_S = 5  # by then the agent has asked twice more
@@ -28,13 +29,15 @@ Figures = dict[str, list[float]]
 
 
 class Agent:
-    def __init__(self, nodes: list[Node], schedules: list[str], timetable: dict[str, str]) -> None:
+    def __init__(self, nodes: list[Node], schedules: list[str], timetable: dict[str, str], program: os.PathLike[str] | str = skips.DYNAMIC,
+                 ca_file: str | None = None) -> None:  # fmt: skip
         home, port = systems.new_directory("agent"), free_port()
         self.output = home / "log"
         jobs = [{"schedule": name, "command": STAMP, **timetable} for name in schedules]
-        endpoints = [f"http://127.0.0.1:{node.http_port}" for node in nodes]
-        (home / "agent.yaml").write_text(json.dumps({"holder": "agent", "endpoints": endpoints, "listen": f"127.0.0.1:{port}", "jobs": jobs}))
-        self.server = systems.Server.start(home, port, os.environ.get("BATON_BENCH_AGENT", skips.DYNAMIC), "agent", "--config", "agent.yaml")
+        endpoints = [f"{'https' if ca_file else 'http'}://127.0.0.1:{node.http_port}" for node in nodes]
+        config = {"holder": "agent", "endpoints": endpoints, "listen": f"127.0.0.1:{port}", "jobs": jobs}
+        (home / "agent.yaml").write_text(json.dumps(config | ({"ca_file": ca_file} if ca_file else {})))
+        self.server = systems.Server.start(home, port, program, "agent", "--config", "agent.yaml")
         wait_for(lambda: nodes[0].request("GET", f"/schedules/{schedules[-1]}/timetable").status == 200, "the timetables are declared", pause=0.2)
 
     def close(self) -> None:
@@ -50,7 +53,7 @@ class Agent:
             return sum(map(int, re.findall(rf"^baton_agent_{metric}\{{.*\}} (\d+)$", page.read().decode(), re.M)))
 
     def cpu_s(self) -> float:
-        """With that of the processes that it has reaped, and of its spawner."""
+        """With that of its children, whether they have ended or not."""
         pid = self.server.process.pid
         children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
         return self.server.cpu_s() + (stat_ticks(pid)[1] + sum(sum(stat_ticks(int(child))) for child in children)) / os.sysconf("SC_CLK_TCK")
@@ -92,13 +95,6 @@ def one_start(agent: Agent, count: int, due_s: int) -> dict[str, float]:
     return figures | {"shell_s": shell_loop_s(count)}
 
 
-def starts(nodes: list[Node], count: int, rounds: int, period_s: int) -> Iterator[dict[str, float]]:
-    with contextlib.closing(Agent(nodes, [unique("job") for _ in range(count)], {"every": f"{period_s}s"})) as agent:
-        wait_for(lambda: agent.count("runs_total") >= count, "the firing before its start has run", 120, pause=0.2)
-        for _ in range(rounds):
-            yield one_start(agent, count, (int(time.time() + 0.1) // period_s + 1) * period_s)
-
-
 def write_s(node: Node) -> float:
     began_s = time.monotonic()
     for _ in range(20):
@@ -118,26 +114,39 @@ def one_skip(nodes: list[Node], count: int) -> dict[str, float]:
         sleep_until(due_s + RIVAL_RUNS_S)
         for name, token in tokens.items():
             nodes[0].release(name, token, "succeeded")
-        sleep_until(due_s + STANDBY_S if count <= JUDGED_JOBS else max(due_s + LAST_STANDBY_S, time.time() + 1))
+        sleep_until(due_s + STANDBY_S if count <= JUDGED_SKIP_JOBS else max(due_s + LAST_STANDBY_S, time.time() + 1))
         cpu_s = agent.cpu_s() - cpu_s
         equal((agent.count("skips_total"), agent.count("runs_total")), (count, 0), "skips and runs")
     return {"agent_us": cpu_s * 1e6 / count, "process_us": skips.cost(skips.skipped_run(skips.DYNAMIC, nodes[0]), 50)["cpu_us"]}
 
 
 def rounds_of(count: int, rounds: int) -> int:
-    return rounds if count == JUDGED_JOBS else min(rounds, OTHER_ROUNDS)
+    return rounds if count == JUDGED_SKIP_JOBS else min(rounds, OTHER_ROUNDS)
 
 
 def figures_of(seen: list[dict[str, float]]) -> Figures:
     return {name: [one[name] for one in seen] for name in seen[0]}
 
 
-def measure_starts(rounds: int) -> dict[str, Figures]:
+def measure_starts(rounds: int, against: str | None) -> dict[str, Figures]:
+    """Over TLS. With another `baton`, two agents take turns on one cluster."""
+    programs = {"baton": skips.DYNAMIC, **({"baton before": against} if against else {})}
+    period_s, authority = TURN_S * len(programs), Authority()
     STARTED.clear()  # whose logs a failure shows
-    with Cluster() as cluster:
+    with Cluster() as cluster, contextlib.ExitStack() as stack:
+        authority.guard(cluster)
         cluster.start()
-        return {str(count): figures_of(list(starts(cluster.nodes, count, rounds_of(count, rounds), period_s)))
-                for count, period_s in START_PERIODS_S.items()}  # fmt: skip
+        agents = {}
+        for turn, (name, program) in enumerate(programs.items()):
+            schedules, timetable = [unique("job") for _ in range(START_JOBS)], {"cron": f"{turn * TURN_S}/{period_s} * * * * *"}
+            agent = agents[name] = stack.enter_context(contextlib.closing(Agent(cluster.nodes, schedules, timetable, program, authority.file("ca.pem"))))
+            wait_for(lambda agent=agent: agent.count("runs_total") >= START_JOBS, "the firing before its start has run", 120, pause=0.2)
+        seen = {name: [] for name in agents}
+        for _ in range(rounds):
+            for turn, (name, agent) in enumerate(agents.items()):
+                soon_s = int(time.time() + 0.2) + 1
+                seen[name].append(one_start(agent, START_JOBS, soon_s + (turn * TURN_S - soon_s) % period_s))
+    return {name: figures_of(figures) for name, figures in seen.items()}
 
 
 def measure_skips(rounds: int) -> dict[str, Figures]:
@@ -148,17 +157,7 @@ def measure_skips(rounds: int) -> dict[str, Figures]:
                 for count in SKIP_JOBS}  # fmt: skip
 
 
-def measure_tenfold_starts() -> dict[str, Figures]:
-    """A single firing, and the first of its jobs."""
-    STARTED.clear()
-    with Cluster() as cluster:
-        nodes = cluster.start().nodes
-        due_s = int(3 + 3 * TENFOLD_JOBS * write_s(nodes[0]) + time.time())
-        with contextlib.closing(Agent(nodes, [unique("job") for _ in range(TENFOLD_JOBS)], daily_at(due_s))) as agent:
-            return {str(TENFOLD_JOBS): figures_of([one_start(agent, TENFOLD_JOBS, due_s)])}
-
-
 def measure_tenfold_skips() -> dict[str, Figures]:
     STARTED.clear()
     with Cluster() as cluster:
-        return {str(TENFOLD_JOBS): figures_of([one_skip(cluster.start().nodes, TENFOLD_JOBS)])}
+        return {str(TENFOLD_SKIP_JOBS): figures_of([one_skip(cluster.start().nodes, TENFOLD_SKIP_JOBS)])}

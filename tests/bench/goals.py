@@ -1,5 +1,5 @@
 """What baton is meant to reach, against what was measured. A ratio is taken within each round, and the median of these is judged;
-of the loop's turns, the worst round."""
+of the loop's turns and an agent's starts, the worst round."""
 
 import collections
 import operator
@@ -77,7 +77,7 @@ def of_medians(above, below):
 
 
 def of_agent_starts(results):
-    yield Goal("last start of 500 jobs ÷ a shell loop's", "≤", 2.5, of_medians(results["500"]["agent_s"], results["500"]["shell_s"]))
+    yield Goal("last start of 50 jobs that are due at once, over TLS, s", "≤", 1, results["baton"]["agent_s"], max)
 
 
 def of_agent_skips(results):

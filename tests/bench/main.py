@@ -24,8 +24,8 @@ import storm
 import systems
 import timetables
 
-PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "profile", "agent-starts", "agent-skips", "agent-starts-10x",
-         "agent-skips-10x", "run-skips", *storm.SCENES)
+PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
+         "run-skips", *storm.SCENES)
 
 
 def parse():
@@ -37,6 +37,7 @@ def parse():
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
+    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the agent of agent-starts")
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
     options = parser.parse_args()
     if options.seconds is None:
@@ -73,9 +74,8 @@ def main():
         "stalls": lambda: stalls.measure(options.rounds),
         "timetables": lambda: timetables.measure(options.rounds),
         "profile": shares.measure,
-        "agent-starts": lambda: agent.measure_starts(options.rounds),
+        "agent-starts": lambda: agent.measure_starts(options.rounds, options.against_baton),
         "agent-skips": lambda: agent.measure_skips(options.rounds),
-        "agent-starts-10x": agent.measure_tenfold_starts,
         "agent-skips-10x": agent.measure_tenfold_skips,
         "run-skips": lambda: skips.measure(options.rounds),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},

@@ -96,8 +96,8 @@ def of_storm(results):
 
 
 def of_agent_starts(results):
-    yield table("One agent, all jobs due at once", ["jobs", "last start, s", "CPU a job, ms", "last start of a shell loop, s"],
-                ([jobs, *map(spread, figures.values())] for jobs, figures in results.items()))  # fmt: skip
+    yield table("One agent, 50 jobs due at once, over TLS", ["", "last start, s", "CPU a job, ms", "last start of a shell loop, s"],
+                ([name, *map(spread, figures.values())] for name, figures in results.items()))  # fmt: skip
 
 
 def of_agent_skips(results):
@@ -112,7 +112,7 @@ def of_run_skips(results):
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips,
-             "agent-starts-10x": of_agent_starts, "agent-skips-10x": of_agent_skips,
+             "agent-skips-10x": of_agent_skips,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
