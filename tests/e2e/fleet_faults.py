@@ -1,8 +1,6 @@
 """Disturbs a fleet with faults, edits and triggers, and notes each of them in the journal."""
 
 import concurrent.futures
-import contextlib
-import itertools
 import os
 import random
 import signal
@@ -10,51 +8,12 @@ import threading
 import time
 
 from fleet_journal import Edit, Fault
-from harness import equal, unique, wait_for
+from fleet_service import request
+from harness import equal, unique
 
 HOST_FAULTS = ("kill", "power_cut", "pause", "restart", "reset", "black_hole")
 SERVICE_FAULTS = ("leader", "quorum")
 LONG_SHARE = 0.1  # of the faults of hosts outlast a lock
-STALL_S = 1
-
-
-@contextlib.contextmanager
-def noting_stalls(cluster, journal):
-    """Renews a lock all the time. A busy machine stalls the service and changes its leader too, which the audit has to know."""
-    schedule, is_done = unique("probe"), threading.Event()
-    token = request(cluster, "POST", f"/locks/{schedule}", {"holder": "probe", "ttl_ms": 3600000}, schedule).json["token"]
-
-    def probe():
-        nodes = itertools.cycle(cluster.nodes)
-        node, leader, served_at = next(nodes), None, time.time()
-        while not is_done.wait(0.1):
-            response = node.try_request("POST", f"/locks/{schedule}/renew", {"token": token}, timeout=STALL_S)
-            if response is None or response.status != 200:
-                node = next(nodes)
-                continue
-            now, named = time.time(), response.headers.get("baton-leader")
-            if now - served_at > STALL_S or leader not in (None, named):
-                journal.faults.append(Fault("stall", None, served_at, now))
-            leader, served_at = named, now
-
-    with concurrent.futures.ThreadPoolExecutor(1) as pool:
-        probing = pool.submit(probe)
-        try:
-            yield
-        finally:
-            is_done.set()
-        probing.result()
-
-
-def request(cluster, method, path, body=None, key=None):
-    """Asks the nodes in turn until one decides."""
-    nodes = itertools.cycle(cluster.nodes)
-
-    def decided():
-        response = next(nodes).try_request(method, path, body, {"Idempotency-Key": key} if key else None, timeout=5)
-        return response if response is not None and response.status not in (503, 504) else None
-
-    return wait_for(decided, f"a response to {method} {path}")
 
 
 class Faults:

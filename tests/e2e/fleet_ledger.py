@@ -10,8 +10,8 @@ import math
 import threading
 import time
 
-from fleet_faults import request
 from fleet_plan import Job
+from fleet_service import request
 
 TRIGGER_WINDOW_S = 3600
 
@@ -142,5 +142,5 @@ class Ledger:
                 else:
                     unsettled.append(job)
             jobs = unsettled
-            time.sleep(0.5 if jobs else 0)
+            time.sleep(self.plan.period_s / 40 if jobs else 0)
         return settled

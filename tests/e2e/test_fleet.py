@@ -12,11 +12,12 @@ import harness
 import marks
 from fleet import Host
 from fleet_audit import Audit
-from fleet_faults import Faults, noting_stalls, request
+from fleet_faults import Faults
 from fleet_journal import Journal, job_line
 from fleet_ledger import Ledger
 from fleet_link import Link
 from fleet_plan import DEFAULT_TTL_S, HOSTS, Plan, long_plan
+from fleet_service import noting_stalls, request
 from harness import Cluster, Failure, check, equal, unique, wait_for
 
 MARKS = (marks.unsanitized,)

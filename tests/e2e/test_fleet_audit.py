@@ -1,0 +1,84 @@
+"""The audit of the fleet test rejects made-up histories that are wrong, and accepts them once a fault explains them."""
+
+import pathlib
+
+import harness
+import marks
+from fleet_audit import Audit
+from fleet_journal import Edit, Fault, Journal, Run
+from fleet_ledger import Firing, Grant
+from fleet_plan import Job, long_plan
+from harness import check, equal, unique
+
+MARKS = (marks.unsanitized,)
+
+JOB = Job("job", 0, 3, {"host-0": "false"}, None)
+
+
+def problem(result, *attempts, faults=(), edits=(), blocked_until=None):
+    """Of a firing at second 0 with a window of 120 s. An attempt is (host, from, until, outcome, the job's exit code)."""
+    journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
+    journal.faults, journal.edits = list(faults), list(edits)
+    grants = [Grant(0, "host-4", "earlier", -1, blocked_until, "expired", None, None)] if blocked_until else []
+    record = {"state": "missed", "reason": result, "attempts": 0}
+    for token, (host, began, ended, outcome, code) in enumerate(attempts, 1):
+        grants.append(Grant(token, host, "now", began, ended, outcome, None, None if outcome == "expired" else code))
+        if outcome != "abandoned":
+            journal.runs["job", "now"][token] = Run(host, began, 0, 0, None if code is None else began + 0.5, code)
+            record |= {"state": "failed", "attempts": record["attempts"] + 1, "token": token, "holder": host, "exit_code": code}
+    if result == "succeeded":
+        record |= {"state": result, "reason": None}
+    return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(JOB, "now", 0, 120, record, grants))
+
+
+def rejects(found, words):
+    check(found is not None and words in found, f"the audit says {found!r} instead of {words!r}")
+
+
+def away(hosts, began, ended):
+    return [Fault("black_hole", f"host-{number}", began, ended) for number in hosts]
+
+
+def test_a_lost_firing():
+    failure = ("host-0", 0, 1, "failed", 1)
+    rejects(problem("exit_code", failure), "attempts remained")
+    rejects(problem("exit_code", failure, faults=away((1, 2, 3), 0, 120)), "attempts remained")
+    equal(problem("exit_code", failure, faults=away((1, 2, 3, 4), 0, 120)), None, "without a healthy host")
+    rejects(problem("previous_running", blocked_until=59), "attempts remained")
+    deaths = [("host-1", 0, 60, "expired", None), ("host-2", 60, 120, "expired", None)]
+    kills = [Fault("kill", "host-1", 0.1, 70), Fault("kill", "host-2", 60.1, 130)]
+    equal(problem("holder_lost", *deaths, faults=kills), None, "lost attempts used up the window")
+    rejects(problem("holder_lost", *deaths, faults=kills[:1]), "without a fault")
+
+
+def test_a_missing_handover():
+    attempts = [("host-0", 20, 21, "failed", 1), ("host-0", 22, 23, "failed", 1), ("host-1", 40, 41, "succeeded", 0)]
+    rejects(problem("succeeded", *attempts), "healthy one was up")
+    equal(problem("succeeded", *attempts, faults=away((1, 2, 3, 4), 10, 30)), None, "the others were cut off")
+
+
+def test_a_second_completed_run():
+    attempts = [("host-1", 0, 60, "expired", 0), ("host-2", 60, 61, "succeeded", 0)]
+    equal(problem("succeeded", *attempts, faults=away((1,), 0.2, 70)), None, "the holder was cut off")
+    equal(problem("succeeded", *attempts, faults=[Fault("kill", "host-1", 0.6, 2)]), None, "the holder died")
+    rejects(problem("succeeded", *attempts, faults=away((1,), 0.2, 30)), "could report")
+    rejects(problem("succeeded", *attempts, faults=[Fault("kill", "host-1", 10, 12)]), "could report")
+
+
+def test_an_untrue_record():
+    outage = [Fault("quorum", None, -1, 130)]
+    equal(problem("service_down", faults=outage), None, "an outage")
+    equal(problem("nobody_asked", faults=away(range(5), -1, 130)), None, "all hosts were cut off")
+    for reason in ("service_down", "nobody_asked", "could_not_start", "previous_running", "frozen"):
+        rejects(problem(reason), "is not true")
+    rejects(problem("could_not_start", ("host-1", 0, 5, "abandoned", None)), "is not true")
+    for reason in ("holder_lost", "interrupted", "succeeded"):
+        rejects(problem(reason, ("host-0", 0, 1, "failed", 1)), "is not true")
+    rejects(problem("exit_code", ("host-1", 0, 1, "failed", 143), faults=[Fault("restart", "host-1", 0.4, 2)]), "is not true")
+    rejects(problem("succeeded", ("host-1", 0, 1, "succeeded", None)), "did not complete")
+
+
+def test_an_ignored_edit():
+    success = ("host-1", 10, 11, "succeeded", 0)
+    rejects(problem("succeeded", success, edits=[Edit("host-1", 1, 2, 3)]), "had replaced")
+    equal(problem("succeeded", success, edits=[Edit("host-2", 1, 2, 3)]), None, "another host's edit")
