@@ -24,7 +24,7 @@ steps() {
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
         tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
-        tests/e2e/run.sh "$batond" test_10000_firings
+        tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
     step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
