@@ -144,7 +144,8 @@ static struct process_stat stat_of(int directory)
     text[got > 0 ? got : 0] = 0;
     /* "PID (NAME) STATE PARENT …": the name may hold anything, the rest holds no bracket. */
     const char *field = strrchr(text, ')');
-    for (int number = 3; field != NULL && number <= 20 && (field = strchr(field + 1, ' ')) != NULL; number++) {
+    field = field != NULL ? strchr(field, ' ') : NULL;
+    for (int number = 3; field != NULL && number <= 20; number++, field = strchr(field + 1, ' ')) {
         stat.state = number == 3 ? field[1] : stat.state;
         stat.parent = number == 4 ? strtol(field, NULL, 10) : stat.parent;
         stat.group = number == 5 ? strtol(field, NULL, 10) : stat.group;
