@@ -74,6 +74,7 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
 {
     pending->child.has_exited = true;
     pending->child.hands_back = json_is_true(json_object_get(event, "hands_back"));
+    pending->firing.has_yielded = json_is_true(json_object_get(event, "has_yielded"));
     /* The agent knows better why a firing was drained or came too late. */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
         firing_log_refusal(agent, pending, skip);
@@ -157,6 +158,7 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
     const struct outcome *attempt = &pending->child.attempt;
     struct outcome crash;
     outcome_of_crash(wait_status, &crash);
+    pending->firing.has_yielded = false;
     if (pending->phase == PENDING_RUNNING) {
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;

@@ -234,17 +234,18 @@ static void reset_standby(struct firing *firing)
 }
 
 /* Each pause leaves enough of the window for a host that turns out to be alone. */
-static void handle_failure(const struct step *step, uint64_t attempts_left)
+static void handle_failure(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
     const struct firing_rules *rules = step->rules;
     reset_standby(firing);
     firing->setbacks = firing->unused_grants = 0;
-    firing->is_settled = attempts_left == 0 || !rules->stands_by;
-    uint64_t delay_ms = MIN(rules->retry_delay_ms, step->left_ms);
+    firing->has_yielded = true;
+    firing->is_settled = response->attempts_left == 0 || !rules->stands_by;
+    uint64_t delay_ms = response->event == FIRING_FAILED ? MIN(rules->retry_delay_ms, step->left_ms) : 0;
     uint64_t spare_ms = step->left_ms - delay_ms;
     uint64_t delay_end_ms = step->now->boot_ms + delay_ms;
-    ask_after(step, MIN(YIELD_MS, spare_ms / (attempts_left + 1)));
+    ask_after(step, MIN(YIELD_MS, spare_ms / (response->attempts_left + 1)));
     uint64_t until_ms = MAX(delay_end_ms + YIELD_POLL_MS, after_planned(step, rules->jitter_ms + YIELD_CLOCK_MS));
     firing->yield_until_ms = rules->has_timetable ? MIN(until_ms, delay_end_ms + spare_ms / 2) : 0;
 }
@@ -268,7 +269,8 @@ static void handle_event(struct step *step, const struct firing_response *respon
         firing->is_settled = (response->event == FIRING_GRANT_LOST && !step->rules->stands_by) || !retry_grant(step);
         return;
     case FIRING_FAILED:
-        handle_failure(step, response->attempts_left);
+    case FIRING_FAILED_EARLIER:
+        handle_failure(step, response);
         return;
     case FIRING_PEER_UNTRIED:
         ask_after(step, MIN(PEER_CHECK_MS, time_until(step, firing->yield_until_ms)));

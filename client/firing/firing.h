@@ -58,9 +58,10 @@ struct firing {
 
     /* Set by firing_decide; zero at first. Times are on CLOCK_BOOTTIME. */
     bool has_asked;
-    bool is_blocked; /* by something other than its own attempts: see refusal_is_blocked, or by an outage */
-    bool is_settled; /* a response has ended it, rather than the window or a cancellation */
-    bool queues;     /* the next request waits in the service's queue */
+    bool is_blocked;  /* by something other than its own attempts: see refusal_is_blocked, or by an outage */
+    bool is_settled;  /* a response has ended it, rather than the window or a cancellation */
+    bool has_yielded; /* to other hosts, after a failure */
+    bool queues;      /* the next request waits in the service's queue */
     uint64_t heard_ms;
     uint64_t wait_until_ms;
     uint64_t standby_until_ms;
@@ -73,13 +74,14 @@ struct firing {
 };
 
 enum firing_event {
-    FIRING_NOTHING,      /* only time has passed */
-    FIRING_GRANTED,      /* or confirmed */
-    FIRING_REFUSED,      /* `result` and `problem`; also for BATON_UNAVAILABLE */
-    FIRING_GRANT_LOST,   /* it ended before its confirmation */
-    FIRING_GRANT_LAPSED, /* the same, because the confirmation came too late */
-    FIRING_FAILED,       /* this host's attempt; `attempts_left` remain */
-    FIRING_PEER_UNTRIED, /* another host has the job, and has not tried this firing */
+    FIRING_NOTHING,        /* only time has passed */
+    FIRING_GRANTED,        /* or confirmed */
+    FIRING_REFUSED,        /* `result` and `problem`; also for BATON_UNAVAILABLE */
+    FIRING_GRANT_LOST,     /* it ended before its confirmation */
+    FIRING_GRANT_LAPSED,   /* the same, because the confirmation came too late */
+    FIRING_FAILED,         /* this host's attempt; `attempts_left` remain */
+    FIRING_FAILED_EARLIER, /* the same in an earlier process, so a grant was given back */
+    FIRING_PEER_UNTRIED,   /* another host has the job, and has not tried this firing */
     FIRING_NO_PEER,
     FIRING_HANDED_BACK, /* the lock is given back, and this host may ask again at once */
     FIRING_ERROR,       /* on this host, such as a process that was killed or could not be started */

@@ -18,7 +18,8 @@ ONLY_ON_B = f'{FIRED}; [ "$BATON_HOLDER" = node-b ] || no-such-program'
 
 
 def runs_of(schedule):
-    return nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"][::-1]
+    """Its attempts, oldest first."""
+    return [run for run in nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"][::-1] if run["outcome"] != "abandoned"]
 
 
 def declare(schedule, holder):
@@ -29,7 +30,7 @@ def declare(schedule, holder):
 # ---- a broken host ----
 
 
-def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet():
+def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_after_a_restart():
     schedule = fresh()
     declare(schedule, "node-b")
     jobs = [nightly(schedule, ONLY_ON_B, attempts=3)]
@@ -38,8 +39,12 @@ def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet():
         wait_for(lambda: len(timetable(schedule)["declarers"]) == 2, "both have declared")
         name = nodes()[0].request("POST", f"/schedules/{schedule}/trigger", {}).json["occurrence"]
         broken.wait_log("exit_code=127")
-        asked = proxy.requests.count(b"/runs ")
-        wait_for(lambda: proxy.requests.count(b"/runs ") >= asked + 2, "it waits for its peer")
+        for restarts in (False, True):
+            if restarts:
+                stop(broken)
+                broken.start()
+            asked = proxy.requests.count(b"/runs ")
+            wait_for(lambda asked=asked: proxy.requests.count(b"/runs ") >= asked + 3, "it waits for its peer")
         healthy = Agent(jobs, holder="node-b", at="2027-03-01 02:00:00")
         wait_state(schedule, "succeeded", name)
         stop(broken, healthy)
@@ -51,7 +56,7 @@ def test_after_a_failure_baton_run_lets_the_other_host_go_first():
     declare(schedule, "node-b")
     options = ["--cron", "0 3 * * *", "--timezone", "UTC", "--attempts", "3", "--occurrence", "by-hand"]
     broken = Run(nodes()[0], schedule, "false", options=options)
-    wait_for(lambda: runs_of(schedule), "the first attempt has failed")
+    wait_for(lambda: [run["outcome"] for run in runs_of(schedule)] == ["failed"], "the first attempt has failed")
     equal((Run(nodes()[0], schedule, "true", options=options, holder="node-b").wait(), broken.wait()), (0, 1), "exit codes")
     equal([run["holder"] for run in runs_of(schedule)], ["a", "node-b"], "the attempts")
 
@@ -116,7 +121,7 @@ def test_a_backlog_behind_a_freeze_runs_oldest_first():
     for agent in agents:
         agent.wait_log("reason=frozen", 6)
     nodes()[0].request("DELETE", f"/freezes/{schedule}")
-    wait_for(lambda: len(runs_of(schedule)) >= 6, "the backlog runs", 60)
+    wait_for(lambda: len(runs_of(schedule)) > 6, "the backlog runs", 60)
     order = [run["occurrence"] for run in runs_of(schedule) if run["outcome"] == "succeeded"]
     stop(*agents)
     equal(order, sorted(order), "the order of the runs")

@@ -69,7 +69,7 @@ def test_standbys_leave_descriptors_for_won_locks():
         reload(agent, [nightly(free), *(nightly(schedule, window="4h") for schedule in blocked)])
         agent.wait_log("reason=lock_held", len(blocked))
         wait_state(free, "succeeded", trigger(free))
-        for schedule, token in zip(blocked, tokens):
+        for schedule, token in zip(blocked, tokens, strict=True):
             nodes()[0].release(schedule, token)
         for schedule in blocked:
             wait_state(schedule, "succeeded")

@@ -5,11 +5,12 @@
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing)
 {
     char bytes[HANDOVER_MESSAGE_BYTES];
-    json_t *message = json_pack(
-        "{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I}", "grant", handover->grant, "timetable", handover->timetable,
-        "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint, "records", handover->records,
-        "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms", (json_int_t)firing->window_end_ms,
-        "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms", (json_int_t)firing->rules.jitter_ms);
+    json_t *message =
+        json_pack("{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I, s:b}", "grant", handover->grant, "timetable",
+                  handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
+                  "records", handover->records, "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms",
+                  (json_int_t)firing->window_end_ms, "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms",
+                  (json_int_t)firing->rules.jitter_ms, "has_yielded", firing->has_yielded);
     size_t len = json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT);
     json_decref(message);
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
@@ -38,6 +39,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     declaration->timezone = json_string_value(json_object_get(handover->timetable, "timezone"));
     firing->rules.has_timetable = true;
     firing->rules.jitter_ms = (uint64_t)integer_of(message, "jitter_ms");
+    firing->has_yielded = json_is_true(json_object_get(message, "has_yielded"));
     firing->planned_ms = integer_of(message, "planned_ms");
     firing->window_end_ms = integer_of(message, "window_end_ms");
     firing->last_start_ms = integer_of(message, "last_start_ms");

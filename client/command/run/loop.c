@@ -113,11 +113,27 @@ static bool check_grant(struct run *run)
     return true;
 }
 
+/* An earlier process on this host may have failed without letting the others go first, as before a restart. */
+static bool owes_turn(struct run *run)
+{
+    if (run->grant.attempt <= 1 || run->firing.has_yielded || !run->options.standby ||
+        !run->firing.rules.has_timetable) {
+        return false;
+    }
+    const struct peers peers = run_read_peers(run);
+    return peers.has_tried_here && peers.has_untried;
+}
+
 static struct firing_response confirm(struct loop *loop)
 {
     struct run *run = loop->run;
     if (!check_grant(run)) {
         return respond(FIRING_FINISHED);
+    }
+    if (owes_turn(run)) {
+        run_abandon(run, NULL);
+        ask_drop_key(&loop->ask);
+        return (struct firing_response){.event = FIRING_FAILED_EARLIER, .attempts_left = run->grant.attempts_left + 1};
     }
     control_cancel_calls(&run->control, run->client, CONFIRM_PATIENCE_MS);
     enum confirmation confirmation = acquire_confirm(&loop->ask.reply);
@@ -217,7 +233,7 @@ static struct firing_response carry_out(struct loop *loop, const struct firing_d
         control_sleep(&run->control, decision->ms);
         break;
     case FIRING_CHECK_PEERS:
-        return respond(run_has_untried_peer(run) ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
+        return respond(run_read_peers(run).has_untried ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
     case FIRING_ASK:
         if (run->handover.grant != NULL) {
             run->hands_back = true;

@@ -4,33 +4,39 @@
 #include "command/run/run.h"
 #include "lib/result.h"
 
-/* Whether `runs` has a run of the firing whose `key` is `value`. */
-static bool has_run(const json_t *runs, const char *occurrence, const char *key, const char *value)
+/* Whether `runs` has a finished attempt of the firing whose `key` is `value`. One that runs may yet turn out never to start. */
+static bool has_attempt(const struct run *run, const json_t *runs, const char *key, const char *value)
 {
-    for (size_t i = 0; i < json_array_size(runs); i++) {
-        const json_t *run = json_array_get(runs, i);
-        if (result_has_string(run, "occurrence", occurrence) && result_has_string(run, key, value)) {
+    const json_t *list = json_object_get(runs, "runs");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *entry = json_array_get(list, i);
+        if (result_has_string(entry, "occurrence", run->firing.name) && result_has_string(entry, key, value) &&
+            !result_has_string(entry, "outcome", "running") && !result_has_string(entry, "outcome", "abandoned")) {
             return true;
         }
     }
     return false;
 }
 
-bool run_has_untried_peer(struct run *run)
+struct peers run_read_peers(struct run *run)
 {
-    const char *name = run->firing.name;
-    json_t *timetable = run_get(run, "/timetable");
-    const json_t *declarers = json_object_get(timetable, "declarers");
-    json_t *response = declarers != NULL ? run_get(run, "/runs") : NULL;
-    const json_t *runs = json_object_get(response, "runs");
-    bool is_found = false;
-    for (size_t i = 0; runs != NULL && !is_found && i < json_array_size(declarers); i++) {
-        const char *host = json_string_value(json_array_get(declarers, i));
-        is_found = host != NULL && host[0] != 0 && strcmp(host, baton_holder(run->client)) != 0 &&
-                   !has_run(runs, name, "holder", host);
+    const char *self = baton_holder(run->client);
+    json_t *timetable = NULL;
+    json_t *runs;
+    if (run_get(run, "/runs", &runs) == BATON_UNAVAILABLE ||
+        run_get(run, "/timetable", &timetable) == BATON_UNAVAILABLE) {
+        json_decref(runs);
+        return (struct peers){.has_untried = true};
     }
-    is_found = is_found && !has_run(runs, name, "outcome", "succeeded");
-    json_decref(response);
+    struct peers peers = {.has_tried_here = has_attempt(run, runs, "holder", self)};
+    const json_t *declarers = json_object_get(timetable, "declarers");
+    for (size_t i = 0; runs != NULL && !peers.has_untried && i < json_array_size(declarers); i++) {
+        const char *host = json_string_value(json_array_get(declarers, i));
+        peers.has_untried =
+            host != NULL && host[0] != 0 && strcmp(host, self) != 0 && !has_attempt(run, runs, "holder", host);
+    }
+    peers.has_untried = peers.has_untried && !has_attempt(run, runs, "outcome", "succeeded");
+    json_decref(runs);
     json_decref(timetable);
-    return is_found;
+    return peers;
 }

@@ -18,7 +18,7 @@ enum {
     SPREAD_WITHIN_MS = 2000, /* of the planned instant */
 };
 
-static enum baton_status get(struct run *run, const char *rest, json_t **response)
+enum baton_status run_get(struct run *run, const char *rest, json_t **response)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
     *response = NULL;
@@ -37,13 +37,6 @@ static enum baton_status get(struct run *run, const char *rest, json_t **respons
     return status;
 }
 
-json_t *run_get(struct run *run, const char *rest)
-{
-    json_t *response;
-    (void)get(run, rest, &response);
-    return response;
-}
-
 const struct run_policy *run_policy(struct run *run)
 {
     struct run_policy *policy = &run->policy;
@@ -52,7 +45,7 @@ const struct run_policy *run_policy(struct run *run)
     }
     json_t *response;
     *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
-    policy->is_loaded = get(run, "", &response) != BATON_UNAVAILABLE;
+    policy->is_loaded = run_get(run, "", &response) != BATON_UNAVAILABLE;
     if (response != NULL) {
         (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
         (void)result_number(response, "safety_margin_ms", &policy->margin_ms);

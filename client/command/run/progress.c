@@ -81,7 +81,8 @@ void run_progress_ended(struct run *run, const char *reason)
 
 void run_progress_exited(struct run *run)
 {
-    json_t *event = json_pack("{s:s, s:b}", "event", "exited", "hands_back", run->hands_back);
+    json_t *event = json_pack("{s:s, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",
+                              run->firing.has_yielded);
     if (run->report.outcome != NULL && !run->has_attempted) {
         (void)json_object_update_new(event, run_status_document(run));
     }

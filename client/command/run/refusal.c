@@ -75,7 +75,8 @@ void run_check_repeat(struct run *run, const json_t *problem)
 /* A timer that catches up after a reboot starts this for a firing that other hosts have long run. */
 static bool has_run_elsewhere(struct run *run)
 {
-    json_t *response = run_get(run, "/runs");
+    json_t *response;
+    (void)run_get(run, "/runs", &response);
     const json_t *runs = json_object_get(response, "runs");
     bool has_run = false;
     for (size_t i = 0; i < json_array_size(runs) && !has_run; i++) {

@@ -83,8 +83,8 @@ bool run_prepare(struct run *run);
 /* prepare.c: the schedule's policy, read once. The defaults while the service is unavailable. */
 const struct run_policy *run_policy(struct run *run);
 
-/* prepare.c: GET /schedules/ID + `rest`, to be decref'd; NULL: it failed, or took too long. */
-json_t *run_get(struct run *run, const char *rest);
+/* prepare.c: GET /schedules/ID + `rest`, with a short timeout. `response` is to be decref'd, and NULL unless it is BATON_OK. */
+enum baton_status run_get(struct run *run, const char *rest, json_t **response);
 
 /* The occurrence; NULL: there is none. */
 static inline const char *run_occurrence(const struct run *run)
@@ -98,8 +98,12 @@ static inline uint64_t run_left_ms(const struct run *run)
     return firing_left_ms(&run->firing, (int64_t)run_wall_ms());
 }
 
-/* peers.c: whether the timetable has another declarer that has not tried this firing. */
-bool run_has_untried_peer(struct run *run);
+/* peers.c */
+struct peers {
+    bool has_untried; /* another declarer of the timetable has not tried this firing, or the service can't tell now */
+    bool has_tried_here; /* this holder has, in any process */
+};
+struct peers run_read_peers(struct run *run);
 
 /* zone_change.c: whether the firing's local time has run already, under other rules of its time zone and as `name`. */
 bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);

@@ -24,7 +24,8 @@ static bool is_shifted(const struct timetable *timetable, int64_t planned_s, int
 static bool was_timetable_in_force(struct run *run, int64_t other_s)
 {
     uint64_t age_ms;
-    json_t *timetable = run_get(run, "/timetable");
+    json_t *timetable;
+    (void)run_get(run, "/timetable", &timetable);
     bool is_newer = result_number(timetable, "changed_age_ms", &age_ms) &&
                     (int64_t)(run_wall_ms() - age_ms) > other_s * RUN_SECOND_MS;
     bool was = timetable != NULL && !is_newer && json_array_size(json_object_get(timetable, "conflicts")) == 0;
@@ -56,7 +57,8 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES])
         !load_timetable(&run->naming.declaration, &timetable, &zone) || !timetable_fires_at(&timetable, planned_s)) {
         return false;
     }
-    json_t *ledger = run_get(run, "/firings?limit=8");
+    json_t *ledger;
+    (void)run_get(run, "/firings?limit=8", &ledger);
     const json_t *firings = json_object_get(ledger, "firings");
     bool is_found = false;
     for (size_t i = 0; !is_found && i < json_array_size(firings); i++) {
