@@ -19,6 +19,8 @@ struct parser {
     const struct option_entry *tables[TABLES]; /* the usage's own, then the common ones; either may be NULL */
     uint64_t given[TABLES];                    /* a bit for each entry */
     struct arguments *arguments;
+    int least; /* arguments, without the command */
+    int most;
 };
 
 /* An entry and where it stands. */
@@ -228,16 +230,11 @@ static void print_help(const struct parser *parser)
 /* What became of one element of argv. */
 enum step { STEP_NEXT, STEP_HELP, STEP_WRONG, STEP_REST };
 
-static bool entry_is_flag(const struct option_entry *entry)
-{
-    return entry->flag != NULL;
-}
-
 static enum step entry_take(struct parser *parser, const struct option_entry *entry, struct place place,
                             const char *value, const char *from)
 {
     parser->given[place.table] |= UINT64_C(1) << place.index;
-    if (entry_is_flag(entry)) {
+    if (entry->flag != NULL) {
         *entry->flag = true;
         return STEP_NEXT;
     }
@@ -263,11 +260,11 @@ static enum step take_long(struct parser *parser, const char *option, const char
         complain_unknown(parser, option);
         return STEP_WRONG;
     }
-    if (entry_is_flag(entry) && value != NULL) {
+    if (entry->flag != NULL && value != NULL) {
         command_complain("--%s takes no value (see baton %s --help)", entry->name, parser->usage->name);
         return STEP_WRONG;
     }
-    *used = !entry_is_flag(entry) && value == NULL;
+    *used = entry->flag == NULL && value == NULL;
     char from[64];
     (void)snprintf(from, sizeof from, "--%s", entry->name);
     return entry_take(parser, entry, place, *used ? next : value, from);
@@ -287,7 +284,7 @@ static enum step take_letters(struct parser *parser, const char *option, const c
             complain_unknown(parser, at == option + 1 ? option : from);
             return STEP_WRONG;
         }
-        bool ends = !entry_is_flag(entry);
+        bool ends = entry->flag == NULL;
         *used = ends && at[1] == 0;
         enum step step = entry_take(parser, entry, place, *used ? next : at + 1, from);
         if (ends || step != STEP_NEXT) {
@@ -300,7 +297,7 @@ static enum step take_letters(struct parser *parser, const char *option, const c
 static enum step take_argument(struct parser *parser, const char *text)
 {
     struct arguments *arguments = parser->arguments;
-    if (arguments->count == parser->usage->most) {
+    if (arguments->count == parser->most) {
         if (parser->usage->command_follows) {
             return STEP_REST;
         }
@@ -357,6 +354,17 @@ static bool variables_take(struct parser *parser)
     return true;
 }
 
+static void count_arguments(struct parser *parser)
+{
+    const char *word = parser->usage->arguments;
+    while (*word != 0 && strncmp(word, "[--]", strlen("[--]")) != 0) {
+        parser->least += word[0] != '[';
+        parser->most++;
+        word += strcspn(word, " ");
+        word += strspn(word, " ");
+    }
+}
+
 int options_parse(const struct usage *usage, int argc, char **argv, struct arguments *arguments)
 {
     struct parser parser = {.usage = usage, .tables = {usage->options}, .arguments = arguments};
@@ -365,6 +373,7 @@ int options_parse(const struct usage *usage, int argc, char **argv, struct argum
         parser.tables[1] = parser.common;
     }
     *arguments = (struct arguments){.command = argv + argc};
+    count_arguments(&parser);
     enum step step = parse_all(&parser, argc, argv);
     if (step == STEP_HELP) {
         print_help(&parser);
@@ -373,7 +382,7 @@ int options_parse(const struct usage *usage, int argc, char **argv, struct argum
     if (step != STEP_NEXT || !variables_take(&parser) || (usage->common != NULL && !common_check(usage->common))) {
         return EXIT_USAGE;
     }
-    if (arguments->count < usage->least) {
+    if (arguments->count < parser.least) {
         command_complain("missing argument: baton %s %s (see baton %s --help)", usage->name, usage->arguments,
                          usage->name);
         return EXIT_USAGE;
@@ -398,7 +407,7 @@ int options_skip_common(int argc, char **argv)
             return i;
         }
         bool has_value = is_long ? strchr(text, '=') != NULL : text[2] != 0;
-        i += entry_is_flag(entry) || has_value ? 1 : 2;
+        i += entry->flag != NULL || has_value ? 1 : 2;
     }
     return i < argc ? i : argc;
 }

@@ -7,7 +7,7 @@
  *         {0},
  *     };
  *     const struct usage usage = {
- *         .name = "acquire", .arguments = "SCHEDULE", .least = 1, .most = 1, .options = options, .common = &common, …
+ *         .name = "acquire", .arguments = "SCHEDULE", .options = options, .common = &common, …
  *     };
  *     struct arguments arguments;
  *     int code = options_parse(&usage, argc, argv, &arguments);
@@ -49,15 +49,13 @@ struct option_entry {
 
 struct usage {
     const char *name;      /* "acquire", "schedule set" */
-    const char *arguments; /* "SCHEDULE [TOKEN]" */
+    const char *arguments; /* "SCHEDULE [TOKEN]": at most OPTIONS_ARGUMENTS words; those in brackets are optional */
     const char *about;     /* what it does, in sentences; lines end where they should */
     const char *example;   /* one command a line, without indentation */
     const char *exits;     /* lines "CODE  what it means", beside the usual ones or instead of them; NULL: none */
     const struct option_entry *options; /* NULL: none of its own */
     struct common *common;              /* filled from the common options; NULL: it takes none */
-    int least;                          /* arguments, without the command */
-    int most;                           /* at most OPTIONS_ARGUMENTS */
-    /* After `most` arguments, or "--", a command of others follows: nothing in it is looked at. */
+    /* After the arguments before "[--]", or after "--", a command of others follows: nothing in it is looked at. */
     bool command_follows;
 };
 

@@ -171,8 +171,7 @@ int listing_command(int argc, char **argv, const struct listed *listed)
                                 .arguments = "[PREFIX]",
                                 .about = listed->about,
                                 .example = listed->example,
-                                .common = &request.common,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -177,9 +177,7 @@ int request_by_name(int argc, char **argv, const struct named *named)
                                 .arguments = named->argument,
                                 .about = named->about,
                                 .example = named->example,
-                                .common = &request.common,
-                                .least = 1,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

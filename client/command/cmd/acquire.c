@@ -207,8 +207,6 @@ int command_acquire(int argc, char **argv)
                    "baton release nightly \"$token\"",
         .options = options,
         .common = &request.common,
-        .least = 1,
-        .most = 1,
     };
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);

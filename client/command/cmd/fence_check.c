@@ -24,9 +24,7 @@ int command_fence_check(int argc, char **argv)
         .example = "baton fence-check /var/lib/vault/fence \"$BATON_TOKEN\" && tar -xf - -C /var/lib/vault",
         .exits = "1    rejected: FILE has a higher token\n"
                  "74   FILE can't be read or written, so the job must not write",
-        .options = options,
-        .least = 2,
-        .most = 2};
+        .options = options};
     struct arguments arguments;
     int code = options_parse(&usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

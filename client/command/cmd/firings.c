@@ -67,9 +67,7 @@ int command_firings(int argc, char **argv)
                                 .about = firings_about,
                                 .example = "baton firings nightly -n 10",
                                 .options = options,
-                                .common = &request.common,
-                                .least = 1,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
@@ -125,9 +123,7 @@ int command_trigger(int argc, char **argv)
                  "the admin role. It does not wait for the job: baton firings shows the result.",
         .example = "baton trigger nightly --reason \"rerun after the disk was replaced\"",
         .options = options,
-        .common = &request.common,
-        .least = 1,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -58,9 +58,7 @@ int command_freeze(int argc, char **argv)
                  "SCOPE is a schedule, a prefix followed by *, or * alone for all; quote it for the shell.",
         .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
         .options = options,
-        .common = &request.common,
-        .least = 1,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -30,9 +30,7 @@ static int group_set(int argc, char **argv)
                                          "Schedules join it with baton schedule set --group NAME.",
                                 .example = "baton group set database --slots 2",
                                 .options = options,
-                                .common = &request.common,
-                                .least = 1,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -83,9 +83,7 @@ int command_show(int argc, char **argv)
                                 .arguments = "SCHEDULE",
                                 .about = "Shows a lock's holders, its number of waiters and its last run.",
                                 .example = "baton show nightly",
-                                .common = &request.common,
-                                .least = 1,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
@@ -125,8 +123,7 @@ int command_list(int argc, char **argv)
                                 .about = "Lists held locks, optionally only of schedules that begin with PREFIX.",
                                 .example = "baton list nightly-",
                                 .options = options,
-                                .common = &request.common,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
@@ -173,9 +170,7 @@ int command_runs(int argc, char **argv)
                                     "In a pipe, a run with an exit code or a message has these two as extra columns.",
                                 .example = "baton runs nightly -n 5",
                                 .options = options,
-                                .common = &request.common,
-                                .least = 1,
-                                .most = 1};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

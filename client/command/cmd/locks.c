@@ -40,9 +40,7 @@ int command_renew(int argc, char **argv)
                                 .example = "baton renew nightly \"$token\" --ttl 10m || exit",
                                 .exits = lost_code,
                                 .options = options,
-                                .common = &request.common,
-                                .least = 2,
-                                .most = 2};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
@@ -144,9 +142,7 @@ int command_release(int argc, char **argv)
                                            "baton release nightly \"$token\" --exit-code $?",
                                 .exits = lost_code,
                                 .options = options,
-                                .common = &request.common,
-                                .least = 2,
-                                .most = 2};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {
@@ -245,9 +241,7 @@ int command_revoke(int argc, char **argv)
                                     "A revoked lock can't be renewed, and becomes free when it is released or expires.",
                                 .example = "baton revoke nightly --reason \"the database is being moved\"",
                                 .options = options,
-                                .common = &request.common,
-                                .least = 1,
-                                .most = 2};
+                                .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -222,8 +222,6 @@ int member_sync(int argc, char **argv)
         .exits = "1    --check: a member is beyond the replica count",
         .options = options,
         .common = &sync.request.common,
-        .least = 1,
-        .most = 1,
     };
     struct arguments arguments;
     int code = request_parse(&sync.request, &usage, argc, argv, &arguments);

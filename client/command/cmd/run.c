@@ -120,8 +120,6 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         .exits = exits,
         .options = entries,
         .common = common,
-        .least = 1,
-        .most = 1,
         .command_follows = true,
     };
     struct arguments arguments;

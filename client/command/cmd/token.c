@@ -210,9 +210,7 @@ static int token_new(int argc, char **argv)
                  "printed once and not stored. Each batond reloads its file within about 2 seconds of a change.",
         .example = "baton token new web-1 --prefixes 'web.*' --holder web-1 --file /etc/baton/tokens >web-1.secret",
         .exits = "74   FILE, or the output, can't be written",
-        .options = options,
-        .least = 1,
-        .most = 1};
+        .options = options};
     struct arguments arguments;
     int code = options_parse(&usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -181,8 +181,7 @@ int command_watch(int argc, char **argv)
                  "If the connection breaks, it resumes on another node without losing events.",
         .example = "baton watch nightly- --only missed,failed,expired",
         .options = options,
-        .common = &request.common,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

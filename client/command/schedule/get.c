@@ -86,9 +86,7 @@ int schedule_get(int argc, char **argv)
         .about = "Shows a schedule's policy with its run statistics, and its timetable with the next firing, the last\n"
                  "missed or failed firing, and the hosts that declare a conflicting timetable.",
         .example = "baton schedule get nightly",
-        .common = &request.common,
-        .least = 1,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

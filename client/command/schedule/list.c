@@ -95,8 +95,7 @@ int schedule_list(int argc, char **argv)
             "In a pipe, a schedule with a timetable has five more columns: timetable, time zone, next firing,\n"
             "hosts that declare a conflicting timetable, and the last missed or failed firing.",
         .example = "baton schedule list nightly-",
-        .common = &request.common,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -51,9 +51,7 @@ int schedule_rm(int argc, char **argv)
                  "baton schedule delete is an alias.",
         .example = "baton schedule rm nightly\nbaton schedule rm nightly --purge",
         .options = options,
-        .common = &request.common,
-        .least = 1,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

@@ -250,9 +250,7 @@ int schedule_set(int argc, char **argv)
         .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 1d\n"
                    "baton schedule set nightly --cron '0 3 * * *' --timezone Europe/Berlin --window 2h --enforced",
         .options = options,
-        .common = &request.common,
-        .least = 1,
-        .most = 1};
+        .common = &request.common};
     struct arguments arguments;
     int code = request_open(&request, &usage, argc, argv, &arguments);
     if (code != OPTIONS_GO_ON) {

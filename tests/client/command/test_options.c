@@ -43,12 +43,10 @@ static int parse(struct values *values, const char *line, bool command_follows)
         {0},
     };
     const struct usage usage = {.name = "test",
-                                .arguments = "A [B]",
+                                .arguments = command_follows ? "A [--] COMMAND" : "A [B]",
                                 .about = "Tests.",
                                 .options = options,
                                 .common = &values->common,
-                                .least = 1,
-                                .most = command_follows ? 1 : 2,
                                 .command_follows = command_follows};
     return options_parse(&usage, argc, argv, &values->arguments);
 }
