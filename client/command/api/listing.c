@@ -167,17 +167,12 @@ void listing_print(struct request *request, char *path, const char *key, const s
 int listing_command(int argc, char **argv, const struct listed *listed)
 {
     struct request request;
-    const struct usage usage = {.name = listed->name,
-                                .arguments = "[PREFIX]",
-                                .about = listed->about,
-                                .example = listed->example,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+    const struct usage usage = {
+        .name = listed->name, .arguments = "[PREFIX]", .about = listed->about, .example = listed->example};
+    if (request_open(&request, &usage, argc, argv)) {
+        char *path = request_query(request_path(listed->path, "", ""), "prefix", request.arguments.list[0]);
+        listing_print(&request, path, listed->key,
+                      &(struct list_layout){.fields = listed->fields, .none = listed->none});
     }
-    char *path = request_query(request_path(listed->path, "", ""), "prefix", arguments.list[0]);
-    listing_print(&request, path, listed->key, &(struct list_layout){.fields = listed->fields, .none = listed->none});
     return request_close(&request);
 }

@@ -9,23 +9,31 @@
 #include "command/format/explain.h"
 #include "common/errors.h"
 
-int request_parse(struct request *request, const struct usage *usage, int argc, char **argv,
-                  struct arguments *arguments)
+bool request_parse(struct request *request, const struct usage *usage, int argc, char **argv)
 {
+    struct usage with_common = *usage;
+    with_common.common = &request->common;
     *request = (struct request){0};
-    int code = options_parse(usage, argc, argv, arguments);
+    int code = options_parse(&with_common, argc, argv, &request->arguments);
     if (code != OPTIONS_GO_ON) {
-        return code;
+        request->code = code;
+        return false;
     }
     (void)signal(SIGPIPE, SIG_IGN);
     output_init(&request->output, stdout);
-    return OPTIONS_GO_ON;
+    return true;
 }
 
-int request_open(struct request *request, const struct usage *usage, int argc, char **argv, struct arguments *arguments)
+bool request_connect(struct request *request)
 {
-    int code = request_parse(request, usage, argc, argv, arguments);
-    return code != OPTIONS_GO_ON ? code : common_open(&request->common, &request->client);
+    int code = common_open(&request->common, &request->client);
+    request_fail(request, code == OPTIONS_GO_ON ? EXIT_DONE : code);
+    return code == OPTIONS_GO_ON;
+}
+
+bool request_open(struct request *request, const struct usage *usage, int argc, char **argv)
+{
+    return request_parse(request, usage, argc, argv) && request_connect(request);
 }
 
 bool request_is_not_found(const struct baton_result *result)
@@ -69,7 +77,7 @@ void request_fail(struct request *request, int code)
 int request_close(struct request *request)
 {
     baton_close(request->client);
-    if (!output_finish(&request->output)) {
+    if (request->output.file != NULL && !output_finish(&request->output)) {
         request_fail(request, EXIT_OUTPUT);
     }
     return request->code;
@@ -152,6 +160,13 @@ char *request_query_number(char *path, const char *key, uint64_t value)
 
 /* ---- records ---- */
 
+void request_set_number(json_t *body, const char *key, uint64_t value)
+{
+    if (value != OPTION_ABSENT) {
+        json_object_set_new(body, key, json_integer((json_int_t)value));
+    }
+}
+
 void request_print(struct request *request, json_t *answer, const struct show_field *fields)
 {
     if (answer != NULL && request->common.json) {
@@ -162,29 +177,30 @@ void request_print(struct request *request, json_t *answer, const struct show_fi
     json_decref(answer);
 }
 
+json_t *request_fetch(struct request *request, const char *method, char *path, const json_t *body)
+{
+    json_t *answer =
+        request_call(request, &(struct baton_call){.method = method, .path = path, .body = body, .may_repeat = true});
+    free(path);
+    return answer;
+}
+
 void request_record(struct request *request, const char *method, char *path, const json_t *body,
                     const struct show_field *fields)
 {
-    struct baton_call call = {.method = method, .path = path, .body = body, .may_repeat = true};
-    request_print(request, request_call(request, &call), fields);
-    free(path);
+    request_print(request, request_fetch(request, method, path, body), fields);
 }
 
 int request_by_name(int argc, char **argv, const struct named *named)
 {
     struct request request;
-    const struct usage usage = {.name = named->name,
-                                .arguments = named->argument,
-                                .about = named->about,
-                                .example = named->example,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+    const struct usage usage = {
+        .name = named->name, .arguments = named->argument, .about = named->about, .example = named->example};
+    if (request_open(&request, &usage, argc, argv)) {
+        request.what = named->what;
+        request.name = request.arguments.list[0];
+        request_record(&request, named->method, request_path(named->path, request.arguments.list[0], ""), NULL,
+                       named->fields);
     }
-    request.what = named->what;
-    request.name = arguments.list[0];
-    request_record(&request, named->method, request_path(named->path, arguments.list[0], ""), NULL, named->fields);
     return request_close(&request);
 }

@@ -1,12 +1,10 @@
 /* request: what most subcommands do: parse, ask the service, print the answer or say what is wrong, and end with the right code.
  *
  *     struct request request;
- *     int code = request_open(&request, &usage, argc, argv, &arguments);
- *     if (code != OPTIONS_GO_ON) {
- *         return code;
+ *     if (request_open(&request, &usage, argc, argv)) {
+ *         json_t *answer = request_fetch(&request, "GET", request_path(…), NULL);
+ *         … nothing when answer is NULL: request_close has the code …
  *     }
- *     json_t *answer = request_call(&request, &(struct baton_call){.method = "GET", …});
- *     … nothing when answer is NULL: request_close has the code …
  *     return request_close(&request); */
 #ifndef BATON_COMMAND_API_REQUEST_H
 #define BATON_COMMAND_API_REQUEST_H
@@ -23,6 +21,7 @@
 
 struct request {
     struct common common;
+    struct arguments arguments;
     struct output output;
     struct baton *client;
     const char *what; /* what is asked for, for a 404: "freeze", and its name; NULL: the service's sentence will do */
@@ -32,14 +31,13 @@ struct request {
     bool has_begun;      /* a document is half printed, so that a problem can't be */
 };
 
-/* Parses into request->common and `arguments`, and makes the client. usage->common has to be &request->common. Standard output that
- * nobody reads is an error from now on, and not a signal: see output_finish. */
-int request_open(struct request *request, const struct usage *usage, int argc, char **argv,
-                 struct arguments *arguments);
+/* Parses the command line, with the common options, and makes the client. Standard output that nobody reads is an error from now
+ * on, and not a signal: see output_finish. False: the help or an error was printed, and only request_close is left to do. */
+bool request_open(struct request *request, const struct usage *usage, int argc, char **argv);
 
-/* The same without a client. */
-int request_parse(struct request *request, const struct usage *usage, int argc, char **argv,
-                  struct arguments *arguments);
+/* The same in two steps. */
+bool request_parse(struct request *request, const struct usage *usage, int argc, char **argv);
+bool request_connect(struct request *request);
 
 /* Says why a call went wrong, and sets request->code. `problem` may be NULL. */
 void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem);
@@ -63,6 +61,12 @@ char *request_query(char *path, const char *key, const char *value);
 
 /* The same for a number; nothing when it is OPTION_ABSENT. */
 char *request_query_number(char *path, const char *key, uint64_t value);
+
+/* Adds a member to a body; nothing when it is OPTION_ABSENT. */
+void request_set_number(json_t *body, const char *key, uint64_t value);
+
+/* request_call for what may be sent twice. Frees `path`. */
+json_t *request_fetch(struct request *request, const char *method, char *path, const json_t *body);
 
 /* Prints `answer`, unless it is NULL, as request_record does, and releases it. */
 void request_print(struct request *request, json_t *answer, const struct show_field *fields);

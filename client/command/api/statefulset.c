@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "command/api/request.h"
+#include "lib/result.h"
 
 #define ACCOUNT "/var/run/secrets/kubernetes.io/serviceaccount/"
 
@@ -62,8 +63,7 @@ static bool call_scale(struct statefulset *set, const char *method, const json_t
     enum baton_status status = baton_call(set->client, &call, &response, &result);
     set->is_denied = result.http_status == 401 || result.http_status == 403 || result.http_status == 404;
     /* A count of 0 is omitted, so only the kind tells it from a response of something else. */
-    const char *kind = json_string_value(json_object_get(response, "kind"));
-    if (status != BATON_OK || kind == NULL || strcmp(kind, "Scale") != 0) {
+    if (status != BATON_OK || !result_has_string(response, "kind", "Scale")) {
         const char *message = json_string_value(json_object_get(response, "message"));
         (void)snprintf(set->why, sizeof set->why, "%s of the scale of StatefulSet %.60s failed: %.500s", method,
                        set->name, message != NULL ? message : result.text);

@@ -49,16 +49,9 @@ static json_t *body_of(struct request *request, const struct wanted *wanted)
         command_complain("--holder and --occurrence are printable ASCII without blanks");
         return NULL;
     }
-    const struct {
-        const char *key;
-        uint64_t ms;
-    } durations[] = {
-        {"ttl_ms", wanted->ttl_ms}, {"estimated_duration_ms", wanted->estimate_ms}, {"wait_ms", wanted->wait_ms}};
-    for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
-        if (durations[i].ms != OPTION_ABSENT) {
-            json_object_set_new(body, durations[i].key, json_integer((json_int_t)durations[i].ms));
-        }
-    }
+    request_set_number(body, "ttl_ms", wanted->ttl_ms);
+    request_set_number(body, "estimated_duration_ms", wanted->estimate_ms);
+    request_set_number(body, "wait_ms", wanted->wait_ms);
     if (wanted->metadata != NULL) {
         json_error_t error;
         json_t *metadata = json_loads(wanted->metadata, JSON_REJECT_DUPLICATES, &error);
@@ -87,12 +80,9 @@ static void give_back(struct request *request, const char *schedule, const char 
 /* Confirms a provisional grant. What was waited for may have been granted a while ago: this way its time counts from now. */
 static json_t *renew(struct request *request, const char *schedule, json_t *lock)
 {
-    char *path = request_path("/locks/", schedule, "/renew");
     json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));
-    json_t *renewed =
-        request_call(request, &(struct baton_call){.method = "POST", .path = path, .body = body, .may_repeat = true});
+    json_t *renewed = request_fetch(request, "POST", request_path("/locks/", schedule, "/renew"), body);
     json_decref(body);
-    free(path);
     return renewed;
 }
 
@@ -124,15 +114,11 @@ static json_t *ask(struct request *request, const struct baton_request *asked, j
                               .idempotency_key = asked->idempotency_key,
                               .wait_ms = asked->wait_ms,
                               .may_repeat = true};
-    enum baton_status status = acquire_send(request->client, body, &call, &reply.response, &reply.result);
+    (void)acquire_send(request->client, body, &call, &reply.response, &reply.result);
     free(path);
     warn(request, asked, &reply);
-    if (status == BATON_OK) {
+    if (request_check(request, &reply.result, reply.response)) {
         return reply.response;
-    }
-    request_report_error(request, &reply.result, reply.response);
-    if (request->common.json && reply.response != NULL) {
-        output_json(&request->output, reply.response);
     }
     json_decref(reply.response);
     return NULL;
@@ -206,19 +192,15 @@ int command_acquire(int argc, char **argv)
                    "/usr/local/bin/nightly-job\n"
                    "baton release nightly \"$token\"",
         .options = options,
-        .common = &request.common,
     };
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+    if (request_open(&request, &usage, argc, argv)) {
+        json_t *body = body_of(&request, &wanted);
+        if (body == NULL) {
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            acquire(&request, request.arguments.list[0], &wanted, body);
+        }
+        json_decref(body);
     }
-    json_t *body = body_of(&request, &wanted);
-    if (body == NULL) {
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        acquire(&request, arguments.list[0], &wanted, body);
-    }
-    json_decref(body);
     return request_close(&request);
 }

@@ -61,17 +61,13 @@ int command_health(int argc, char **argv)
         .about = "Shows the health of the first node that responds. Exits with 0 if it can serve requests, so it\n"
                  "can be used as a health check in containers and scripts.",
         .example = "baton health --endpoint http://10.0.0.1:7420",
-        .exits = "125  the node can't serve requests, or is unreachable",
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_parse(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .exits = "125  the node can't serve requests, or is unreachable"};
+    if (!request_parse(&request, &usage, argc, argv)) {
+        return request_close(&request);
     }
     be_impatient(&request.common);
-    code = common_open(&request.common, &request.client);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+    if (!request_connect(&request)) {
+        return request_close(&request);
     }
     json_t *health = NULL;
     struct baton_result result;
@@ -255,12 +251,9 @@ int command_cluster(int argc, char **argv)
         .about = "Queries every endpoint, and shows the leader and each node's status. LAG is in log entries.\n"
                  "List all nodes in --endpoint or BATON_ENDPOINT to see them all.",
         .example = "baton cluster --endpoint http://10.0.0.1:7420,http://10.0.0.2:7420,http://10.0.0.3:7420",
-        .exits = "125  no endpoint can serve requests",
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_parse(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .exits = "125  no endpoint can serve requests"};
+    if (!request_parse(&request, &usage, argc, argv)) {
+        return request_close(&request);
     }
     be_impatient(&request.common);
     struct probe *probes = calloc(ENDPOINTS_MAX, sizeof *probes);

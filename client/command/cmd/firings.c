@@ -66,19 +66,16 @@ int command_firings(int argc, char **argv)
                                 .arguments = "SCHEDULE",
                                 .about = firings_about,
                                 .example = "baton firings nightly -n 10",
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        request.feature = "the firing ledger";
+        const struct list_layout layout = {.fields = request.output.is_terminal ? terminal_fields : pipe_fields,
+                                           .none = "no firings are recorded (see baton schedule get for the timetable)",
+                                           .summarize = firing_summary};
+        char *path =
+            request_query_number(request_path("/schedules/", request.arguments.list[0], "/firings"), "limit", limit);
+        listing_print(&request, path, "firings", &layout);
     }
-    request.feature = "the firing ledger";
-    const struct list_layout layout = {.fields = request.output.is_terminal ? terminal_fields : pipe_fields,
-                                       .none = "no firings are recorded (see baton schedule get for the timetable)",
-                                       .summarize = firing_summary};
-    char *path = request_query_number(request_path("/schedules/", arguments.list[0], "/firings"), "limit", limit);
-    listing_print(&request, path, "firings", &layout);
     return request_close(&request);
 }
 
@@ -122,21 +119,17 @@ int command_trigger(int argc, char **argv)
         .about = "Opens an extra firing now, which one of the agents that have the job runs. Requires a timetable and\n"
                  "the admin role. It does not wait for the job: baton firings shows the result.",
         .example = "baton trigger nightly --reason \"rerun after the disk was replaced\"",
-        .options = options,
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        request.feature = "triggers";
+        json_t *body = json_pack("{s:s}", "actor", actor);
+        if (body == NULL || (reason != NULL && json_object_set_new(body, "reason", json_string(reason)) != 0)) {
+            command_complain("--actor and --reason must be UTF-8");
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            trigger(&request, request.arguments.list[0], body);
+        }
+        json_decref(body);
     }
-    request.feature = "triggers";
-    json_t *body = json_pack("{s:s}", "actor", actor);
-    if (body == NULL || (reason != NULL && json_object_set_new(body, "reason", json_string(reason)) != 0)) {
-        command_complain("--actor and --reason must be UTF-8");
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        trigger(&request, arguments.list[0], body);
-    }
-    json_decref(body);
     return request_close(&request);
 }

@@ -57,20 +57,16 @@ int command_freeze(int argc, char **argv)
         .about = "Blocks new locks in SCOPE for a period. Held locks are unaffected and can be renewed.\n"
                  "SCOPE is a schedule, a prefix followed by *, or * alone for all; quote it for the shell.",
         .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
-        .options = options,
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
-    }
-    if (wanted.ttl_ms == OPTION_ABSENT) {
-        command_complain("a duration is required: --for 2h (see baton freeze --help)");
-        request_fail(&request, EXIT_USAGE);
-    } else if (!reason_check(wanted.reason, usage.name)) {
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        freeze(&request, arguments.list[0], &wanted);
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        if (wanted.ttl_ms == OPTION_ABSENT) {
+            command_complain("a duration is required: --for 2h (see baton freeze --help)");
+            request_fail(&request, EXIT_USAGE);
+        } else if (!reason_check(wanted.reason, usage.name)) {
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            freeze(&request, request.arguments.list[0], &wanted);
+        }
     }
     return request_close(&request);
 }

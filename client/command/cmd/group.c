@@ -29,21 +29,18 @@ static int group_set(int argc, char **argv)
                                 .about = "Creates a concurrency group, or changes its number of slots.\n"
                                          "Schedules join it with baton schedule set --group NAME.",
                                 .example = "baton group set database --slots 2",
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        if (slots == OPTION_ABSENT) {
+            command_complain("the number of slots is required: --slots N (see baton group set --help)");
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            json_t *body = json_pack("{s:I}", "slots", (json_int_t)slots);
+            request_record(&request, "PUT", request_path("/groups/", request.arguments.list[0], ""), body,
+                           record_fields);
+            json_decref(body);
+        }
     }
-    if (slots == OPTION_ABSENT) {
-        command_complain("the number of slots is required: --slots N (see baton group set --help)");
-        request_fail(&request, EXIT_USAGE);
-        return request_close(&request);
-    }
-    json_t *body = json_pack("{s:I}", "slots", (json_int_t)slots);
-    request_record(&request, "PUT", request_path("/groups/", arguments.list[0], ""), body, record_fields);
-    json_decref(body);
     return request_close(&request);
 }
 

@@ -82,22 +82,16 @@ int command_show(int argc, char **argv)
     const struct usage usage = {.name = "show",
                                 .arguments = "SCHEDULE",
                                 .about = "Shows a lock's holders, its number of waiters and its last run.",
-                                .example = "baton show nightly",
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+                                .example = "baton show nightly"};
+    if (request_open(&request, &usage, argc, argv)) {
+        json_t *status = request_fetch(&request, "GET", request_path("/locks/", request.arguments.list[0], ""), NULL);
+        if (status != NULL && request.common.json) {
+            output_json(&request.output, status);
+        } else if (status != NULL) {
+            status_print(&request, status);
+        }
+        json_decref(status);
     }
-    char *path = request_path("/locks/", arguments.list[0], "");
-    json_t *status = request_call(&request, &(struct baton_call){.method = "GET", .path = path, .may_repeat = true});
-    free(path);
-    if (status != NULL && request.common.json) {
-        output_json(&request.output, status);
-    } else if (status != NULL) {
-        status_print(&request, status);
-    }
-    json_decref(status);
     return request_close(&request);
 }
 
@@ -122,16 +116,12 @@ int command_list(int argc, char **argv)
                                 .arguments = "[PREFIX]",
                                 .about = "Lists held locks, optionally only of schedules that begin with PREFIX.",
                                 .example = "baton list nightly-",
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        char *path = request_query(request_query(request_path("/locks", "", ""), "prefix", request.arguments.list[0]),
+                                   "holder", holder);
+        listing_print(&request, path, "locks", &(struct list_layout){.fields = lock_fields, .none = "no lock is held"});
     }
-    char *path =
-        request_query(request_query(request_path("/locks", "", ""), "prefix", arguments.list[0]), "holder", holder);
-    listing_print(&request, path, "locks", &(struct list_layout){.fields = lock_fields, .none = "no lock is held"});
     return request_close(&request);
 }
 
@@ -169,14 +159,11 @@ int command_runs(int argc, char **argv)
                                     "Lists the recent runs of a schedule, newest first. The service retains 16.\n"
                                     "In a pipe, a run with an exit code or a message has these two as extra columns.",
                                 .example = "baton runs nightly -n 5",
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        char *path =
+            request_query_number(request_path("/schedules/", request.arguments.list[0], "/runs"), "limit", limit);
+        listing_print(&request, path, "runs", &run_layout);
     }
-    char *path = request_query_number(request_path("/schedules/", arguments.list[0], "/runs"), "limit", limit);
-    listing_print(&request, path, "runs", &run_layout);
     return request_close(&request);
 }

@@ -6,6 +6,7 @@
 #include "command/api/actor.h"
 #include "command/api/request.h"
 #include "command/cmd/command.h"
+#include "lib/result.h"
 #include "time/duration.h"
 
 static const char lost_code[] = "76   the lock is no longer held with this token: stop the job";
@@ -39,26 +40,20 @@ int command_renew(int argc, char **argv)
                                 .about = "Extends a lock. Prints nothing on success.",
                                 .example = "baton renew nightly \"$token\" --ttl 10m || exit",
                                 .exits = lost_code,
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        json_int_t token = token_of(request.arguments.list[1], usage.name);
+        if (token == 0) {
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            json_t *body = json_pack("{s:I}", "token", token);
+            request_set_number(body, "ttl_ms", ttl_ms);
+            char *path = request_path("/locks/", request.arguments.list[0], "/renew");
+            baton_call_trust_endpoints(request.client);
+            request_record(&request, "POST", path, body, NULL);
+            json_decref(body);
+        }
     }
-    json_int_t token = token_of(arguments.list[1], usage.name);
-    if (token == 0) {
-        request_fail(&request, EXIT_USAGE);
-        return request_close(&request);
-    }
-    json_t *body = json_pack("{s:I}", "token", token);
-    if (ttl_ms != OPTION_ABSENT) {
-        json_object_set_new(body, "ttl_ms", json_integer((json_int_t)ttl_ms));
-    }
-    char *path = request_path("/locks/", arguments.list[0], "/renew");
-    baton_call_trust_endpoints(request.client);
-    request_record(&request, "POST", path, body, NULL);
-    json_decref(body);
     return request_close(&request);
 }
 
@@ -87,9 +82,8 @@ static bool is_ended(const struct release *release)
 /* True if a 0.3.0 server rejected what it does not know. */
 static bool needs_fallback(const struct release *release, const struct baton_result *result, const json_t *problem)
 {
-    const char *field = json_string_value(json_object_get(problem, "field"));
     return strcmp(result->code, "unknown_field") == 0 ||
-           (is_ended(release) && field != NULL && strcmp(field, "outcome") == 0);
+           (is_ended(release) && result_has_string(problem, "field", "outcome"));
 }
 
 /* The lock must not stay held because the server cannot store the details. */
@@ -141,22 +135,18 @@ int command_release(int argc, char **argv)
                                 .example = "/usr/local/bin/nightly-job\n"
                                            "baton release nightly \"$token\" --exit-code $?",
                                 .exits = lost_code,
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
-    }
-    release.schedule = arguments.list[0];
-    release.token = arguments.list[1];
-    if (release.outcome == NULL && release.exit_code != OPTION_ABSENT) {
-        release.outcome = release.exit_code == 0 ? "succeeded" : "failed";
-    }
-    if (token_of(release.token, usage.name) == 0) {
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        release_send(&request, &release);
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        release.schedule = request.arguments.list[0];
+        release.token = request.arguments.list[1];
+        if (release.outcome == NULL && release.exit_code != OPTION_ABSENT) {
+            release.outcome = release.exit_code == 0 ? "succeeded" : "failed";
+        }
+        if (token_of(release.token, usage.name) == 0) {
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            release_send(&request, &release);
+        }
     }
     return request_close(&request);
 }
@@ -240,18 +230,14 @@ int command_revoke(int argc, char **argv)
                                     "Revokes the lock with TOKEN, or all locks of the schedule if TOKEN is omitted.\n"
                                     "A revoked lock can't be renewed, and becomes free when it is released or expires.",
                                 .example = "baton revoke nightly --reason \"the database is being moved\"",
-                                .options = options,
-                                .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
-    }
-    json_int_t token = arguments.count > 1 ? token_of(arguments.list[1], usage.name) : 0;
-    if ((arguments.count > 1 && token == 0) || !reason_check(revocation.reason, usage.name)) {
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        revoke(&request, arguments.list[0], token, &revocation);
+                                .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        json_int_t token = request.arguments.count > 1 ? token_of(request.arguments.list[1], usage.name) : 0;
+        if ((request.arguments.count > 1 && token == 0) || !reason_check(revocation.reason, usage.name)) {
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            revoke(&request, request.arguments.list[0], token, &revocation);
+        }
     }
     return request_close(&request);
 }

@@ -1,7 +1,6 @@
 /* baton member: the nodes that the cluster counts on. */
 #include "command/api/request.h"
 #include "command/cmd/command.h"
-#include "command/cmd/member_sync.h"
 
 static int member_rm(int argc, char **argv)
 {
@@ -22,7 +21,7 @@ int command_member(int argc, char **argv)
 {
     static const struct command commands[] = {
         {"rm", "remove a member permanently", member_rm},
-        {"sync", "follow the replica count of a Kubernetes StatefulSet", member_sync},
+        {"sync", "follow the replica count of a Kubernetes StatefulSet", command_member_sync},
         {NULL, NULL, NULL},
     };
     return command_dispatch("baton member", commands, argc, argv);

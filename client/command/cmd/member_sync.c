@@ -1,7 +1,5 @@
 /* baton member sync: keeps the membership equal to the replica count of a Kubernetes StatefulSet. New pods join by themselves, so
  * this only removes members. Each round starts from what the cluster and Kubernetes say, and any number may run at once. */
-#include "command/cmd/member_sync.h"
-
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +9,8 @@
 
 #include "command/api/request.h"
 #include "command/api/statefulset.h"
-#include "common/errors.h"
+#include "command/cmd/command.h"
+#include "lib/result.h"
 
 enum {
     LEAST_VOTERS = 3, /* the service never goes below this once it has as many */
@@ -63,9 +62,8 @@ static bool read_members(struct sync *sync)
     sync->highest = ordinal_of(sync, json_object_get(cluster, "change"));
     for (size_t i = 0; i < n_nodes; i++) {
         const json_t *node = json_array_get(nodes, i);
-        const char *role = json_string_value(json_object_get(node, "role"));
         int ordinal = ordinal_of(sync, node);
-        sync->voters += role != NULL && strcmp(role, "voter") == 0;
+        sync->voters += result_has_string(node, "role", "voter");
         sync->highest = ordinal > sync->highest ? ordinal : sync->highest;
     }
     json_decref(cluster);
@@ -190,9 +188,8 @@ static int run_sync(struct sync *sync, const char *name, bool is_check, const ch
     }
     struct common *common = &sync->request.common;
     common->timeout_ms = common->timeout_ms != 0 ? common->timeout_ms : TIMEOUT_MS;
-    int code = common_open(common, &sync->request.client);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+    if (!request_connect(&sync->request)) {
+        return sync->request.code;
     }
     if (!is_check && stopping == NULL) {
         follow(sync);
@@ -200,7 +197,7 @@ static int run_sync(struct sync *sync, const char *name, bool is_check, const ch
     return is_check ? check(sync) : stop_pod(sync, statefulset_ordinal(&sync->set, stopping));
 }
 
-int member_sync(int argc, char **argv)
+int command_member_sync(int argc, char **argv)
 {
     struct sync sync = {.highest = -1};
     bool is_check = false;
@@ -221,17 +218,11 @@ int member_sync(int argc, char **argv)
         .example = "baton member sync baton",
         .exits = "1    --check: a member is beyond the replica count",
         .options = options,
-        .common = &sync.request.common,
     };
-    struct arguments arguments;
-    int code = request_parse(&sync.request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+    if (!request_parse(&sync.request, &usage, argc, argv)) {
+        return request_close(&sync.request);
     }
-    code = run_sync(&sync, arguments.list[0], is_check, stopping);
+    request_fail(&sync.request, run_sync(&sync, sync.request.arguments.list[0], is_check, stopping));
     statefulset_close(&sync.set);
-    if (code != EXIT_DONE) {
-        request_fail(&sync.request, code);
-    }
     return request_close(&sync.request);
 }

@@ -10,6 +10,7 @@
 #include "command/format/event_line.h"
 #include "lib/deadline.h"
 #include "lib/event_stream.h"
+#include "lib/result.h"
 
 enum { PROBE_MS = 3000 };
 
@@ -39,10 +40,8 @@ static bool is_wanted(const char *list, const char *kind)
 /* From now on a new connection begins behind this event. False: no id can look so, and in a header it would do harm. */
 static bool go_on_behind(struct watch *watch, const char *id)
 {
-    for (const char *at = id; *at != 0; at++) {
-        if (*at <= ' ' || *at > '~') {
-            return false;
-        }
+    if (!name_is_printable(id, sizeof watch->header)) {
+        return false;
     }
     int len = snprintf(watch->header, sizeof watch->header, "Last-Event-ID: %s", id);
     return (size_t)len < sizeof watch->header;
@@ -180,28 +179,19 @@ int command_watch(int argc, char **argv)
         .about = "Streams events until interrupted, optionally only of schedules that begin with PREFIX.\n"
                  "If the connection breaks, it resumes on another node without losing events.",
         .example = "baton watch nightly- --only missed,failed,expired",
-        .options = options,
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        struct watch watch = {.request = &request, .only = only, .stream = {.take = take_event, .context = &watch}};
+        if (only != NULL && !event_kinds_check(only)) {
+            command_complain("--only requires a comma-separated list of event types (see baton watch --help)");
+            request_fail(&request, EXIT_USAGE);
+        } else if (since != NULL && !go_on_behind(&watch, since)) {
+            command_complain("--since requires an event id, as printed by baton watch --json");
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            follow_all(&watch, watch_path(request.arguments.list[0], schedule, renewals));
+        }
+        event_stream_reset(&watch.stream);
     }
-    struct watch *watch = calloc(1, sizeof *watch);
-    if (watch == NULL) {
-        abort();
-    }
-    *watch = (struct watch){.request = &request, .only = only, .stream = {.take = take_event, .context = watch}};
-    if (only != NULL && !event_kinds_check(only)) {
-        command_complain("--only requires a comma-separated list of event types (see baton watch --help)");
-        request_fail(&request, EXIT_USAGE);
-    } else if (since != NULL && !go_on_behind(watch, since)) {
-        command_complain("--since requires an event id, as printed by baton watch --json");
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        follow_all(watch, watch_path(arguments.list[0], schedule, renewals));
-    }
-    event_stream_reset(&watch->stream);
-    free(watch);
     return request_close(&request);
 }

@@ -85,15 +85,11 @@ int schedule_get(int argc, char **argv)
         .arguments = "SCHEDULE",
         .about = "Shows a schedule's policy with its run statistics, and its timetable with the next firing, the last\n"
                  "missed or failed firing, and the hosts that declare a conflicting timetable.",
-        .example = "baton schedule get nightly",
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .example = "baton schedule get nightly"};
+    if (request_open(&request, &usage, argc, argv)) {
+        request.what = "policy for schedule";
+        request.name = request.arguments.list[0];
+        get(&request, request.arguments.list[0]);
     }
-    request.what = "policy for schedule";
-    request.name = arguments.list[0];
-    get(&request, arguments.list[0]);
     return request_close(&request);
 }

@@ -94,27 +94,23 @@ int schedule_list(int argc, char **argv)
             "Lists the schedules that have a policy or a timetable, optionally only those that begin with PREFIX.\n"
             "In a pipe, a schedule with a timetable has five more columns: timetable, time zone, next firing,\n"
             "hosts that declare a conflicting timetable, and the last missed or failed firing.",
-        .example = "baton schedule list nightly-",
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .example = "baton schedule list nightly-"};
+    if (request_open(&request, &usage, argc, argv)) {
+        const char *prefix = request.arguments.list[0];
+        struct pages policies = {.request = &request,
+                                 .path = request_query(request_path("/schedules", "", ""), "prefix", prefix),
+                                 .key = "schedules"};
+        struct pages timetables = {.request = &request,
+                                   .path = request_query(request_path("/timetables", "", ""), "prefix", prefix),
+                                   .key = "timetables",
+                                   .is_optional = true};
+        if (request.common.json) {
+            print_document(&policies, &timetables);
+        } else {
+            print_table(&policies, &timetables);
+        }
+        pages_close(&timetables);
+        pages_close(&policies);
     }
-    const char *prefix = arguments.list[0];
-    struct pages policies = {.request = &request,
-                             .path = request_query(request_path("/schedules", "", ""), "prefix", prefix),
-                             .key = "schedules"};
-    struct pages timetables = {.request = &request,
-                               .path = request_query(request_path("/timetables", "", ""), "prefix", prefix),
-                               .key = "timetables",
-                               .is_optional = true};
-    if (request.common.json) {
-        print_document(&policies, &timetables);
-    } else {
-        print_table(&policies, &timetables);
-    }
-    pages_close(&timetables);
-    pages_close(&policies);
     return request_close(&request);
 }

@@ -50,18 +50,14 @@ int schedule_rm(int argc, char **argv)
         .about = "Removes the policy of a schedule, so that the defaults apply. Locks, runs and the timetable remain.\n"
                  "baton schedule delete is an alias.",
         .example = "baton schedule rm nightly\nbaton schedule rm nightly --purge",
-        .options = options,
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
-    }
-    if (removal.timetable + removal.occurrences + removal.purge > 1) {
-        command_complain("give only one of --timetable, --occurrences and --purge (see baton schedule rm --help)");
-        request_fail(&request, EXIT_USAGE);
-    } else {
-        remove_part(&request, arguments.list[0], &removal);
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        if (removal.timetable + removal.occurrences + removal.purge > 1) {
+            command_complain("give only one of --timetable, --occurrences and --purge (see baton schedule rm --help)");
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            remove_part(&request, request.arguments.list[0], &removal);
+        }
     }
     return request_close(&request);
 }

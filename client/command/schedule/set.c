@@ -25,13 +25,6 @@ struct timetable_options {
 
 /* ---- request bodies: an option that is not given is left out, and gets the service's default ---- */
 
-static void number_set(json_t *body, const char *key, uint64_t value)
-{
-    if (value != OPTION_ABSENT) {
-        json_object_set_new(body, key, json_integer((json_int_t)value));
-    }
-}
-
 /* False: the text is not UTF-8. */
 static bool text_set(json_t *body, const char *key, const char *text)
 {
@@ -45,13 +38,13 @@ static bool policy_fill(json_t *body, const struct policy_options *policy)
         command_complain("--group and --description must be UTF-8");
         return false;
     }
-    number_set(body, "estimated_duration_ms", policy->estimate_ms);
-    number_set(body, "safety_margin_ms", policy->margin_ms);
-    number_set(body, "max_ttl_ms", policy->max_ttl_ms);
-    number_set(body, "min_hold_ms", policy->min_hold_ms);
-    number_set(body, "slots", policy->slots);
-    number_set(body, "max_attempts", policy->attempts);
-    number_set(body, "expected_every_ms", policy->expected_every_ms);
+    request_set_number(body, "estimated_duration_ms", policy->estimate_ms);
+    request_set_number(body, "safety_margin_ms", policy->margin_ms);
+    request_set_number(body, "max_ttl_ms", policy->max_ttl_ms);
+    request_set_number(body, "min_hold_ms", policy->min_hold_ms);
+    request_set_number(body, "slots", policy->slots);
+    request_set_number(body, "max_attempts", policy->attempts);
+    request_set_number(body, "expected_every_ms", policy->expected_every_ms);
     return true;
 }
 
@@ -63,7 +56,7 @@ static bool every_fill(json_t *body, const char *every)
         command_complain("--every: %s", why);
         return false;
     }
-    number_set(body, "every_ms", (uint64_t)parsed.every_s * 1000);
+    request_set_number(body, "every_ms", (uint64_t)parsed.every_s * 1000);
     return true;
 }
 
@@ -77,9 +70,9 @@ static bool timetable_fill(json_t *body, const struct timetable_options *timetab
     if (timetable->every != NULL && !every_fill(body, timetable->every)) {
         return false;
     }
-    number_set(body, "window_ms", timetable->window_ms);
-    number_set(body, "retry_delay_ms", timetable->retry_delay_ms);
-    number_set(body, "max_attempts", timetable->attempts);
+    request_set_number(body, "window_ms", timetable->window_ms);
+    request_set_number(body, "retry_delay_ms", timetable->retry_delay_ms);
+    request_set_number(body, "max_attempts", timetable->attempts);
     if (timetable->enforced) {
         json_object_set_new(body, "enforced", json_true());
     }
@@ -148,20 +141,9 @@ static bool timetable_check(const struct timetable_options *timetable, const str
 
 /* ---- writing ---- */
 
-static json_t *put(struct request *request, const char *schedule, const char *route, const json_t *body)
-{
-    char *path = request_path("/schedules/", schedule, route);
-    json_t *response =
-        request_call(request, &(struct baton_call){.method = "PUT", .path = path, .body = body, .may_repeat = true});
-    free(path);
-    return response;
-}
-
 static bool has_timetable_routes(struct request *request)
 {
-    json_t *page =
-        request_call(request, &(struct baton_call){.method = "GET", .path = TIMETABLES_PROBE, .may_repeat = true});
-    json_decref(page);
+    json_decref(request_fetch(request, "GET", request_path(TIMETABLES_PROBE, "", ""), NULL));
     return request->code == 0;
 }
 
@@ -174,10 +156,10 @@ static void write_parts(struct request *request, const char *schedule, const jso
     json_t *new_timetable = NULL;
     request->feature = sets_timetable ? "timetables" : NULL;
     if (sets_policy && (!sets_timetable || has_timetable_routes(request))) {
-        new_policy = put(request, schedule, "", policy);
+        new_policy = request_fetch(request, "PUT", request_path("/schedules/", schedule, ""), policy);
     }
     if (sets_timetable && request->code == 0) {
-        new_timetable = put(request, schedule, "/timetable", timetable);
+        new_timetable = request_fetch(request, "PUT", request_path("/schedules/", schedule, "/timetable"), timetable);
     }
     if (request->code == 0) {
         schedule_print(request, new_policy, new_timetable);
@@ -195,7 +177,7 @@ static void set(struct request *request, const char *schedule, const struct poli
     if (policy_fill(policy_body, policy) && timetable_fill(timetable_body, timetable) &&
         timetable_check(timetable, policy)) {
         if (timetable->enforced && timetable->attempts == OPTION_ABSENT) { /* it would override the policy's with 1 */
-            number_set(timetable_body, "max_attempts", policy->attempts);
+            request_set_number(timetable_body, "max_attempts", policy->attempts);
         }
         write_parts(request, schedule, policy_body, timetable_body);
     } else {
@@ -249,13 +231,9 @@ int schedule_set(int argc, char **argv)
             "locks keep their terms. A timetable only records when a job is due: the hosts run it.",
         .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 1d\n"
                    "baton schedule set nightly --cron '0 3 * * *' --timezone Europe/Berlin --window 2h --enforced",
-        .options = options,
-        .common = &request.common};
-    struct arguments arguments;
-    int code = request_open(&request, &usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        set(&request, request.arguments.list[0], &policy, &timetable);
     }
-    set(&request, arguments.list[0], &policy, &timetable);
     return request_close(&request);
 }
