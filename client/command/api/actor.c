@@ -7,7 +7,10 @@
 
 #include "common/errors.h"
 
-void actor_default(char actor[ACTOR_BYTES])
+enum { ACTOR_BYTES = 257 };
+
+/* "user@host", in the form that the service takes. */
+static void actor_default(char actor[ACTOR_BYTES])
 {
     char host[128] = "";
     (void)gethostname(host, sizeof host - 1);
@@ -20,6 +23,20 @@ void actor_default(char actor[ACTOR_BYTES])
     for (char *at = actor; *at != 0; at++) {
         *at = *at > ' ' && *at < 0x7f ? *at : '_';
     }
+}
+
+json_t *actor_body(struct request *request, const char *actor, const char *reason)
+{
+    char user[ACTOR_BYTES];
+    actor_default(user);
+    json_t *body = json_pack("{s:s}", "actor", actor != NULL ? actor : user);
+    if (body == NULL || (reason != NULL && json_object_set_new(body, "reason", json_string(reason)) != 0)) {
+        command_complain("--actor and --reason must be UTF-8");
+        request_fail(request, EXIT_USAGE);
+        json_decref(body);
+        return NULL;
+    }
+    return body;
 }
 
 bool reason_check(const char *reason, const char *command)

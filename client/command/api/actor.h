@@ -2,12 +2,10 @@
 #ifndef BATON_COMMAND_API_ACTOR_H
 #define BATON_COMMAND_API_ACTOR_H
 
-#include "common/options.h"
+#include "command/api/request.h"
 
-enum { ACTOR_BYTES = 257 };
-
-/* "user@host", in the form that the service takes. */
-void actor_default(char actor[ACTOR_BYTES]);
+/* A body with "actor", which is user@host if that is NULL, and with "reason" unless that is. NULL: the error was reported. */
+json_t *actor_body(struct request *request, const char *actor, const char *reason);
 
 /* --actor and --reason, for the tables of revoke and freeze. */
 #define ACTOR_OPTION(place)                                                                                            \

@@ -104,9 +104,7 @@ static void trigger(struct request *request, const char *schedule, const json_t 
 int command_trigger(int argc, char **argv)
 {
     struct request request;
-    char user[ACTOR_BYTES];
-    actor_default(user);
-    const char *actor = user;
+    const char *actor = NULL;
     const char *reason = NULL;
     const struct option_entry options[] = {
         {"reason", 'r', "TEXT", "reason to record", .text = &reason},
@@ -122,11 +120,8 @@ int command_trigger(int argc, char **argv)
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         request.feature = "triggers";
-        json_t *body = json_pack("{s:s}", "actor", actor);
-        if (body == NULL || (reason != NULL && json_object_set_new(body, "reason", json_string(reason)) != 0)) {
-            command_complain("--actor and --reason must be UTF-8");
-            request_fail(&request, EXIT_USAGE);
-        } else {
+        json_t *body = actor_body(&request, actor, reason);
+        if (body != NULL) {
             trigger(&request, request.arguments.list[0], body);
         }
         json_decref(body);

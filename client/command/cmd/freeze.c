@@ -28,16 +28,11 @@ struct freeze {
 
 static void freeze(struct request *request, const char *scope, const struct freeze *freeze)
 {
-    char user[ACTOR_BYTES];
-    actor_default(user);
-    json_t *body = json_pack("{s:s, s:s, s:I}", "actor", freeze->actor != NULL ? freeze->actor : user, "reason",
-                             freeze->reason, "ttl_ms", (json_int_t)freeze->ttl_ms);
-    if (body == NULL) {
-        command_complain("--actor and --reason must be UTF-8");
-        request_fail(request, EXIT_USAGE);
-        return;
+    json_t *body = actor_body(request, freeze->actor, freeze->reason);
+    if (body != NULL) {
+        request_set_number(body, "ttl_ms", freeze->ttl_ms);
+        request_record(request, "PUT", request_path("/freezes/", scope, ""), body, record_fields);
     }
-    request_record(request, "PUT", request_path("/freezes/", scope, ""), body, record_fields);
     json_decref(body);
 }
 

@@ -193,15 +193,11 @@ struct revocation {
 
 static void revoke(struct request *request, const char *schedule, json_int_t token, const struct revocation *revocation)
 {
-    char user[ACTOR_BYTES];
-    actor_default(user);
-    json_t *body = json_pack("{s:s, s:s, s:b}", "actor", revocation->actor != NULL ? revocation->actor : user, "reason",
-                             revocation->reason, "force", revocation->force);
+    json_t *body = actor_body(request, revocation->actor, revocation->reason);
     if (body == NULL) {
-        command_complain("--actor and --reason must be UTF-8");
-        request_fail(request, EXIT_USAGE);
         return;
     }
+    json_object_set_new(body, "force", json_boolean(revocation->force));
     if (token != 0) {
         json_object_set_new(body, "token", json_integer(token));
     }
