@@ -1,5 +1,4 @@
 /* One job: its schedule id, its timetable, and whether its times fit together. */
-#include <ctype.h>
 #include <search.h>
 #include <string.h>
 #include <strings.h>
@@ -7,9 +6,8 @@
 #include "agent/config/loader.h"
 #include "common/run_defaults.h"
 #include "job/job.h"
+#include "lib/result.h"
 #include "time/duration.h"
-
-#define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:@~-"
 
 enum { HOUR_MS = 3600000, YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
 
@@ -25,7 +23,7 @@ static bool read_schedule(struct loader *loader, const struct value *mapping, st
         return loader_fail(loader, mapping->place, "\"schedule\" is missing");
     }
     const char *id = job->schedule = value->text;
-    if (!isalnum((unsigned char)id[0]) || strlen(id) > BATON_NAME_MAX || id[strspn(id, ID_CHARACTERS)] != 0) {
+    if (!name_is_schedule(id)) {
         return loader_fail(
             loader, value->place,
             "schedule: \"%.60s\" isn't 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit", id);

@@ -12,9 +12,9 @@
 #include "command/cmd/token_secret.h"
 #include "command/format/output.h"
 #include "common/options.h"
+#include "lib/result.h"
 
 enum {
-    NAME_BYTES = 256,
     PREFIXES_MOST = 16, /* of one token */
     LINE_BYTES = 8192,  /* room for as many of the longest, and all the rest */
     TOKENS_MOST = 1000, /* in one file */
@@ -31,21 +31,12 @@ struct wish {
 
 /* ---- what the service takes ---- */
 
-static bool is_name_byte(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           (c != 0 && strchr("._:@~-", c) != NULL);
-}
-
-/* 0 to NAME_BYTES of a name's bytes, of which the first is a letter or a digit. */
+/* Whether the first `len` bytes are empty, or begin a schedule id. */
 static bool is_name_begin(const char *text, size_t len)
 {
-    for (size_t i = 0; i < len; i++) {
-        if (!is_name_byte(text[i]) || (i == 0 && strchr("._:@~-", text[0]) != NULL)) {
-            return false;
-        }
-    }
-    return len <= NAME_BYTES;
+    char name[BATON_NAME_MAX + 2];
+    (void)snprintf(name, sizeof name, "%.*s", (int)len, text);
+    return len == 0 || name_is_schedule(name);
 }
 
 static bool are_prefixes(const char *text)
@@ -65,23 +56,12 @@ static bool are_prefixes(const char *text)
     return false;
 }
 
-static bool is_holder(const char *text)
-{
-    size_t len = strlen(text);
-    for (size_t i = 0; i < len; i++) {
-        if (text[i] <= ' ' || text[i] > '~') {
-            return false;
-        }
-    }
-    return len <= NAME_BYTES;
-}
-
 /* NULL, or what is wrong. */
 static const char *wish_complaint(const struct wish *wish)
 {
     bool is_lock = strcmp(wish->role, "lock") == 0;
     bool is_admin = strcmp(wish->role, "admin") == 0;
-    if (wish->name[0] == 0 || !is_name_begin(wish->name, strlen(wish->name))) {
+    if (!name_is_schedule(wish->name)) {
         return "NAME is 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - and begins with a letter or digit";
     }
     if (!is_lock && !is_admin && strcmp(wish->role, "read") != 0) {
@@ -96,7 +76,9 @@ static const char *wish_complaint(const struct wish *wish)
     if (wish->holder != NULL && !is_lock) {
         return "--holder requires --role lock";
     }
-    return wish->holder == NULL || is_holder(wish->holder) ? NULL : "--holder is printable ASCII without spaces";
+    return wish->holder == NULL || name_is_printable(wish->holder, BATON_NAME_MAX)
+               ? NULL
+               : "--holder is printable ASCII without spaces";
 }
 
 /* ---- the secret and its line ---- */
