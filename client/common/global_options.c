@@ -56,7 +56,7 @@ bool common_check(struct common *common)
     return true;
 }
 
-void common_log(void *context, enum baton_level level, const char *line)
+static void common_log(void *context, enum baton_level level, const char *line)
 {
     const struct common *common = context;
     if (level >= common->log_level) {

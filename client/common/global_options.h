@@ -32,9 +32,6 @@ bool common_check(struct common *common);
  * logs to standard error, from common->log_level on; `common` must outlive it. */
 int common_open(const struct common *common, struct baton **client);
 
-/* For baton_options.log; `context` is a struct common. */
-void common_log(void *context, enum baton_level level, const char *line);
-
 /* The exit code for what became of a call: as `enum command_exit` has them. */
 int common_exit(const struct baton_result *result);
 

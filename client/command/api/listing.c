@@ -97,7 +97,7 @@ void pages_print_json(struct pages *pages, const char *before)
 void listing_open(struct listing *listing, struct request *request, const struct list_layout *layout)
 {
     *listing = (struct listing){.request = request, .layout = layout, .is_empty = true};
-    listing->table = show_table(&request->output, layout->fields, listing->columns);
+    listing->table = show_table(&request->output, layout->fields);
 }
 
 static bool has_values(const struct output *output, const struct show_field *fields, const json_t *object)

@@ -40,7 +40,6 @@ struct list_layout {
 struct listing {
     struct request *request;
     const struct list_layout *layout;
-    struct table_column columns[TABLE_COLUMNS_MAX];
     struct table *table;
     bool is_empty;
 };

@@ -205,8 +205,7 @@ static void cluster_print(struct request *request, const json_t *cluster)
         show_record(&request->output, head, cluster);
         (void)fputc('\n', request->output.file);
     }
-    struct table_column columns[TABLE_COLUMNS_MAX];
-    struct table *table = show_table(&request->output, fields, columns);
+    struct table *table = show_table(&request->output, fields);
     size_t i;
     const json_t *node;
     json_array_foreach(json_object_get(cluster, "nodes"), i, node)

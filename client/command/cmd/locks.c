@@ -169,8 +169,7 @@ static void revoked_print(struct request *request, json_t *answer)
         request_print(request, answer, NULL);
         return;
     }
-    struct table_column columns[TABLE_COLUMNS_MAX];
-    struct table *table = show_table(&request->output, revoked_fields, columns);
+    struct table *table = show_table(&request->output, revoked_fields);
     const json_t *runs = json_object_get(answer, "revoked");
     size_t i;
     const json_t *run;

@@ -10,7 +10,8 @@
 
 enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
 
-void show_local(const char *instant, char *text, size_t size)
+/* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
+static void show_local(const char *instant, char *text, size_t size)
 {
     struct tm utc = {0};
     const char *rest = strptime(instant, "%Y-%m-%dT%H:%M:%S", &utc);
@@ -100,8 +101,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
     return TABLE_PLAIN;
 }
 
-struct table *show_table(const struct output *output, const struct show_field *fields, struct table_column *columns)
+struct table *show_table(const struct output *output, const struct show_field *fields)
 {
+    struct table_column columns[TABLE_COLUMNS_MAX];
     int n = 0;
     for (; fields[n].title != NULL; n++) {
         bool right = fields[n].kind == SHOW_NUMBER || fields[n].kind == SHOW_DURATION || fields[n].kind == SHOW_TIME;

@@ -31,7 +31,7 @@ struct show_field {
 };
 
 /* A table of such fields, `fields` ended by a NULL title. */
-struct table *show_table(const struct output *output, const struct show_field *fields, struct table_column *columns);
+struct table *show_table(const struct output *output, const struct show_field *fields);
 void show_row(struct table *table, const struct output *output, const struct show_field *fields, const json_t *object);
 
 /* One object, a line for each of the fields that it has: "title  value". */
@@ -45,8 +45,5 @@ void show_record_lines(struct table *table, const struct output *output, const s
 /* One field as text, at most `size` bytes with the zero, not escaped; "" when there is none. */
 enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
                              char *text, size_t size);
-
-/* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
-void show_local(const char *instant, char *text, size_t size);
 
 #endif

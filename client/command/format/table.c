@@ -13,7 +13,7 @@ struct cell {
 
 struct table {
     const struct output *output;
-    const struct table_column *columns;
+    struct table_column columns[TABLE_COLUMNS_MAX];
     int n;
     int at;             /* the column of the next cell */
     int piped;          /* how many cells of this row a pipe gets */
@@ -33,8 +33,9 @@ struct table *table_open(const struct output *output, const struct table_column 
     if (table == NULL || n > TABLE_COLUMNS_MAX) {
         abort();
     }
-    *table = (struct table){.output = output, .columns = columns, .n = n, .piped = n};
+    *table = (struct table){.output = output, .n = n, .piped = n};
     for (int i = 0; i < n; i++) {
+        table->columns[i] = columns[i];
         table->widths[i] = columns[i].title != NULL ? text_width(columns[i].title) : 0;
     }
     return table;

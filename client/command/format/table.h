@@ -20,7 +20,7 @@ const char *table_colour_code(enum table_colour colour);
 
 struct table;
 
-/* Both must outlive the table. */
+/* `output` must outlive the table. */
 struct table *table_open(const struct output *output, const struct table_column *columns, int n);
 
 /* The next cell, from left to right; after the last column a row is complete. `text` is copied, and may be anything; NULL and ""
