@@ -1,6 +1,6 @@
 /* What the response to an acquire says beyond its code, and the warnings that follow from it. */
+#include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "lib/acquire.h"
 #include "lib/result.h"
@@ -51,95 +51,75 @@ void acquire_read_facts(const struct baton_request *request, struct acquire_repl
     }
 }
 
-/* ---- warnings: each function writes one into `text`, or leaves it empty ---- */
+/* ---- warnings ---- */
 
-static const char *occurrence_of(const struct baton_request *request)
+struct listener {
+    const char *schedule;
+    acquire_warn *warn;
+    void *context;
+};
+
+static void __attribute__((format(printf, 3, 4)))
+tell(const struct listener *listener, const char *code, const char *format, ...)
 {
-    return request->occurrence != NULL ? request->occurrence : BATON_FIRING;
+    char line[sizeof "schedule : " + BATON_NAME_MAX + TEXT_BYTES];
+    int len = snprintf(line, sizeof line, "schedule %.*s: ", BATON_NAME_MAX, listener->schedule);
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(line + len, TEXT_BYTES, format, arguments);
+    va_end(arguments);
+    listener->warn(listener->context, code, line);
 }
 
-static void check_floor(const struct baton_request *request, const struct acquire_reply *reply, char *text)
+static void check_occurrence(const struct listener *listener, const char *occurrence, unsigned facts)
 {
-    if ((reply->result.facts & BATON_BELOW_FLOOR) != 0) {
-        (void)snprintf(text, TEXT_BYTES,
-                       "occurrence %s is rejected because it is older than the service's retained history; it may not "
-                       "have run. Check this host's clock",
-                       occurrence_of(request));
+    if ((facts & BATON_BELOW_FLOOR) != 0) {
+        tell(listener, "below_floor",
+             "occurrence %s is rejected because it is older than the service's retained history; it may not "
+             "have run. Check this host's clock",
+             occurrence);
+    }
+    if ((facts & BATON_AHEAD) != 0) {
+        tell(listener, "ahead",
+             "occurrence %s is more than an hour ahead of the service's clock. Check this host's clock", occurrence);
+    }
+    if ((facts & BATON_UNPLANNED) != 0) {
+        tell(listener, "unplanned",
+             "occurrence %s isn't a firing of the schedule's timetable, so the job may run twice. Use the "
+             "same timetable on every host",
+             occurrence);
     }
 }
 
-static void check_ahead(const struct baton_request *request, const struct acquire_reply *reply, char *text)
+static void check_conflicts(const struct listener *listener, const json_t *conflicts)
 {
-    if ((reply->result.facts & BATON_AHEAD) != 0) {
-        (void)snprintf(text, TEXT_BYTES,
-                       "occurrence %s is more than an hour ahead of the service's clock. Check this host's clock",
-                       occurrence_of(request));
-    }
-}
-
-static void check_planned(const struct baton_request *request, const struct acquire_reply *reply, char *text)
-{
-    if ((reply->result.facts & BATON_UNPLANNED) != 0) {
-        (void)snprintf(text, TEXT_BYTES,
-                       "occurrence %s isn't a firing of the schedule's timetable, so the job may run twice. Use the "
-                       "same timetable on every host",
-                       occurrence_of(request));
-    }
-}
-
-static void check_declaration(const struct baton_request *request, const struct acquire_reply *reply, char *text)
-{
-    (void)request;
-    const json_t *timetable = json_object_get(reply->response, "timetable");
-    const char *detail = json_string_value(json_object_get(timetable, "detail"));
-    if (timetable != NULL && (reply->result.facts & BATON_DECLARED) == 0) {
-        (void)snprintf(text, TEXT_BYTES, "the timetable wasn't declared: %s", detail != NULL ? detail : "refused");
-    }
-}
-
-/* Only with a grant: one host for each firing is enough to say so. */
-static void check_ledger(const struct baton_request *request, const struct acquire_reply *reply, char *text)
-{
-    if (request->timetable != NULL && reply->lock != NULL && json_object_get(reply->response, "timetable") == NULL) {
-        (void)snprintf(text, TEXT_BYTES,
-                       "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the "
-                       "service from 0.3.0");
-    }
-}
-
-static void check_conflicts(const struct baton_request *request, const struct acquire_reply *reply, char *text)
-{
-    (void)request;
-    const json_t *conflicts = json_object_get(json_object_get(reply->response, "timetable"), "conflicts");
     const char *first = json_string_value(json_array_get(conflicts, 0));
     char others[48] = "";
     if (json_array_size(conflicts) > 1) {
         (void)snprintf(others, sizeof others, " and %zu more", json_array_size(conflicts) - 1);
     }
     if (first != NULL) {
-        (void)snprintf(text, TEXT_BYTES,
-                       "conflicting timetables: %.256s%s declared a different one. Use the same on every host",
-                       first[0] != 0 ? first : "an unnamed client", others);
+        tell(listener, "timetable",
+             "conflicting timetables: %.256s%s declared a different one. Use the same on every host",
+             first[0] != 0 ? first : "an unnamed client", others);
     }
 }
 
 void acquire_each_warning(const struct baton_request *request, const struct acquire_reply *reply, acquire_warn *warn,
                           void *context)
 {
-    static const struct {
-        const char *code;
-        void (*check)(const struct baton_request *, const struct acquire_reply *, char *);
-    } checks[] = {
-        {"below_floor", check_floor},     {"ahead", check_ahead},      {"unplanned", check_planned},
-        {"timetable", check_declaration}, {"no_ledger", check_ledger}, {"timetable", check_conflicts},
-    };
-    for (size_t i = 0; i < sizeof checks / sizeof checks[0]; i++) {
-        char text[TEXT_BYTES] = "";
-        char line[sizeof "schedule : " + BATON_NAME_MAX + TEXT_BYTES];
-        checks[i].check(request, reply, text);
-        if (text[0] != 0) {
-            (void)snprintf(line, sizeof line, "schedule %s: %s", request->schedule, text);
-            warn(context, checks[i].code, line);
-        }
+    const struct listener listener = {request->schedule, warn, context};
+    const json_t *timetable = json_object_get(reply->response, "timetable");
+    const char *detail = json_string_value(json_object_get(timetable, "detail"));
+    check_occurrence(&listener, request->occurrence != NULL ? request->occurrence : BATON_FIRING, reply->result.facts);
+    if (timetable != NULL && (reply->result.facts & BATON_DECLARED) == 0) {
+        tell(&listener, "timetable", "the timetable wasn't declared: %s", detail != NULL ? detail : "refused");
     }
+    /* Only with a grant: one host for each firing is enough to say so. */
+    if (request->timetable != NULL && reply->lock != NULL && timetable == NULL) {
+        tell(&listener, "no_ledger",
+             "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the "
+             "service from 0.3.0");
+    }
+    check_conflicts(&listener, json_object_get(timetable, "conflicts"));
 }
