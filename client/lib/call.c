@@ -61,14 +61,7 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     if (client_check(client, result) != BATON_OK || (!call->is_for_held_lock && !check_secret(client, result))) {
         return BATON_INVALID;
     }
-    uint64_t timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms;
-    retry_begin(&plan, client,
-                (struct retry_times){
-                    .timeout_ms = timeout_ms, .wait_ms = call->wait_ms, .repeat_until_ns = call->repeat_until_ns});
-    plan.may_repeat = call->may_repeat;
-    plan.may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
-    plan.is_one_round = call->is_one_round;
-    plan.is_for_held_lock = call->is_for_held_lock;
+    retry_begin(&plan, client, call);
     json_t *got = attempts_run(&plan, call);
     enum baton_status status = conclude(&plan, got, result);
     if (answer != NULL) {
@@ -105,8 +98,8 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
     if (client_check(client, result) != BATON_OK || !check_secret(client, result)) {
         return BATON_INVALID;
     }
-    retry_begin(&plan, client, (struct retry_times){.timeout_ms = client->timeout_ms});
-    plan.may_repeat = true;
+    const struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
+    retry_begin(&plan, client, &call);
     do {
         exchange =
             (struct exchange){.method = "GET", .path = path, .headers = headers, .take = take, .context = context};

@@ -19,17 +19,19 @@ enum {
     DROPS_BEFORE_PROBE = 2, /* one is ordinary behind a load balancer */
 };
 
-void retry_begin(struct retry_plan *plan, struct baton *client, struct retry_times times)
+void retry_begin(struct retry_plan *plan, struct baton *client, const struct baton_call *call)
 {
     uint64_t now = deadline_now_ns();
-    uint64_t share_ms =
-        times.timeout_ms / (client->n_endpoints > ATTEMPTS_LEAST ? client->n_endpoints : ATTEMPTS_LEAST);
+    uint64_t timeout_ms = call->timeout_ms != 0 ? call->timeout_ms : client->timeout_ms;
+    uint64_t share_ms = timeout_ms / (client->n_endpoints > ATTEMPTS_LEAST ? client->n_endpoints : ATTEMPTS_LEAST);
     memset(plan, 0, sizeof *plan);
     plan->client = client;
+    plan->call = call;
+    plan->may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
     plan->next = client->current;
-    plan->wait_until_ns = now + times.wait_ms * NS_PER_MS;
-    plan->deadline_ns = plan->wait_until_ns + times.timeout_ms * NS_PER_MS;
-    plan->repeat_until_ns = times.repeat_until_ns != 0 ? times.repeat_until_ns : UINT64_MAX;
+    plan->wait_until_ns = now + call->wait_ms * NS_PER_MS;
+    plan->deadline_ns = plan->wait_until_ns + timeout_ms * NS_PER_MS;
+    plan->repeat_until_ns = call->repeat_until_ns != 0 ? call->repeat_until_ns : UINT64_MAX;
     if (plan->repeat_until_ns < plan->deadline_ns - LAST_RESPONSE_MS * NS_PER_MS) {
         plan->deadline_ns = (plan->repeat_until_ns > now ? plan->repeat_until_ns : now) + LAST_RESPONSE_MS * NS_PER_MS;
     }
@@ -124,7 +126,7 @@ static bool was_dropped(const struct exchange *exchange)
 static uint64_t retry_ns(const struct retry_plan *plan, const struct exchange *exchange)
 {
     size_t rounds = rounds_failed(plan);
-    if (plan->is_one_round && (!was_dropped(exchange) || rounds + 1 >= ATTEMPTS_LEAST)) {
+    if (plan->call->is_one_round && (!was_dropped(exchange) || rounds + 1 >= ATTEMPTS_LEAST)) {
         return UINT64_MAX;
     }
     uint64_t pause_ms = rounds <= DOUBLINGS_MOST ? PAUSE_FIRST_MS << rounds : PAUSE_MOST_MS;
@@ -150,7 +152,7 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     plan->may_be_restarting |= exchange->may_be_restarting;
     plan->has_met_outage |= exchange->fault == FAULT_OUTAGE && (exchange->http_status != 0 || exchange->was_continued);
     blame(plan, at, exchange);
-    return verdict == VERDICT_UNCHANGED || plan->may_repeat || (plan->may_overlap && exchange->http_status == 0);
+    return verdict == VERDICT_UNCHANGED || plan->call->may_repeat || (plan->may_overlap && exchange->http_status == 0);
 }
 
 void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchange *exchange, bool was_overdue)
@@ -186,10 +188,11 @@ static void probe(struct retry_plan *plan, size_t at)
                                                         : endpoint_is_unknown(endpoint, left_ms);
 }
 
-/* Nothing is probed while some endpoint is known to be merely down. Names that have led to the service before aren't wrong. */
+/* Nothing is probed while some endpoint is known to be merely down. Names that have led to the service before aren't wrong, and
+ * for a held lock every failure counts as an outage. */
 static bool are_all_wrong(struct retry_plan *plan, unsigned drops_before_probe)
 {
-    if (plan->is_for_held_lock || plan->has_met_outage || count_faults(plan, FAULT_OUTAGE) > 0 ||
+    if (plan->call->is_for_held_lock || plan->has_met_outage || count_faults(plan, FAULT_OUTAGE) > 0 ||
         (plan->client->has_reached_service && count_faults(plan, FAULT_UNRESOLVED) > 0)) {
         return false;
     }
@@ -223,7 +226,7 @@ static void warn_once(struct retry_plan *plan)
 
 bool retry_is_futile(struct retry_plan *plan)
 {
-    bool seems_futile = !plan->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) &&
+    bool seems_futile = !plan->call->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) &&
                         rounds_failed(plan) >= ATTEMPTS_LEAST && count_faults(plan, FAULT_UNRESOLVED) == 0 &&
                         !plan->client->has_reached_service;
     if (seems_futile && plan->may_be_restarting) {

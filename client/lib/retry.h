@@ -2,6 +2,7 @@
 #ifndef BATON_LIB_RETRY_H
 #define BATON_LIB_RETRY_H
 
+#include "lib/call.h"
 #include "lib/client.h"
 #include "lib/exchange.h"
 #include "lib/response.h"
@@ -15,14 +16,12 @@ struct finding {
 
 struct retry_plan {
     struct baton *client;
+    const struct baton_call *call;
     uint64_t deadline_ns;     /* of the whole call */
     uint64_t wait_until_ns;   /* of the wait that the service was asked for, which is part of it */
     uint64_t repeat_until_ns; /* no attempt but the first starts from then on */
     uint64_t patience_ms;     /* how long an attempt may be silent before the next one starts */
-    bool may_repeat;          /* after any failure */
     bool may_overlap;         /* while there is no response */
-    bool is_one_round;        /* an endpoint that responds, or refuses the connection, isn't asked again */
-    bool is_for_held_lock;    /* every failure counts as an outage */
     bool has_met_outage;      /* a node or a proxy has taken a request and then failed: its outcome may be unknown */
     bool may_be_restarting;   /* as in an exchange, for any attempt */
     bool has_warned;
@@ -35,13 +34,7 @@ struct retry_plan {
     struct finding findings[CLIENT_ENDPOINTS_MAX];
 };
 
-struct retry_times {
-    uint64_t timeout_ms;
-    uint64_t wait_ms;
-    uint64_t repeat_until_ns; /* 0: until the timeout */
-};
-
-void retry_begin(struct retry_plan *plan, struct baton *client, struct retry_times times);
+void retry_begin(struct retry_plan *plan, struct baton *client, const struct baton_call *call);
 
 uint64_t retry_wait_left_ms(const struct retry_plan *plan);
 
