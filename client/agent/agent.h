@@ -56,7 +56,7 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
                      enum outcome_skip reason, const char *text);
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
 /* Records a refusal or an outage as the firing's last one, and logs it unless it repeats that. */
-void firing_log_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal);
+void firing_record_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal);
 /* `code` as in acquire_warn, or "". */
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text);
 /* Once, until a declaration has succeeded. */

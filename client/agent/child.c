@@ -24,7 +24,7 @@ bool child_start(struct agent *agent, struct pending *pending)
     if (!launch_start(pending, sync_records(agent->sync))) {
         struct outcome failure = {.skip = SKIP_UNAVAILABLE};
         (void)snprintf(failure.text, sizeof failure.text, "baton run can't be started: %s", strerror(errno));
-        firing_log_refusal(agent, pending, &failure);
+        firing_record_refusal(agent, pending, &failure);
         return false;
     }
     child->next = agent->children;
@@ -77,7 +77,7 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
     pending->firing.has_yielded = json_is_true(json_object_get(event, "has_yielded"));
     /* The agent knows better why a firing was drained or came too late. */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
-        firing_log_refusal(agent, pending, skip);
+        firing_record_refusal(agent, pending, skip);
     }
 }
 
@@ -89,7 +89,7 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
     if (strcmp(kind, "warning") == 0) {
         firing_log_warning(agent, pending, result_string(event, "code"), outcome.text);
     } else if (strcmp(kind, "refused") == 0) {
-        firing_log_refusal(agent, pending, &outcome);
+        firing_record_refusal(agent, pending, &outcome);
     } else if (strcmp(kind, "started") == 0) {
         handle_start(agent, pending, &outcome);
     } else if (strcmp(kind, "ended") == 0 && outcome.has_run) {
@@ -163,8 +163,9 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
         end_attempt(agent, pending, &crash);
+        sync_find_orphans(agent->sync);
     } else if (!pending->child.has_ended) {
-        firing_log_refusal(agent, pending, &crash);
+        firing_record_refusal(agent, pending, &crash);
         return crash.skip == SKIP_INVALID ? FIRING_FINISHED : FIRING_ERROR;
     }
     bool is_final = attempt->run == RUN_SUCCEEDED || attempt->run == RUN_ABANDONED || attempt->run == RUN_REVOKED;
@@ -178,5 +179,6 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
     if (!pending->child.has_exited) {
         return handle_crash(agent, pending, wait_status);
     }
-    return pending->child.hands_back || pending->is_outdated ? FIRING_HANDED_BACK : FIRING_FINISHED;
+    return pending->child.hands_back || (pending->is_outdated && !pending->child.has_started) ? FIRING_HANDED_BACK
+                                                                                              : FIRING_FINISHED;
 }

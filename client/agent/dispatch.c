@@ -87,6 +87,7 @@ static uint64_t decide(struct agent *agent, struct pending *pending)
 {
     if (pending->is_outdated) {
         pending_drop_key(pending);
+        pending->firing.has_asked = false; /* its `wait` begins anew */
         record_event(agent, pending, FIRING_HANDED_BACK);
     }
     const struct firing_decision decision =
@@ -111,11 +112,11 @@ static void withdraw_unwanted(struct agent *agent, struct pending *pending)
     if (agent->stops) {
         pending_cancel(pending, "the agent is stopping");
     }
-    if (pending->is_asking && (pending->firing.is_cancelled || pending->is_outdated)) {
+    bool is_unwanted = pending->firing.is_cancelled || pending->is_outdated;
+    if (pending->is_asking && is_unwanted) {
         link_cancel(agent->link, &pending->request);
     }
-    if (pending->child.pid != 0 && pending->firing.is_cancelled &&
-        (agent->stops || pending->phase != PENDING_RUNNING)) {
+    if (pending->child.pid != 0 && is_unwanted && (agent->stops || pending->phase != PENDING_RUNNING)) {
         child_drain(pending);
     }
 }

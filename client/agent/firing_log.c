@@ -47,7 +47,7 @@ static void log_outage(struct agent *agent, const struct pending *pending, const
     }
 }
 
-void firing_log_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal)
+void firing_record_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal)
 {
     struct job_state *job_state = pending->job_state;
     bool is_new = !pending->was_refused || pending->refusal.skip != refusal->skip;

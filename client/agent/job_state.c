@@ -90,8 +90,8 @@ void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struc
 {
     bool was_late = job_state->next_s * SECOND_MS + on_time_ms(job_state->job) < now->wall_ms - by_ms;
     job_state->excused_ms = by_ms > 0 && by_ms <= JOB_STATE_STEP_MS && !was_late ? now->wall_ms : 0;
+    job_state->new_until_s = MIN(job_state->new_until_s, now->wall_ms / SECOND_MS);
     if (by_ms < -JOB_STATE_STEP_MS) {
-        job_state->new_until_s = 0;
         job_state_plan(job_state, now);
     } else if (by_ms < 0) {
         set_back(job_state, now);
@@ -232,7 +232,9 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
         job_state_find(job_state, pending.firing.name) != NULL) {
         return false;
     }
-    pending.is_catch_up = is_catch_up && !job_state->is_declared;
+    /* If windows overlap, the ledger may have older firings, which go first. */
+    bool may_have_backlog = !job_state->was_ever_declared && pending.firing.window_end_ms > pending.ends_s * SECOND_MS;
+    pending.is_catch_up = (is_catch_up && !job_state->is_declared) || may_have_backlog;
     return pending_add(job_state, &pending, now) == NULL &&
            drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }
@@ -315,7 +317,7 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 
 void job_state_declared(struct job_state *job_state, int64_t changed_ms)
 {
-    job_state->is_declared = true;
+    job_state->is_declared = job_state->was_ever_declared = true;
     job_state->changed_ms = changed_ms;
     for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
         next = pending->next;

@@ -105,7 +105,7 @@ static void take_unavailable(struct agent *agent, const struct sync_notice *noti
     for (int i = 0; i < agent->job_state_count; i++) {
         for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
             if (pending->is_catch_up) {
-                firing_log_refusal(agent, pending, &outage);
+                firing_record_refusal(agent, pending, &outage);
             }
         }
     }

@@ -179,18 +179,19 @@ static const struct acquire_reply *send_batch(struct link *link, const struct qu
     return NULL;
 }
 
-/* Each further request would take a whole timeout to find the same. */
+/* Each further request would take a whole timeout to find the same. A call that link_hurry has cut short is no outage. */
 static void share_outage(struct link *link, struct queue *batch, const struct acquire_reply *outage)
 {
+    bool is_real = !atomic_load(&link->client->stopping);
     (void)pthread_mutex_lock(&link->mutex);
-    if (!atomic_load(&link->client->stopping)) {
+    if (is_real) {
         queue_move(&link->queued, batch);
     }
     (void)pthread_mutex_unlock(&link->mutex);
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
-        if (!request->has_reply) {
+        if (!request->has_reply || is_outage(&request->item.reply)) {
             request->item.reply = *outage;
-            request->has_reply = true;
+            request->has_reply = is_real;
         }
     }
 }

@@ -15,7 +15,7 @@
 struct link_request {
     struct acquire_item item;
     void *context;
-    bool has_reply; /* false: it was cancelled, its time ran out, or the configuration changed, before it was sent */
+    bool has_reply; /* false: it was cancelled, its time ran out, or the configuration changed */
     /* private */
     struct link *link;
     struct link_request *next;

@@ -15,7 +15,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .has_timetable = true,
         .has_window = has_window,
         .stands_by = true,
-        .is_agents = true,
+        .asks_in_batches = true,
         .attempts = job->attempts,
         .retry_delay_ms = job->retry_delay_ms,
         .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->wait_ms,

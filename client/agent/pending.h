@@ -43,7 +43,8 @@ struct pending {
     struct firing firing;
     int64_t ends_s; /* the end of its window if the job has no explicit one */
     bool is_trigger;
-    bool is_catch_up; /* held until the service has said whether it ever was a firing of this schedule */
+    bool
+        is_catch_up; /* held until the service has said whether it is a firing of this schedule, and what precedes it */
     enum pending_phase phase;
     const char *cancelled_by; /* static; why firing.is_cancelled is set */
     bool has_run;             /* an attempt was made on this host */

@@ -9,6 +9,8 @@
 #include "lib/deadline.h"
 #include "lib/result.h"
 
+enum { START_MS = 1000 }; /* a process takes less to start its command */
+
 struct baton_timetable request_timetable(const struct config_job *job)
 {
     bool is_cron = job->timetable.every_s == 0;
@@ -94,7 +96,7 @@ bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
     }
     struct outcome outcome = {.skip = SKIP_UNAVAILABLE};
     result_clean(outcome.text, sizeof outcome.text, failure.text);
-    firing_log_refusal(agent, pending, &outcome);
+    firing_record_refusal(agent, pending, &outcome);
     return false;
 }
 
@@ -141,7 +143,7 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
     outcome_of_result(&reply->result, &refusal);
     run_describe_refusal(&options, &reply->result, text, sizeof text);
     result_clean(refusal.text, sizeof refusal.text, text);
-    firing_log_refusal(agent, pending, &refusal);
+    firing_record_refusal(agent, pending, &refusal);
     if (!outcome_is_dropped(&refusal)) {
         agent->unrivalled_runs = 0;
         job_state_lost(pending->job_state);
@@ -166,7 +168,7 @@ static bool is_same_request(const struct pending *pending, const struct config *
            is_same_text(pending->config->ca_file, config->ca_file) && is_same_text(before.cron, after.cron) &&
            is_same_text(before.timezone, after.timezone) && before.every_ms == after.every_ms &&
            old->window_ms == job->window_ms && old->attempts == job->attempts &&
-           old->retry_delay_ms == job->retry_delay_ms && old->ttl_ms == job->ttl_ms &&
+           old->retry_delay_ms == job->retry_delay_ms && old->ttl_ms == job->ttl_ms && old->wait_ms == job->wait_ms &&
            old->estimate_ms == job->estimate_ms && old->margin_ms == job->margin_ms &&
            old->kill_after_ms == job->kill_after_ms;
 }
@@ -175,7 +177,12 @@ void request_compare(const struct agent *agent, struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job;
     struct config *config = agent_config_of(agent, pending->job_state);
-    if (pending->config == NULL || pending->child.pid != 0 || job == NULL) {
+    if (pending->config == NULL || job == NULL) {
+        return;
+    }
+    if (pending->child.pid != 0) { /* it waits out a retry delay that the service does not enforce */
+        pending->is_outdated =
+            !pending->child.has_started && agent->now.boot_ms > pending->child.launched_ms + START_MS;
         return;
     }
     pending->is_outdated = pending->is_outdated || !is_same_request(pending, config, job);

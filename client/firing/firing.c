@@ -18,9 +18,10 @@ enum {
     POLL_PAUSE_LEAST_MS = 100,
     EXPIRY_LAG_MS = 1500, /* by which the service may end a lock late */
     /* After a failed attempt, other hosts go first. */
-    YIELD_MS = 1000,        /* always: for those in the queue, and those that are just arriving */
-    YIELD_POLL_MS = 2000,   /* for a known host that polls */
-    YIELD_CLOCK_MS = 15000, /* after the planned instant, for a known host whose clock is behind */
+    YIELD_MS = 1000, /* always: for those in the queue, and those that are just arriving */
+    YIELD_FIRST_MS =
+        15000, /* for a known host: its clock may be behind, or it backs off, or a dead standby precedes it */
+    YIELD_AGAIN_MS = 2000, /* a host that has missed its first chance is probably down */
     PEER_CHECK_MS = 500,
 };
 
@@ -61,10 +62,12 @@ static void ask_after(const struct step *step, uint64_t pause_ms)
     step->firing->ask_ms = step->now->boot_ms + pause_ms;
 }
 
-/* Half to one and a half times the pause, so that hosts drift apart. It ends by `until_ms`. */
+/* Half to one and a half times the pause, so that hosts drift apart. It ends by `until_ms`, and is shorter than a failed host
+ * waits for this one. */
 static void back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
 {
     uint64_t pause_ms = (uint64_t)PAUSE_FIRST_MS << MIN(doublings, PAUSE_DOUBLINGS);
+    pause_ms = MIN(pause_ms, MAX(step->left_ms / 4, PAUSE_FIRST_MS));
     uint64_t drawn_ms = firing_times_mix(step->firing->seed + step->now->boot_ms) % pause_ms;
     ask_after(step, MIN(pause_ms / 2 + drawn_ms, time_until(step, until_ms)));
 }
@@ -157,7 +160,7 @@ static void handle_refusal(const struct step *step, const struct firing_response
         return;
     }
     firing->poll_until_ms = firing->poll_until_ms != 0 ? firing->poll_until_ms : step->now->boot_ms + POLLING_MS;
-    bool polls = step->rules->is_agents && !firing->is_blocked &&
+    bool polls = step->rules->asks_in_batches && !firing->is_blocked &&
                  (step->now->boot_ms < firing->poll_until_ms || awaits_last_attempt(firing));
     bool is_frozen = strcmp(result->code, "frozen") == 0; /* the service lets no request wait for that */
     if (polls) {
@@ -180,7 +183,7 @@ static void handle_outage(struct step *step)
     step->decision.is_silent = awaits_last_attempt(firing); /* another host has the firing, so the refusal stands */
     firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
     firing->is_settled = time_until(step, until_ms) == 0;
-    firing->queues = firing->queues && !rules->is_agents;
+    firing->queues = firing->queues && !rules->asks_in_batches;
     back_off(step, 0, until_ms);
 }
 
@@ -218,7 +221,7 @@ static void handle_response(struct step *step, const struct firing_response *res
     step->firing->heard_ms = step->now->boot_ms;
     if (is_key_spent(step->rules, response) && retry_grant(step)) {
         step->decision.needs_new_key = true;
-    } else if (step->rules->is_agents && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
+    } else if (step->rules->asks_in_batches && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
         back_off(step, step->firing->setbacks++, FOREVER);
     } else {
         handle_refusal(step, response);
@@ -240,14 +243,22 @@ static void handle_failure(const struct step *step, const struct firing_response
     const struct firing_rules *rules = step->rules;
     reset_standby(firing);
     firing->setbacks = firing->unused_grants = 0;
-    firing->has_yielded = true;
     firing->is_settled = response->attempts_left == 0 || !rules->stands_by;
     uint64_t delay_ms = response->event == FIRING_FAILED ? MIN(rules->retry_delay_ms, step->left_ms) : 0;
     uint64_t spare_ms = step->left_ms - delay_ms;
     uint64_t delay_end_ms = step->now->boot_ms + delay_ms;
     ask_after(step, MIN(YIELD_MS, spare_ms / (response->attempts_left + 1)));
-    uint64_t until_ms = MAX(delay_end_ms + YIELD_POLL_MS, after_planned(step, rules->jitter_ms + YIELD_CLOCK_MS));
+    uint64_t until_ms = MAX(delay_end_ms + (firing->has_yielded ? YIELD_AGAIN_MS : YIELD_FIRST_MS),
+                            after_planned(step, rules->jitter_ms + YIELD_FIRST_MS));
     firing->yield_until_ms = rules->has_timetable ? MIN(until_ms, delay_end_ms + spare_ms / 2) : 0;
+    firing->has_yielded = true;
+}
+
+/* Rarely while the wait has long to go, as during a retry delay. */
+static void plan_peer_check(const struct step *step)
+{
+    uint64_t left_ms = time_until(step, step->firing->yield_until_ms);
+    ask_after(step, MIN(MAX(PEER_CHECK_MS, left_ms / 32), left_ms));
 }
 
 static void handle_event(struct step *step, const struct firing_response *response)
@@ -273,7 +284,7 @@ static void handle_event(struct step *step, const struct firing_response *respon
         handle_failure(step, response);
         return;
     case FIRING_PEER_UNTRIED:
-        ask_after(step, MIN(PEER_CHECK_MS, time_until(step, firing->yield_until_ms)));
+        plan_peer_check(step);
         return;
     case FIRING_NO_PEER:
         firing->yield_until_ms = 0;

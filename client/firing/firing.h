@@ -31,10 +31,10 @@ struct moment {
 /* What the job allows. */
 struct firing_rules {
     bool has_timetable;
-    bool has_window;  /* an explicit one */
-    bool stands_by;   /* for another host's attempt, and during an outage */
-    bool has_own_key; /* the caller chose the idempotency key, so there is no other */
-    bool is_agents;   /* requests that do not wait are batched, so a standby polls at first; errors are retried */
+    bool has_window;      /* an explicit one */
+    bool stands_by;       /* for another host's attempt, and during an outage */
+    bool has_own_key;     /* the caller chose the idempotency key, so there is no other */
+    bool asks_in_batches; /* the agent: its standbys poll at first, and it retries errors */
     uint64_t attempts;
     uint64_t retry_delay_ms;
     uint64_t wait_ms;

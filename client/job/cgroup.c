@@ -65,7 +65,7 @@ void cgroup_open(struct cgroup *cgroup)
     const char *below = strncmp(own, mount.root, part) == 0 ? own + part : own;
     bool made = false;
     for (int i = 0; i < NAMES_TRIED && !made; i++) {
-        int length = snprintf(cgroup->path, sizeof cgroup->path, "%s%s%sbaton-%ld-%d", mount.point, below,
+        int length = snprintf(cgroup->path, sizeof cgroup->path, "%s%s%s" CGROUP_NAME_PREFIX "%d", mount.point, below,
                               strcmp(below, "/") == 0 ? "" : "/", (long)getpid(), i);
         made = length < (int)sizeof cgroup->path && mkdir(cgroup->path, 0755) == 0;
         if (!made && errno != EEXIST) {

@@ -8,6 +8,8 @@
 #include <limits.h>
 #include <stdbool.h>
 
+#define CGROUP_NAME_PREFIX "baton-%ld-" /* with the process id of the caller */
+
 struct cgroup {
     char path[PATH_MAX]; /* "": there is none */
     int join;            /* cgroup.procs, or -1 */

@@ -277,7 +277,8 @@ unsigned tree_count(struct tree *tree, pid_t root)
 
 /* ---- signals ---- */
 
-/* To this process and no other that has its number now: it has to have the parent that was seen. */
+/* To this process and no other that has its number now: it has to have the parent that was seen, or this
+ * subreaper if that has died since. */
 static bool process_signal(const struct tree_process *process, int number)
 {
     int directory = process_open(process->pid);
@@ -286,7 +287,8 @@ static bool process_signal(const struct tree_process *process, int number)
     }
     bool sent = false;
     int error = ESRCH;
-    if (parent_of(directory) == process->parent) {
+    pid_t parent = parent_of(directory);
+    if (parent == process->parent || parent == getpid()) {
         sent = syscall(SYS_pidfd_send_signal, directory, number, NULL, 0) == 0;
         if (!sent && errno != EPERM && errno != ESRCH) { /* a kernel before 5.1, or a sandbox that doesn't know it */
             sent = kill(process->pid, number) == 0;

@@ -32,6 +32,11 @@ struct zone {
  * False: `why` is a sentence's end. */
 bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, size_t why_size);
 
+struct stat;
+
+/* The status of the zone's file. False: there is none. */
+bool zone_stat(const char *name, struct stat *status);
+
 /* The name of this host's zone: from TZ if `obeys_tz`, else from /etc/localtime, else from /etc/timezone. A name whose
  * offsets differ from those in use is skipped. zone_make has yet to check it. False: `why` says what is wrong. */
 bool zone_host_name(bool obeys_tz, char name[ZONE_NAME_BYTES], char *why, size_t why_size);

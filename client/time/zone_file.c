@@ -7,7 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 #include <unistd.h>
+
+#include "time/zone.h"
+
+#define DEFAULT_FOLDER "/usr/share/zoneinfo"
 
 enum { FILE_BYTES_MAX = 64 * 1024 };
 
@@ -64,20 +69,38 @@ static void respell(char *path, char *name)
     }
 }
 
-uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size)
+/* NULL: the default. */
+static const char *given_folder(void)
 {
     const char *given = getenv("TZDIR");
-    bool is_given = given != NULL && given[0] != 0;
-    const char *folder = is_given ? given : "/usr/share/zoneinfo";
-    char path[PATH_MAX];
-    uint8_t *bytes = NULL;
-    size_t len = 0;
-    if (realpath(folder, path) != NULL && strlen(path) + 1 + strlen(name) < PATH_MAX) {
-        char *end = stpcpy(path + strlen(path), "/");
-        memcpy(end, name, strlen(name) + 1);
-        respell(path, end);
-        bytes = read_file(path, &len);
+    return given != NULL && given[0] != 0 ? given : NULL;
+}
+
+static bool find_path(const char *name, char path[PATH_MAX])
+{
+    if (realpath(given_folder() != NULL ? given_folder() : DEFAULT_FOLDER, path) == NULL ||
+        strlen(path) + 1 + strlen(name) >= PATH_MAX) {
+        return false;
     }
+    char *end = stpcpy(path + strlen(path), "/");
+    memcpy(end, name, strlen(name) + 1);
+    respell(path, end);
+    return true;
+}
+
+bool zone_stat(const char *name, struct stat *status)
+{
+    char path[PATH_MAX];
+    return find_path(name, path) && stat(path, status) == 0;
+}
+
+uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size)
+{
+    bool is_given = given_folder() != NULL;
+    const char *folder = is_given ? given_folder() : DEFAULT_FOLDER;
+    char path[PATH_MAX];
+    size_t len = 0;
+    uint8_t *bytes = find_path(name, path) ? read_file(path, &len) : NULL;
     if (bytes != NULL && tzif_parse(bytes, len, tzif)) {
         return bytes;
     }

@@ -135,7 +135,7 @@ LATE = "2027-03-01 05:10:00"  # a clock by which a job `at_once` is due
 def known(schedule, node=None):
     """Gives the schedule an earlier run, without which `misfire: run` catches up on nothing."""
     node = node or nodes()[0]
-    node.release(schedule, node.acquire(schedule, ttl_ms=60000).json["token"])
+    node.release(schedule, node.acquire(schedule, ttl_ms=60000, occurrence="2020-01-01T00:00:00Z").json["token"], "succeeded")
     return schedule
 
 

@@ -104,6 +104,10 @@ def test_a_restart_releases_only_the_locks_of_jobs_that_are_gone():
         equal([record(name)["state"] for name in (running, escaped)], ["running"] * 2, "the others")
         os.kill(sleeps[escaped], signal.SIGKILL)
         wait_state(escaped, "failed")
+        name = nodes()[0].request("POST", f"/schedules/{gone}/trigger", {}).json["occurrence"]
+        agent.wait_lines(5)
+        os.kill(children(agent)[0], signal.SIGKILL)
+        equal(wait_state(gone, "failed", name)["reason"], "holder_lost", "after its baton run was killed")
     finally:
         send(sleeps.values(), signal.SIGKILL)
     wait_state(running, "succeeded")
@@ -113,18 +117,32 @@ def test_a_restart_releases_only_the_locks_of_jobs_that_are_gone():
 # ---- freezes and outages ----
 
 
-@marks.takes(15)
-def test_a_backlog_behind_a_freeze_runs_oldest_first():
+def check_backlog_order(restarts):
     schedule = fresh()
     equal(nodes()[0].request("PUT", f"/freezes/{schedule}", {"ttl_ms": 600000, "reason": "test", "actor": "test"}).status // 100, 2, "the freeze")
     agents = [Agent([job(schedule, every="1s", window="10m", ttl="30s")], holder=holder) for holder in ("node-a", "node-b")]
     for agent in agents:
         agent.wait_log("reason=frozen", 6)
+    if restarts:
+        stop(*agents)
     nodes()[0].request("DELETE", f"/freezes/{schedule}")
+    if restarts:
+        agents = agents[:1]
+        agents[0].start()
     wait_for(lambda: len(runs_of(schedule)) > 6, "the backlog runs", 60)
     order = [run["occurrence"] for run in runs_of(schedule) if run["outcome"] == "succeeded"]
     stop(*agents)
     equal(order, sorted(order), "the order of the runs")
+
+
+@marks.takes(15)
+def test_a_backlog_behind_a_freeze_runs_oldest_first():
+    check_backlog_order(restarts=False)
+
+
+@marks.takes(10)
+def test_a_backlog_runs_oldest_first_after_a_restart():
+    check_backlog_order(restarts=True)
 
 
 @marks.takes(10)
@@ -147,6 +165,7 @@ def test_a_renamed_job_starts_with_its_next_firing_on_every_host():
     first.wait_log("outcome=succeeded")
     reload(first, [job(new, **fields)])
     wait_for(lambda: timetable(new), "the new id is declared")
+    equal(Run(nodes()[0], new, "true", options=["--ttl", "1m"]).wait(), 0, "a try by hand")
     second = Agent([job(new, **fields), job(other, **fields)], holder="node-b")
     second.wait_log("outcome=succeeded")  # declared after the new id
     wait_for(lambda: [agent.health(new)["state"] for agent in (first, second)] == ["idle"] * 2, "nothing is pending")
@@ -177,14 +196,27 @@ def test_a_running_agent_follows_new_zone_rules():
     stop(agent)
 
 
+def run_at(schedule, zones, day_and_time):
+    """A `baton run` for 08:00 and 08:30 local time, started in March at that time in UTC."""
+    options = ["--cron", "0,30 8 * * *", "--timezone", "Etc/GMT-5"]
+    run = Run(nodes()[0], schedule, "echo", "ran", options=options, env=clock(FAKETIME=f"@2027-03-{day_and_time}:05", TZ="UTC", TZDIR=str(zones), NO_FAKE_STAT="1"))
+    equal(run.wait(), 0, run.err)
+    return "shifted" if "under other time zone rules" in run.err else run.out.strip()
+
+
 @marks.unsanitized
 def test_a_local_time_that_has_run_does_not_run_again_under_other_rules():
     schedule, zones = fresh(), new_path("zones")
-    options = ["--cron", "0 8 * * *", "--timezone", "Etc/GMT-5"]
-    outs = []
-    for east_h, at in ((5, "2027-03-01 03:00:05"), (4, "2027-03-01 04:00:05"), (4, "2027-03-02 04:00:05")):
-        install_zone(zones, east_h * 3600)
-        run = Run(nodes()[0], schedule, "echo", "ran", options=options, env=clock(FAKETIME=f"@{at}", TZ="UTC", TZDIR=str(zones)))
-        equal(run.wait(), 0, run.err)
-        outs.append((run.out, "under other time zone rules" in run.err))
-    equal(outs, [("ran\n", False), ("", True), ("ran\n", False)], "today, today under other rules, tomorrow")
+    install_zone(zones, 5 * 3600)
+    equal([run_at(schedule, zones, at) for at in ("01 03:00", "01 03:30")], ["ran"] * 2, "under the first rules")
+    install_zone(zones, 4 * 3600)
+    equal([run_at(schedule, zones, at) for at in ("01 04:00", "01 04:30", "02 04:00")], ["shifted", "shifted", "ran"], "after the update")
+
+
+@marks.unsanitized
+def test_a_run_by_hand_is_not_taken_for_other_zone_rules():
+    schedule, zones = fresh(), new_path("zones")
+    install_zone(zones, 5 * 3600)
+    equal(run_at(schedule, zones, "01 03:30"), "ran", "the day before")
+    nodes()[0].release(schedule, nodes()[0].acquire(schedule, occurrence="2027-03-02T02:00:00Z").json["token"], "succeeded")
+    equal(run_at(schedule, zones, "02 03:00"), "ran", "an hour after the run by hand")

@@ -186,6 +186,16 @@ def test_an_edit_applies_to_a_standby_and_keeps_its_firing():
     equal(agent.lines, [f"edited {THREE}"], "what ran")
 
 
+def test_an_edit_of_wait_applies_to_a_firing_that_waits():
+    schedule = fresh()
+    nodes()[0].acquire(schedule)
+    agent = Agent([nightly(schedule, wait="1h")], at=ON_TIME)
+    wait_standby(agent, schedule)
+    reload(agent, [nightly(schedule, wait="100ms")])
+    agent.wait_log("another run still holds the lock")
+    stop(agent)
+
+
 def test_an_edit_leaves_a_run_alone_and_applies_to_its_next_attempt():
     schedule, gate = fresh(), new_path("gate")
     agent = Agent([nightly(schedule, gated(gate, "exit 1"), attempts=100, retry_delay="500ms")], at=ON_TIME)

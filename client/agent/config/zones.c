@@ -1,6 +1,4 @@
 /* The time zones of a configuration. Jobs point to them, so new rules replace the old ones in place. */
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -15,15 +13,12 @@ struct watched_zone {
     struct stat file; /* just before the rules were read; zero: not found */
 };
 
-/* Reads the rules unless their file is known to be unchanged. It is not known if the name's letter case differs from
- * the file's, or if the file was so new that a second write could have had the same timestamp. */
+/* Reads the rules unless their file is known to be unchanged. It is not known if the file was so new
+ * that a second write could have had the same timestamp. */
 static bool zone_update(struct watched_zone *watched, const char *name, int64_t now_s, char *why, size_t why_size)
 {
-    const char *folder = getenv("TZDIR");
-    char path[PATH_MAX];
     struct stat file = {0};
-    (void)snprintf(path, sizeof path, "%s/%s", folder != NULL && folder[0] != 0 ? folder : "/usr/share/zoneinfo", name);
-    bool is_unchanged = stat(path, &file) == 0 && file.st_dev == watched->file.st_dev &&
+    bool is_unchanged = zone_stat(name, &file) && file.st_dev == watched->file.st_dev &&
                         file.st_ino == watched->file.st_ino && file.st_ctime == watched->file.st_ctime &&
                         file.st_ctime < watched->zone.made_s - 1;
     watched->checked_s = now_s;

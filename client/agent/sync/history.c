@@ -13,15 +13,19 @@ static enum baton_status get(struct sync *sync, const char *schedule, const char
     return sync_get(sync, path, response, result);
 }
 
-/* A trigger says nothing about planned firings. */
-static bool has_planned_entry(const json_t *list)
+/* The earliest instant that a list of runs or of ledger records shows. */
+static int64_t earliest_s(const json_t *list)
 {
+    int64_t found_s = INT64_MAX;
     for (size_t i = 0; i < json_array_size(list); i++) {
-        if (strncmp(result_string(json_array_get(list, i), "occurrence"), "trigger-", strlen("trigger-")) != 0) {
-            return true;
+        const json_t *entry = json_array_get(list, i);
+        int64_t at_s;
+        if (run_time_parse(result_string(entry, "occurrence"), &at_s) ||
+            run_time_parse(result_string(entry, "acquired_at"), &at_s)) {
+            found_s = at_s < found_s ? at_s : found_s;
         }
     }
-    return false;
+    return found_s;
 }
 
 static void notify_open_firings(struct sync *sync, const char *schedule, const json_t *firings)
@@ -37,24 +41,21 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
     }
 }
 
-/* For a schedule with an empty ledger. A timetable that another host has just declared is as new as the id: it counts from its
- * first firing on. */
+/* For a schedule with an empty ledger. Its timetable may have just been declared, so it counts from its first firing on. */
 static enum baton_status find_known_since(struct sync *sync, const char *schedule, int64_t *since_s,
                                           struct baton_result *result)
 {
     json_t *response = NULL;
     enum baton_status status = get(sync, schedule, "/runs", &response, result);
-    *since_s = has_planned_entry(json_object_get(response, "runs")) ? 0 : INT64_MAX;
+    *since_s = earliest_s(json_object_get(response, "runs"));
     json_decref(response);
-    if (status != BATON_OK || *since_s == 0) {
+    if (status != BATON_OK) {
         return status;
     }
+    int64_t next_s;
     status = get(sync, schedule, "/timetable", &response, result);
-    const char *declarer = json_string_value(json_array_get(json_object_get(response, "declarers"), 0));
-    if (status == BATON_OK && (declarer == NULL || declarer[0] == 0)) {
-        *since_s = 0; /* set up through the API, not by a host */
-    } else if (status == BATON_OK) {
-        (void)run_time_parse(json_string_value(json_object_get(response, "next_at")), since_s);
+    if (run_time_parse(result_string(response, "next_at"), &next_s) && next_s < *since_s) {
+        *since_s = next_s;
     }
     json_decref(response);
     return result->http_status == 404 ? BATON_OK : status;
@@ -67,7 +68,7 @@ enum baton_status history_read(struct sync *sync, const char *schedule, struct b
     enum baton_status status = get(sync, schedule, "/firings?limit=32", &ledger, result);
     const json_t *firings = json_object_get(ledger, "firings");
     bool lacks_ledger = result->http_status == 404; /* 0.3.0, which has runs all the same */
-    if ((status == BATON_OK || lacks_ledger) && !has_planned_entry(firings)) {
+    if ((status == BATON_OK || lacks_ledger) && earliest_s(firings) == INT64_MAX) {
         status = find_known_since(sync, schedule, &notice.planned_s, result);
     }
     if (status == BATON_OK) {

@@ -1,4 +1,4 @@
-/* Locks whose jobs an earlier agent started. Once such a job is provably gone (command/run/record.h), its lock is released, with
+/* Locks whose jobs an earlier agent started, or whose `baton run` was killed. Once such a job is provably gone (command/run/record.h), its lock is released, with
  * the reason that its expiry would give. */
 #include <dirent.h>
 #include <inttypes.h>
@@ -13,10 +13,12 @@
 
 enum { RECHECK_MS = 2000 };
 
-void orphans_find(struct sync *sync)
+static void find_records(struct sync *sync)
 {
     DIR *directory = sync->records != NULL ? opendir(sync->records) : NULL;
+    json_decref(sync->orphans);
     sync->orphans = json_array();
+    sync->orphans_due_ms = 0;
     if (directory == NULL) {
         return;
     }
@@ -61,13 +63,16 @@ static bool release(struct sync *sync, const struct record_lock *lock)
         (void)baton_call(sync->client, &call, NULL, &result);
     }
     if (result.status == BATON_OK) {
-        sync_warn(sync, "lock released", lock->schedule, "its job died with an earlier agent");
+        sync_warn(sync, "lock released", lock->schedule, "the processes of its job are gone");
     }
     return result.status != BATON_UNAVAILABLE;
 }
 
 uint64_t orphans_work(struct sync *sync)
 {
+    if (atomic_exchange(&sync->may_have_orphans, false)) {
+        find_records(sync);
+    }
     if (run_boot_ms() < sync->orphans_due_ms) {
         return sync->orphans_due_ms;
     }

@@ -115,7 +115,7 @@ struct sync *sync_open(const char *directory)
     if (sync->records != NULL) {
         (void)mkdir(sync->records, 0700);
     }
-    orphans_find(sync);
+    atomic_init(&sync->may_have_orphans, true);
     bool is_ready =
         sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 && fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0;
     int error = is_ready ? pthread_create(&sync->thread, NULL, sync_run, sync) : errno;
@@ -169,6 +169,12 @@ void sync_close(struct sync *sync)
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)pthread_join(sync->thread, NULL);
     sync_free(sync);
+}
+
+void sync_find_orphans(struct sync *sync)
+{
+    atomic_store(&sync->may_have_orphans, true);
+    (void)eventfd_write(sync->wake, 1);
 }
 
 const char *sync_records(const struct sync *sync)

@@ -1,6 +1,5 @@
 /* sync: the agent's own conversation with the service. It declares and withdraws timetables, reads the ledger once for each
- * job, follows the events for triggers and for missed and failed firings, and releases the locks of jobs that died with an
- * earlier agent.
+ * job, follows the events for triggers and for missed and failed firings, and releases the locks of jobs that are gone.
  *
  * All of it happens on one background thread, so a slow service never delays the loop or a firing. The thread knows nothing of
  * job states and logs nothing: it sends notices. */
@@ -49,6 +48,9 @@ void sync_close(struct sync *sync); /* withdraws nothing; NULL is allowed */
 
 /* What an earlier run had declared: an object of `since_s` by schedule id, to be decref'd. NULL: there is no state file. */
 json_t *sync_saved_ids(const struct sync *sync);
+
+/* After a `baton run` was killed: its lock is released once its job is gone. */
+void sync_find_orphans(struct sync *sync);
 
 /* The directory for command/run/record.h; NULL: there is none. */
 const char *sync_records(const struct sync *sync);

@@ -67,8 +67,9 @@ struct sync {
     json_t *timetables;
     struct declarations declarations;
     struct feed feed;
-    json_t *orphans; /* an array: the paths of the records that were there at the start */
+    json_t *orphans; /* an array: the paths of the records to watch */
     uint64_t orphans_due_ms;
+    atomic_bool may_have_orphans; /* set by the loop */
 };
 
 /* notices.c */
@@ -93,7 +94,6 @@ void declarations_close(struct sync *sync);
 enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result);
 
 /* orphans.c */
-void orphans_find(struct sync *sync); /* on the loop's thread, before it starts a job */
 uint64_t orphans_work(struct sync *sync);
 
 /* feed.c */

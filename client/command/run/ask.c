@@ -35,6 +35,7 @@ static void take_grant(struct run *run, const struct acquire_reply *reply)
     *grant = (struct grant){.lock = reply->lock,
                             .attempts_left = reply->result.attempts_left,
                             .acquired_ms = run_wall_ms(),
+                            .is_unplanned = (reply->result.facts & BATON_UNPLANNED) != 0,
                             .is_declared = (reply->result.facts & BATON_DECLARED) != 0};
     (void)result_number(reply->response, "attempt", &grant->attempt);
     (void)result_number(reply->response, "ttl_ms", &grant->ttl_ms);

@@ -211,7 +211,7 @@ static enum firing_event supervise(struct attempt *attempt)
         run->dies_of = SIGINT;
     }
     enum firing_event event = run_conclude(run, &result);
-    record_close(&attempt->record, result.survivors == 0 && result.end != JOB_UNGUARDED);
+    record_close(&attempt->record);
     return event;
 }
 

@@ -1,5 +1,6 @@
 #include "command/run/handover.h"
 
+#include <errno.h>
 #include <sys/socket.h>
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing)
@@ -13,6 +14,7 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
                   (json_int_t)firing->rules.jitter_ms, "has_yielded", firing->has_yielded);
     size_t len = json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT);
     json_decref(message);
+    errno = EMSGSIZE;
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
 }
 

@@ -195,8 +195,9 @@ static void conclude_refused(struct loop *loop)
         announce(loop, result, false);
     }
     run_refuse(run, result);
-    bool has_waited_in_vain = loop->has_waited && run_options_serve_firing(&run->options) &&
-                              refusal_is_blocked(result) && (result->facts & BATON_ENOUGH_STANDBYS) == 0;
+    bool has_waited_in_vain = loop->has_waited && (run->options.wait_ms > 0 || run->options.window_ms > 0) &&
+                              run_options_serve_firing(&run->options) && refusal_is_blocked(result) &&
+                              (result->facts & BATON_ENOUGH_STANDBYS) == 0;
     if (has_waited_in_vain) {
         run_warn(run, "schedule %s: firing %s did not run, because the wait timed out: %s", run->options.schedule,
                  loop->ask.request.occurrence, result->text);

@@ -15,7 +15,8 @@
 
 enum {
     GET_TIMEOUT_MS = 3000,
-    SPREAD_WITHIN_MS = 2000, /* of the planned instant */
+    GET_WITH_GRANT_MS = 1500, /* leaves time to confirm it */
+    SPREAD_WITHIN_MS = 2000,  /* of the planned instant */
 };
 
 enum baton_status run_get(struct run *run, const char *rest, json_t **response)
@@ -28,6 +29,9 @@ enum baton_status run_get(struct run *run, const char *rest, json_t **response)
     (void)snprintf(path, sizeof path, "/schedules/%s%s", run->options.schedule, rest);
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
+    if (run->grant.lock != NULL) {
+        call.timeout_ms = GET_WITH_GRANT_MS;
+    }
     control_cancel_calls(&run->control, run->client, 0);
     enum baton_status status = baton_call(run->client, &call, response, NULL);
     if (status != BATON_OK) {

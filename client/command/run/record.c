@@ -9,6 +9,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "job/cgroup.h"
 #include "job/tree.h"
 
 enum { BOOT_ID_BYTES = 40 };
@@ -38,16 +39,14 @@ void record_open(struct record *record, const char *directory, const struct reco
     if (record->fd >= 0 &&
         (flock(record->fd, LOCK_EX) != 0 || dprintf(record->fd, "%s %s %" PRIu64 " %s %d end\n", lock->schedule,
                                                     lock->holder, lock->token, boot_id, (int)getpgrp()) < 0)) {
-        record_close(record, true);
+        record_close(record);
     }
 }
 
-void record_close(struct record *record, bool is_over)
+void record_close(struct record *record)
 {
     if (record->fd >= 0) {
-        if (is_over) {
-            (void)unlink(record->path);
-        }
+        (void)unlink(record->path);
         (void)close(record->fd);
     }
     record->fd = -1;
@@ -58,22 +57,24 @@ void record_close(struct record *record, bool is_over)
 struct search {
     pid_t group;
     char variable[48]; /* "BATON_TOKEN=…" */
+    char cgroup[32];   /* the start of its name */
     bool is_found;
 };
 
-static bool has_variable(pid_t pid, const char *variable)
+/* Whether an entry of /proc/PID/NAME is `text`, or has it with `is_part`. */
+static bool has_entry(pid_t pid, const char *name, const char *text, bool is_part)
 {
     char path[48];
     char *entry = NULL;
     size_t size = 0;
     bool is_found = false;
-    (void)snprintf(path, sizeof path, "/proc/%d/environ", (int)pid);
+    (void)snprintf(path, sizeof path, "/proc/%d/%s", (int)pid, name);
     FILE *file = fopen(path, "re");
     if (file == NULL) {
         return false;
     }
     while (!is_found && getdelim(&entry, &size, 0, file) > 0) {
-        is_found = strcmp(entry, variable) == 0;
+        is_found = is_part ? strstr(entry, text) != NULL : strcmp(entry, text) == 0;
     }
     free(entry);
     (void)fclose(file);
@@ -84,8 +85,10 @@ static void inspect_process(void *context, int pid)
 {
     struct search *search = context;
     pid_t group = search->is_found ? 0 : tree_group_of(pid);
-    search->is_found =
-        search->is_found || (group != 0 && (group == search->group || has_variable(pid, search->variable)));
+    if (group != 0) {
+        search->is_found = group == search->group || has_entry(pid, "cgroup", search->cgroup, true) ||
+                           has_entry(pid, "environ", search->variable, false);
+    }
 }
 
 /* Descendants of the command outlive it if both supervisors were killed at once. */
@@ -93,6 +96,7 @@ static bool has_survivor(pid_t group, uint64_t token)
 {
     struct search search = {.group = group};
     (void)snprintf(search.variable, sizeof search.variable, "BATON_TOKEN=%" PRIu64, token);
+    (void)snprintf(search.cgroup, sizeof search.cgroup, "/" CGROUP_NAME_PREFIX, (long)group);
     return !tree_each_number("/proc", inspect_process, &search) || search.is_found;
 }
 

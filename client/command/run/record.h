@@ -2,7 +2,7 @@
  * gone, which would otherwise block their schedules until they expire.
  *
  * `baton run` and both its supervisors hold a flock on the file. A job is gone when that is free, and no process is left that has
- * the job's process group or its token in the environment. */
+ * the job's cgroup, its process group, or its token in the environment. */
 #ifndef BATON_COMMAND_RUN_RECORD_H
 #define BATON_COMMAND_RUN_RECORD_H
 
@@ -26,8 +26,8 @@ struct record {
 /* For this process group. `directory` may be NULL. */
 void record_open(struct record *record, const char *directory, const struct record_lock *lock);
 
-/* `is_over`: nothing of the job is left, so the file is removed. */
-void record_close(struct record *record, bool is_over);
+/* Removes the file. A lock that was not released by then, because processes may be left, can only expire. */
+void record_close(struct record *record);
 
 enum record_state {
     RECORD_NONE, /* there is no such file, or it was never completed */

@@ -44,7 +44,8 @@ struct grant {
     uint64_t acquired_ms;
     uint64_t delay_ms; /* --retry-delay, where the service doesn't enforce it */
     struct stop_times stop_times;
-    bool is_declared; /* the service has this host's timetable */
+    bool is_declared;  /* the service has this host's timetable */
+    bool is_unplanned; /* the service plans no such firing */
     bool is_confirmed;
     bool is_lost;
     bool is_revoked;

@@ -1,36 +1,79 @@
 /* A firing is named by its instant in UTC. When a time zone's rules are updated, the same local time can therefore get a second
- * name, on a restarted host or on one whose tzdata differs. The ledger shows the first as a run that fits no firing. */
+ * name, on a restarted host or on one whose tzdata differs. The ledger shows the first as a run that fits no firing. So does a
+ * run by hand, which must not cost the firing: there has to be evidence of other rules too. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "command/run/run.h"
 #include "lib/result.h"
 
-enum {
-    QUARTER_S = 900, /* rules move a local time by a multiple of this */
-    SHIFT_MOST_S = 3 * 3600,
-    NEARBY_S = 300, /* a run this close is the same firing in any case */
-};
+enum { MINUTE_S = 60, QUARTER_S = 900, SHIFT_MOST_S = 3 * 3600 };
 
-/* Whether `other_s` is what `planned_s` would be under other rules. */
-static bool is_shifted(const struct timetable *timetable, int64_t planned_s, int64_t other_s)
+static bool has_run_at(const json_t *firings, int64_t at_s)
 {
-    int64_t shift_s = llabs(planned_s - other_s);
-    bool is_plausible = shift_s > 0 && (shift_s <= NEARBY_S || (shift_s <= SHIFT_MOST_S && shift_s % QUARTER_S == 0));
-    return is_plausible && timetable_count(timetable, other_s - shift_s, other_s + shift_s - 1) == 0;
+    char name[RUN_TIME_BYTES];
+    run_time_format_s(at_s, name);
+    for (size_t i = 0; i < json_array_size(firings); i++) {
+        if (result_has_string(json_array_get(firings, i), "occurrence", name)) {
+            return json_integer_value(json_object_get(json_array_get(firings, i), "attempts")) > 0;
+        }
+    }
+    return false;
 }
 
-/* Else `other_s` may belong to another expression. */
-static bool was_timetable_in_force(struct run *run, int64_t other_s)
+/* Whether `other_s` has run as no firing of `timetable`, and all firings from there to `planned_s` have with the same shift. */
+static bool is_shifted(const struct timetable *timetable, const json_t *firings, int64_t planned_s, int64_t other_s)
+{
+    int64_t shift_s = planned_s - other_s;
+    bool is_match =
+        llabs(shift_s) <= SHIFT_MOST_S && !timetable_fires_at(timetable, other_s) && has_run_at(firings, other_s);
+    int64_t at_s = shift_s > 0 ? other_s : planned_s;
+    while (is_match && timetable_next(timetable, at_s, &at_s) && at_s < (shift_s > 0 ? planned_s : other_s)) {
+        is_match = has_run_at(firings, at_s - shift_s);
+    }
+    return is_match;
+}
+
+static bool was_updated_since(const struct zone *zone, const json_t *firing)
+{
+    const char *started = result_string(firing, "started_at");
+    const char *fraction = strchr(started, '.');
+    struct stat file;
+    int64_t started_s;
+    return fraction != NULL && run_time_parse(started, &started_s) && zone_stat(zone->name, &file) &&
+           ((int64_t)file.st_ctim.tv_sec - started_s) * RUN_SECOND_MS + file.st_ctim.tv_nsec / 1000000 >
+               strtol(fraction + 1, NULL, 10);
+}
+
+static bool is_other_declarer(const struct run *run, const json_t *timetable, const json_t *firing)
+{
+    const json_t *declarers = json_object_get(timetable, "declarers");
+    bool is_listed = false;
+    for (size_t i = 0; i < json_array_size(declarers); i++) {
+        is_listed = is_listed || json_equal(json_array_get(declarers, i), json_object_get(firing, "holder"));
+    }
+    return is_listed && !result_has_string(firing, "holder", baton_holder(run->client));
+}
+
+/* Whether other rules explain the run `other`. If the service did not plan it, its shift must be one that rules make. */
+static bool has_other_rules(struct run *run, const struct zone *zone, const json_t *other, int64_t other_s)
 {
     uint64_t age_ms;
     json_t *timetable;
-    (void)run_get(run, "/timetable", &timetable);
-    bool is_newer = result_number(timetable, "changed_age_ms", &age_ms) &&
-                    (int64_t)(run_wall_ms() - age_ms) > other_s * RUN_SECOND_MS;
-    bool was = timetable != NULL && !is_newer && json_array_size(json_object_get(timetable, "conflicts")) == 0;
+    if (run_get(run, "/timetable", &timetable) != BATON_OK) {
+        return false;
+    }
+    bool was_edited = json_array_size(json_object_get(timetable, "conflicts")) > 0 ||
+                      (result_number(timetable, "changed_age_ms", &age_ms) &&
+                       (int64_t)(run_wall_ms() - age_ms) > other_s * RUN_SECOND_MS);
+    int64_t shift_s = llabs(run->firing.planned_ms / RUN_SECOND_MS - other_s);
+    bool is_explained = !json_is_true(json_object_get(other, "unplanned"))
+                            ? run->grant.is_unplanned || was_updated_since(zone, other)
+                            : (shift_s < MINUTE_S || shift_s % QUARTER_S == 0) &&
+                                  (was_updated_since(zone, other) || is_other_declarer(run, timetable, other));
     json_decref(timetable);
-    return was;
+    return is_explained && !was_edited;
 }
 
 /* False: its firings do not move with a zone's rules. */
@@ -58,15 +101,14 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES])
         return false;
     }
     json_t *ledger;
-    (void)run_get(run, "/firings?limit=8", &ledger);
+    (void)run_get(run, "/firings?limit=16", &ledger);
     const json_t *firings = json_object_get(ledger, "firings");
     bool is_found = false;
     for (size_t i = 0; !is_found && i < json_array_size(firings); i++) {
         const json_t *firing = json_array_get(firings, i);
         int64_t other_s;
-        is_found = json_integer_value(json_object_get(firing, "attempts")) > 0 &&
-                   run_time_parse(json_string_value(json_object_get(firing, "occurrence")), &other_s) &&
-                   is_shifted(&timetable, planned_s, other_s) && was_timetable_in_force(run, other_s);
+        is_found = run_time_parse(result_string(firing, "occurrence"), &other_s) &&
+                   is_shifted(&timetable, firings, planned_s, other_s) && has_other_rules(run, &zone, firing, other_s);
         if (is_found) {
             run_time_format_s(other_s, name);
         }

@@ -174,7 +174,7 @@ static void test_zones_follow_their_files(void **state)
         config_refresh_zones(config, start_s + 1);
         assert_int_equal(zone_offset(zone, start_s), 4 * 3600);
         config_refresh_zones(config, start_s + 2);
-        assert_int_equal(zone->made_s, start_s + (i == 0 ? 1 : 2)); /* another spelling is always read again */
+        assert_int_equal(zone->made_s, start_s + 1);
         config_refresh_zones(config, start_s + 2 * 86400);
         assert_int_equal(zone->made_s, start_s + 2 * 86400);
 

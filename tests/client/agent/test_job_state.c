@@ -568,6 +568,23 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
     }
 }
 
+static void test_a_new_id_fires_after_the_clock_is_set_back(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_make(&scene);
+    scene.job.makes_up = true;
+    scene.job_state.known_since_s = INT64_MAX;
+    pass(&scene, 2 * HOUR_S, 0);
+    make_periodic(&scene, HOUR_S, 600000);
+    scene_begin(&scene);
+    expect(&scene, "", 0);
+    pass(&scene, 0, -HOUR_S - 60);
+    pass(&scene, 60, 0);
+    expect(&scene, "start", 1);
+    scene_end(&scene);
+}
+
 /* The clock of the job's zone becomes `ahead_h` hours ahead of UTC, at `minute`. */
 static void test_new_zone_rules_neither_repeat_nor_lose_a_local_time(void **state)
 {
@@ -732,6 +749,7 @@ int main(void)
         cmocka_unit_test(test_a_job_that_leaves_drops_what_has_not_started),
         cmocka_unit_test(test_a_trigger_starts_once_and_waits_for_the_lock),
         cmocka_unit_test(test_a_new_id_catches_up_on_nothing),
+        cmocka_unit_test(test_a_new_id_fires_after_the_clock_is_set_back),
         cmocka_unit_test(test_new_zone_rules_neither_repeat_nor_lose_a_local_time),
         cmocka_unit_test(test_a_crontab_cuts_the_default_ttl_to_the_next_firing),
         cmocka_unit_test(test_a_fast_clock_does_not_win_most_runs),

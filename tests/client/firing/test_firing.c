@@ -76,7 +76,7 @@ static void test_each_refusal_has_its_wait(void **state)
         {.has_timetable = true, .wait_ms = 4000},
         {.has_timetable = true, .stands_by = true, .attempts = 1},
         {.has_timetable = true, .stands_by = true, .attempts = 3},
-        {.has_timetable = true, .stands_by = true, .attempts = 3, .is_agents = true, .jitter_ms = 5000},
+        {.has_timetable = true, .stands_by = true, .attempts = 3, .asks_in_batches = true, .jitter_ms = 5000},
         {.has_timetable = true, .stands_by = true, .attempts = 1, .has_window = true},
     };
     static const struct {
@@ -273,7 +273,7 @@ static void world_open(struct world *world, uint64_t seed)
     for (struct host *host = world->hosts; host < world->hosts + world->count; host++) {
         const struct firing_rules rules = {.has_timetable = true,
                                            .stands_by = true,
-                                           .is_agents = draw(world, 2) == 0,
+                                           .asks_in_batches = draw(world, 2) == 0,
                                            .attempts = world->attempts_left,
                                            .retry_delay_ms = world->retry_delay_ms,
                                            .jitter_ms = jitter_ms};
