@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -20,7 +21,8 @@ type acquisition struct {
 	standby    time.Duration // how long to wait for another host's attempt; 0 once that wait has begun
 	wasBlocked bool
 	window     time.Duration
-	planned    time.Time // of the firing; zero while it is unknown
+	began      time.Time
+	planned    time.Time // of the firing; zero while it is unknown, and for a backfill
 	closes     instant   // the end of the firing's window; never while it is unknown
 }
 
@@ -41,7 +43,10 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 	if body.Timetable != nil { // The service checks the window only of the firings that it names itself.
 		a.planned = parseTime(body.Occurrence)
 	}
-	a.closes = a.windowEnd(time.Time{})
+	a.began, a.closes = time.Now(), a.windowEnd(time.Time{})
+	if a.closes <= now() { // A backfill is late on purpose, so no window applies.
+		a.planned, a.closes = time.Time{}, never
+	}
 	if job.Window != 0 {
 		a.standby = shortest(job.Window, time.Hour)
 	}
@@ -68,7 +73,7 @@ func (a *acquisition) try(ctx context.Context) (*lease, *Skip, error) {
 		}
 	}
 	if err == nil && a.body.Standby && a.standby > 0 && r.canTakeOver() {
-		if !a.planned.IsZero() && a.body.Occurrence != currentFiring {
+		if a.body.Occurrence != currentFiring {
 			err = a.readWindow(ctx)
 		}
 		if err == nil && a.extendWait(now()+a.standby) {
@@ -128,10 +133,23 @@ func (a *acquisition) windowEnd(nextFiring time.Time) instant {
 	return end
 }
 
-// readWindow reads the firing's planned instant and the end of its window from the timetable, unless they are known.
+// leastGap returns a lower bound for the time between firings.
+// It stands in for the firing after a past instant, which the service does not tell.
+func leastGap(timetable *response) time.Duration {
+	fields := strings.Fields(strings.TrimPrefix(timetable.Cron, "DST=cron"))
+	switch {
+	case timetable.EveryMs != 0:
+		return time.Duration(timetable.EveryMs) * time.Millisecond
+	case len(fields) == 6 && strings.Trim(fields[0], "0123456789") != "":
+		return time.Second
+	}
+	return time.Minute
+}
+
+// readWindow reads the firing's planned instant and the end of its window from the timetable, unless they are known or do not apply.
 // Only the error of ctx is returned.
 func (a *acquisition) readWindow(ctx context.Context) error {
-	if a.closes != never {
+	if a.closes != never || a.planned.IsZero() && a.body.Occurrence != currentFiring {
 		return nil
 	}
 	r, err := a.call(ctx, request{method: http.MethodGet, path: "/schedules/" + a.id + "/timetable"})
@@ -140,6 +158,8 @@ func (a *acquisition) readWindow(ctx context.Context) error {
 	}
 	if a.body.Occurrence == currentFiring {
 		a.planned = parseTime(r.LastFiring.PlannedAt)
+	} else if a.began.Sub(a.planned) >= leastGap(r) {
+		a.planned = time.Time{} // It may be a backfill.
 	}
 	a.closes = a.windowEnd(parseTime(r.NextAt))
 	return nil

@@ -55,6 +55,8 @@ type response struct {
 		Status, Detail string
 		Conflicts      []string
 	}
+	Cron       string
+	EveryMs    int64  `json:"every_ms"`
 	NextAt     string `json:"next_at"`
 	LastFiring struct {
 		PlannedAt string `json:"planned_at"`

@@ -8,7 +8,7 @@ import marks
 from call import Driver
 from clients import wait_waiting
 from fixtures import closed_url, outcomes, shared_node, url, without_margin
-from harness import Cluster, check, equal, unique
+from harness import Cluster, equal, unique
 from scenarios import holders, rejected, write
 from strangers import WebServer
 from test_tokens import TokenFile
@@ -60,28 +60,44 @@ def test_a_blocked_firing_waits_while_it_is_on_time(driver: Driver) -> None:
     driver.start(url(node), late, None, cron=ledger.daily()[0], timezone="UTC", attempts=2).finish("skipped", code="lock_held")
 
 
-@marks.takes(3)
+@marks.takes(8)
 def test_asking_ends_with_the_window(driver: Driver) -> None:
-    """Otherwise each call outlasts the suite's patience. One that starts slowly finds its window closed."""
-    node, now = shared_node(), int(time.time())
+    """Otherwise each call outlasts the suite's patience. The margin lets each call begin inside its window."""
+    node, now, margin_s = shared_node(), int(time.time()), 8
     hourly = {"cron": "@hourly", "timezone": "UTC", "window_ms": ledger.HOUR_MS}
-    closing = {**hourly, "occurrence": ledger.name(now - 3600 + 2)}
-    frequent = {"cron": "* * * * * *", "timezone": "UTC"}
+    closing = {**hourly, "occurrence": ledger.name(now - 3600 + margin_s)}
+    frequent = {"cron": f"@every {margin_s}s"}
     outage, waiters = driver.start(closed_url(), "job", None, **closing), []
     for held_for, options in (
         (closing["occurrence"], closing),  # a standby
         (ledger.name(now), {**frequent, "occurrence": ledger.name(now)}),  # a standby whose window ends with the next firing
-        (ledger.name(now - 60), {"cron": "@yearly", "timezone": "UTC", "window_ms": 2000, "occurrence": ledger.name(now)}),  # blocked
+        (ledger.name(now - 60), {"cron": "@yearly", "timezone": "UTC", "window_ms": margin_s * 1000, "occurrence": ledger.name(now)}),  # blocked
     ):
         name = unique("job")
         ledger.granted(node.acquire(name, holder="other", occurrence=held_for))
         waiters.append(driver.start(url(node), name, None, attempts=2, **options))
-    driver.start(closed_url(), "job", None, **hourly, occurrence=ledger.name(now - 3600)).finish("skipped", code="outside_window")
     for waiter in waiters:
         waiter.finish("skipped")
-    result = outage.wait("result")
-    check(result["result"] == "unavailable" or result.get("code") == "outside_window", str(outage))
-    outage.wait_exit()
+    outage.ends("unavailable")
+
+
+@marks.takes(5)
+def test_a_call_that_begins_after_its_window_is_a_backfill(driver: Driver) -> None:
+    node = shared_node()
+    for window_ms in (1000, None):
+        name, occurrence = unique("job"), ledger.name(time.time() - 5)
+        options = {"cron": "* * * * * *", "timezone": "UTC", "window_ms": window_ms, "occurrence": occurrence, "attempts": 2}
+        earlier = ledger.granted(node.acquire(name, holder="other"))
+        driver.start(url(node), name, None, **options).finish("skipped", code="lock_held")
+        ledger.release(node, earlier)
+        first = driver.start(url(node), name, None, **options)
+        first.wait("started")
+        second = driver.start(url(node), name, None, holder="node-b", wait_ms=window_ms and 60000, **options)
+        wait_waiting(node, name, 1)
+        time.sleep(1.5)  # past the next firing
+        first.send(do="fail", message="disk full")
+        second.finish()
+        first.ends("failed")
 
 
 def test_the_minimum_ttl_is_a_second(driver: Driver) -> None:

@@ -235,15 +235,31 @@ class Scheduler(Case):
         self.assertEqual([self.events.get(timeout=60).retval for _ in names], [None, *names[1:]])
         self.assertEqual(self.runs("occurrence"), [(names[2],), (names[1],)])
 
+    def test_a_catch_up_retries_past_the_next_firing(self):
+        from baton.apscheduler import ThreadPoolExecutor
+
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            self.scheduler.add_executor(ThreadPoolExecutor(baton.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=2)), "cut off")
+            began = datetime.now(timezone.utc)
+            late = began.replace(microsecond=0) - timedelta(seconds=1)
+            self.add("cron", second="*", executor="cut off", coalesce=False, next_run_time=late)
+            with self.assertLogs("baton", "WARNING") as logs:
+                self.scheduler.start()
+                self.until(lambda: logs.records)
+            self.scheduler.shutdown()
+            self.assertGreaterEqual(logs.records[0].created - began.timestamp(), 2)
+
     def test_an_outage_ends_a_run_before_the_next_firing(self):
         from baton.apscheduler import ThreadPoolExecutor
 
         with socket.socket() as closed:
             closed.bind(("127.0.0.1", 0))
             self.scheduler.add_executor(ThreadPoolExecutor(baton.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=100)), "cut off")
-            self.add("cron", second="*", executor="cut off")
+            self.add("cron", second="*", executor="cut off", misfire_grace_time=1)  # a later run would be a catch-up
             self.scheduler.start()
-            event = self.events.get(timeout=30)
+            while not (event := self.events.get(timeout=30)).exception and event.retval is None:
+                pass
             self.assertTrue(isinstance(event.exception, baton.Unavailable) or event.retval.code == "outside_window")  # if it began late
             self.scheduler.shutdown()
 

@@ -50,6 +50,15 @@ function isBlocked(refusal) {
     return refusal.same_occurrence === false && refusal.standby !== false;
 }
 
+/**
+ * No two firings are closer. It stands in for the firing after a past instant, which the service does not tell.
+ * @param {any} timetable
+ */
+function leastGapMs(timetable) {
+    const fields = (timetable?.cron ?? "").replace("DST=cron ", "").split(" ");
+    return timetable?.every_ms ?? (fields.length === 6 && /\D/.test(fields[0]) ? 1000 : 60_000);
+}
+
 /** @param {number} wallMs */
 function monotonicOf(wallMs) {
     return now() + wallMs - Date.now();
@@ -97,7 +106,13 @@ class Acquisition {
         this.waitsIfBlocked = this.mayStandBy && (options.attempts ?? 1) > 1;
         // The service checks the window only of the firings that it names itself.
         this.plannedMs = this.body.timetable && instantOf(this.body.occurrence);
+        this.beganMs = Date.now();
         this.closesAt = this.windowEnd(nextFiring?.getTime());
+        if (this.closesAt <= now()) {
+            // A backfill is late on purpose, so no window applies.
+            this.plannedMs = undefined;
+            this.closesAt = Infinity;
+        }
     }
 
     /**
@@ -117,9 +132,9 @@ class Acquisition {
         return monotonicOf(earlyMs > Date.now() ? earlyMs : nextFiringMs);
     }
 
-    /** Reads the firing's planned instant and the end of its window from the timetable, unless they are known. */
+    /** Reads the firing's planned instant and the end of its window from the timetable, unless they are known or do not apply. */
     async readWindow() {
-        if (this.closesAt !== Infinity) {
+        if (this.closesAt !== Infinity || !(this.plannedMs || this.body.occurrence === FIRING)) {
             return;
         }
         const { signal } = this.options;
@@ -127,6 +142,8 @@ class Acquisition {
         signal?.throwIfAborted();
         if (this.body.occurrence === FIRING) {
             this.plannedMs = instantOf(response?.body.last_firing?.planned_at);
+        } else if (this.plannedMs && this.beganMs >= this.plannedMs + leastGapMs(response?.body)) {
+            this.plannedMs = undefined; // It may be a backfill.
         }
         this.closesAt = this.windowEnd(instantOf(response?.body.next_at));
     }
@@ -161,7 +178,7 @@ class Acquisition {
         }
         if (this.mayStandBy && !this.standsBy && response.status === 409 && canTakeOver(response.body)) {
             this.standsBy = true;
-            if (this.plannedMs && this.body.occurrence !== FIRING) {
+            if (this.body.occurrence !== FIRING) {
                 await this.readWindow();
             }
             if (this.extendWait(now() + Math.min(this.options.windowMs ?? Infinity, MAX_WAIT_MS))) {

@@ -24,15 +24,6 @@ function withTimetable(task, options) {
     return { ...options, cron, timezone: task.timezone ?? task.options?.timezone };
 }
 
-/**
- * @param {any} task
- * @param {Date} planned may lie just ahead, if a timer was early
- * @returns {Date | undefined}
- */
-function firingAfter(task, planned) {
-    return task.getNextRuns(planned.getTime() > Date.now() ? 2 : 1).find((/** @type {Date} */ firing) => firing > planned);
-}
-
 /** @type {WeakMap<object, Map<string, EventEmitter>>} */
 const relays = new WeakMap();
 
@@ -139,7 +130,8 @@ class RunCoordinator {
         }
         const occurrence = new Date(instant);
         const options = { ...withTimetable(tasks[0], { ttlMs, ...this.#options }), occurrence };
-        const nextFiring = firingAfter(tasks[0], occurrence);
+        // Not getNextRuns, which counts from now: a late execution would get the window of a later firing.
+        const nextFiring = /** @type {any} */ (tasks[0]).timeMatcher?.getNextMatch(occurrence);
         const execution = new Execution(tasks[0], occurrence);
         return new Promise((resolve, reject) => {
             const run = (/** @type {import("../index").Lock} */ lock) => {

@@ -48,6 +48,14 @@ def _is_blocked(refusal: Json) -> bool:
     return refusal.get("same_occurrence") is False and refusal.get("standby") is not False
 
 
+def _least_gap(timetable: Json) -> float:
+    """No two firings are closer. It stands in for the firing after a past instant, which the service does not tell."""
+    if timetable.get("every_ms"):
+        return float(timetable["every_ms"]) / 1000
+    fields = (timetable.get("cron") or "").removeprefix("DST=cron").split()
+    return 1.0 if len(fields) == 6 and not fields[0].isdigit() else 60.0
+
+
 def _monotonic(wall: float) -> float:
     return now() + wall - time.time()
 
@@ -58,8 +66,10 @@ class Acquisition:
         self.path = f"/locks/{request.schedule}"
         self.ttl_ms = request.ttl_ms or DEFAULT_TTL_MS
         self.wait_until = now() + request.wait
-        self.planned = request.planned
-        self.closes = _monotonic(request.window_end)
+        self.began = time.time()
+        is_backfill = self.began >= request.window_end  # it is late on purpose, so no window applies
+        self.planned = None if is_backfill else request.planned
+        self.closes = math.inf if is_backfill else _monotonic(request.window_end)
         self.was_blocked = False
         self.standing_by = False
         self.legacy = False  # the server is 0.3.0
@@ -104,8 +114,8 @@ class Acquisition:
             raise
 
     def _read_window(self) -> None:
-        """Reads the firing's planned instant and the end of its window from the timetable, unless they are known."""
-        if self.closes != math.inf:
+        """Reads the firing's planned instant and the end of its window from the timetable, unless they are known or do not apply."""
+        if self.closes != math.inf or not (self.planned or self.request.occurrence == FIRING):
             return
         try:
             timetable = self.session.call(Message("GET", f"/schedules/{self.request.schedule}/timetable"), self.config.timeout).body
@@ -113,6 +123,8 @@ class Acquisition:
             return
         if self.request.occurrence == FIRING:
             self.planned = instant((timetable.get("last_firing") or {}).get("planned_at"))
+        elif self.planned and self.began >= self.planned + _least_gap(timetable):
+            self.planned = None  # it may be a backfill
         following = instant(timetable.get("next_at"))
         if self.planned and self.request.window:
             self.closes = _monotonic(self.planned + self.request.window)

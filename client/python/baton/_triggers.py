@@ -68,12 +68,11 @@ def planned_time(trigger: Any, run_time: datetime) -> datetime | None:
 
 
 def next_firing(trigger: Any, planned: datetime) -> datetime | None:
-    """The first firing that is after `planned` and still to come, for a trigger that has a timetable."""
-    since = max(planned + timedelta(microseconds=1), datetime.now(timezone.utc))
+    """The first firing after `planned`, for a trigger that has a timetable."""
     if isinstance(trigger, IntervalTrigger):
         interval: timedelta = trigger.interval
-        return since + (planned - since) % interval
-    firing: datetime | None = _without_jitter(trigger)[0].get_next_fire_time(None, since)
+        return planned + interval
+    firing: datetime | None = _without_jitter(trigger)[0].get_next_fire_time(None, planned + timedelta(seconds=1))
     return firing
 
 

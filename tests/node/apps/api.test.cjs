@@ -139,7 +139,7 @@ describe("baton-lock", { concurrency: true }, () => {
         await once(down, "listening");
         const coordinator = new RunCoordinator(new Baton({ endpoints: `127.0.0.1:${down.address().port}`, timeoutMs: 100_000, logger }), cron);
         const { name } = cron.createTask("* * * * * *", never, { name: `${JOB_PREFIX}outage` });
-        const planned = new Date(Math.floor(Date.now() / 1000) * 1000);
+        const planned = new Date(Math.ceil(Date.now() / 1000) * 1000);
         const mayRun = await coordinator.shouldRun(`${name}:${planned.toISOString()}`, 60_000).catch((error) => !(error instanceof UnavailableError));
         assert.equal(mayRun, false);
     });
