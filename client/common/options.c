@@ -11,41 +11,28 @@
 #include "lib/result.h"
 #include "time/duration.h"
 
-enum { TABLES = 2, GIVEN_MAX = 64 };
+enum { ENTRIES_MAX = 128 };
 
 struct parser {
     const struct usage *usage;
     struct option_entry common[COMMON_OPTIONS];
-    const struct option_entry *tables[TABLES]; /* the usage's own, then the common ones; either may be NULL */
-    uint64_t given[TABLES];                    /* a bit for each entry */
+    const struct option_entry *entries[ENTRIES_MAX]; /* the usage's own, then the common ones */
+    bool is_given[ENTRIES_MAX];
+    int count;
     struct arguments *arguments;
     int least; /* arguments, without the command */
     int most;
-};
-
-/* An entry and where it stands. */
-struct place {
-    int table;
-    int index;
 };
 
 /* ---- values ---- */
 
 static bool number_parse(const char *text, uint64_t *number)
 {
-    uint64_t value = 0;
-    const char *at = text;
-    for (; *at >= '0' && *at <= '9'; at++) {
-        value = value * 10 + (uint64_t)(*at - '0');
-        if (value >> 53 != 0) {
-            return false;
-        }
-    }
-    if (*at != 0 || at == text) {
-        return false;
-    }
-    *number = value;
-    return true;
+    char *end;
+    uint64_t value = strtoull(text, &end, 10);
+    bool is_valid = text[0] >= '0' && text[0] <= '9' && *end == 0 && value >> 53 == 0;
+    *number = is_valid ? value : *number;
+    return is_valid;
 }
 
 static bool flag_parse(const char *text, bool *flag)
@@ -81,19 +68,23 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
 
 /* ---- finding ---- */
 
-/* By name, of which `len` bytes count, or by letter. */
-static const struct option_entry *entry_find(const struct parser *parser, const char *name, size_t len, char letter,
-                                             struct place *place)
+/* `table` may be NULL. */
+static void entries_add(struct parser *parser, const struct option_entry *table)
 {
-    for (int table = 0; table < TABLES; table++) {
-        const struct option_entry *entries = parser->tables[table];
-        for (int i = 0; entries != NULL && entries[i].name != NULL; i++) {
-            bool same = name == NULL ? entries[i].letter == letter
-                                     : strlen(entries[i].name) == len && memcmp(entries[i].name, name, len) == 0;
-            if (same) {
-                *place = (struct place){table, i};
-                return &entries[i];
-            }
+    for (; table != NULL && table->name != NULL; table++) {
+        parser->entries[parser->count++] = table;
+    }
+}
+
+/* By name, of which `len` bytes count, or by letter. It then counts as given. */
+static const struct option_entry *entry_find(struct parser *parser, const char *name, size_t len, char letter)
+{
+    for (int i = 0; i < parser->count; i++) {
+        const struct option_entry *entry = parser->entries[i];
+        if (name == NULL ? entry->letter == letter
+                         : strlen(entry->name) == len && memcmp(entry->name, name, len) == 0) {
+            parser->is_given[i] = true;
+            return entry;
         }
     }
     return NULL;
@@ -101,16 +92,11 @@ static const struct option_entry *entry_find(const struct parser *parser, const 
 
 static void complain_unknown(const struct parser *parser, const char *option)
 {
-    const char *names[GIVEN_MAX * TABLES + 2];
-    int count = 0;
-    for (int table = 0; table < TABLES; table++) {
-        const struct option_entry *entry = parser->tables[table];
-        for (; entry != NULL && entry->name != NULL; entry++) {
-            names[count++] = entry->name;
-        }
+    const char *names[ENTRIES_MAX + 2] = {NULL};
+    for (int i = 0; i < parser->count; i++) {
+        names[i] = parser->entries[i]->name;
     }
-    names[count++] = "help";
-    names[count] = NULL;
+    names[parser->count] = "help";
     char name[64];
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(option, "="), option);
     const char *nearest = strncmp(name, "--", 2) == 0 ? options_nearest(name + 2, names) : NULL;
@@ -219,8 +205,8 @@ static void print_help(const struct parser *parser)
         putchar('\n');
     }
     printf("options:\n");
-    print_entries(parser->tables[0]);
-    print_entries(parser->tables[1]);
+    print_entries(usage->options);
+    print_entries(parser->common);
     printf("  -h, --help              show this help\n\nexit codes:\n");
     print_exits(usage);
 }
@@ -230,10 +216,9 @@ static void print_help(const struct parser *parser)
 /* What became of one element of argv. */
 enum step { STEP_NEXT, STEP_HELP, STEP_WRONG, STEP_REST };
 
-static enum step entry_take(struct parser *parser, const struct option_entry *entry, struct place place,
-                            const char *value, const char *from)
+static enum step entry_take(struct parser *parser, const struct option_entry *entry, const char *value,
+                            const char *from)
 {
-    parser->given[place.table] |= UINT64_C(1) << place.index;
     if (entry->flag != NULL) {
         *entry->flag = true;
         return STEP_NEXT;
@@ -254,8 +239,7 @@ static enum step take_long(struct parser *parser, const char *option, const char
     if (strcmp(option, "--help") == 0) {
         return STEP_HELP;
     }
-    struct place place;
-    const struct option_entry *entry = entry_find(parser, option + 2, len, 0, &place);
+    const struct option_entry *entry = entry_find(parser, option + 2, len, 0);
     if (entry == NULL) {
         complain_unknown(parser, option);
         return STEP_WRONG;
@@ -267,15 +251,14 @@ static enum step take_long(struct parser *parser, const char *option, const char
     *used = entry->flag == NULL && value == NULL;
     char from[64];
     (void)snprintf(from, sizeof from, "--%s", entry->name);
-    return entry_take(parser, entry, place, *used ? next : value, from);
+    return entry_take(parser, entry, *used ? next : value, from);
 }
 
 /* "-v", "-vt10m", "-vt 10m". */
 static enum step take_letters(struct parser *parser, const char *option, const char *next, bool *used)
 {
     for (const char *at = option + 1; *at != 0; at++) {
-        struct place place;
-        const struct option_entry *entry = entry_find(parser, NULL, 0, *at, &place);
+        const struct option_entry *entry = entry_find(parser, NULL, 0, *at);
         if (entry == NULL && *at == 'h') {
             return STEP_HELP;
         }
@@ -286,7 +269,7 @@ static enum step take_letters(struct parser *parser, const char *option, const c
         }
         bool ends = entry->flag == NULL;
         *used = ends && at[1] == 0;
-        enum step step = entry_take(parser, entry, place, *used ? next : at + 1, from);
+        enum step step = entry_take(parser, entry, *used ? next : at + 1, from);
         if (ends || step != STEP_NEXT) {
             return step;
         }
@@ -341,14 +324,11 @@ static enum step parse_all(struct parser *parser, int argc, char **argv)
 
 static bool variables_take(struct parser *parser)
 {
-    for (int table = 0; table < TABLES; table++) {
-        const struct option_entry *entries = parser->tables[table];
-        for (int i = 0; entries != NULL && entries[i].name != NULL; i++) {
-            bool given = (parser->given[table] >> i & 1) != 0;
-            const char *value = given || entries[i].variable == NULL ? NULL : getenv(entries[i].variable);
-            if (value != NULL && value[0] != 0 && !value_set(parser->usage, &entries[i], value, entries[i].variable)) {
-                return false;
-            }
+    for (int i = 0; i < parser->count; i++) {
+        const struct option_entry *entry = parser->entries[i];
+        const char *value = parser->is_given[i] || entry->variable == NULL ? NULL : getenv(entry->variable);
+        if (value != NULL && value[0] != 0 && !value_set(parser->usage, entry, value, entry->variable)) {
+            return false;
         }
     }
     return true;
@@ -367,10 +347,11 @@ static void count_arguments(struct parser *parser)
 
 int options_parse(const struct usage *usage, int argc, char **argv, struct arguments *arguments)
 {
-    struct parser parser = {.usage = usage, .tables = {usage->options}, .arguments = arguments};
+    struct parser parser = {.usage = usage, .arguments = arguments};
+    entries_add(&parser, usage->options);
     if (usage->common != NULL) {
         common_options(usage->common, parser.common);
-        parser.tables[1] = parser.common;
+        entries_add(&parser, parser.common);
     }
     *arguments = (struct arguments){.command = argv + argc};
     count_arguments(&parser);
@@ -395,14 +376,13 @@ int options_skip_common(int argc, char **argv)
     struct common common;
     struct parser parser = {0};
     common_options(&common, parser.common);
-    parser.tables[1] = parser.common;
+    entries_add(&parser, parser.common);
     int i = 1;
     while (i < argc && argv[i][0] == '-') {
-        struct place place;
         const char *text = argv[i];
         bool is_long = text[1] == '-';
         const struct option_entry *entry =
-            entry_find(&parser, is_long ? text + 2 : NULL, is_long ? strcspn(text + 2, "=") : 0, text[1], &place);
+            entry_find(&parser, is_long ? text + 2 : NULL, is_long ? strcspn(text + 2, "=") : 0, text[1]);
         if (entry == NULL) {
             return i;
         }
