@@ -118,11 +118,8 @@ static size_t character_width(int32_t value)
 
 size_t text_width(const char *text)
 {
-    size_t width = 0;
-    size_t len;
-    for (; *text != 0; text += len) {
-        width += character_width(text_decode(text, &len));
-    }
+    size_t width;
+    (void)text_fit(text, SIZE_MAX, &width);
     return width;
 }
 

@@ -9,15 +9,6 @@
 
 /* ---- pages ---- */
 
-static char *copy_of(const char *text)
-{
-    char *copy = strdup(text);
-    if (copy == NULL) {
-        abort();
-    }
-    return copy;
-}
-
 static json_t *page_rows(const struct pages *pages)
 {
     return json_object_get(pages->page, pages->key);
@@ -26,23 +17,23 @@ static json_t *page_rows(const struct pages *pages)
 /* Moves `after` past the current page. False: that page was the last. */
 static bool page_turn(struct pages *pages)
 {
-    const char *next = json_string_value(json_object_get(pages->page, "next"));
-    if (next == NULL || !output_flush(&pages->request->output)) {
+    json_t *next = json_object_get(pages->page, "next");
+    if (!json_is_string(next) || !output_flush(&pages->request->output)) {
         return false;
     }
-    if (pages->at == 0 || (pages->after != NULL && strcmp(next, pages->after) == 0)) {
-        command_complain("the server's pagination does not advance after \"%s\"", next);
+    if (pages->at == 0 || json_equal(next, pages->after)) {
+        command_complain("the server's pagination does not advance after \"%s\"", json_string_value(next));
         request_fail(pages->request, EXIT_UNAVAILABLE);
         return false;
     }
-    free(pages->after);
-    pages->after = copy_of(next);
+    json_decref(pages->after);
+    pages->after = json_incref(next);
     return true;
 }
 
 static bool page_load(struct pages *pages)
 {
-    char *path = request_query(copy_of(pages->path), "after", pages->after);
+    char *path = request_query(request_path(pages->path, "", ""), "after", json_string_value(pages->after));
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     json_decref(pages->page);
     pages->page = pages->is_optional ? request_find(pages->request, &call) : request_call(pages->request, &call);
@@ -67,7 +58,7 @@ void pages_advance(struct pages *pages)
 void pages_close(struct pages *pages)
 {
     json_decref(pages->page);
-    free(pages->after);
+    json_decref(pages->after);
     free(pages->path);
 }
 

@@ -11,9 +11,9 @@ struct pages {
     const char *key;  /* of the array in each page */
     bool is_optional; /* a server without this route has an empty list */
 
-    json_t *page; /* NULL before the first */
-    size_t at;    /* index of the current row in it */
-    char *after;  /* what `page` was requested with; NULL for the first */
+    json_t *page;  /* NULL before the first */
+    size_t at;     /* index of the current row in it */
+    json_t *after; /* what `page` was requested with; NULL for the first */
     bool is_done;
 };
 

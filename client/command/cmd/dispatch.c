@@ -64,17 +64,13 @@ int command_dispatch(const char *program, const struct command *table, int argc,
         return EXIT_USAGE;
     }
     const char *name = argv[1];
-    if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0) {
+    bool asks_help = strcmp(name, "help") == 0; /* `baton help list` is `baton list --help` */
+    if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || (asks_help && argc < 3)) {
         print_commands(program, table);
         return EXIT_DONE;
     }
     if (strcmp(name, "--version") == 0 && strchr(program, ' ') == NULL) {
         printf("baton %s\n", baton_version());
-        return EXIT_DONE;
-    }
-    bool asks_help = strcmp(name, "help") == 0; /* `baton help list` is `baton list --help` */
-    if (asks_help && argc < 3) {
-        print_commands(program, table);
         return EXIT_DONE;
     }
     for (const struct command *command = table; command->name != NULL; command++) {
