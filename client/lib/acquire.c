@@ -33,7 +33,9 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
 {
     /* 0.3.0 would take the word for a name, and grant it once ever. */
     bool may_downgrade = !result_has_string(body, "occurrence", BATON_FIRING);
+    call->method = "POST";
     call->body = body;
+    call->may_repeat = true;
     call->is_acquire = true;
     uint64_t begin_ns = deadline_now_ns();
     if (may_downgrade && begin_ns < client->is_legacy_until_ns) {
@@ -110,13 +112,11 @@ enum baton_status acquire_ask(struct baton *client, const struct baton_request *
         return BATON_INVALID;
     }
     (void)snprintf(path, sizeof path, "/locks/%s", request->schedule);
-    struct baton_call call = {.method = "POST",
-                              .path = path,
+    struct baton_call call = {.path = path,
                               .idempotency_key = request->idempotency_key,
                               .wait_ms = request->wait_ms,
                               .timeout_ms = times->timeout_ms,
-                              .repeat_until_ns = times->repeat_until_ns,
-                              .may_repeat = true};
+                              .repeat_until_ns = times->repeat_until_ns};
     enum baton_status status = acquire_send(client, body, &call, &reply->response, &reply->result);
     json_decref(body);
     if (status == BATON_OK) {

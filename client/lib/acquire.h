@@ -26,7 +26,8 @@ enum baton_status acquire_ask(struct baton *client, const struct baton_request *
 enum baton_status acquire_adopt(struct baton *client, const struct baton_request *request, json_t *grant,
                                 uint64_t sent_ns, struct acquire_reply *reply);
 
-/* The call of acquire_ask, for a caller with a body of its own. Removes from `body` what the service turns out not to know. */
+/* The call of acquire_ask, for a caller with a body of its own. `call` has the path, the key and the times. Removes from `body`
+ * what the service turns out not to know. */
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result);
 

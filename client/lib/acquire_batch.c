@@ -67,12 +67,8 @@ void acquire_item_send(struct baton *client, struct acquire_item *item)
 {
     char path[sizeof "/locks/" + BATON_NAME_MAX];
     (void)snprintf(path, sizeof path, "/locks/%s", item->schedule);
-    struct baton_call call = {.method = "POST",
-                              .path = path,
-                              .idempotency_key = item->key,
-                              .wait_ms = item->wait_ms,
-                              .repeat_until_ns = item->repeat_until_ns,
-                              .may_repeat = true};
+    struct baton_call call = {
+        .path = path, .idempotency_key = item->key, .wait_ms = item->wait_ms, .repeat_until_ns = item->repeat_until_ns};
     (void)acquire_send(client, item->body, &call, &item->reply.response, &item->reply.result);
     note_call(item, client, &call);
 }

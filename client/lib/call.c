@@ -125,18 +125,8 @@ void baton_call_trust_endpoints(struct baton *client)
 
 char *baton_call_escape(const char *text)
 {
-    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
-    char *escaped = malloc(strlen(text) * 3 + 1);
-    char *to = escaped;
-    for (; escaped != NULL && *text != 0; text++) {
-        if (strchr(plain, *text) != NULL) {
-            *to++ = *text;
-        } else {
-            to += sprintf(to, "%%%02X", (unsigned char)*text);
-        }
-    }
-    if (escaped != NULL) {
-        *to = 0;
-    }
-    return escaped;
+    char *escaped = curl_escape(text, 0);
+    char *copy = escaped != NULL ? strdup(escaped) : NULL; /* a program may have given libcurl another allocator */
+    curl_free(escaped);
+    return copy;
 }

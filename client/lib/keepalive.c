@@ -80,6 +80,17 @@ static uint64_t time_for_calls_ms(const struct keeper *keeper)
     return left_ms < keeper->client->timeout_ms ? left_ms : keeper->client->timeout_ms;
 }
 
+/* `is_taken`: the slot stays this holder's until the deadline. */
+static void tell_end(struct keeper *keeper, bool is_taken)
+{
+    if (!is_taken) {
+        atomic_store(&keeper->lock->deadline_ns, 0);
+        keeper->is_over = true;
+    }
+    revocation_watch_end(&keeper->revocation);
+    tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
+}
+
 /* The service says that the token holds no lock any more. After a revocation the slot stays taken until the deadline, so that
  * the job can be ended in order, unless it was freed by force. */
 static void take_loss(struct keeper *keeper, const json_t *problem)
@@ -91,12 +102,7 @@ static void take_loss(struct keeper *keeper, const json_t *problem)
         is_taken = sight == REVOCATION_WATCH_UNKNOWN ? result_has_string(problem, "holder", keeper->client->holder)
                                                      : sight != REVOCATION_WATCH_GONE;
     }
-    if (!is_taken) {
-        atomic_store(&keeper->lock->deadline_ns, 0);
-        keeper->is_over = true;
-    }
-    revocation_watch_end(&keeper->revocation);
-    tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
+    tell_end(keeper, is_taken);
 }
 
 static void renew(struct keeper *keeper)
@@ -124,16 +130,10 @@ static void renew(struct keeper *keeper)
 static void confirm(struct keeper *keeper)
 {
     enum revocation_watch_sight sight = revocation_watch_look(&keeper->revocation, time_for_calls_ms(keeper));
-    if (sight != REVOCATION_WATCH_REVOKED && sight != REVOCATION_WATCH_GONE) {
-        return;
+    if (sight == REVOCATION_WATCH_REVOKED || sight == REVOCATION_WATCH_GONE) {
+        keeper->is_revoked = sight == REVOCATION_WATCH_REVOKED;
+        tell_end(keeper, keeper->is_revoked);
     }
-    keeper->is_revoked = sight == REVOCATION_WATCH_REVOKED;
-    if (sight == REVOCATION_WATCH_GONE) {
-        atomic_store(&keeper->lock->deadline_ns, 0);
-        keeper->is_over = true;
-    }
-    revocation_watch_end(&keeper->revocation);
-    tell(keeper, keeper->is_revoked ? BATON_REVOKED : BATON_LOST);
 }
 
 /* Relative, because libfaketime shifts absolute timers on every clock. It is set again if the thread was held up in between. */

@@ -15,21 +15,11 @@ enum {
     ROUND_PAUSE_MS = 200,
 };
 
-/* Replaces bytes beyond ASCII in a text that isn't UTF-8, which the service would refuse. */
-static void make_utf8(char *text)
-{
-    json_t *checked = json_string(text);
-    for (char *at = text; checked == NULL && *at != 0; at++) {
-        *at = (unsigned char)*at < 0x80 ? *at : '?';
-    }
-    json_decref(checked);
-}
-
 static void append_text(char path[PATH_BYTES], const char *name, const char *text, size_t most)
 {
     char clean[MESSAGE_MAX + 1];
     result_clean(clean, most + 1, text != NULL ? text : "");
-    make_utf8(clean);
+    result_make_utf8(clean);
     char *escaped = clean[0] != 0 ? baton_call_escape(clean) : NULL;
     if (escaped != NULL) {
         size_t len = strlen(path);

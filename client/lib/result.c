@@ -143,6 +143,15 @@ void result_clean(char *to, size_t size, const char *text)
     to[len] = 0;
 }
 
+void result_make_utf8(char *text)
+{
+    json_t *checked = json_string(text);
+    for (char *at = text; checked == NULL && *at != 0; at++) {
+        *at = (unsigned char)*at < 0x80 ? *at : '?';
+    }
+    json_decref(checked);
+}
+
 bool name_is_printable(const char *name, size_t most)
 {
     size_t len = strnlen(name, most + 1);

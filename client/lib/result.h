@@ -38,6 +38,9 @@ bool result_number(const json_t *object, const char *key, uint64_t *number);
 /* Text from outside for a log or a terminal: no control characters, cut at a whole character. */
 void result_clean(char *to, size_t size, const char *text);
 
+/* Replaces the bytes beyond ASCII in a text that isn't UTF-8, which JSON requires. */
+void result_make_utf8(char *text);
+
 /* 1 to `most` bytes of printable ASCII without spaces: a holder, an occurrence, a key. */
 bool name_is_printable(const char *name, size_t most);
 bool name_is_schedule(const char *name);

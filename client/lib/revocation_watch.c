@@ -120,9 +120,7 @@ static void stream_open(struct revocation_watch *watch)
     watch->is_open = true;
     watch->opened_ns = deadline_now_ns();
     watch->open_ns = NEVER;
-    if (!exchange_begin(watch->client, watch->at, &watch->stream)) {
-        watch->stream.end = CURLE_FAILED_INIT;
-    }
+    (void)exchange_begin(watch->client, watch->at, &watch->stream); /* else it has ended at once */
 }
 
 static void stream_tend(struct revocation_watch *watch)

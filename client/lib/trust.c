@@ -168,31 +168,22 @@ static void explain_issuer(const struct trust_failure *failure, enum cause cause
 
 static void explain_certificate(const struct trust_failure *failure, char *text, size_t size)
 {
+    static const char *const texts[] = {
+        [CAUSE_NAME] = "wrong name: the server's certificate doesn't match the host name in this URL; use a name "
+                       "that it lists, or reissue it with this one",
+        [CAUSE_EXPIRED] = "the server's certificate or one of its issuers has expired; renew it, or correct this "
+                          "machine's clock",
+        [CAUSE_NOT_YET_VALID] =
+            "the server's certificate or one of its issuers is not yet valid; check the clocks here and "
+            "where it was issued",
+    };
     enum cause cause = cause_of(failure);
-    switch (cause) {
-    case CAUSE_CA:
-    case CAUSE_ISSUER:
+    if (cause == CAUSE_CA || cause == CAUSE_ISSUER) {
         explain_issuer(failure, cause, text, size);
-        return;
-    case CAUSE_NAME:
-        (void)snprintf(text, size,
-                       "TLS: wrong name: the server's certificate doesn't match the host name in this URL; use a name "
-                       "that it lists, or reissue it with this one");
-        return;
-    case CAUSE_EXPIRED:
-        (void)snprintf(text, size,
-                       "TLS: the server's certificate or one of its issuers has expired; renew it, or correct this "
-                       "machine's clock");
-        return;
-    case CAUSE_NOT_YET_VALID:
-        (void)snprintf(
-            text, size,
-            "TLS: the server's certificate or one of its issuers is not yet valid; check the clocks here and "
-            "where it was issued");
-        return;
-    case CAUSE_UNKNOWN:
+    } else if (cause == CAUSE_UNKNOWN) {
         (void)snprintf(text, size, "TLS: the server's certificate was rejected: %s", failure->detail);
-        return;
+    } else {
+        (void)snprintf(text, size, "TLS: %s", texts[cause]);
     }
 }
 

@@ -116,9 +116,7 @@ static void stream_open(struct sync *sync)
     feed->is_open = true;
     feed->opened_ms = run_boot_ms();
     feed->open_ms = SYNC_NEVER;
-    if (!exchange_begin(sync->client, feed->endpoint, &feed->stream)) {
-        feed->stream.end = CURLE_FAILED_INIT;
-    }
+    (void)exchange_begin(sync->client, feed->endpoint, &feed->stream); /* else it has ended at once */
 }
 
 static void stream_tend(struct sync *sync)

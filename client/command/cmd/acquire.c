@@ -109,11 +109,7 @@ static json_t *ask(struct request *request, const struct baton_request *asked, j
 {
     struct acquire_reply reply = {0};
     char *path = request_path("/locks/", asked->schedule, "");
-    struct baton_call call = {.method = "POST",
-                              .path = path,
-                              .idempotency_key = asked->idempotency_key,
-                              .wait_ms = asked->wait_ms,
-                              .may_repeat = true};
+    struct baton_call call = {.path = path, .idempotency_key = asked->idempotency_key, .wait_ms = asked->wait_ms};
     (void)acquire_send(request->client, body, &call, &reply.response, &reply.result);
     free(path);
     warn(request, asked, &reply);

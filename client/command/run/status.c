@@ -10,6 +10,7 @@
 
 #include "command/run/run.h"
 #include "common/errors.h"
+#include "lib/result.h"
 
 /* Beside the file, so that a rename puts it there. malloc'd. */
 static char *draft_path(const char *file)
@@ -53,17 +54,10 @@ static json_t *number_unless(bool absent, uint64_t number)
 
 json_t *run_status_text(const char *text)
 {
-    json_t *whole = json_string(text);
-    char plain[RUN_TEXT_BYTES];
-    if (whole != NULL || text[0] == 0) {
-        return whole;
-    }
-    size_t len = 0;
-    for (; len < sizeof plain - 1 && text[len] != 0; len++) {
-        plain[len] = (unsigned char)text[len] < 0x80 ? text[len] : '?';
-    }
-    plain[len] = 0;
-    return json_string(plain);
+    char copy[RUN_TEXT_BYTES + 2 * BATON_NAME_MAX];
+    (void)snprintf(copy, sizeof copy, "%s", text);
+    result_make_utf8(copy);
+    return json_string(copy);
 }
 
 json_t *run_status_document(const struct run *run)
