@@ -76,10 +76,7 @@ static int work(struct agent *agent)
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = run_boot_ms(); /* starting many jobs takes a while */
     timeout_ms = due_ms > now_ms ? due_ms - now_ms : 0;
-    if (agent->web != NULL) {
-        web_run(agent->web);
-    }
-    int web_ms = agent->web != NULL ? web_timeout_ms(agent->web) : -1;
+    int web_ms = agent->web != NULL ? web_run(agent->web) : -1;
     return (int)(web_ms >= 0 ? MIN(timeout_ms, (uint64_t)web_ms) : timeout_ms);
 }
 

@@ -219,9 +219,7 @@ bool report_answer(void *context, const char *path, struct web_page *page)
     if (!is_health && strcmp(path, "/metrics") != 0) {
         return false;
     }
-    page->status = 200;
     page->type = is_health ? "application/json" : "text/plain; version=0.0.4; charset=utf-8";
     page->body = is_health ? health_render(agent) : metrics_render(agent);
-    page->len = page->body != NULL ? strlen(page->body) : 0;
     return page->body != NULL;
 }

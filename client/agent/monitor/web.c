@@ -62,27 +62,28 @@ static int socket_open(const struct web_address *address)
 
 /* ---- answers ---- */
 
-static enum MHD_Result reply(struct MHD_Connection *connection, const struct web_page *page)
+static enum MHD_Result reply(struct MHD_Connection *connection, int status, const struct web_page *page)
 {
-    struct MHD_Response *response = MHD_create_response_from_buffer(page->len, page->body, MHD_RESPMEM_MUST_FREE);
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer(strlen(page->body), page->body, MHD_RESPMEM_MUST_FREE);
     if (response == NULL) {
         free(page->body);
         return MHD_NO;
     }
     (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, page->type);
     (void)MHD_add_response_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
-    if (page->status == MHD_HTTP_METHOD_NOT_ALLOWED) {
+    if (status == MHD_HTTP_METHOD_NOT_ALLOWED) {
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, "GET, HEAD");
     }
-    enum MHD_Result result = MHD_queue_response(connection, (unsigned)page->status, response);
+    enum MHD_Result result = MHD_queue_response(connection, (unsigned)status, response);
     MHD_destroy_response(response);
     return result;
 }
 
 static enum MHD_Result reply_text(struct MHD_Connection *connection, int status, const char *text)
 {
-    struct web_page page = {status, "text/plain; charset=utf-8", strdup(text), strlen(text)};
-    return page.body != NULL ? reply(connection, &page) : MHD_NO;
+    struct web_page page = {"text/plain; charset=utf-8", strdup(text)};
+    return page.body != NULL ? reply(connection, status, &page) : MHD_NO;
 }
 
 static enum MHD_Result handle(void *context, struct MHD_Connection *connection, const char *url, const char *method,
@@ -106,7 +107,7 @@ static enum MHD_Result handle(void *context, struct MHD_Connection *connection, 
     if (!web->answer(web->context, url, &page)) {
         return reply_text(connection, MHD_HTTP_NOT_FOUND, "Available paths: /health and /metrics.\n");
     }
-    return reply(connection, &page);
+    return reply(connection, MHD_HTTP_OK, &page);
 }
 
 /* ---- life ---- */
@@ -146,16 +147,12 @@ int web_fd(const struct web *web)
     return web->fd;
 }
 
-int web_timeout_ms(const struct web *web)
+int web_run(struct web *web)
 {
     MHD_UNSIGNED_LONG_LONG timeout_ms;
+    (void)MHD_run(web->daemon);
     if (MHD_get_timeout(web->daemon, &timeout_ms) != MHD_YES) {
         return -1;
     }
     return timeout_ms < INT_MAX ? (int)timeout_ms : INT_MAX;
-}
-
-void web_run(struct web *web)
-{
-    (void)MHD_run(web->daemon);
 }

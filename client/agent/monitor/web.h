@@ -17,10 +17,8 @@ struct web_address {
 bool web_parse(const char *text, struct web_address *address);
 
 struct web_page {
-    int status;
     const char *type;
     char *body; /* malloc'd */
-    size_t len;
 };
 
 /* False: there is no such page, or no memory for it. */
@@ -32,7 +30,6 @@ struct web;
 struct web *web_open(const struct web_address *address, web_answer *answer, void *context);
 void web_close(struct web *web); /* NULL is allowed */
 int web_fd(const struct web *web);
-int web_timeout_ms(const struct web *web); /* web_run is due then at the latest; -1: never */
-void web_run(struct web *web);
+int web_run(struct web *web); /* returns the milliseconds after which it is due at the latest; -1: never */
 
 #endif
