@@ -80,11 +80,6 @@ static void job_free(struct job *job)
 /* ---- start ---- */
 
 /* The caller's last word comes after both guards'. */
-static void job_set_timer(const struct job *job, uint64_t at_ns)
-{
-    guard_set_timer(job->timer, at_ns);
-}
-
 static uint64_t job_last_ns(const struct job *job)
 {
     return guard_earlier(atomic_load(&job->shared->deadline_ns), job->reap_ms * 3 / 5);
@@ -171,7 +166,7 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
         job_free(job);
         return NULL;
     }
-    job_set_timer(job, job_last_ns(job));
+    guard_set_timer(job->timer, job_last_ns(job));
     return job;
 }
 
@@ -195,7 +190,7 @@ void job_extend(struct job *job, uint64_t deadline_ns)
 {
     if (atomic_exchange(&job->shared->deadline_ns, deadline_ns) > deadline_ns) {
         job_wake(job); /* a later one they find out when the earlier one has come */
-        job_set_timer(job, job_last_ns(job));
+        guard_set_timer(job->timer, job_last_ns(job));
     }
 }
 
@@ -274,7 +269,7 @@ static bool job_awaits_status(struct job *job)
         job->status_until_ns = guard_now_ns() + (uint64_t)STATUS_PATIENCE_MS * NS_PER_MS;
         (void)kill(job->outer, SIGCONT);
     }
-    job_set_timer(job, job->status_until_ns);
+    guard_set_timer(job->timer, job->status_until_ns);
     return guard_now_ns() < job->status_until_ns;
 }
 
@@ -286,7 +281,7 @@ static void job_end_it(struct job *job, bool outer_died)
     guard_give_reason(job->shared, JOB_DEADLINE);
     uint64_t next = guard_kill_below(&job->ending, job->shared, &job->tree, &job->cgroup, root);
     if (next != 0) {
-        job_set_timer(job, next);
+        guard_set_timer(job->timer, next);
         return;
     }
     if (job_awaits_status(job)) {
@@ -309,7 +304,7 @@ static bool job_is_abandoned(struct job *job)
         atomic_store(&job->shared->over, true);
         return true;
     }
-    job_set_timer(job, now + (uint64_t)CGROUP_PAUSE_MS * NS_PER_MS);
+    guard_set_timer(job->timer, now + (uint64_t)CGROUP_PAUSE_MS * NS_PER_MS);
     return job->cgroup.kill < 0 || now >= job->ending.give_up_ns;
 }
 
@@ -326,7 +321,7 @@ bool job_poll(struct job *job, struct job_result *result)
         job_end_it(job, outer_died);
         over = atomic_load(&job->shared->over);
     } else {
-        job_set_timer(job, job_last_ns(job));
+        guard_set_timer(job->timer, job_last_ns(job));
     }
     if (!over) {
         return false;

@@ -254,7 +254,7 @@ static void look_place(const struct tree_look *look, pid_t root, struct tree_pro
     }
 }
 
-static unsigned tree_look(struct tree *tree, pid_t root)
+unsigned tree_count(struct tree *tree, pid_t root)
 {
     struct tree_look reused = tree->before;
     tree->before = tree->now;
@@ -268,11 +268,6 @@ static unsigned tree_look(struct tree *tree, pid_t root)
         below += look->processes[i].below;
     }
     return below;
-}
-
-unsigned tree_count(struct tree *tree, pid_t root)
-{
-    return tree_look(tree, root);
 }
 
 /* ---- signals ---- */
@@ -340,7 +335,7 @@ unsigned tree_kill(struct tree *tree, pid_t root)
     unsigned lived = 0;
     tree->now.count = 0; /* what an earlier call froze may have been woken since */
     for (int round = 0; round < FREEZE_ROUNDS; round++) {
-        lived = tree_look(tree, root);
+        lived = tree_count(tree, root);
         if (!tree_freeze(tree)) {
             break;
         }

@@ -1,5 +1,7 @@
 #include "time/cron.h"
 
+#include <sys/param.h>
+
 #include "time/calendar.h"
 
 enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };
@@ -124,11 +126,6 @@ static uint64_t local_count(const struct cron *cron, int64_t from_s, int64_t unt
 
 /* ---- instants ---- */
 
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s)
 {
     for (int i = zone_span_at(zone, after_s + 1); i < zone->count; i++) {
@@ -145,9 +142,9 @@ bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s
             *next_s = span->from_s;
             return true;
         }
-        int64_t from_s = larger(after_s + 1, span->from_s) + span->offset_s;
+        int64_t from_s = MAX(after_s + 1, span->from_s) + span->offset_s;
         if (!cron->follows_clock) {
-            from_s = larger(from_s, span->shown_s);
+            from_s = MAX(from_s, span->shown_s);
         }
         if (local_next(cron, from_s, end_s + span->offset_s, &found_s)) {
             *next_s = found_s - span->offset_s;
@@ -178,7 +175,7 @@ bool cron_meets_clock_change(const struct cron *cron, const struct zone *zone, i
         const struct zone_span *span = &zone->spans[i];
         int64_t begin_local_s = span->from_s + span->offset_s;
         int64_t from_s = span->shown_s < begin_local_s ? span->shown_s : begin_local_s;
-        int64_t end_s = larger(span->shown_s, begin_local_s);
+        int64_t end_s = MAX(span->shown_s, begin_local_s);
         int64_t found_s;
         if (end_s - span->offset_s > after_s && local_next(cron, from_s, end_s, &found_s)) {
             return true;

@@ -194,7 +194,8 @@ static void die_of(int number)
 
 int command_run(int argc, char **argv)
 {
-    struct run run = {.options = RUN_OPTIONS_UNSET, .control = CONTROL_CLOSED, .report = {.command_exit_code = -1}};
+    struct run run = {
+        .options = RUN_OPTIONS_UNSET, .control = {.events = -1, .signals = -1}, .report = {.command_exit_code = -1}};
     job_heritage_get(&run.heritage);
     int code = parse(argc, argv, &run.options, &run.common);
     code = code == OPTIONS_GO_ON ? run_open(&run) : code;

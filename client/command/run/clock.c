@@ -4,21 +4,18 @@
 #include <string.h>
 #include <time.h>
 
-static uint64_t read_ms(clockid_t clock)
-{
-    struct timespec now;
-    (void)clock_gettime(clock, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
+#include "lib/deadline.h"
 
 uint64_t run_wall_ms(void)
 {
-    return read_ms(CLOCK_REALTIME);
+    struct timespec now;
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
 uint64_t run_boot_ms(void)
 {
-    return read_ms(CLOCK_BOOTTIME);
+    return deadline_now_ns() / NS_PER_MS;
 }
 
 struct moment run_now(void)

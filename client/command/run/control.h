@@ -23,11 +23,6 @@ struct control {
     uint64_t cancel_at_ms; /* 0: no stop was seen yet */
 };
 
-#define CONTROL_CLOSED                                                                                                 \
-    {                                                                                                                  \
-        .events = -1, .signals = -1                                                                                    \
-    }
-
 /* Call it before any thread starts. False: the error was printed. */
 bool control_open(struct control *control, const struct run_options *options, struct job_heritage *heritage);
 void control_close(struct control *control);
