@@ -3,7 +3,6 @@
 #define BATON_AGENT_PROCESS_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <sys/types.h>
 
 #include "common/words.h"

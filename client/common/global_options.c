@@ -1,6 +1,5 @@
 #include "common/global_options.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/errors.h"

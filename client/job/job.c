@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "job/guard.h"
-#include "job/process.h"
 
 enum { CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5, STATUS_PATIENCE_MS = 1000 };
 

@@ -2,11 +2,9 @@
 #include "lib/call.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/attempts.h"
-#include "lib/deadline.h"
 #include "lib/exchange.h"
 #include "lib/response.h"
 #include "lib/result.h"

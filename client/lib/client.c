@@ -2,7 +2,6 @@
 #include "lib/client.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -12,7 +11,6 @@
 #include <unistd.h>
 
 #include "lib/deadline.h"
-#include "lib/lock.h"
 #include "lib/result.h"
 #include "lib/secret.h"
 

@@ -1,18 +1,15 @@
 /* One request to one endpoint. The other side is taken to be hostile: nothing that it sends is kept without a bound. */
 #include "lib/exchange.h"
 
-#include <errno.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "lib/curl_options.h"
 #include "lib/deadline.h"
-#include "lib/result.h"
 #include "lib/secret.h"
 #include "lib/trust.h"
 

@@ -1,6 +1,5 @@
 /* Who holds what. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/call.h"

@@ -4,7 +4,6 @@
 #define BATON_AGENT_CONFIG_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 #include "agent/monitor/log.h"

@@ -4,7 +4,6 @@
 #include <limits.h>
 #include <microhttpd.h>
 #include <netdb.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -5,7 +5,6 @@
 #define BATON_AGENT_WEB_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <sys/socket.h>
 
 struct web_address {

@@ -1,6 +1,5 @@
 /* Each job's timetable is declared once per configuration, and again for a restored cluster. It is not repeated otherwise:
  * the latest declaration wins, so two hosts with different files would overwrite each other forever. */
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

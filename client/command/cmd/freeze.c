@@ -1,6 +1,4 @@
 /* baton freeze, unfreeze and freezes: no new locks for a while. */
-#include <stdlib.h>
-
 #include "command/api/actor.h"
 #include "command/api/listing.h"
 #include "command/cmd/command.h"

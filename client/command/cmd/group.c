@@ -1,6 +1,4 @@
 /* baton group: how many locks of several schedules may be held at once. */
-#include <stdlib.h>
-
 #include "command/api/listing.h"
 #include "command/cmd/command.h"
 

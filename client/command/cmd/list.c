@@ -1,6 +1,5 @@
 /* baton show, list and runs: who holds what, and what ran. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "command/api/listing.h"
 #include "command/cmd/command.h"

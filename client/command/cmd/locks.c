@@ -1,5 +1,4 @@
 /* baton renew, release and revoke: what is done to a lock that is held. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +6,6 @@
 #include "command/api/request.h"
 #include "command/cmd/command.h"
 #include "lib/result.h"
-#include "time/duration.h"
 
 static const char lost_code[] = "76   the lock is no longer held with this token: stop the job";
 

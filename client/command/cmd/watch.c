@@ -1,5 +1,4 @@
 /* baton watch: what happens, a line for each event, through broken connections and other nodes. */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

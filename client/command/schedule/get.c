@@ -3,7 +3,6 @@
 
 #include "command/format/timetable_summary.h"
 #include "command/schedule/schedule.h"
-#include "common/errors.h"
 
 /* The fields after the description are only in the response to GET. */
 static const struct show_field policy_fields[] = {

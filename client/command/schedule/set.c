@@ -1,5 +1,4 @@
 /* baton schedule set: replaces the policy, the timetable, or both. */
-#include <stdlib.h>
 #include <time.h>
 
 #include "command/schedule/schedule.h"
