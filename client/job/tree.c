@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -106,24 +107,25 @@ bool tree_each_number(const char *directory, void (*each)(void *context, int num
     return got == 0;
 }
 
-/* "/proc/NUMBER"; snprintf isn't safe here. */
-static void proc_path(char path[32], pid_t pid)
+/* Opens /proc/PID; snprintf isn't safe here. */
+static int process_open(pid_t pid)
 {
+    char path[32] = "/proc/";
     char digits[12];
     int count = 0;
     do {
         digits[count++] = (char)('0' + pid % 10);
         pid /= 10;
     } while (pid > 0);
-    memcpy(path, "/proc/", 6);
     for (int i = 0; i < count; i++) {
         path[6 + i] = digits[count - 1 - i];
     }
-    path[6 + count] = 0;
+    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
 struct process_stat {
     char state; /* 0: the process is gone */
+    char name[TREE_NAME_BYTES];
     long parent;
     long group;
     unsigned long flags;
@@ -143,7 +145,11 @@ static struct process_stat stat_of(int directory)
     (void)close(file);
     text[got > 0 ? got : 0] = 0;
     /* "PID (NAME) STATE PARENT …": the name may hold anything, the rest holds no bracket. */
+    const char *name = strchr(text, '(');
     const char *field = strrchr(text, ')');
+    if (name != NULL && field != NULL && name < field) {
+        memcpy(stat.name, name + 1, MIN((size_t)(field - name - 1), sizeof stat.name - 1));
+    }
     field = field != NULL ? strchr(field, ' ') : NULL;
     for (int number = 3; field != NULL && number <= 20; number++, field = strchr(field + 1, ' ')) {
         stat.state = number == 3 ? field[1] : stat.state;
@@ -167,13 +173,6 @@ static pid_t parent_of(int directory)
     return has_ended(&stat) ? 0 : (pid_t)stat.parent;
 }
 
-static int process_open(pid_t pid)
-{
-    char path[32];
-    proc_path(path, pid);
-    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-}
-
 static struct process_stat stat_by_number(pid_t pid)
 {
     int directory = process_open(pid);
@@ -195,6 +194,13 @@ pid_t tree_group_of(pid_t pid)
 {
     struct process_stat stat = stat_by_number(pid);
     return has_ended(&stat) ? 0 : (pid_t)stat.group;
+}
+
+pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES])
+{
+    struct process_stat stat = stat_by_number(pid);
+    memcpy(name, stat.name, sizeof stat.name);
+    return (pid_t)stat.parent;
 }
 
 static bool look_grow(struct tree_look *look)

@@ -45,6 +45,11 @@ bool tree_is_exiting(pid_t pid);
 /* Its process group; 0: it has ended. */
 pid_t tree_group_of(pid_t pid);
 
+enum { TREE_NAME_BYTES = 16 };
+
+/* Its parent, and its own name. 0: it has no parent. If it is gone, the name is empty too. */
+pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES]);
+
 /* Kills all below `root`. Returns how many lived: call again until none does. */
 unsigned tree_kill(struct tree *tree, pid_t root);
 

@@ -9,49 +9,24 @@
 #include <strings.h>
 #include <unistd.h>
 
-enum { ANCESTORS_MAX = 64, PROC_PATH_BYTES = 48, COMMAND_BYTES = 16 };
+#include "job/tree.h"
+
+enum { ANCESTORS_MAX = 64, PROC_PATH_BYTES = 48 };
 
 struct process {
-    long id;
-    long parent;
-    char command[COMMAND_BYTES];
+    pid_t id;
+    char command[TREE_NAME_BYTES];
 };
-
-static FILE *open_proc(long id, const char *name)
-{
-    char path[PROC_PATH_BYTES];
-    (void)snprintf(path, sizeof path, "/proc/%ld/%s", id, name);
-    return fopen(path, "re");
-}
-
-/* /proc/ID/stat begins "ID (COMMAND) STATE PARENT", and COMMAND may contain anything. */
-static bool process_read(long id, struct process *process)
-{
-    char line[128] = "";
-    FILE *file = open_proc(id, "stat");
-    if (file == NULL) {
-        return false;
-    }
-    line[fread(line, 1, sizeof line - 1, file)] = 0;
-    (void)fclose(file);
-    const char *begin = strchr(line, '(');
-    const char *end = strrchr(line, ')');
-    if (begin == NULL || end == NULL || end < begin || strlen(end) < sizeof ") S ") {
-        return false;
-    }
-    *process = (struct process){.id = id, .parent = strtol(end + strlen(") S "), NULL, 10)};
-    (void)snprintf(process->command, sizeof process->command, "%.*s", (int)(end - begin - 1), begin + 1);
-    return true;
-}
 
 static bool find_daemon(struct process *process)
 {
-    long id = getppid();
-    for (int i = 0; i < ANCESTORS_MAX && id > 0 && process_read(id, process); i++) {
+    process->id = getppid();
+    for (int i = 0; i < ANCESTORS_MAX && process->id > 0; i++) {
+        pid_t parent = tree_parent_of(process->id, process->command);
         if (strcasecmp(process->command, "cron") == 0 || strcasecmp(process->command, "crond") == 0) {
             return true;
         }
-        id = process->parent;
+        process->id = parent;
     }
     return false;
 }
@@ -64,7 +39,7 @@ static bool is_cronie(const struct process *daemon)
     }
     char link[PROC_PATH_BYTES];
     char program[PATH_MAX];
-    (void)snprintf(link, sizeof link, "/proc/%ld/exe", daemon->id); /* only root may read it */
+    (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)daemon->id); /* only root may read it */
     bool is_known = realpath(link, program) != NULL || realpath("/usr/sbin/crond", program) != NULL;
     return !is_known || strstr(program, "busybox") == NULL;
 }
@@ -82,7 +57,9 @@ static bool take_value(const char *value, char name[ZONE_NAME_BYTES])
 /* Containers often set their zone this way. Only a job of the daemon's own user can see it. */
 static bool take_daemon_tz(const struct process *daemon, char name[ZONE_NAME_BYTES])
 {
-    FILE *file = open_proc(daemon->id, "environ");
+    char path[PROC_PATH_BYTES];
+    (void)snprintf(path, sizeof path, "/proc/%d/environ", (int)daemon->id);
+    FILE *file = fopen(path, "re");
     if (file == NULL) {
         return false;
     }
