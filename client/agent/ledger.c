@@ -38,14 +38,6 @@ struct baton *agent_open_client(const struct agent *agent, struct baton_result *
 
 /* ---- declaring ---- */
 
-static json_t *timetable_render(const struct config_job *job, const char *holder)
-{
-    const struct baton_timetable timetable = request_timetable(job);
-    json_t *body = acquire_body_timetable(&timetable);
-    (void)json_object_set_new(body, "holder", json_string(holder));
-    return body;
-}
-
 /* Without an answer to wait for, catch-ups go on. */
 static void give_up(struct agent *agent, const char *why)
 {
@@ -67,10 +59,14 @@ void ledger_declare(struct agent *agent)
     json_t *timetables = json_object();
     for (int i = 0; i < agent->job_state_count; i++) {
         const struct job_state *job_state = agent->job_states[i];
-        if (job_state->job != NULL &&
-            json_object_set_new(timetables, job_state->schedule,
-                                json_pack("{s:o, s:I}", "body", timetable_render(job_state->job, config->holder),
-                                          "since_s", (json_int_t)job_state->since_s)) != 0) {
+        if (job_state->job == NULL) {
+            continue;
+        }
+        const struct baton_timetable timetable = request_timetable(job_state->job);
+        json_t *body = acquire_body_timetable(&timetable, config->holder);
+        if (json_object_set_new(timetables, job_state->schedule,
+                                json_pack("{s:o, s:I}", "body", body, "since_s", (json_int_t)job_state->since_s)) !=
+            0) {
             json_decref(timetables);
             baton_close(client);
             give_up(agent, "out of memory");

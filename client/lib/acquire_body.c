@@ -59,9 +59,10 @@ static bool put_flag(json_t *body, const char *key, bool is_set)
     return !is_set || json_object_set_new(body, key, json_true()) == 0;
 }
 
-json_t *acquire_body_timetable(const struct baton_timetable *timetable)
+json_t *acquire_body_timetable(const struct baton_timetable *timetable, const char *holder)
 {
-    json_t *object = json_pack("{s:s*, s:s*}", "cron", timetable->cron, "timezone", timetable->timezone);
+    json_t *object =
+        json_pack("{s:s*, s:s*, s:s*}", "cron", timetable->cron, "timezone", timetable->timezone, "holder", holder);
     if (object == NULL || !put_number(object, "every_ms", timetable->every_ms) ||
         !put_number(object, "window_ms", timetable->window_ms) ||
         !put_number(object, "max_attempts", timetable->max_attempts) ||
@@ -74,7 +75,7 @@ json_t *acquire_body_timetable(const struct baton_timetable *timetable)
 
 static bool put_timetable(json_t *body, const struct baton_request *request)
 {
-    json_t *timetable = acquire_body_timetable(request->timetable);
+    json_t *timetable = acquire_body_timetable(request->timetable, NULL);
     return json_object_set_new(body, "timetable", timetable) == 0 &&
            ((request->flags & BATON_KEEP_TIMETABLE) == 0 ||
             json_object_set_new(timetable, "replace", json_false()) == 0);

@@ -12,7 +12,7 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
 /* Removes the fields that 0.3.0 doesn't know. False: there were none. */
 bool acquire_body_downgrade(json_t *body);
 
-/* To be decref'd. NULL: no memory, or a text isn't UTF-8. */
-json_t *acquire_body_timetable(const struct baton_timetable *timetable);
+/* `holder` is for a declaration of its own; NULL within an acquire. To be decref'd. NULL: no memory, or a text isn't UTF-8. */
+json_t *acquire_body_timetable(const struct baton_timetable *timetable, const char *holder);
 
 #endif

@@ -159,7 +159,7 @@ static void clear_failures(struct declarations *declarations)
 static void pause_unavailable(struct sync *sync, const struct baton_result *result)
 {
     struct declarations *declarations = &sync->declarations;
-    if (sync_is_interrupted(sync)) {
+    if (atomic_load(&sync->client->stopping)) { /* a reload or the end broke it off */
         return;
     }
     struct sync_notice notice = {.kind = SYNC_UNAVAILABLE};

@@ -9,11 +9,6 @@
 
 _Static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
 
-bool sync_is_interrupted(const struct sync *sync)
-{
-    return atomic_load(&sync->client->stopping);
-}
-
 /* Blocks while the pipe is full, until the loop reads or closes it. */
 void sync_notify(struct sync *sync, const struct sync_notice *notice)
 {

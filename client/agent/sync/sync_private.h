@@ -73,7 +73,6 @@ struct sync {
 };
 
 /* notices.c */
-bool sync_is_interrupted(const struct sync *sync); /* requests fail because of a reload or the end */
 void sync_notify(struct sync *sync, const struct sync_notice *notice);
 void sync_warn(struct sync *sync, const char *message, const char *schedule, const char *text);
 /* A notice with the members of a ledger record. False: it isn't one. */

@@ -146,8 +146,8 @@ void ask_declare(struct run *run)
         return;
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
-    json_t *body = acquire_body_timetable(&run->naming.declaration);
-    if (json_object_set_new(body, "holder", json_string(baton_holder(run->client))) == 0) {
+    json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
+    if (body != NULL) {
         control_cancel_calls(&run->control, run->client, 0);
         (void)baton_call(run->client,
                          &(struct baton_call){.method = "PUT", .path = path, .body = body, .may_repeat = true}, NULL,
