@@ -26,7 +26,7 @@ struct parser {
 
 /* ---- values ---- */
 
-static bool number_parse(const char *text, uint64_t *number)
+bool options_parse_number(const char *text, uint64_t *number)
 {
     char *end;
     uint64_t value = strtoull(text, &end, 10);
@@ -56,7 +56,7 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
     } else if (entry->duration_ms != NULL) {
         wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as 90s, 10m or 1h30m";
     } else if (entry->number != NULL) {
-        wanted = number_parse(value, entry->number) ? NULL : "a whole number";
+        wanted = options_parse_number(value, entry->number) ? NULL : "a whole number";
     } else {
         wanted = flag_parse(value, entry->flag) ? NULL : "1 or 0";
     }

@@ -72,6 +72,9 @@ int options_parse(const struct usage *usage, int argc, char **argv, struct argum
  * `baton --endpoint URL list`. */
 int options_skip_common(int argc, char **argv);
 
+/* Decimal, below 2^53. False: it is something else, and *number is unchanged. */
+bool options_parse_number(const char *text, uint64_t *number);
+
 /* The one of `names` (NULL-terminated) that `text` was probably meant to be; NULL when none is near. */
 const char *options_nearest(const char *text, const char *const *names);
 

@@ -61,7 +61,7 @@ void request_report_error(struct request *request, const struct baton_result *re
                        request->feature);
         request_fail(request, EXIT_REFUSED);
     } else if (request_is_not_found(result) && request->what != NULL) {
-        (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->name);
+        (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);
     } else {
         explain(result, problem, text, sizeof text);
     }
@@ -198,7 +198,6 @@ int request_by_name(int argc, char **argv, const struct named *named)
         .name = named->name, .arguments = named->argument, .about = named->about, .example = named->example};
     if (request_open(&request, &usage, argc, argv)) {
         request.what = named->what;
-        request.name = request.arguments.list[0];
         request_record(&request, named->method, request_path(named->path, request.arguments.list[0], ""), NULL,
                        named->fields);
     }

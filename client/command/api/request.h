@@ -24,8 +24,7 @@ struct request {
     struct arguments arguments;
     struct output output;
     struct baton *client;
-    const char *what; /* what is asked for, for a 404: "freeze", and its name; NULL: the service's sentence will do */
-    const char *name;
+    const char *what;    /* what the first argument names, for a 404: "freeze"; NULL: the service's sentence will do */
     const char *feature; /* what this request needs that 0.3.0 lacks, for the error message; NULL: nothing */
     int code;            /* of the first thing that went wrong; 0 so far */
     bool has_begun;      /* a document is half printed, so that a problem can't be */

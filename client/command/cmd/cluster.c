@@ -255,11 +255,8 @@ int command_cluster(int argc, char **argv)
         return request_close(&request);
     }
     be_impatient(&request.common);
-    struct probe *probes = calloc(ENDPOINTS_MAX, sizeof *probes);
+    struct probe probes[ENDPOINTS_MAX] = {0};
     int n = 0;
-    if (probes == NULL) {
-        abort();
-    }
     if (probes_open(&request, probes, &n)) {
         probes_run(probes, n);
         probes_print(&request, probes, n);
@@ -269,6 +266,5 @@ int command_cluster(int argc, char **argv)
         json_decref(probes[i].health);
         free(probes[i].endpoint);
     }
-    free(probes);
     return request_close(&request);
 }

@@ -1,6 +1,5 @@
 /* baton fence-check: may this job still write? Asks a file, not the service. */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "command/cmd/command.h"
 #include "command/cmd/fence_file.h"
@@ -35,9 +34,8 @@ int command_fence_check(int argc, char **argv)
         return EXIT_USAGE;
     }
     const char *text = arguments.list[1];
-    char *end = NULL;
-    uint64_t token = text[0] >= '1' && text[0] <= '9' ? strtoull(text, &end, 10) : 0;
-    if (end == NULL || *end != 0 || token >> 53 != 0) {
+    uint64_t token = 0;
+    if (text[0] == '0' || !options_parse_number(text, &token)) {
         command_complain("\"%.100s\" is not a fencing token: pass the job's BATON_TOKEN", text);
         return EXIT_USAGE;
     }

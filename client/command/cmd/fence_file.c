@@ -139,11 +139,8 @@ static bool read_token(struct fence *fence, uint64_t *token)
         return trouble(fence, "can't read %s: %s", fence->path, strerror(errno));
     }
     line[len] = 0;
-    uint64_t value = 0;
     size_t digits = strspn(line, "0123456789");
-    for (size_t i = 0; i < digits && value >> 53 == 0; i++) {
-        value = value * 10 + (uint64_t)(line[i] - '0');
-    }
+    uint64_t value = strtoull(line, NULL, 10);
     if (digits == 0 || value >> 53 != 0 || (size_t)len != digits + 1 || line[digits] != '\n') {
         const char *what = len == 0            ? "it is empty"
                            : len == LINE_BYTES ? "it is too long"

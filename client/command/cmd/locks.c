@@ -12,15 +12,13 @@ static const char lost_code[] = "76   the lock is no longer held with this token
 /* A token as `baton acquire` printed it; 0 after it was said that it is none. */
 static json_int_t token_of(const char *text, const char *command)
 {
-    char *end = NULL;
-    long long token = text[0] >= '1' && text[0] <= '9' ? strtoll(text, &end, 10) : 0;
-    if (end == NULL || *end != 0 || token >> 53 != 0) {
+    uint64_t token = 0;
+    if (text[0] == '0' || !options_parse_number(text, &token)) {
         command_complain(
             "\"%.100s\" is not a fencing token: pass the number that baton acquire printed (see baton %s --help)", text,
             command);
-        return 0;
     }
-    return token;
+    return (json_int_t)token;
 }
 
 /* ---- renew ---- */

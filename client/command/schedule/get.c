@@ -87,7 +87,6 @@ int schedule_get(int argc, char **argv)
         .example = "baton schedule get nightly"};
     if (request_open(&request, &usage, argc, argv)) {
         request.what = "policy for schedule";
-        request.name = request.arguments.list[0];
         get(&request, request.arguments.list[0]);
     }
     return request_close(&request);

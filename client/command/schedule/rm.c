@@ -11,7 +11,6 @@ struct removal {
 static void remove_part(struct request *request, const char *schedule, const struct removal *removal)
 {
     const char *route = "";
-    request->name = schedule;
     if (removal->timetable) {
         route = "/timetable";
         request->what = "timetable for schedule";
