@@ -138,7 +138,6 @@ static bool job_fork(struct job *job, struct guard_setup *setup)
 struct job *job_start(const struct job_options *options, struct job_result *result)
 {
     struct guard_setup setup = {.options = *options, .outer_socket = -1, .inner_socket = -1};
-    struct job_heritage heritage;
     *result = (struct job_result){.end = JOB_NO_PROCESS, .error = ENOMEM};
     struct job *job = calloc(1, sizeof *job);
     if (job == NULL) {
@@ -146,10 +145,6 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     }
     job->outer_socket = job->inner_socket = job->timer = job->events = -1;
     cgroup_open(&job->cgroup);
-    if (options->heritage == NULL) {
-        job_heritage_get(&heritage);
-        setup.options.heritage = &heritage;
-    }
     setup.options.reap_ms = job->reap_ms = options->reap_ms > 0 ? options->reap_ms : JOB_REAP_MS;
     setup.options.stop_signal = options->stop_signal > 0 ? options->stop_signal : SIGTERM;
     bool started = job_open(job, &setup);

@@ -12,7 +12,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-const struct passwd *user_find_account(const char *name)
+/* By name or numeric id; valid until the next look-up. NULL: there is none. */
+static const struct passwd *user_find_account(const char *name)
 {
     const struct passwd *account = getpwnam(name);
     if (account != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {

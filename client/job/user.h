@@ -5,7 +5,6 @@
 #ifndef BATON_JOB_USER_H
 #define BATON_JOB_USER_H
 
-#include <pwd.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
@@ -19,9 +18,6 @@ struct user {
     char *name;
     char *home;
 };
-
-/* By name or numeric id; valid until the next look-up. NULL: there is none. */
-const struct passwd *user_find_account(const char *name);
 
 /* Looks up a name or numeric id, and checks that this process may run and kill commands as that user. NULL: `why` says what
  * is wrong. Not thread-safe. */

@@ -182,13 +182,6 @@ enum baton_status client_check(const struct baton *client, struct baton_result *
                      "this client was opened before fork, and its connections belong to the parent: open another");
 }
 
-void client_check_cancelled(struct baton *client)
-{
-    if (client->is_cancelled != NULL && client->is_cancelled(client->cancel_context)) {
-        atomic_store(&client->stopping, true);
-    }
-}
-
 void client_turn(struct baton *client, uint64_t ms)
 {
     int running = 0;
@@ -197,7 +190,9 @@ void client_turn(struct baton *client, uint64_t ms)
         (void)curl_multi_poll(client->multi, client->wake_fds, client->n_wake_fds,
                               (int)(ms < TURN_MOST_MS ? ms : TURN_MOST_MS), NULL);
     }
-    client_check_cancelled(client);
+    if (client->is_cancelled != NULL && client->is_cancelled(client->cancel_context)) {
+        atomic_store(&client->stopping, true);
+    }
     (void)curl_multi_perform(client->multi, &running);
     for (CURLMsg *message; (message = curl_multi_info_read(client->multi, &left)) != NULL;) {
         CURLcode *end = NULL;

@@ -60,9 +60,6 @@ struct baton *client_copy(const struct baton *client);
 /* Fills `result` and returns BATON_INVALID when this process may not use the client. */
 enum baton_status client_check(const struct baton *client, struct baton_result *result);
 
-/* Sets `stopping` if `is_cancelled` says so. */
-void client_check_cancelled(struct baton *client);
-
 /* Waits for something to happen with transfers, at most `ms`, and handles it. */
 void client_turn(struct baton *client, uint64_t ms);
 

@@ -51,8 +51,8 @@ enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint
                               .timeout_ms = timeout_ms,
                               .may_repeat = true,
                               .is_for_held_lock = true};
-    json_t *got = NULL;
-    enum baton_status status = body != NULL ? baton_call(client, &call, &got, result)
+    *answer = NULL;
+    enum baton_status status = body != NULL ? baton_call(client, &call, answer, result)
                                             : result_set(result, BATON_INVALID, "no memory for a renewal");
     json_decref(body);
     struct deadline_terms terms = {
@@ -61,13 +61,7 @@ enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint
         .ttl_ms = ttl_ms,
         .grace_ms = lock->grace_ms,
     };
-    status = take_renewal(lock, got, &terms, result, status);
-    if (answer != NULL) {
-        *answer = got;
-    } else {
-        json_decref(got);
-    }
-    return status;
+    return take_renewal(lock, *answer, &terms, result, status);
 }
 
 enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct baton_result *result)
@@ -78,7 +72,10 @@ enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct b
     if (ttl_ms > DEADLINE_MS_MAX) {
         return result_set(result, BATON_INVALID, "ttl_ms: at most 2^53");
     }
-    return lock_renew(lock, lock->client, ttl_ms, 0, NULL, result);
+    json_t *answer;
+    enum baton_status status = lock_renew(lock, lock->client, ttl_ms, 0, &answer, result);
+    json_decref(answer);
+    return status;
 }
 
 void baton_forget(struct baton_lock *lock)

@@ -38,7 +38,7 @@ struct lock_terms {
 };
 bool lock_read(const json_t *answer, const char *schedule, const char *holder, struct lock_terms *terms);
 
-/* Renews through `client`, which is the lock's own or its keeper's. */
+/* Renews through `client`, which is the lock's own or its keeper's. *answer is to be decref'd. */
 enum baton_status lock_renew(struct baton_lock *lock, struct baton *client, uint64_t ttl_ms, uint64_t timeout_ms,
                              json_t **answer, struct baton_result *result);
 

@@ -1,4 +1,5 @@
 /* A crontab as values. A job starts as under Debian's cron: with a shell, a small environment, and in its home. */
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -77,15 +77,11 @@ int command_health(int argc, char **argv)
     }
     if (health == NULL) {
         request_report_error(&request, &result, NULL);
-    } else if (request.common.json) {
-        output_json(&request.output, health);
-    } else {
-        show_record(&request.output, health_fields, health);
     }
+    request_print(&request, health, health_fields);
     if (status != BATON_OK) {
         request_fail(&request, EXIT_UNAVAILABLE);
     }
-    json_decref(health);
     return request_close(&request);
 }
 

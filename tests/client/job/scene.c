@@ -44,7 +44,11 @@ void scene_start(struct scene *scene, const char *script)
     if (scene->options.command == NULL) {
         scene->options.command = command;
     }
-    scene->job = job_start(&scene->options, &result);
+    struct job_options options = scene->options;
+    struct job_heritage heritage;
+    job_heritage_get(&heritage);
+    options.heritage = options.heritage != NULL ? options.heritage : &heritage;
+    scene->job = job_start(&options, &result);
     assert_non_null(scene->job);
     (void)close(WITNESS);
 }

@@ -122,7 +122,10 @@ static void what_would_be_stopped_at_once_is_not_started(void **state)
     static char program[] = "/bin/true";
     char *const command[] = {program, NULL};
     char *const environment[] = {NULL};
+    struct job_heritage heritage;
+    job_heritage_get(&heritage);
     const struct job_options options = {.command = command,
+                                        .heritage = &heritage,
                                         .environment = environment,
                                         .deadline_ns = (scene_now_ms() + JOB_REAP_MS + 900) * 1000000,
                                         .kill_after_ms = 1000};
