@@ -56,8 +56,9 @@ void record_close(struct record *record)
 
 struct search {
     pid_t group;
-    char variable[48]; /* "BATON_TOKEN=…" */
-    char cgroup[32];   /* the start of its name */
+    char token[48]; /* "BATON_TOKEN=…"; other clusters have the same numbers */
+    char schedule[BATON_NAME_MAX + 16];
+    char cgroup[32]; /* the start of its name */
     bool is_found;
 };
 
@@ -86,16 +87,18 @@ static void inspect_process(void *context, int pid)
     struct search *search = context;
     pid_t group = search->is_found ? 0 : tree_group_of(pid);
     if (group != 0) {
-        search->is_found = group == search->group || has_entry(pid, "cgroup", search->cgroup, true) ||
-                           has_entry(pid, "environ", search->variable, false);
+        search->is_found =
+            group == search->group || has_entry(pid, "cgroup", search->cgroup, true) ||
+            (has_entry(pid, "environ", search->token, false) && has_entry(pid, "environ", search->schedule, false));
     }
 }
 
 /* Descendants of the command outlive it if both supervisors were killed at once. */
-static bool has_survivor(pid_t group, uint64_t token)
+static bool has_survivor(pid_t group, const struct record_lock *lock)
 {
     struct search search = {.group = group};
-    (void)snprintf(search.variable, sizeof search.variable, "BATON_TOKEN=%" PRIu64, token);
+    (void)snprintf(search.token, sizeof search.token, "BATON_TOKEN=%" PRIu64, lock->token);
+    (void)snprintf(search.schedule, sizeof search.schedule, "BATON_SCHEDULE=%s", lock->schedule);
     (void)snprintf(search.cgroup, sizeof search.cgroup, "/" CGROUP_NAME_PREFIX, (long)group);
     return !tree_each_number("/proc", inspect_process, &search) || search.is_found;
 }
@@ -121,5 +124,5 @@ enum record_state record_inspect(const char *path, struct record_lock *lock)
     lock->token = strtoull(token, NULL, 10);
     read_boot_id(boot_id);
     bool has_rebooted = boot_id[0] != '-' && recorded_boot_id[0] != '-' && strcmp(boot_id, recorded_boot_id) != 0;
-    return !has_rebooted && has_survivor((pid_t)strtol(group, NULL, 10), lock->token) ? RECORD_ALIVE : RECORD_GONE;
+    return !has_rebooted && has_survivor((pid_t)strtol(group, NULL, 10), lock) ? RECORD_ALIVE : RECORD_GONE;
 }
