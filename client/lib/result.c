@@ -62,6 +62,18 @@ bool result_number(const json_t *object, const char *key, uint64_t *number)
     return is_right;
 }
 
+const json_t *result_find_holder(const json_t *lock, uint64_t token)
+{
+    const json_t *holders = json_object_get(lock, "holders");
+    for (size_t i = 0; i < json_array_size(holders); i++) {
+        uint64_t own;
+        if (result_number(json_array_get(holders, i), "token", &own) && own == token) {
+            return json_array_get(holders, i);
+        }
+    }
+    return NULL;
+}
+
 /* The service's sentence, with the numbers that it speaks of in their places: "Send ttl_ms of at least 30000 ms." */
 static void write_detail(char *text, size_t size, const char *detail, const json_t *problem)
 {

@@ -35,6 +35,9 @@ bool result_has_string(const json_t *object, const char *key, const char *text);
 /* A member that is a number from 0 to 2^53; else false, and 0. */
 bool result_number(const json_t *object, const char *key, uint64_t *number);
 
+/* The entry of a lock's `holders` that has `token`; NULL: none. */
+const json_t *result_find_holder(const json_t *lock, uint64_t token);
+
 /* Text from outside for a log or a terminal: no control characters, cut at a whole character. */
 void result_clean(char *to, size_t size, const char *text);
 

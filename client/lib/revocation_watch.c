@@ -145,17 +145,11 @@ static void stream_tend(struct revocation_watch *watch)
 
 static enum revocation_watch_sight find(const struct revocation_watch *watch, const json_t *answer)
 {
-    size_t i = 0;
-    json_t *holder = NULL;
-    const json_t *holders = json_object_get(answer, "holders");
-    json_array_foreach(holders, i, holder)
-    {
-        uint64_t token = 0;
-        if (result_number(holder, "token", &token) && token == watch->token) {
-            return json_is_true(json_object_get(holder, "revoking")) ? REVOCATION_WATCH_REVOKED : REVOCATION_WATCH_KEPT;
-        }
+    const json_t *holder = result_find_holder(answer, watch->token);
+    if (holder != NULL) {
+        return json_is_true(json_object_get(holder, "revoking")) ? REVOCATION_WATCH_REVOKED : REVOCATION_WATCH_KEPT;
     }
-    return json_is_array(holders) ? REVOCATION_WATCH_GONE : REVOCATION_WATCH_UNKNOWN;
+    return json_is_array(json_object_get(answer, "holders")) ? REVOCATION_WATCH_GONE : REVOCATION_WATCH_UNKNOWN;
 }
 
 enum revocation_watch_sight revocation_watch_look(struct revocation_watch *watch, uint64_t timeout_ms)

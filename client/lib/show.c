@@ -41,12 +41,9 @@ static bool tell(const json_t *lock, baton_each *each, void *context)
 
 static enum baton_status tell_all(const json_t *locks, baton_each *each, void *context, struct baton_result *result)
 {
-    size_t i = 0;
-    json_t *lock = NULL;
     bool is_right = json_is_array(locks);
-    json_array_foreach(locks, i, lock)
-    {
-        is_right = is_right && tell(lock, each, context);
+    for (size_t i = 0; is_right && i < json_array_size(locks); i++) {
+        is_right = tell(json_array_get(locks, i), each, context);
     }
     return is_right ? BATON_OK : result_set(result, BATON_UNAVAILABLE, "the response isn't a list of locks");
 }

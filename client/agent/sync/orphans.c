@@ -30,19 +30,6 @@ static void find_records(struct sync *sync)
     (void)closedir(directory);
 }
 
-/* The token alone could be another cluster's. */
-static bool is_held(const json_t *status, const struct record_lock *lock)
-{
-    const json_t *holders = json_object_get(status, "holders");
-    for (size_t i = 0; i < json_array_size(holders); i++) {
-        uint64_t token;
-        if (result_number(json_array_get(holders, i), "token", &token) && token == lock->token) {
-            return result_has_string(json_array_get(holders, i), "holder", lock->holder);
-        }
-    }
-    return false;
-}
-
 /* False: the service did not respond. */
 static bool release(struct sync *sync, const struct record_lock *lock)
 {
@@ -50,7 +37,9 @@ static bool release(struct sync *sync, const struct record_lock *lock)
     json_t *status = NULL;
     struct baton_result result;
     int len = snprintf(path, sizeof path, "/locks/%s", lock->schedule);
-    bool is_ours = sync_get(sync, path, &status, &result) == BATON_OK && is_held(status, lock);
+    /* The token alone could be another cluster's. */
+    bool is_ours = sync_get(sync, path, &status, &result) == BATON_OK &&
+                   result_has_string(result_find_holder(status, lock->token), "holder", lock->holder);
     json_decref(status);
     if (!is_ours) {
         return result.status != BATON_UNAVAILABLE;

@@ -202,10 +202,9 @@ static void cluster_print(struct request *request, const json_t *cluster)
         (void)fputc('\n', request->output.file);
     }
     struct table *table = show_table(&request->output, fields);
-    size_t i;
-    const json_t *node;
-    json_array_foreach(json_object_get(cluster, "nodes"), i, node)
-    {
+    const json_t *nodes = json_object_get(cluster, "nodes");
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const json_t *node = json_array_get(nodes, i);
         json_t *row = json_copy(json_object_get(node, "health"));
         if (row == NULL || json_is_null(row)) {
             json_decref(row);

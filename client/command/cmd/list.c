@@ -25,12 +25,9 @@ static void holders_print(struct request *request, struct table *table, const js
         {"being revoked: ", "revoking", SHOW_FLAG, ""},
         {NULL, NULL, SHOW_TEXT, NULL},
     };
-    size_t i;
-    const json_t *holder;
-    json_array_foreach(holders, i, holder)
-    {
+    for (size_t i = 0; i < json_array_size(holders); i++) {
         char text[2048];
-        phrase(&request->output, parts, holder, text, sizeof text);
+        phrase(&request->output, parts, json_array_get(holders, i), text, sizeof text);
         line(table, TABLE_PLAIN, "holder", text);
     }
 }

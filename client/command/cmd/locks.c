@@ -167,11 +167,8 @@ static void revoked_print(struct request *request, json_t *answer)
     }
     struct table *table = show_table(&request->output, revoked_fields);
     const json_t *runs = json_object_get(answer, "revoked");
-    size_t i;
-    const json_t *run;
-    json_array_foreach(runs, i, run)
-    {
-        show_row(table, &request->output, revoked_fields, run);
+    for (size_t i = 0; i < json_array_size(runs); i++) {
+        show_row(table, &request->output, revoked_fields, json_array_get(runs, i));
     }
     table_close(table);
     if (json_array_size(runs) == 0) {

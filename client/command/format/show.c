@@ -32,10 +32,8 @@ static void duration_value(const json_t *value, bool exact, char *text, size_t s
 static void words_value(const json_t *value, char *text, size_t size)
 {
     size_t len = 0;
-    size_t i;
-    const json_t *word;
-    json_array_foreach(value, i, word)
-    {
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        const json_t *word = json_array_get(value, i);
         if (len < size && json_is_string(word)) {
             len += (size_t)snprintf(text + len, size - len, "%s%s", len > 0 ? " " : "", json_string_value(word));
         }

@@ -42,10 +42,9 @@ static void flatten_array(json_t *summary, const char *key)
 {
     char text[TEXT_BYTES] = "";
     size_t len = 0;
-    size_t i;
-    const json_t *item;
-    json_array_foreach(json_object_get(summary, key), i, item)
-    {
+    const json_t *items = json_object_get(summary, key);
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
         const char *name = json_string_value(json_is_object(item) ? json_object_get(item, "occurrence") : item);
         word_append(text, &len, name != NULL && name[0] != 0 ? name : "(anonymous)");
     }
