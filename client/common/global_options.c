@@ -75,7 +75,7 @@ int common_open(const struct common *common, struct baton **client)
         .log = common_log,
         .log_context = (void *)common,
     };
-    if (baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, &result)) {
+    if (baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result)) {
         return OPTIONS_GO_ON;
     }
     baton_close(*client);

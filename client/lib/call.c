@@ -42,12 +42,6 @@ static enum baton_status conclude(struct retry_plan *plan, const json_t *answer,
     return BATON_OK;
 }
 
-static bool check_secret(struct baton *client, struct baton_result *result)
-{
-    return secret_require(client->token_file, result) &&
-           secret_check_pipe(client->token_file, &client->piped_secret, result);
-}
-
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result)
 {
@@ -56,7 +50,8 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
     if (answer != NULL) {
         *answer = NULL;
     }
-    if (client_check(client, result) != BATON_OK || (!call->is_for_held_lock && !check_secret(client, result))) {
+    if (client_check(client, result) != BATON_OK ||
+        (!call->is_for_held_lock && !secret_require(client->token_file, &client->piped_secret, result))) {
         return BATON_INVALID;
     }
     retry_begin(&plan, client, call);
@@ -93,7 +88,8 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
     struct retry_plan plan;
     struct exchange exchange;
     json_t *answer = NULL;
-    if (client_check(client, result) != BATON_OK || !check_secret(client, result)) {
+    if (client_check(client, result) != BATON_OK ||
+        !secret_require(client->token_file, &client->piped_secret, result)) {
         return BATON_INVALID;
     }
     const struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};

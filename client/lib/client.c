@@ -30,7 +30,7 @@ static bool copy_text(char **to, const char *text)
     return text == NULL || *to != NULL;
 }
 
-static bool set_holder(struct baton *client, const char *holder, struct baton_result *result)
+static enum baton_status set_holder(struct baton *client, const char *holder, struct baton_result *result)
 {
     char host[BATON_NAME_MAX + 1] = "";
     if (holder == NULL) {
@@ -38,31 +38,29 @@ static bool set_holder(struct baton *client, const char *holder, struct baton_re
         holder = host;
     }
     if (!name_is_printable(holder, BATON_NAME_MAX)) {
-        (void)result_set(result, BATON_INVALID,
-                         "holder \"%.300s\": 1 to %d characters of printable ASCII without spaces", holder,
-                         BATON_NAME_MAX);
-        return false;
+        return result_set(result, BATON_INVALID,
+                          "holder \"%.300s\": 1 to %d characters of printable ASCII without spaces", holder,
+                          BATON_NAME_MAX);
     }
     memcpy(client->holder, holder, strlen(holder) + 1);
-    return true;
+    return BATON_OK;
 }
 
 /* A path that can't be read is better told now than by the first job. */
-static bool file_is_readable(const char *what, const char *path, struct baton_result *result)
+static enum baton_status check_file(const char *what, const char *path, struct baton_result *result)
 {
     if (path != NULL && name_has_control(path)) {
-        (void)result_set(result, BATON_INVALID, "%s: the path \"%.500s\" has a control character, such as a line end",
-                         what, path);
-        return false;
+        return result_set(result, BATON_INVALID, "%s: the path \"%.500s\" has a control character, such as a line end",
+                          what, path);
     }
     if (path == NULL || access(path, R_OK) == 0) {
-        return true;
+        return BATON_OK;
     }
-    (void)result_set(result, BATON_INVALID, "%s: can't read %.500s: %s", what, path, strerror(errno));
-    return false;
+    return result_set(result, BATON_INVALID, "%s: can't read %.500s: %s", what, path, strerror(errno));
 }
 
-static bool client_fill(struct baton *client, const struct baton_options *options, struct baton_result *result)
+static enum baton_status client_fill(struct baton *client, const struct baton_options *options,
+                                     struct baton_result *result)
 {
     const char *endpoints = options->endpoints != NULL ? options->endpoints : DEFAULT_ENDPOINT;
     client->timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : CLIENT_TIMEOUT_MS;
@@ -70,21 +68,19 @@ static bool client_fill(struct baton *client, const struct baton_options *option
     client->log_context = options->log_context;
     client->process = getpid();
     if (client->timeout_ms > INT32_MAX) {
-        (void)result_set(result, BATON_INVALID, "timeout_ms: at most %d", INT32_MAX);
-        return false;
+        return result_set(result, BATON_INVALID, "timeout_ms: at most %d", INT32_MAX);
     }
-    if (!endpoints_parse(client, endpoints, result) || !set_holder(client, options->holder, result) ||
-        !file_is_readable("token file", options->token_file, result) ||
-        !file_is_readable("CA file", options->ca_file, result)) {
-        return false;
+    if (!endpoints_parse(client, endpoints, result) || set_holder(client, options->holder, result) != BATON_OK ||
+        check_file("token file", options->token_file, result) != BATON_OK ||
+        check_file("CA file", options->ca_file, result) != BATON_OK) {
+        return BATON_INVALID;
     }
     client->multi = curl_multi_init();
     if (client->multi == NULL || !copy_text(&client->token_file, options->token_file) ||
         !copy_text(&client->ca_file, options->ca_file)) {
-        (void)result_set(result, BATON_INVALID, "no memory for a client");
-        return false;
+        return result_set(result, BATON_INVALID, "no memory for a client");
     }
-    return true;
+    return BATON_OK;
 }
 
 static void client_free(struct baton *client)
@@ -111,7 +107,7 @@ static enum baton_status client_open(const struct baton_options *options, struct
         (void)result_set(result, BATON_INVALID, "no memory for a client");
         return BATON_INVALID;
     }
-    if (!client_fill(opened, options != NULL ? options : &defaults, result)) {
+    if (client_fill(opened, options != NULL ? options : &defaults, result) != BATON_OK) {
         client_free(opened);
         return BATON_INVALID;
     }
@@ -125,7 +121,7 @@ enum baton_status baton_open(const struct baton_options *options, struct baton *
         return BATON_INVALID;
     }
     /* An empty token file may still be filled before the first call. */
-    if (secret_check((*client)->token_file, result) == SECRET_INVALID) {
+    if (secret_check((*client)->token_file, NULL, result) == SECRET_INVALID) {
         client_free(*client);
         *client = NULL;
         return BATON_INVALID;

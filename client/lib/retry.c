@@ -214,26 +214,18 @@ bool retry_finds_all_wrong(struct retry_plan *plan)
     return are_all_wrong(plan, 1);
 }
 
-static void warn_once(struct retry_plan *plan)
-{
-    char causes[2 * EXCHANGE_WHY_BYTES];
-    if (!plan->has_warned) {
-        plan->has_warned = true;
-        retry_explain(plan, causes, sizeof causes);
-        client_say(plan->client, BATON_WARNING, "retrying until the timeout: %s", causes);
-    }
-}
-
 bool retry_is_futile(struct retry_plan *plan)
 {
     bool seems_futile = !plan->call->is_one_round && are_all_wrong(plan, DROPS_BEFORE_PROBE) &&
                         rounds_failed(plan) >= ATTEMPTS_LEAST && count_faults(plan, FAULT_UNRESOLVED) == 0 &&
                         !plan->client->has_reached_service;
-    if (seems_futile && plan->may_be_restarting) {
-        warn_once(plan);
-        return false;
+    if (seems_futile && plan->may_be_restarting && !plan->has_warned) {
+        char causes[2 * EXCHANGE_WHY_BYTES];
+        plan->has_warned = true;
+        retry_explain(plan, causes, sizeof causes);
+        client_say(plan->client, BATON_WARNING, "retrying until the timeout: %s", causes);
     }
-    return seems_futile;
+    return seems_futile && !plan->may_be_restarting;
 }
 
 static const char *reason(const struct retry_plan *plan, size_t at)

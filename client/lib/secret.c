@@ -125,40 +125,31 @@ enum secret_status secret_take(const char *path, struct secret_pipe *kept, char 
     return kept->has_delivered ? kept->status : status;
 }
 
-bool secret_check_pipe(const char *path, struct secret_pipe *kept, struct baton_result *result)
+enum secret_status secret_check(const char *path, struct secret_pipe *kept, struct baton_result *result)
 {
-    char secret[SECRET_BYTES_MAX + 1];
-    char why[256];
-    bool is_malformed = is_pipe(path) && secret_take(path, kept, secret, why, sizeof why) == SECRET_INVALID;
-    explicit_bzero(secret, sizeof secret);
-    if (is_malformed) {
-        (void)result_set(result, BATON_INVALID, "%s", why);
-    }
-    return !is_malformed;
-}
-
-enum secret_status secret_check(const char *path, struct baton_result *result)
-{
-    if (path == NULL || is_pipe(path)) {
+    bool is_piped = is_pipe(path);
+    if (path == NULL || (is_piped && kept == NULL)) {
         return SECRET_OK;
     }
     char secret[SECRET_BYTES_MAX + 1];
     char why[256];
-    enum secret_status status = secret_read(path, secret, why, sizeof why);
+    enum secret_status status =
+        is_piped ? secret_take(path, kept, secret, why, sizeof why) : secret_read(path, secret, why, sizeof why);
     explicit_bzero(secret, sizeof secret);
-    if (status != SECRET_OK) {
-        (void)result_set(result, BATON_INVALID, "%s", why);
+    if (status == SECRET_OK || (is_piped && status == SECRET_EMPTY)) {
+        return SECRET_OK;
     }
+    (void)result_set(result, BATON_INVALID, "%s", why);
     return status;
 }
 
-bool secret_require(const char *path, struct baton_result *result)
+bool secret_require(const char *path, struct secret_pipe *kept, struct baton_result *result)
 {
     enum { PAUSES = 5, PAUSE_NS = 50000000 };
-    enum secret_status status = secret_check(path, result);
+    enum secret_status status = secret_check(path, kept, result);
     for (int i = 0; status == SECRET_EMPTY && i < PAUSES; i++) {
         (void)nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
-        status = secret_check(path, result);
+        status = secret_check(path, kept, result);
     }
     return status == SECRET_OK;
 }

@@ -28,14 +28,11 @@ struct secret_pipe {
 enum secret_status secret_take(const char *path, struct secret_pipe *kept, char secret[SECRET_BYTES_MAX + 1], char *why,
                                size_t why_size);
 
-/* False, with BATON_INVALID in `result`: `path` is a pipe that has delivered a malformed secret. */
-bool secret_check_pipe(const char *path, struct secret_pipe *kept, struct baton_result *result);
-
-/* Validates the file, and fills `result` with BATON_INVALID unless it is SECRET_OK. NULL passes. So does a pipe, which can
- * be read only once. */
-enum secret_status secret_check(const char *path, struct baton_result *result);
+/* Validates the file, and fills `result` with BATON_INVALID unless it is SECRET_OK. NULL passes. A pipe can be read only once,
+ * so it passes unless there is `kept` to read it into, and it has delivered a malformed secret. */
+enum secret_status secret_check(const char *path, struct secret_pipe *kept, struct baton_result *result);
 
 /* Like secret_check, but an empty file gets a quarter of a second to be filled: it may be in the middle of a rewrite. */
-bool secret_require(const char *path, struct baton_result *result);
+bool secret_require(const char *path, struct secret_pipe *kept, struct baton_result *result);
 
 #endif

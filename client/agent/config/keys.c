@@ -255,7 +255,8 @@ static bool read_client(struct loader *loader, const struct value *mapping)
     struct baton_options options = config_client_options(config);
     struct baton *client = NULL;
     struct baton_result result;
-    bool is_valid = baton_open(&options, &client, &result) == BATON_OK && secret_require(options.token_file, &result);
+    bool is_valid =
+        baton_open(&options, &client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result);
     config->holder = is_valid ? config_arena_copy(&config->arena, baton_holder(client)) : NULL;
     baton_close(client);
     if (is_valid) {

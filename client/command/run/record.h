@@ -7,7 +7,6 @@
 #define BATON_COMMAND_RUN_RECORD_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "baton.h"

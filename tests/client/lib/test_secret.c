@@ -83,7 +83,7 @@ static void test_the_length_has_a_limit(void **state)
     char bytes[3 * SECRET_BYTES_MAX];
     memset(bytes, 'x', sizeof bytes);
     file_set(bytes, SECRET_BYTES_MAX);
-    assert_int_equal(secret_check(path, NULL), SECRET_OK);
+    assert_int_equal(secret_check(path, NULL, NULL), SECRET_OK);
     file_set(bytes, SECRET_BYTES_MAX + 1);
     assert_open_fails(path, "too long");
     file_set(bytes, sizeof bytes);
