@@ -39,13 +39,13 @@ void process_raise_file_limit(void)
 /* The agent's long-lived descriptors fill the lowest numbers, so no source is also a target. */
 static bool arrange_files(const struct process *process)
 {
-    static const int targets[PROCESS_FDS] = {PROCESS_FIRST_FD, PROCESS_FIRST_FD + 1};
+    static const int kept[PROCESS_FDS] = {PROCESS_FIRST_FD, PROCESS_FIRST_FD + 1};
     int null = open("/dev/null", O_RDONLY);
     bool is_arranged = null >= 0 && dup2(null, STDIN_FILENO) >= 0;
     for (int i = 0; is_arranged && i < process->fd_count; i++) {
-        is_arranged = dup2(process->fds[i], targets[i]) >= 0;
+        is_arranged = dup2(process->fds[i], PROCESS_FIRST_FD + i) >= 0;
     }
-    process_close_but(targets, (size_t)process->fd_count);
+    process_close_but(kept, (size_t)process->fd_count);
     return is_arranged && (inherited_files.rlim_max == 0 || setrlimit(RLIMIT_NOFILE, &inherited_files) == 0);
 }
 
