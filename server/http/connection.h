@@ -68,10 +68,11 @@ struct connection {
     TAILQ_ENTRY(connection) given_entry;
     enum connection_place place;
     enum connection_hands hands;
-    uint64_t deadline_ms; /* of its place, in the loop's time */
-    uint64_t taken;       /* bytes of all whole requests so far … */
-    bool is_uncounted;    /* … but for one whose length isn't known */
-    bool may_be_shut;     /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
+    uint64_t deadline_ms;  /* of its place, in the loop's time */
+    uint64_t taken;        /* bytes of all whole requests so far … */
+    bool is_uncounted;     /* … but for one whose length isn't known */
+    bool may_be_shut;      /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
+    bool awaits_handshake; /* suspended and watched: see handshake_tls.c */
     struct http_server *server;
     struct MHD_Connection *mhd; /* while MHD has it */
     struct exchange *exchange;  /* owned; NULL between requests */

@@ -88,8 +88,34 @@ bool watch_silent(struct connection *connection)
     return watch_add(connection, EPOLLIN);
 }
 
+static void watch_resume_handshake(struct connection *connection)
+{
+    connection->awaits_handshake = false;
+    watch_remove(connection);
+    MHD_resume_connection(connection->mhd);
+    server_wake(connection->server);
+}
+
+void watch_resume_handshakes(struct http_server *server)
+{
+    static const enum connection_place places[] = {CONNECTION_GREETING, CONNECTION_EVICTED};
+    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+        struct connection *connection;
+        TAILQ_FOREACH(connection, &server->queues[places[i]], entry)
+        {
+            if (connection->awaits_handshake) {
+                watch_resume_handshake(connection);
+            }
+        }
+    }
+}
+
 static void watch_end_silence(struct connection *connection)
 {
+    if (connection->awaits_handshake) {
+        watch_resume_handshake(connection);
+        return;
+    }
     if (connection->hands == CONNECTION_PARTING) {
         return; /* it is reported again */
     }

@@ -114,6 +114,11 @@ void watch_end(struct exchange *exchange); /* nothing, when it isn't watched */
 bool watch_silent(
     struct connection *connection); /* until it speaks or ends, when MHD gets it; false: it can't be watched */
 void watch_collect(struct http_server *server);
+void watch_resume_handshakes(struct http_server *server); /* all of them, before MHD stops */
+
+/* ---- handshake_tls.c ---- */
+
+void handshakes_suspend(struct http_server *server); /* after a run of MHD */
 
 /* ---- certificate_tls.c ---- */
 

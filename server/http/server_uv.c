@@ -76,7 +76,7 @@ static void server_schedule(struct http_server *server)
     }
 }
 
-/* While a TLS handshake waits for its client, MHD always asks to run at once, and each run retries that handshake. It then gets
+/* Until a TLS handshake that waits for its client is suspended, MHD asks to run at once, and each run retries it. It then gets
  * its next run in the next turn, after the members' messages, unless the server closes. */
 static bool server_wants_another_round(const struct http_server *server)
 {
@@ -116,6 +116,7 @@ static void server_turn(uv_prepare_t *prepare)
     server_accept(server);
     server_return(server);
     server_run(server);
+    handshakes_suspend(server);
     server_watch_listening(server);
     watch_collect(server);
     server_tell(server, LIMIT_HTTP_CALLS);
@@ -287,6 +288,7 @@ void http_close(struct http_server *server, void (*closed)(void *arg), void *arg
     server->closed = closed;
     server->closed_arg = arg;
     http_quiesce(server);
+    watch_resume_handshakes(server);
     server_run(server); /* what was answered last gets on its way */
     CHECK(uv_poll_stop(&server->epoll) == 0);
     MHD_stop_daemon(server->daemon);

@@ -1,5 +1,6 @@
 """HTTPS for clients, and mutual TLS between nodes: who is let in, by which certificate, and what happens when that changes."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -8,6 +9,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import time
 
 import cpu
 import harness
@@ -206,6 +208,22 @@ def first_word(context):
         context.wrap_bio(heard, said, server_hostname="127.0.0.1").do_handshake()
     except ssl.SSLWantReadError:
         return said.read()
+
+
+@marks.unsanitized
+def test_a_pending_handshake_costs_no_cpu_and_does_not_delay_a_stop():
+    authority = Authority()
+    authority.make("n1,127.0.0.1")
+    node = single(authority).start().wait_ready()
+    with contextlib.ExitStack() as clients:
+        for word in (first_word(node.tls), first_word(node.tls)[:10]):
+            clients.enter_context(socket.create_connection(("127.0.0.1", node.http_port), timeout=60)).sendall(word)
+        equal(node.acquire("served").status, 201, "another client's request")
+        before = cpu.used_seconds(node)
+        time.sleep(2)
+        used = cpu.used_seconds(node) - before
+        check(used < 0.4, f"the node used {used:.2f} s of CPU time in 2 s")
+        equal(node.stop(), 0, "the exit code")
 
 
 @marks.unsanitized
