@@ -61,8 +61,8 @@ def running_fleet(cluster, journal, configuration, offsets, jobs=()):
             hosts.append(host)
         for host in hosts:
             stack.enter_context(host)
-        last = configuration["jobs"][-1]["schedule"]
-        wait_for(lambda: len(declarers(cluster, last)) == len(hosts), "all hosts declare", 120)
+        for job in configuration["jobs"]:
+            wait_for(lambda job=job: len(declarers(cluster, job["schedule"])) == len(hosts), "all hosts declare", 120)
         yield hosts
 
 
