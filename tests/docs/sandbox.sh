@@ -24,13 +24,14 @@ machine=/mnt/machine
 mount -t tmpfs tmpfs "$layers"
 mkdir "$machine"
 over /
-over "$repository"
 mount --rbind /dev "$machine/dev"
 mount --rbind /sys "$machine/sys"
 mount -t proc proc "$machine/proc"
 for folder in /tmp /root /run; do
     mount -t tmpfs tmpfs "$machine$folder"
 done
+mkdir -p "$machine$repository" # it may be in one of those folders
+over "$repository"
 ip link set lo up
 ip address add 10.0.0.1/24 dev lo # the hosts of the examples
 hostname host-a
