@@ -63,16 +63,23 @@ enum connection_hands {
     CONNECTION_AWAY,    /* MHD knows nothing of it */
 };
 
+/* See handshake_tls.c. */
+enum connection_handshake {
+    HANDSHAKE_ACTIVE,
+    HANDSHAKE_SUSPENDED,   /* and watched */
+    HANDSHAKE_LEFT_TO_MHD, /* it is complete, or can't be watched */
+};
+
 struct connection {
     TAILQ_ENTRY(connection) entry; /* in the queue of its place; unused when busy */
     TAILQ_ENTRY(connection) given_entry;
     enum connection_place place;
     enum connection_hands hands;
-    uint64_t deadline_ms;  /* of its place, in the loop's time */
-    uint64_t taken;        /* bytes of all whole requests so far … */
-    bool is_uncounted;     /* … but for one whose length isn't known */
-    bool may_be_shut;      /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
-    bool awaits_handshake; /* suspended and watched: see handshake_tls.c */
+    enum connection_handshake handshake;
+    uint64_t deadline_ms; /* of its place, in the loop's time */
+    uint64_t taken;       /* bytes of all whole requests so far … */
+    bool is_uncounted;    /* … but for one whose length isn't known */
+    bool may_be_shut;     /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
     struct http_server *server;
     struct MHD_Connection *mhd; /* while MHD has it */
     struct exchange *exchange;  /* owned; NULL between requests */

@@ -90,7 +90,7 @@ bool watch_silent(struct connection *connection)
 
 static void watch_resume_handshake(struct connection *connection)
 {
-    connection->awaits_handshake = false;
+    connection->handshake = HANDSHAKE_ACTIVE;
     watch_remove(connection);
     MHD_resume_connection(connection->mhd);
     server_wake(connection->server);
@@ -103,7 +103,7 @@ void watch_resume_handshakes(struct http_server *server)
         struct connection *connection;
         TAILQ_FOREACH(connection, &server->queues[places[i]], entry)
         {
-            if (connection->awaits_handshake) {
+            if (connection->handshake == HANDSHAKE_SUSPENDED) {
                 watch_resume_handshake(connection);
             }
         }
@@ -112,7 +112,7 @@ void watch_resume_handshakes(struct http_server *server)
 
 static void watch_end_silence(struct connection *connection)
 {
-    if (connection->awaits_handshake) {
+    if (connection->handshake == HANDSHAKE_SUSPENDED) {
         watch_resume_handshake(connection);
         return;
     }
