@@ -19,8 +19,7 @@ enum { UNRIVALLED_RUNS = 64 };
 bool child_start(struct agent *agent, struct pending *pending)
 {
     struct child *child = &pending->child;
-    *child = (struct child){.launched_ms = agent->now.boot_ms,
-                            .is_drained = pending->firing.is_cancelled || pending->is_outdated};
+    *child = (struct child){.launched_ms = agent->now.boot_ms, .is_drained = pending_is_unwanted(pending)};
     if (!launch_start(pending, sync_records(agent->sync))) {
         struct outcome failure = {.skip = SKIP_UNAVAILABLE};
         (void)snprintf(failure.text, sizeof failure.text, "baton run can't be started: %s", strerror(errno));

@@ -36,9 +36,8 @@ static void handle_replies(struct agent *agent)
 {
     for (struct link_request *request; (request = link_take(agent->link)) != NULL;) {
         struct pending *pending = request->context;
-        bool is_wanted = !pending->firing.is_cancelled && !pending->is_outdated;
         pending->is_asking = false;
-        if (request->has_reply && (is_wanted || request->item.reply.result.status == BATON_OK)) {
+        if (request->has_reply && (!pending_is_unwanted(pending) || request->item.reply.result.status == BATON_OK)) {
             handle_reply(agent, pending);
         }
         json_decref(request->item.reply.response);
@@ -112,7 +111,7 @@ static void withdraw_unwanted(struct agent *agent, struct pending *pending)
     if (agent->stops) {
         pending_cancel(pending, "the agent is stopping");
     }
-    bool is_unwanted = pending->firing.is_cancelled || pending->is_outdated;
+    bool is_unwanted = pending_is_unwanted(pending);
     if (pending->is_asking && is_unwanted) {
         link_cancel(agent->link, &pending->request);
     }

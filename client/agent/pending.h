@@ -68,6 +68,12 @@ void pending_apply_job(struct pending *pending, const struct config_job *job);
 /* Nothing more of it starts. `reason` is static. */
 void pending_cancel(struct pending *pending, const char *reason);
 
+/* Its present request or grant is to start nothing: the firing was cancelled, or its job was edited. */
+static inline bool pending_is_unwanted(const struct pending *pending)
+{
+    return pending->firing.is_cancelled || pending->is_outdated;
+}
+
 /* The next request gets a new key, and is made from the job as it is then. */
 void pending_drop_key(struct pending *pending);
 
