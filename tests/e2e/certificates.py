@@ -4,6 +4,7 @@ import os
 import pathlib
 import subprocess
 
+from fake_clock import fake_clock
 from harness import ROOT, unique
 
 
@@ -23,8 +24,9 @@ def _issue(name: str, issuer: Issuer | None, extension: str, starts_in_days: flo
     base = pathlib.Path(ROOT, unique("certificate"))
     certificate, key = base.with_suffix(".pem"), base.with_suffix(".key")
     signing = [] if issuer is None else ["-CA", str(issuer.certificate), "-CAkey", str(issuer.key)]
-    command = ["faketime", "-f", f"{round(starts_in_days * 86400):+d}", "openssl", "req", "-x509", "-config", os.devnull,
+    command = ["openssl", "req", "-x509", "-config", os.devnull,
                "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}", "-days", str(days),
                "-addext", extension, *signing, "-keyout", str(key), "-out", str(certificate)]  # fmt: skip
-    subprocess.run(command, check=True, capture_output=True)
+    clock = fake_clock(FAKETIME=f"{round(starts_in_days * 86400):+d}")
+    subprocess.run(command, env={**os.environ, **clock}, check=True, capture_output=True)
     return certificate, key

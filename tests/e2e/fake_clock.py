@@ -1,4 +1,7 @@
-"""Gives a process another wall clock, through libfaketime. Its other clocks stay real."""
+"""Gives a process another wall clock, through libfaketime. Its other clocks stay real.
+
+Do not use the `faketime` program: it fails if a killed process that had the same pid left libfaketime's semaphore in /dev/shm.
+"""
 
 import glob
 import pathlib

@@ -684,7 +684,7 @@ def kill_everything():
             except ProcessLookupError:
                 pass
             process.wait(10)
-        # A killed process leaves these behind, and `faketime` fails if it later gets the same pid.
+        # A killed process that used libfaketime leaves these behind.
         for name in (f"faketime_shm_{process.pid}", f"sem.faketime_sem_{process.pid}"):
             if not os.path.exists(f"/proc/{process.pid}") and os.path.exists(f"/dev/shm/{name}"):
                 os.unlink(f"/dev/shm/{name}")

@@ -14,6 +14,7 @@ import time
 import cpu
 import harness
 import marks
+from fake_clock import fake_clock
 from harness import ROOT, Cluster, Node, check, check_held, end_load, equal, free_port, raw_exchange, run_load, unique, wait_for
 from peerwire import hello_body, seal
 from test_backup import inspect, tool
@@ -31,8 +32,8 @@ class Authority:
         self.path = os.path.join(ROOT, unique("authority"))
 
     def make(self, *nodes, days=365, days_ago=0):
-        back = ["faketime", f"{days_ago} days ago"] if days_ago else []
-        subprocess.run([*back, MAKE_CERTS, self.path, *nodes], env={**os.environ, "DAYS": str(days)}, check=True, capture_output=True)
+        clock = fake_clock(FAKETIME=f"-{days_ago}d") if days_ago else {}
+        subprocess.run([MAKE_CERTS, self.path, *nodes], env={**os.environ, **clock, "DAYS": str(days)}, check=True, capture_output=True)
 
     def file(self, name):
         return os.path.join(self.path, name)

@@ -18,14 +18,17 @@ enum { PIECE_BYTES = 3000000, PIECES = 5 };
 
 static char directory[] = "/tmp/baton-certs-XXXXXX";
 
+/* Not the `faketime` program: see tests/e2e/fake_clock.py. */
+#define PRELOAD_FAKETIME "LD_PRELOAD='/usr/$LIB/faketime/libfaketime.so.1'"
+
 static int make_certificates(void **state)
 {
     (void)state;
     char command[512];
     assert_non_null(mkdtemp(directory));
     (void)snprintf(command, sizeof command,
-                   "%s %s a,10.0.0.1 b >/dev/null && DAYS=1 faketime '2 days ago' %s %s old >/dev/null", MAKE_CERTS,
-                   directory, MAKE_CERTS, directory);
+                   "%s %s a,10.0.0.1 b >/dev/null && DAYS=1 FAKETIME=-2d " PRELOAD_FAKETIME " %s %s old >/dev/null",
+                   MAKE_CERTS, directory, MAKE_CERTS, directory);
     return system(command);
 }
 
