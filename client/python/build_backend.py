@@ -23,7 +23,7 @@ def _read(*patterns: str) -> dict[str, bytes]:
 
 
 def _package() -> dict[str, bytes]:
-    return _read("baton/*.py", "baton/py.typed")
+    return _read("baton_client/*.py", "baton_client/py.typed", "baton.py", "baton-stubs/*")
 
 
 def _metadata() -> bytes:
@@ -65,7 +65,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
 
 
 def build_editable(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
-    return _write_wheel(wheel_directory, {"baton.pth": f"{ROOT}\n".encode()})
+    return _write_wheel(wheel_directory, {"baton_client.pth": f"{ROOT}\n".encode()})
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:

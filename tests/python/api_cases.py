@@ -16,9 +16,9 @@ import urllib.request
 import uuid
 from datetime import datetime, timedelta, timezone
 
-import baton
+import baton_client
 
-client = baton.Client(timeout=60)
+client = baton_client.Client(timeout=60)
 logging.getLogger("baton").addHandler(logging.NullHandler())
 
 
@@ -54,14 +54,14 @@ class Case(unittest.TestCase):
 class Sync(Case):
     def test_a_skip_never_runs_the_body(self):
         with client.lock(self.name):
-            with self.assertRaises(baton.Skipped) as raised, client.lock(self.name):
+            with self.assertRaises(baton_client.Skipped) as raised, client.lock(self.name):
                 self.fail("the body ran")
             skip = client.lock(self.name)(self.fail)()
         self.assertEqual((skip, bool(skip), skip.code), (pickle.loads(pickle.dumps(raised.exception)).skip, False, "lock_held"))
-        self.assertRaises(RuntimeError, baton.current)
+        self.assertRaises(RuntimeError, baton_client.current)
 
     def test_an_inner_skip_fails_the_outer_function(self):
-        self.assertRaises(baton.Skipped, client.lock(self.name)(client.lock(self.name).__enter__))
+        self.assertRaises(baton_client.Skipped, client.lock(self.name)(client.lock(self.name).__enter__))
         self.assertEqual(self.runs("outcome"), [("failed",)])
 
     def test_deferred_code_is_rejected(self):
@@ -72,8 +72,8 @@ class Sync(Case):
         for options in ({"ttl": 0}, {"ttl": "1m"}, {"wait": -1}, {"wait": 3601}, {"attempts": 2}, {"every": 1, "attempts": 0},
                         {"cron": "@daily", "every": 1}, {"occurrence": datetime(2026, 1, 1)}, {"occurrence": "a b"}):  # fmt: skip
             with self.subTest(options):
-                self.assertRaises(baton.InvalidArgument, client.lock, self.name, **options)
-        with self.assertRaises(baton.InvalidArgument), client.lock(self.name, cron="61 * * * *", occurrence="once"):
+                self.assertRaises(baton_client.InvalidArgument, client.lock, self.name, **options)
+        with self.assertRaises(baton_client.InvalidArgument), client.lock(self.name, cron="61 * * * *", occurrence="once"):
             self.fail("the body ran")
         self.assertEqual(self.runs("outcome"), [("abandoned",)])
 
@@ -89,24 +89,24 @@ class Sync(Case):
             self.assertGreater(lock.remaining, 400)
 
     def test_stopping_early_is_no_success(self):
-        with self.assertRaises(baton.LockLost) as raised, client.lock(self.name) as lock:
+        with self.assertRaises(baton_client.LockLost) as raised, client.lock(self.name) as lock:
             self.revoke()
-            self.assertRaises(baton.LockLost, lock.sleep, 60)
+            self.assertRaises(baton_client.LockLost, lock.sleep, 60)
         self.assertEqual(raised.exception.code, "revoked")
 
     def test_a_revocation_just_before_the_return(self):
-        with self.assertRaises(baton.LockLost), client.lock(self.name):
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name):
             self.revoke()
 
     def test_interrupt_ends_a_blocking_call(self):
-        with self.assertRaises(baton.LockLost), client.lock(self.name, interrupt=True):
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name, interrupt=True):
             self.revoke()
             time.sleep(60)
             self.fail("not interrupted")
         self.assertFalse(api("GET", f"/locks/{self.name}")["held"])
 
     def test_kill_ends_the_process(self):
-        program = f"import baton, time\nwith baton.Client().lock({self.name!r}, kill=True):\n print(flush=True); time.sleep(60)"
+        program = f"import baton_client, time\nwith baton_client.Client().lock({self.name!r}, kill=True):\n print(flush=True); time.sleep(60)"
         with subprocess.Popen([sys.executable, "-B", "-c", program], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as child:
             child.stdout.readline()
             self.revoke(force=True)
@@ -129,7 +129,7 @@ class Sync(Case):
     def test_a_standby_takes_over(self):
         guard = client.lock(self.name, every=timedelta(days=365), attempts=2)
         attempts = []
-        standby = threading.Thread(target=guard(lambda: attempts.append(baton.current().attempt)))
+        standby = threading.Thread(target=guard(lambda: attempts.append(baton_client.current().attempt)))
         with self.assertRaises(ZeroDivisionError), guard:
             standby.start()
             self.until_waiting(1)
@@ -145,7 +145,7 @@ class Async(Case, unittest.IsolatedAsyncioTestCase):
             await asyncio.sleep(60)
 
     async def test_a_lost_lock_cancels_only_the_block(self):
-        with self.assertRaises(baton.LockLost):
+        with self.assertRaises(baton_client.LockLost):
             async with client.lock(self.name):
                 self.revoke()
                 await asyncio.sleep(60)
@@ -154,7 +154,7 @@ class Async(Case, unittest.IsolatedAsyncioTestCase):
         self.assertEqual(getattr(asyncio.current_task(), "cancelling", int)(), 0)
 
     async def test_a_block_that_ends_before_it_is_cancelled_has_succeeded(self):
-        with self.assertLogs("baton", "WARNING") as logs, self.assertRaises(baton.LockLost):
+        with self.assertLogs("baton", "WARNING") as logs, self.assertRaises(baton_client.LockLost):
             async with client.lock(self.name):
                 self.revoke(force=True)
                 self.until(lambda: logs.records)  # the event loop gets no turn to cancel the task
@@ -184,7 +184,7 @@ class Scheduler(Case):
     def setUp(self):
         from apscheduler import events
         from apscheduler.schedulers.background import BackgroundScheduler
-        from baton.apscheduler import JobRefused, ThreadPoolExecutor
+        from baton_client.apscheduler import JobRefused, ThreadPoolExecutor
 
         super().setUp()
         self.refused, self.events = JobRefused, queue.SimpleQueue()
@@ -194,7 +194,7 @@ class Scheduler(Case):
         logging.getLogger("apscheduler").addHandler(logging.NullHandler())
 
     def add(self, *trigger, **options):
-        return self.scheduler.add_job(lambda: baton.current().occurrence, *trigger, **{"id": self.name, "misfire_grace_time": None, **options})
+        return self.scheduler.add_job(lambda: baton_client.current().occurrence, *trigger, **{"id": self.name, "misfire_grace_time": None, **options})
 
     def test_start_refuses_what_hosts_would_name_differently(self):
         for advice, trigger, options in (
@@ -236,11 +236,11 @@ class Scheduler(Case):
         self.assertEqual(self.runs("occurrence"), [(names[2],), (names[1],)])
 
     def test_a_catch_up_retries_past_the_next_firing(self):
-        from baton.apscheduler import ThreadPoolExecutor
+        from baton_client.apscheduler import ThreadPoolExecutor
 
         with socket.socket() as closed:
             closed.bind(("127.0.0.1", 0))
-            self.scheduler.add_executor(ThreadPoolExecutor(baton.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=2)), "cut off")
+            self.scheduler.add_executor(ThreadPoolExecutor(baton_client.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=2)), "cut off")
             began = datetime.now(timezone.utc)
             late = began.replace(microsecond=0) - timedelta(seconds=1)
             self.add("cron", second="*", executor="cut off", coalesce=False, next_run_time=late)
@@ -251,22 +251,22 @@ class Scheduler(Case):
             self.assertGreaterEqual(logs.records[0].created - began.timestamp(), 2)
 
     def test_an_outage_ends_a_run_before_the_next_firing(self):
-        from baton.apscheduler import ThreadPoolExecutor
+        from baton_client.apscheduler import ThreadPoolExecutor
 
         with socket.socket() as closed:
             closed.bind(("127.0.0.1", 0))
-            self.scheduler.add_executor(ThreadPoolExecutor(baton.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=100)), "cut off")
+            self.scheduler.add_executor(ThreadPoolExecutor(baton_client.Client(f"http://127.0.0.1:{closed.getsockname()[1]}", timeout=100)), "cut off")
             self.add("cron", second="*", executor="cut off", misfire_grace_time=1)  # a later run would be a catch-up
             self.scheduler.start()
             while not (event := self.events.get(timeout=30)).exception and event.retval is None:
                 pass
-            self.assertTrue(isinstance(event.exception, baton.Unavailable) or event.retval.code == "outside_window")  # if it began late
+            self.assertTrue(isinstance(event.exception, baton_client.Unavailable) or event.retval.code == "outside_window")  # if it began late
             self.scheduler.shutdown()
 
     def test_planned_times_and_timetables_agree_with_the_service(self):
         from apscheduler.triggers.combining import OrTrigger
         from apscheduler.triggers.cron import CronTrigger
-        from baton import _triggers
+        from baton_client import _triggers
 
         for fields in ({"day_of_week": "0"}, {"day_of_week": "fri-sun"}, {"day_of_week": "*/3"}, {"day": "last"},
                        {"day": "*/2"}, {"month": "feb-apr", "day": "5/10"}, {"month": "*/5"}):  # fmt: skip

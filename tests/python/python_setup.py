@@ -1,7 +1,9 @@
 """What the tests of the Python package share."""
 
+import os
 import pathlib
 import re
+import subprocess
 import sys
 
 import harness
@@ -9,6 +11,7 @@ import harness
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 PACKAGE = REPOSITORY / "client" / "python"
 PYTHON = [sys.executable, "-B"]
+PIP = [sys.executable, "-m", "pip", "--isolated", "--disable-pip-version-check", "--no-cache-dir"]
 
 
 def directory() -> pathlib.Path:
@@ -22,3 +25,10 @@ def recipe(file: str) -> str:
     """The source of a file in the guide."""
     guide = (REPOSITORY / "docs/guides/python.md").read_text(encoding="utf-8")
     return re.search(rf"<!-- saved as {re.escape(file)} -->\n```python\n(.*?)```", guide, re.DOTALL)[1]
+
+
+def run(home, *command, **env):
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("BATON_", "PYTHON", "GIT_"))}
+    done = subprocess.run(command, cwd=home, env={**inherited, **env}, capture_output=True, text=True, timeout=120, check=False)
+    harness.equal(done.returncode, 0, f"{command}: {done.stdout}{done.stderr}")
+    return done.stdout

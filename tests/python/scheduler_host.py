@@ -7,8 +7,8 @@ import datetime
 import json
 import sys
 
-import baton
-import baton.apscheduler
+import baton_client
+import baton_client.apscheduler
 from apscheduler.events import EVENT_JOB_ERROR, EVENT_JOB_EXECUTED
 from apscheduler.schedulers import base
 from apscheduler.schedulers.asyncio import AsyncIOScheduler
@@ -24,15 +24,15 @@ class LateClock(datetime.datetime):
 
 
 def job():
-    return baton.current().occurrence
+    return baton_client.current().occurrence
 
 
 async def async_job():
-    return baton.current().occurrence
+    return baton_client.current().occurrence
 
 
 def report(event):
-    what = "error" if event.exception else "skipped" if isinstance(event.retval, baton.Skip) else "ran"
+    what = "error" if event.exception else "skipped" if isinstance(event.retval, baton_client.Skip) else "ran"
     value = event.retval.code if what == "skipped" else event.retval or repr(event.exception)
     sys.stdout.write(json.dumps({"event": what, "job": event.job_id, "value": value}) + "\n")
     sys.stdout.flush()
@@ -49,7 +49,7 @@ def start(scheduler_class, executor_class, function):
 
 
 async def main():
-    scheduler = start(AsyncIOScheduler, baton.apscheduler.AsyncIOExecutor, async_job)
+    scheduler = start(AsyncIOScheduler, baton_client.apscheduler.AsyncIOExecutor, async_job)
     await asyncio.to_thread(sys.stdin.read)
     scheduler.shutdown()
 
@@ -58,7 +58,7 @@ base.datetime = LateClock
 if kind == "asyncio":
     asyncio.run(main())
 else:
-    running = start(BackgroundScheduler, baton.apscheduler.ThreadPoolExecutor, job)
+    running = start(BackgroundScheduler, baton_client.apscheduler.ThreadPoolExecutor, job)
     sys.stdin.read()
     running.pause()
     running.shutdown()

@@ -32,9 +32,9 @@ def test_a_link_to_utc_with_other_rules_is_not_utc():
     shutil.copy("/usr/share/zoneinfo/Pacific/Chatham", root / "zoneinfo/UTC")
     (root / "localtime").symlink_to("zoneinfo/UTC")
     script = """
-import baton, unittest
-with unittest.TestCase().assertRaisesRegex(baton.InvalidArgument, "pass timezone="):
-    baton.Client().lock("job", cron="0 3 * * *")
+import baton_client, unittest
+with unittest.TestCase().assertRaisesRegex(baton_client.InvalidArgument, "pass timezone="):
+    baton_client.Client().lock("job", cron="0 3 * * *")
 """
     env = {"PYTHONPATH": str(PACKAGE), "BATON_ENDPOINT": url(shared_node()), "TZ": str(root / "localtime")}
     Process([*PYTHON, "-c", script], env).wait_exit()

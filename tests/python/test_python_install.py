@@ -1,32 +1,22 @@
 """The package is installed offline into a virtual environment outside the checkout, and runs a job."""
 
-import os
 import shutil
-import subprocess
 import sys
 import venv
 
 import marks
 from fixtures import outcomes, shared_node, url
 from harness import check, equal, unique
-from python_setup import PACKAGE, directory, recipe
-
-PIP = [sys.executable, "-m", "pip", "--isolated", "--disable-pip-version-check", "--no-cache-dir"]
-
-
-def run(home, *command, **env):
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("BATON_", "PYTHON", "GIT_"))}
-    done = subprocess.run(command, cwd=home, env={**inherited, **env}, capture_output=True, text=True, timeout=120, check=False)
-    equal(done.returncode, 0, f"{command}: {done.stdout}{done.stderr}")
-    return done.stdout
+from python_setup import PACKAGE, PIP, directory, recipe, run
 
 
 def install_and_run(home, requirement):
     venv.create(home / "venv", symlinks=True)
     python = home / "venv/bin/python"
     run(home, *PIP, "--python", python, "install", "--no-index", requirement)
-    (installed,) = home.glob("venv/lib/*/site-packages/baton")
-    equal({path.name for path in installed.glob("*.*")}, {path.name for path in (PACKAGE / "baton").glob("*.*")}, "installed files")
+    (site,) = home.glob("venv/lib/*/site-packages")
+    for files in ("baton_client/*.*", "baton.py", "baton-stubs/*"):
+        equal({path.name for path in site.glob(files)}, {path.name for path in PACKAGE.glob(files)}, "installed files")
     node, name = shared_node(), unique("installed")
     output = run(home, python, "-c", recipe("backup.py").replace("nightly backup", name), BATON_ENDPOINT=url(node))
     check(output.startswith("backed up with token"), output)

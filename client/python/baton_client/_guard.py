@@ -31,14 +31,14 @@ if TYPE_CHECKING:
     P = ParamSpec("P")
 T = TypeVar("T")
 
-_current: contextvars.ContextVar[Lock | None] = contextvars.ContextVar("baton.current", default=None)
+_current: contextvars.ContextVar[Lock | None] = contextvars.ContextVar("baton_client.current", default=None)
 
 
 def current() -> Lock:
     """Returns the innermost lock of the running function or task."""
     lock = _current.get()
     if lock is None:
-        raise RuntimeError("baton.current() was called outside a guarded function")
+        raise RuntimeError("baton_client.current() was called outside a guarded function")
     return lock
 
 

@@ -1,6 +1,6 @@
 """Executors for APScheduler 3.9 and later 3.x. Every host runs the same scheduler, and each firing runs on one of them.
 
-    scheduler = BlockingScheduler(executors={"default": baton.apscheduler.ThreadPoolExecutor()})
+    scheduler = BlockingScheduler(executors={"default": baton_client.apscheduler.ThreadPoolExecutor()})
 
 The job's id names the lock, and its planned run time the firing. A skipped run emits EVENT_JOB_EXECUTED with a Skip as `retval`.
 """
@@ -149,7 +149,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         for run_time in self._due(job, run_times, results):
             with self._recording(job, run_time, results) as returned:
                 if iscoroutinefunction_partial(job.func):
-                    raise TypeError("a coroutine job needs baton.apscheduler.AsyncIOExecutor")
+                    raise TypeError("a coroutine job needs baton_client.apscheduler.AsyncIOExecutor")
                 returned(self._guarded(job, run_time)())
         return results
 
@@ -163,7 +163,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
 
 
 class ThreadPoolExecutor(_Executor):
-    """Runs jobs in a thread pool. A long job should call `baton.current().check()` between steps."""
+    """Runs jobs in a thread pool. A long job should call `baton_client.current().check()` between steps."""
 
     def _do_submit_job(self, job: Any, run_times: list[datetime]) -> None:
         self._pool.submit(self._run, job, run_times).add_done_callback(functools.partial(self._done, job))

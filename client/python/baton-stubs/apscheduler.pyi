@@ -1,0 +1,1 @@
+from baton_client.apscheduler import *  # noqa: F403
