@@ -3,58 +3,24 @@
 #include <sys/param.h>
 
 #include "time/calendar.h"
+#include "time/cron_days.h"
 
 enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };
-enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7 };
 
 /* ---- local time ---- */
-
-/* The day from Monday to Friday that is nearest to `target`, within the month of `date`, which is a `weekday`. */
-static int workday_near(int target, struct date date, int weekday)
-{
-    int target_weekday = (weekday + target - date.day + 5 * WEEK_DAYS) % WEEK_DAYS;
-    if (target_weekday == SATURDAY) {
-        return target > 1 ? target - 1 : target + 2;
-    }
-    if (target_weekday == SUNDAY) {
-        return target < calendar_month_length(date) ? target + 1 : target - 2;
-    }
-    return target;
-}
-
-static bool date_matches(const struct cron *cron, struct date date, int weekday)
-{
-    int length = calendar_month_length(date);
-    for (int target = 1; cron->nearest_workdays != 0 && target <= length; target++) {
-        if ((cron->nearest_workdays >> target & 1) && workday_near(target, date, weekday) == date.day) {
-            return true;
-        }
-    }
-    return (cron->days >> date.day & 1) || (cron->days_before_last >> (length - date.day) & 1) ||
-           (cron->last_workday && workday_near(length, date, weekday) == date.day);
-}
-
-static bool weekday_matches(const struct cron *cron, struct date date, int weekday)
-{
-    int week = (date.day - 1) / WEEK_DAYS;
-    return (cron->weekdays >> weekday & 1) || (cron->nth_weekdays >> (week * WEEK_DAYS + weekday) & 1) ||
-           ((cron->last_weekdays >> weekday & 1) && date.day + WEEK_DAYS > calendar_month_length(date));
-}
-
-static bool day_matches(const struct cron *cron, int64_t day)
-{
-    struct date date = calendar_date(day);
-    int weekday = calendar_weekday(day);
-    bool by_date = date_matches(cron, date, weekday);
-    bool by_weekday = weekday_matches(cron, date, weekday);
-    return (cron->months >> date.month & 1) && (cron->either_day ? by_date || by_weekday : by_date && by_weekday);
-}
 
 /* The lowest bit from `from` on; -1: none. */
 static int bit_from(uint64_t bits, int64_t from)
 {
     bits = from < 64 ? bits >> from << from : 0;
     return bits != 0 ? __builtin_ctzll(bits) : -1;
+}
+
+/* The highest bit up to `until`, which is below 63; -1: none. */
+static int bit_until(uint64_t bits, int64_t until)
+{
+    bits &= (UINT64_C(1) << (until + 1)) - 1;
+    return bits != 0 ? 63 - __builtin_clzll(bits) : -1;
 }
 
 /* The first firing of a day, from its second `from_s` on; -1: none. */
@@ -75,19 +41,48 @@ static int64_t second_in_day(const struct cron *cron, int64_t from_s)
     return hour < 0 ? -1 : hour * HOUR_S + minute * MINUTE_S + second;
 }
 
+/* The last firing of a day, up to its second `until_s`; -1: none. */
+static int64_t last_second_in_day(const struct cron *cron, int64_t until_s)
+{
+    int64_t hour = until_s / HOUR_S;
+    int64_t minute = until_s / MINUTE_S % 60;
+    bool has_hour = cron->hours >> hour & 1;
+    int second = has_hour && (cron->minutes >> minute & 1) ? bit_until(cron->seconds, until_s % MINUTE_S) : -1;
+    if (second < 0) {
+        second = bit_until(cron->seconds, 59);
+        minute = has_hour ? bit_until(cron->minutes, minute - 1) : -1;
+    }
+    if (minute < 0) {
+        minute = bit_until(cron->minutes, 59);
+        hour = bit_until(cron->hours, hour - 1);
+    }
+    return hour < 0 ? -1 : hour * HOUR_S + minute * MINUTE_S + second;
+}
+
 /* The first firing from `from_s` on and before `until_s`, both local. */
 static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
-    int64_t day = calendar_day_of(from_s);
-    int64_t second = from_s - day * DAY_S;
-    for (; day * DAY_S < until_s; day++, second = 0) {
-        int64_t found = day_matches(cron, day) ? second_in_day(cron, second) : -1;
-        if (found >= 0) {
-            *found_s = day * DAY_S + found;
-            return *found_s < until_s;
-        }
+    int64_t first_day = calendar_day_of(from_s);
+    int64_t second = second_in_day(cron, from_s - first_day * DAY_S);
+    int64_t day;
+    if (!cron_days_first(cron, second < 0 ? first_day + 1 : first_day, calendar_day_of(until_s - 1), &day)) {
+        return false;
     }
-    return false;
+    *found_s = day * DAY_S + (day == first_day ? second : second_in_day(cron, 0));
+    return *found_s < until_s;
+}
+
+/* The last firing from `from_s` on and before `until_s`, both local. */
+static bool local_latest(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
+{
+    int64_t last_day = calendar_day_of(until_s - 1);
+    int64_t second = last_second_in_day(cron, until_s - 1 - last_day * DAY_S);
+    int64_t day;
+    if (!cron_days_last(cron, calendar_day_of(from_s), second < 0 ? last_day - 1 : last_day, &day)) {
+        return false;
+    }
+    *found_s = day * DAY_S + (day == last_day ? second : last_second_in_day(cron, DAY_S - 1));
+    return *found_s >= from_s;
 }
 
 static uint64_t bits_below(uint64_t bits, int64_t limit)
@@ -109,45 +104,72 @@ static uint64_t count_in_day(const struct cron *cron, int64_t until_s)
     return count;
 }
 
-/* The firings from `from_s` on and before `until_s`, both local. */
+/* The firings before the local time `until_s`, on its day. */
+static uint64_t count_today(const struct cron *cron, int64_t until_s)
+{
+    int64_t day = calendar_day_of(until_s);
+    return cron_days_count(cron, day, day) * count_in_day(cron, until_s - day * DAY_S);
+}
+
+/* The firings from `from_s` on and before `until_s`, both local and in that order. */
 static uint64_t local_count(const struct cron *cron, int64_t from_s, int64_t until_s)
 {
-    uint64_t count = 0;
-    while (from_s < until_s) {
-        int64_t day = calendar_day_of(from_s);
-        int64_t end_s = until_s < (day + 1) * DAY_S ? until_s : (day + 1) * DAY_S;
-        if (day_matches(cron, day)) {
-            count += count_in_day(cron, end_s - day * DAY_S) - count_in_day(cron, from_s - day * DAY_S);
-        }
-        from_s = end_s;
-    }
-    return count;
+    uint64_t days = cron_days_count(cron, calendar_day_of(from_s), calendar_day_of(until_s) - 1);
+    return days * count_in_day(cron, DAY_S) + count_today(cron, until_s) - count_today(cron, from_s);
 }
 
 /* ---- instants ---- */
 
+static int64_t span_end_s(const struct zone *zone, int i)
+{
+    return i + 1 < zone->count ? zone->spans[i + 1].from_s : zone->end_s;
+}
+
+/* The first local time of the span that comes after `after_s` and may fire. */
+static int64_t span_first_local_s(const struct cron *cron, const struct zone_span *span, int64_t after_s)
+{
+    int64_t from_s = MAX(after_s + 1, span->from_s) + span->offset_s;
+    return cron->follows_clock ? from_s : MAX(from_s, span->shown_s);
+}
+
+/* Whether the span begins with a firing because the clock went forward past a matching time. */
+static bool span_makes_up(const struct cron *cron, const struct zone_span *span)
+{
+    int64_t begin_local_s = span->from_s + span->offset_s;
+    int64_t found_s;
+    return !cron->follows_clock && span->shown_s < begin_local_s &&
+           local_next(cron, span->shown_s, begin_local_s, &found_s);
+}
+
 bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s)
 {
-    for (int i = zone_span_at(zone, after_s + 1); i < zone->count; i++) {
+    for (int i = zone_span_at(zone, after_s + 1); i < zone->count && span_end_s(zone, i) > after_s + 1; i++) {
         const struct zone_span *span = &zone->spans[i];
-        int64_t end_s = i + 1 < zone->count ? zone->spans[i + 1].from_s : zone->end_s;
-        if (end_s <= after_s + 1) {
-            continue;
-        }
-        int64_t begin_local_s = span->from_s + span->offset_s;
         int64_t found_s;
-        /* The clock went forward, from shown_s to here. */
-        if (!cron->follows_clock && span->from_s > after_s &&
-            local_next(cron, span->shown_s, begin_local_s, &found_s)) {
+        if (span->from_s > after_s && span_makes_up(cron, span)) {
             *next_s = span->from_s;
             return true;
         }
-        int64_t from_s = MAX(after_s + 1, span->from_s) + span->offset_s;
-        if (!cron->follows_clock) {
-            from_s = MAX(from_s, span->shown_s);
-        }
-        if (local_next(cron, from_s, end_s + span->offset_s, &found_s)) {
+        if (local_next(cron, span_first_local_s(cron, span, after_s), span_end_s(zone, i) + span->offset_s, &found_s)) {
             *next_s = found_s - span->offset_s;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cron_latest(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s, int64_t *latest_s)
+{
+    for (int i = zone_span_at(zone, until_s); i >= 0 && span_end_s(zone, i) > after_s + 1; i--) {
+        const struct zone_span *span = &zone->spans[i];
+        int64_t end_local_s = MIN(span_end_s(zone, i), until_s + 1) + span->offset_s;
+        int64_t found_s;
+        if (local_latest(cron, span_first_local_s(cron, span, after_s), end_local_s, &found_s)) {
+            *latest_s = found_s - span->offset_s;
+            return true;
+        }
+        if (span->from_s > after_s && span_makes_up(cron, span)) {
+            *latest_s = span->from_s;
             return true;
         }
     }
@@ -162,8 +184,7 @@ uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t af
     while (cron_next(cron, zone, after_s, &first_s) && first_s <= until_s) {
         int i = zone_span_at(zone, first_s);
         int64_t offset_s = zone->spans[i].offset_s;
-        int64_t end_s = i + 1 < zone->count ? zone->spans[i + 1].from_s : zone->end_s;
-        after_s = end_s - 1 < until_s ? end_s - 1 : until_s;
+        after_s = MIN(span_end_s(zone, i) - 1, until_s);
         count += 1 + local_count(cron, first_s + 1 + offset_s, after_s + 1 + offset_s);
     }
     return count;

@@ -53,7 +53,10 @@ bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 /* The first firing after `after_s`. False: none within the zone's table. */
 bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s);
 
-/* The number of firings after `after_s` and not after `until_s`, within the zone's table. Its cost grows with the days. */
+/* The last firing after `after_s` and not after `until_s`. False: none within the zone's table. */
+bool cron_latest(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s, int64_t *latest_s);
+
+/* The number of firings after `after_s` and not after `until_s`, within the zone's table. */
 uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s);
 
 /* Whether the expression matches a local time that a change of the clocks skips or repeats. It considers the changes up to

@@ -103,34 +103,13 @@ bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t 
     return true;
 }
 
-static bool fires_within(const struct timetable *timetable, int64_t after_s, int64_t until_s, int64_t *first_s)
-{
-    int64_t next_s;
-    bool fires = timetable_next(timetable, after_s, &next_s) && next_s <= until_s;
-    *first_s = fires ? next_s : *first_s;
-    return fires;
-}
-
-/* Looks back by growing steps until it finds a firing, then bisects what lies after that one. */
 bool timetable_latest(const struct timetable *timetable, int64_t after_s, int64_t until_s, int64_t *latest_s)
 {
-    if (timetable->every_s != 0) {
-        *latest_s = until_s / timetable->every_s * timetable->every_s;
-        return *latest_s > after_s;
+    if (timetable->every_s == 0) {
+        return cron_latest(&timetable->cron, timetable->zone, after_s, until_s, latest_s);
     }
-    int64_t found_s = after_s;
-    for (int64_t back_s = 60; found_s == after_s; back_s *= 8) {
-        int64_t from_s = until_s - after_s > back_s ? until_s - back_s : after_s;
-        if (!fires_within(timetable, from_s, until_s, &found_s) && from_s == after_s) {
-            return false;
-        }
-    }
-    while (fires_within(timetable, found_s, until_s, &found_s)) {
-        int64_t middle_s = found_s + (until_s - found_s) / 2;
-        until_s = fires_within(timetable, middle_s, until_s, &found_s) ? until_s : middle_s;
-    }
-    *latest_s = found_s;
-    return true;
+    *latest_s = until_s / timetable->every_s * timetable->every_s;
+    return *latest_s > after_s;
 }
 
 bool timetable_previous(const struct timetable *timetable, int64_t until_s, int64_t *previous_s)

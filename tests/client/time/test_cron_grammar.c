@@ -185,6 +185,22 @@ static int model_next(const struct model *model, int after_s)
 
 /* ---- properties ---- */
 
+/* Searching backward and counting agree that `next_s` is the first firing after `after_s`. */
+static void check_only_firing(const struct cron *cron, int64_t after_s, int64_t next_s)
+{
+    int64_t latest_s = 0;
+    assert_false(cron_latest(cron, &utc, after_s, next_s - 1, &latest_s));
+    assert_true(cron_latest(cron, &utc, after_s, next_s, &latest_s));
+    assert_int_equal(latest_s, next_s);
+    assert_int_equal(cron_count(cron, &utc, after_s, next_s), 1);
+    int64_t following_s = 0;
+    if (cron_next(cron, &utc, next_s, &following_s)) {
+        assert_true(cron_latest(cron, &utc, after_s, following_s - 1, &latest_s));
+        assert_int_equal(latest_s, next_s);
+        assert_int_equal(cron_count(cron, &utc, after_s, following_s), 2);
+    }
+}
+
 static void test_generated_expressions_fire_as_the_model_says(void **state)
 {
     (void)state;
@@ -206,6 +222,9 @@ static void test_generated_expressions_fire_as_the_model_says(void **state)
             if (is_found ? next_s - BEGIN_S != wanted_s : wanted_s < DAYS * DAY_S) {
                 fail_msg("seed %d, \"%s\" after %d: %lld, not %d", seed, model.text, after_s,
                          (long long)(next_s - BEGIN_S), wanted_s);
+            }
+            if (is_found) {
+                check_only_firing(&cron, BEGIN_S + after_s, next_s);
             }
             firings += is_found;
         }
