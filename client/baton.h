@@ -59,7 +59,7 @@ enum baton_status {
     BATON_HELD = 1,        /* the lock is taken: by `holder` */
     BATON_REFUSED = 2,     /* the service says no: `code` is one of its API's ("occurrence_done", "frozen") */
     BATON_UNAVAILABLE = 3, /* no answer, or none that decides: `text` says why. Nothing may run. */
-    BATON_INVALID = 4,     /* the call or every endpoint is wrong; no lock was granted */
+    BATON_INVALID = 4,     /* the call is wrong, whatever the server; no lock was granted */
 };
 
 /* Bits of baton_result.facts: what the response to an acquire said beyond its code. */
@@ -86,7 +86,10 @@ struct baton_result {
     uint64_t facts;                  /* enum baton_fact */
     uint64_t attempts_left;          /* starts that remain for the occurrence if the current attempt fails */
     uint64_t maximum_ms;             /* "ttl_too_long": the largest TTL that would do */
-    uint64_t reserved[5];
+    /* BATON_UNAVAILABLE: "" for a plain outage. If every endpoint is wrong, the cause at the first one: "certificate",
+     * "unknown_host", "wrong_scheme" or "not_baton". */
+    char endpoint_error[16];
+    uint64_t reserved[3];
 };
 
 enum baton_level { BATON_DEBUG, BATON_INFO, BATON_WARNING, BATON_ERROR };
@@ -158,8 +161,7 @@ struct baton_request {
 
 /* BATON_OK: *lock is held, until baton_release or baton_forget. After a wait it was renewed before this returns, so that its
  * deadline counts from now. Else *lock is NULL. A skip (HTTP status 409) is logged at BATON_DEBUG: "schedule ID skipped —
- * lock held by peer HOLDER". Any other refusal is logged at BATON_ERROR. If no endpoint has a trusted certificate, the result is
- * BATON_INVALID.
+ * lock held by peer HOLDER". Any other refusal, and a result with an `endpoint_error`, is logged at BATON_ERROR.
  *
  * The grant is provisional until this call confirms it, so one whose response was lost ends within seconds and uses no attempt.
  * A 0.3.0 server keeps such a grant for its TTL; a request with the same idempotency_key gets it. BATON_FIRING is refused with

@@ -10,11 +10,12 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
                      enum outcome_skip reason, const char *text)
 {
     static const char *const sentences[SKIP_KINDS] = {
+        [SKIP_UNAVAILABLE] = "lock service unavailable: ",
         [SKIP_MISSED] = "this node missed it",
         [SKIP_WINDOW_OVER] = "the job no longer fits into its window",
         [SKIP_STILL_RUNNING] = "the previous firing is still running on this host",
     };
-    const char *sentence = reason == SKIP_UNAVAILABLE ? result_outage_prefix(text) : sentences[reason];
+    const char *sentence = sentences[reason];
     char message[BATON_NAME_MAX + 640];
     if (strncmp(text, "schedule ", 9) == 0 && strstr(text, " skipped ") != NULL) { /* the service's own sentence */
         (void)snprintf(message, sizeof message, "%s", text);
@@ -34,16 +35,17 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
 }
 
 /* Also makes the job's health degraded. */
-static void log_outage(struct agent *agent, const struct pending *pending, const char *text, bool is_new)
+static void log_outage(struct agent *agent, const struct pending *pending, const struct outcome *outage, bool is_new)
 {
     struct job_state *job_state = pending->job_state;
     job_state->lacks_service = true;
-    (void)snprintf(job_state->why, sizeof job_state->why, "%s", text);
-    bool is_outage = !result_text_blames_endpoints(text);
-    if (is_new) {
+    (void)snprintf(job_state->why, sizeof job_state->why, "%s", outage->text);
+    bool is_outage = outage->endpoint_error[0] == 0;
+    if (is_new || strcmp(outage->endpoint_error, pending->refusal.endpoint_error) != 0) {
         log_event(&agent->log, is_outage ? LOG_INFO : LOG_ERROR,
                   is_outage ? "lock service unavailable, retrying" : "invalid endpoint, the job keeps trying",
-                  "schedule", job_state->schedule, "occurrence", pending->firing.name, "reason", text, NULL);
+                  "schedule", job_state->schedule, "occurrence", pending->firing.name, "reason", outage->text,
+                  "endpoint_error", result_nonempty(outage->endpoint_error), NULL);
     }
 }
 
@@ -52,7 +54,7 @@ void firing_record_refusal(struct agent *agent, struct pending *pending, const s
     struct job_state *job_state = pending->job_state;
     bool is_new = !pending->was_refused || pending->refusal.skip != refusal->skip;
     if (refusal->skip == SKIP_UNAVAILABLE) {
-        log_outage(agent, pending, refusal->text, is_new);
+        log_outage(agent, pending, refusal, is_new);
     } else {
         job_state->lacks_service = false;
         if (refusal->skip <= SKIP_FROZEN && (is_new || strcmp(pending->refusal.text, refusal->text) != 0)) {

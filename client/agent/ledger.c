@@ -98,6 +98,7 @@ static void take_unavailable(struct agent *agent, const struct sync_notice *noti
     log_event(&agent->log, LOG_DEBUG, "timetables not declared yet", "reason", notice->text, NULL);
     struct outcome outage = {.skip = SKIP_UNAVAILABLE};
     result_clean(outage.text, sizeof outage.text, notice->text);
+    memcpy(outage.endpoint_error, notice->endpoint_error, sizeof outage.endpoint_error);
     for (int i = 0; i < agent->job_state_count; i++) {
         for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
             if (pending->is_catch_up) {

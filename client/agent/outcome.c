@@ -59,6 +59,7 @@ void outcome_parse(const json_t *event, struct outcome *outcome)
     }
     (void)snprintf(outcome->reason, sizeof outcome->reason, "%s", result_string(event, "reason"));
     (void)snprintf(outcome->text, sizeof outcome->text, "%s", result_string(event, "text"));
+    result_clean(outcome->endpoint_error, sizeof outcome->endpoint_error, result_string(event, "endpoint_error"));
     if (outcome->text[0] == 0 && signal > 0) {
         (void)snprintf(outcome->text, sizeof outcome->text, RUN_SIGNAL_MESSAGE, signal);
     }
@@ -73,6 +74,7 @@ void outcome_of_result(const struct baton_result *result, struct outcome *outcom
         .skip = kind == REFUSAL_SKIP ? skip_find(result->code) : skips[kind],
         .is_other_occurrence = result->status == BATON_HELD && (result->facts & BATON_SAME_OCCURRENCE) == 0,
     };
+    memcpy(outcome->endpoint_error, result->endpoint_error, sizeof outcome->endpoint_error);
 }
 
 void outcome_of_crash(int wait_status, struct outcome *outcome)

@@ -49,6 +49,7 @@ struct outcome {
     enum outcome_run run;   /* has_run */
     enum outcome_skip skip; /* otherwise */
     char text[512];         /* why, or "" */
+    char endpoint_error[16];
 
     char reason[32]; /* of a failed attempt, as the ledger names it; else "" */
     uint64_t duration_ms;

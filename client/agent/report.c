@@ -59,8 +59,8 @@ static json_t *reasons_render(const struct agent *agent)
     }
     for (int i = 0; i < agent->job_state_count; i++) {
         if (agent->job_states[i]->lacks_service) {
-            (void)snprintf(text, sizeof text, "schedule %s: %s%s", agent->job_states[i]->schedule,
-                           result_outage_prefix(agent->job_states[i]->why), agent->job_states[i]->why);
+            (void)snprintf(text, sizeof text, "schedule %s: lock service unavailable: %s",
+                           agent->job_states[i]->schedule, agent->job_states[i]->why);
             (void)json_array_append_new(reasons, json_string(text));
         }
     }

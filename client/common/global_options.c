@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "common/errors.h"
-#include "lib/result.h"
 #include "lib/secret.h"
 
 void common_options(struct common *common, struct option_entry table[COMMON_OPTIONS])
@@ -103,5 +102,5 @@ int common_exit(const struct baton_result *result)
     case BATON_UNAVAILABLE:
         break;
     }
-    return result_blames_endpoints(result) ? EXIT_USAGE : EXIT_UNAVAILABLE;
+    return EXIT_UNAVAILABLE;
 }

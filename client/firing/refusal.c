@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "lib/result.h"
-
 static bool has_code(const struct baton_result *result, const char *code)
 {
     return strcmp(result->code, code) == 0;
@@ -26,8 +24,7 @@ enum refusal_kind refusal_kind_of(const struct baton_result *result)
         return REFUSAL_DENIED;
     }
     bool has_grant_ended = has_code(result, "lock_lost") || has_code(result, "grant_ended");
-    bool is_rejected = result->status == BATON_INVALID || result_blames_endpoints(result) ||
-                       (result->status == BATON_REFUSED && status / 100 == 4);
+    bool is_rejected = result->status == BATON_INVALID || (result->status == BATON_REFUSED && status / 100 == 4);
     return is_rejected && !has_grant_ended ? REFUSAL_INVALID : REFUSAL_UNAVAILABLE;
 }
 

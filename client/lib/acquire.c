@@ -236,7 +236,7 @@ void acquire_log(const struct baton *client, const struct baton_request *request
         client_say(client, BATON_DEBUG, "schedule %s skipped — %s", request->schedule, result->text);
         return;
     case BATON_UNAVAILABLE:
-        if (result_blames_endpoints(result)) {
+        if (result->endpoint_error[0] != 0) {
             client_say(client, BATON_ERROR, "schedule %s cannot run: %s", request->schedule, result->text);
         } else {
             client_say(client, BATON_WARNING, "schedule %s skipped — lock service unavailable: %s", request->schedule,
@@ -274,16 +274,13 @@ static bool try_once(struct baton *client, const struct baton_request *request, 
     return asks_again;
 }
 
-/* A rejected token, request or endpoint is neither a skip nor an outage: it needs a correction. */
+/* A rejected token or request is neither a skip nor an outage: it needs a correction. */
 static void conclude(const struct baton *client, const struct baton_request *request, struct baton_result *result)
 {
     if (result->status == BATON_REFUSED && result->http_status != 409) {
         client_say(client, BATON_ERROR, "schedule %s cannot run: %s", request->schedule, result->text);
     } else {
         acquire_log(client, request, result);
-    }
-    if (result_blames_endpoints(result)) {
-        result->status = BATON_INVALID;
     }
 }
 

@@ -15,13 +15,14 @@
 static enum baton_status unavailable(struct retry_plan *plan, const json_t *answer, struct baton_result *result)
 {
     char why[sizeof result->text];
-    bool are_wrong = result != NULL && retry_finds_all_wrong(plan);
+    const char *cause = result != NULL ? retry_endpoint_error(plan) : "";
     retry_explain(plan, why, sizeof why);
-    (void)result_set(result, BATON_UNAVAILABLE, "%s%s", are_wrong ? RESULT_INVALID_ENDPOINT : "", why);
+    (void)result_set(result, BATON_UNAVAILABLE, "%s", why);
     if (result != NULL) {
         const char *code = result_code(answer);
         result->http_status = plan->http_status;
         (void)snprintf(result->code, sizeof result->code, "%s", code != NULL ? code : "");
+        (void)snprintf(result->endpoint_error, sizeof result->endpoint_error, "%s", cause);
     }
     return BATON_UNAVAILABLE;
 }

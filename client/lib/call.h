@@ -32,8 +32,7 @@ struct baton_call {
 };
 
 /* BATON_OK: a 2xx, and *answer is its JSON object, to be decref'd. Else `result` is filled as baton.h says, and *answer is
- * the problem when there was one, or NULL. `answer` may be NULL. What isn't JSON comes through baton_call_stream.
- * Wrong endpoints are BATON_UNAVAILABLE here, so that a standby keeps trying: see result_blames_endpoints. */
+ * the problem when there was one, or NULL. `answer` may be NULL. What isn't JSON comes through baton_call_stream. */
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
                              struct baton_result *result);
 

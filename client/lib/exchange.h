@@ -23,7 +23,9 @@ enum fault {
     FAULT_OUTAGE,
     FAULT_DROPPED,    /* a plain connection ended without a response: a TLS port, or a load balancer with a dead node */
     FAULT_UNRESOLVED, /* the name doesn't exist, or the resolver has failed */
-    FAULT_WRONG,      /* another server, another protocol, or an untrusted certificate */
+    FAULT_CERTIFICATE, /* from here on, the endpoint is wrong without a probe */
+    FAULT_NO_TLS,
+    FAULT_NOT_BATON,
 };
 
 struct exchange {

@@ -5,10 +5,10 @@
 
 #include "lib/result.h"
 
-static void blame_endpoint(struct exchange *exchange, const char *why)
+static void blame_endpoint(struct exchange *exchange, enum fault fault, const char *why)
 {
     (void)snprintf(exchange->why, sizeof exchange->why, "%s", why);
-    exchange->fault = FAULT_WRONG;
+    exchange->fault = fault;
 }
 
 /* libcurl has only the TLS back end's words for it: OpenSSL's two, and GnuTLS's two. */
@@ -29,12 +29,12 @@ static void judge_transfer(struct exchange *exchange)
     const CURLcode end = exchange->end;
     bool is_dropped = end == CURLE_GOT_NOTHING || end == CURLE_RECV_ERROR || end == CURLE_SEND_ERROR;
     if (end == CURLE_PEER_FAILED_VERIFICATION || end == CURLE_SSL_CACERT_BADFILE) {
-        exchange->fault = FAULT_WRONG;
+        exchange->fault = FAULT_CERTIFICATE;
     } else if (got_plain_text(exchange)) {
-        blame_endpoint(exchange, "the server does not speak TLS: use http://");
+        blame_endpoint(exchange, FAULT_NO_TLS, "the server does not speak TLS: use http://");
     } else if (exchange->heard_ns == 0 && exchange->may_have_arrived &&
                (end == CURLE_UNSUPPORTED_PROTOCOL || end == CURLE_WEIRD_SERVER_REPLY)) {
-        blame_endpoint(exchange, "the response isn't HTTP: is the lock service at this address?");
+        blame_endpoint(exchange, FAULT_NOT_BATON, "the response isn't HTTP: is the lock service at this address?");
     } else if (end == CURLE_COULDNT_RESOLVE_HOST) {
         exchange->fault = FAULT_UNRESOLVED;
     } else if (is_dropped && exchange->heard_ns == 0 &&
@@ -66,7 +66,7 @@ static enum verdict judge_problem(struct exchange *exchange, const json_t *answe
     if (code == NULL) { /* a proxy, or another service at this port */
         (void)snprintf(exchange->why, sizeof exchange->why,
                        "HTTP status %d without a baton error code: is the lock service at this address?", status);
-        exchange->fault = is_other_server(status) ? FAULT_WRONG : FAULT_OUTAGE;
+        exchange->fault = is_other_server(status) ? FAULT_NOT_BATON : FAULT_OUTAGE;
         return status / 100 == 4 ? VERDICT_UNCHANGED : VERDICT_DOUBTFUL;
     }
     if (status / 100 == 4 || status == 507) {
@@ -84,7 +84,7 @@ enum verdict response_judge(struct exchange *exchange, const json_t *answer)
     }
     exchange->may_be_restarting = exchange->is_acquire && exchange->http_status == 404 && result_code(answer) == NULL;
     if (is_misdirected(exchange, answer)) {
-        blame_endpoint(exchange, "it serves no locks: is the lock service at this address and path?");
+        blame_endpoint(exchange, FAULT_NOT_BATON, "it serves no locks: is the lock service at this address and path?");
         return VERDICT_UNCHANGED;
     }
     if (exchange->http_status / 100 != 2) {
@@ -95,7 +95,7 @@ enum verdict response_judge(struct exchange *exchange, const json_t *answer)
     }
     (void)snprintf(exchange->why, sizeof exchange->why,
                    "its response isn't the expected JSON: is the lock service at this address?");
-    exchange->fault = exchange->has_other_type ? FAULT_WRONG : FAULT_OUTAGE;
+    exchange->fault = exchange->has_other_type ? FAULT_NOT_BATON : FAULT_OUTAGE;
     return VERDICT_DOUBTFUL;
 }
 

@@ -20,21 +20,6 @@ enum baton_status result_set(struct baton_result *result, enum baton_status stat
     return status;
 }
 
-bool result_text_blames_endpoints(const char *text)
-{
-    return strncmp(text, RESULT_INVALID_ENDPOINT, strlen(RESULT_INVALID_ENDPOINT)) == 0;
-}
-
-bool result_blames_endpoints(const struct baton_result *result)
-{
-    return result->status == BATON_UNAVAILABLE && result_text_blames_endpoints(result->text);
-}
-
-const char *result_outage_prefix(const char *text)
-{
-    return result_text_blames_endpoints(text) ? "" : "lock service unavailable: ";
-}
-
 const char *result_code(const json_t *answer)
 {
     const char *code = json_string_value(json_object_get(answer, "code"));
@@ -45,6 +30,11 @@ const char *result_string(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
     return text != NULL ? text : "";
+}
+
+const char *result_nonempty(const char *text)
+{
+    return text[0] != 0 ? text : NULL;
 }
 
 bool result_has_string(const json_t *object, const char *key, const char *text)

@@ -14,20 +14,14 @@ enum baton_status result_set(struct baton_result *result, enum baton_status stat
 /* From a problem of the contract: BATON_HELD or BATON_REFUSED. */
 enum baton_status result_set_problem(struct baton_result *result, int http_status, const json_t *problem);
 
-#define RESULT_INVALID_ENDPOINT "invalid endpoint: "
-
-/* Whether a BATON_UNAVAILABLE is due to wrong endpoints. Its text then begins with RESULT_INVALID_ENDPOINT. */
-bool result_blames_endpoints(const struct baton_result *result);
-bool result_text_blames_endpoints(const char *text);
-
-/* What to write before the text of a BATON_UNAVAILABLE: "lock service unavailable: ", or nothing for wrong endpoints. */
-const char *result_outage_prefix(const char *text);
-
 /* The `code` of a problem; NULL when `answer` isn't one. Lives as long as `answer`. */
 const char *result_code(const json_t *answer);
 
 /* A member that is a string; else "". */
 const char *result_string(const json_t *object, const char *key);
+
+/* NULL for "", so that an optional member is left out. */
+const char *result_nonempty(const char *text);
 
 /* Whether a member is the string `text`. Never if that is NULL. */
 bool result_has_string(const json_t *object, const char *key, const char *text);

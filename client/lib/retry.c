@@ -28,6 +28,7 @@ void retry_begin(struct retry_plan *plan, struct baton *client, const struct bat
     plan->client = client;
     plan->call = call;
     plan->may_overlap = call->may_repeat || strcmp(call->method, "GET") == 0;
+    plan->may_be_restarting = call->wait_ms > 0;
     plan->next = client->current;
     plan->wait_until_ns = now + call->wait_ms * NS_PER_MS;
     plan->deadline_ns = plan->wait_until_ns + timeout_ms * NS_PER_MS;
@@ -107,7 +108,7 @@ static void blame(struct retry_plan *plan, size_t at, const struct exchange *exc
     struct baton *client = plan->client;
     client->endpoints[at].failed_ns = deadline_now_ns();
     client->current = client->current == at ? (at + 1) % client->n_endpoints : client->current;
-    if (plan->findings[at].fault == FAULT_WRONG && exchange->end == CURLE_SSL_CONNECT_ERROR) {
+    if (plan->findings[at].fault >= FAULT_CERTIFICATE && exchange->end == CURLE_SSL_CONNECT_ERROR) {
         return; /* a plain port rejects a handshake or just closes it, depending on its random bytes */
     }
     memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
@@ -202,16 +203,21 @@ static bool are_all_wrong(struct retry_plan *plan, unsigned drops_before_probe)
             (finding->fault == FAULT_DROPPED && finding->count >= drops_before_probe)) {
             probe(plan, i);
         }
-        if (finding->fault != FAULT_WRONG && finding->is_wrong != PROBE_YES) {
+        if (finding->fault < FAULT_CERTIFICATE && finding->is_wrong != PROBE_YES) {
             return false;
         }
     }
     return true;
 }
 
-bool retry_finds_all_wrong(struct retry_plan *plan)
+const char *retry_endpoint_error(struct retry_plan *plan)
 {
-    return are_all_wrong(plan, 1);
+    static const char *const names[] = {[FAULT_DROPPED] = "wrong_scheme",
+                                        [FAULT_UNRESOLVED] = "unknown_host",
+                                        [FAULT_CERTIFICATE] = "certificate",
+                                        [FAULT_NO_TLS] = "wrong_scheme",
+                                        [FAULT_NOT_BATON] = "not_baton"};
+    return are_all_wrong(plan, 1) ? names[plan->findings[0].fault] : "";
 }
 
 bool retry_is_futile(struct retry_plan *plan)

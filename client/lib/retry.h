@@ -23,7 +23,7 @@ struct retry_plan {
     uint64_t patience_ms;     /* how long an attempt may be silent before the next one starts */
     bool may_overlap;         /* while there is no response */
     bool has_met_outage;      /* a node or a proxy has taken a request and then failed: its outcome may be unknown */
-    bool may_be_restarting;   /* as in an exchange, for any attempt */
+    bool may_be_restarting;   /* as in an exchange, for any attempt; always for a call that waits */
     bool has_warned;
     size_t failures;
     size_t next;                                        /* where to look for the next endpoint */
@@ -53,12 +53,12 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
 /* Records an abandoned attempt. Only one that `was_overdue` counts against its endpoint. */
 void retry_note_silence(struct retry_plan *plan, size_t at, const struct exchange *exchange, bool was_overdue);
 
-/* After the last attempt: whether every endpoint is wrong, as opposed to down. May probe them, within the call's time. */
-bool retry_finds_all_wrong(struct retry_plan *plan);
+/* After the last attempt: baton_result.endpoint_error. May probe the endpoints, within the call's time. */
+const char *retry_endpoint_error(struct retry_plan *plan);
 
-/* Likewise between attempts, after enough of them to get past one bad node behind a load balancer. Never for an unknown host
+/* Whether every endpoint is wrong, after enough attempts to get past one bad node behind a load balancer. Never for an unknown host
  * name, which may be that of a pod that is being replaced. Some proxies respond with 404 while the service restarts, so never
- * once the client has reached the service, nor for an acquire that got such a response: that logs a warning instead. */
+ * once the client has reached the service, nor for an acquire that got such a response or waits: that logs a warning instead. */
 bool retry_is_futile(struct retry_plan *plan);
 
 /* "URL: why; URL: why" */

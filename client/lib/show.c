@@ -11,13 +11,7 @@ enum { PAGE_LOCKS = 500 };
 static enum baton_status get(struct baton *client, const char *path, json_t **answer, struct baton_result *result)
 {
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
-    struct baton_result own = {0};
-    result = result != NULL ? result : &own;
-    (void)baton_call(client, &call, answer, result);
-    if (result_blames_endpoints(result)) {
-        result->status = BATON_INVALID;
-    }
-    return result->status;
+    return baton_call(client, &call, answer, result);
 }
 
 /* Tells of one holder. False: it isn't one. */

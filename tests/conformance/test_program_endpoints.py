@@ -1,5 +1,6 @@
-"""The `baton` program tells a wrong endpoint from an outage as the libraries do (endpoint_scenarios.py)."""
+"""The `baton` program reports a wrong endpoint as an outage with a cause, as the libraries do (endpoint_scenarios.py)."""
 
+import json
 import pathlib
 import signal
 import subprocess
@@ -11,28 +12,34 @@ from client_setups import recent_libcurl
 from endpoint_scenarios import tls_node
 from fixtures import shared_node, url
 from harness import check, equal, unique, wait_for
-from program import UNAVAILABLE, USAGE, Client, at_once
+from program import UNAVAILABLE, Client, at_once
 from strangers import NameServer, WebServer
 
 RUN = ("run", "job", "--ttl", "1m", "--", "true")
 
 
-def check_usage_errors(**variables: str) -> None:
-    """The timeout is longer than the test waits. `baton health` keeps the exit code that health checks expect."""
+def check_causes(**variables: str) -> None:
+    """The timeout is longer than the test waits."""
     node = tls_node()
     with WebServer() as server:
         causes = {
-            url(node): "use https://",
-            url(shared_node()).replace("http:", "https:"): "use http://",
-            f"https://127.0.0.1:{node.http_port}": "unknown CA",
-            f"{server.url}/501": "at this address",
+            url(node): ("wrong_scheme", "use https://"),
+            url(shared_node()).replace("http:", "https:"): ("wrong_scheme", "use http://"),
+            f"https://127.0.0.1:{node.http_port}": ("certificate", "unknown CA"),
+            f"{server.url}/501": ("not_baton", "at this address"),
         }
 
         def is_named(case: tuple[str, tuple[str, ...]]) -> None:
             endpoint, command = case
             client = Client(BATON_ENDPOINT=endpoint, BATON_TIMEOUT="100s", **variables)
-            said = client.refused(*command, code=UNAVAILABLE if command == ("health",) else USAGE)
-            check("invalid endpoint" in said and causes[endpoint] in said and "unavailable" not in said, f"{command}: {said}")
+            cause, advice = causes[endpoint]
+            status = pathlib.Path(harness.ROOT, unique("status"))
+            options = ("--status-file", str(status)) if command == RUN else ()
+            said = client.refused(command[0], *options, *command[1:], code=UNAVAILABLE)
+            check(advice in said, f"{command}: {said}")
+            if options:
+                report = json.loads(status.read_text())
+                equal((report["outcome"], report["endpoint_error"]), ("unavailable", cause), "the status file")
 
         cases = [(endpoint, command) for endpoint in causes for command in (RUN, ("list",), ("watch",))]
         at_once(is_named, [*cases, (url(node), ("health",)), (f"{server.url}/501", ("health",))])
@@ -40,13 +47,13 @@ def check_usage_errors(**variables: str) -> None:
 
 
 @marks.takes(2)
-def test_a_wrong_endpoint_is_a_usage_error() -> None:
-    check_usage_errors()
+def test_a_wrong_endpoint_is_an_outage_with_a_cause() -> None:
+    check_causes()
 
 
 @marks.takes(2)
 def test_a_wrong_endpoint_with_a_recent_libcurl() -> None:
-    check_usage_errors(**recent_libcurl())
+    check_causes(**recent_libcurl())
 
 
 @marks.takes(3)
@@ -64,10 +71,11 @@ def test_a_proxy_that_responds_with_404_during_a_restart() -> None:
 
         cases = (
             starts_during_it,
-            lambda: equal(client("404", "1s").run(*RUN)[0], USAGE, "the exit code if it lasts"),
+            lambda: equal(client("404", "1s").run(*RUN)[0], UNAVAILABLE, "the exit code if it lasts"),
             lambda: client("404+404+404+json").done("renew", "job", "1"),
             lambda: client("404+404+404+json").done("release", "job", "1"),
             lambda: equal(client("continue+404+404+404+frozen").run(*waits)[0], 9, "the exit code of a waiter"),
+            lambda: equal(client("501+501+501+501+frozen").run(*waits)[0], 9, "the exit code of a waiter that met another server"),
             lambda: client("502+404", "1s").refused(*RUN, code=UNAVAILABLE),
         )
         at_once(lambda case: case(), cases)
@@ -91,10 +99,11 @@ def test_standbys_outlast_an_unknown_host_name() -> None:
         plain, plain_log = start(names.prefix, endpoint, *RUN)
         standby, log = start(names.prefix, endpoint, "run", name, "--cron", ledger.daily()[0], "--timezone", "UTC", "--attempts", "2", "--", "true")
         agent, agent_log = start(names.prefix, endpoint, "agent", "--config", str(config))
-        equal(plain.wait(40), USAGE, "the exit code without --attempts")
+        equal(plain.wait(40), UNAVAILABLE, "the exit code without --attempts")
         for file in (plain_log, log, agent_log):
             wait_for(lambda file=file: "the host name does not resolve" in file.read_text(), "the cause is named")
         check("unavailable" not in plain_log.read_text() + log.read_text(), plain_log.read_text() + log.read_text())
+        wait_for(lambda: "unknown_host" in agent_log.read_text(), "the agent logs the field")
         names.known.add("pod.invalid")
         equal(standby.wait(40), 0, "the exit code with --attempts")
         wait_for(ran.exists, "the agent runs its job")

@@ -164,6 +164,7 @@ static void pause_unavailable(struct sync *sync, const struct baton_result *resu
     }
     struct sync_notice notice = {.kind = SYNC_UNAVAILABLE};
     result_clean(notice.text, sizeof notice.text, result->text);
+    memcpy(notice.endpoint_error, result->endpoint_error, sizeof notice.endpoint_error);
     sync_notify(sync, &notice);
     uint64_t pause_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
     declarations->failures++;

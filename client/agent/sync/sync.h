@@ -37,6 +37,7 @@ struct sync_notice {
     uint64_t count;
     const char *message; /* static */
     char text[512];
+    char endpoint_error[16];
 };
 
 struct sync;

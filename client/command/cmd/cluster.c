@@ -24,8 +24,8 @@ static enum baton_status health_ask(struct baton *client, json_t **answer, struc
         *answer = NULL;
     }
     if (result->status == BATON_OK && *answer == NULL) {
-        (void)snprintf(result->text, sizeof result->text, RESULT_INVALID_ENDPOINT "the server isn't baton");
-        result->status = BATON_UNAVAILABLE;
+        *result = (struct baton_result){
+            .status = BATON_UNAVAILABLE, .text = "the server isn't baton", .endpoint_error = "not_baton"};
     }
     return result->status;
 }
@@ -72,9 +72,6 @@ int command_health(int argc, char **argv)
     json_t *health = NULL;
     struct baton_result result;
     enum baton_status status = health_ask(request.client, &health, &result);
-    if (result_blames_endpoints(&result) && common_exit(&result) == EXIT_USAGE) {
-        request_fail(&request, EXIT_UNAVAILABLE); /* for a health check, that is an unreachable node */
-    }
     if (health == NULL) {
         request_report_error(&request, &result, NULL);
     }
@@ -175,8 +172,9 @@ static json_t *summary(const struct probe *probes, int n)
         json_t *health = probes[i].health;
         json_t *lag = health == NULL ? json_null() : json_integer(committed - number_of(health, "applied_index"));
         json_array_append_new(nodes,
-                              json_pack("{s:s, s:o, s:O?, s:s?}", "endpoint", probes[i].endpoint, "lag", lag, "health",
-                                        health, "error", health == NULL ? probes[i].result.text : NULL));
+                              json_pack("{s:s, s:o, s:O?, s:s?, s:s*}", "endpoint", probes[i].endpoint, "lag", lag,
+                                        "health", health, "error", health == NULL ? probes[i].result.text : NULL,
+                                        "endpoint_error", result_nonempty(probes[i].result.endpoint_error)));
     }
     return json_pack("{s:O?, s:O?, s:O?, s:o}", "leader", json_object_get(newest, "leader"), "term",
                      json_object_get(newest, "term"), "members", json_object_get(newest, "members"), "nodes", nodes);

@@ -39,7 +39,7 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
         acquire_log(run->client, &loop->ask.request, result);
     } else if (is_new && run->common.log_level <= BATON_WARNING) {
         command_complain("schedule %s: %sstill trying: %s", run->options.schedule,
-                         result_blames_endpoints(result) ? "" : "lock service unavailable, ", result->text);
+                         result->endpoint_error[0] != 0 ? "" : "lock service unavailable, ", result->text);
     }
 }
 

@@ -7,6 +7,7 @@
 
 #include "command/run/run.h"
 #include "common/errors.h"
+#include "lib/result.h"
 
 /* Takes `event`. A reader that is gone is noticed by control.c. */
 static void emit(const struct run *run, json_t *event)
@@ -61,8 +62,9 @@ void run_progress_refused(struct run *run, const struct baton_result *result, bo
 {
     const char *code = result->status == BATON_UNAVAILABLE ? "unavailable" : result->code;
     json_t *is_same = result->status == BATON_HELD ? json_boolean(result->facts & BATON_SAME_OCCURRENCE) : NULL;
-    emit(run, json_pack("{s:s, s:s, s:o, s:b, s:o*}", "event", "refused", "code", code, "text",
-                        run_status_text(result->text), "standby", stands_by, "same_occurrence", is_same));
+    emit(run, json_pack("{s:s, s:s, s:o, s:b, s:o*, s:s*}", "event", "refused", "code", code, "text",
+                        run_status_text(result->text), "standby", stands_by, "same_occurrence", is_same,
+                        "endpoint_error", result_nonempty(result->endpoint_error)));
 }
 
 void run_progress_started(struct run *run)

@@ -30,6 +30,7 @@ void run_refuse(struct run *run, const struct baton_result *result)
 {
     struct run_report *report = &run->report;
     (void)snprintf(report->code, sizeof report->code, "%s", result->code);
+    memcpy(report->endpoint_error, result->endpoint_error, sizeof report->endpoint_error);
     run_describe_refusal(&run->options, result, report->text, sizeof report->text);
     switch (refusal_kind_of(result)) {
     case REFUSAL_SKIP:

@@ -23,6 +23,7 @@ enum { RUN_TEXT_BYTES = 1024, RUN_WARNINGS_MAX = 16 };
 struct run_report {
     const char *outcome;
     char code[64];
+    char endpoint_error[16];
     char text[RUN_TEXT_BYTES];
     uint64_t token; /* 0: no lock */
     int exit_code;

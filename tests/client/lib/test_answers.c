@@ -122,8 +122,8 @@ static void test_what_is_no_answer_of_the_service(void **state)
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         struct scene scene = {.status = wrong[i].status, .body = wrong[i].body};
         scene_open(&scene, answer_scene, 1000);
-        bool is_other_server = wrong[i].status / 100 == 4;
-        assert_int_equal(scene_acquire(&scene), is_other_server ? BATON_INVALID : BATON_UNAVAILABLE);
+        assert_int_equal(scene_acquire(&scene), BATON_UNAVAILABLE);
+        assert_string_equal(scene.result.endpoint_error, wrong[i].status / 100 == 4 ? "not_baton" : "");
         assert_null(scene.lock);
         assert_int_equal(scene.result.http_status, wrong[i].status);
         assert_non_null(strstr(scene.result.text, server_url(scene.server)));
@@ -214,7 +214,8 @@ static void test_bounds_hold(void **state)
         struct scene scene = {0};
         scene_open(&scene, answers[i], 500);
         uint64_t begin_ns = deadline_now_ns();
-        assert_int_equal(scene_acquire(&scene), answers[i] == answer_garbage ? BATON_INVALID : BATON_UNAVAILABLE);
+        assert_int_equal(scene_acquire(&scene), BATON_UNAVAILABLE);
+        assert_string_equal(scene.result.endpoint_error, answers[i] == answer_garbage ? "not_baton" : "");
         assert_null(scene.lock);
         assert_true(deadline_now_ns() - begin_ns < 15000000000u); /* not for ever */
         scene_close(&scene);

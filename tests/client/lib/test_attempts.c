@@ -189,7 +189,7 @@ static void test_redirects_are_not_followed(void **state)
     struct baton_lock *lock = NULL;
     assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
     assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, NULL),
-                     BATON_INVALID);
+                     BATON_UNAVAILABLE);
     assert_int_equal(server_count(other), 0);
     baton_close(client);
     server_close(server);
