@@ -55,8 +55,7 @@ steps() {
     step asan-unit unit asan-build 'fast unit tests of what the simulator does not cover, sanitized' \
         run_ctest asan -LE '^(sim|slow|contract|core|replica)$'
     step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
-    step asan-e2e e2e asan-build 'a third of the end-to-end tests, sanitized' \
-        tests/e2e/run.sh build/asan/server/node/batond --sanitized --every 3
+    step asan-e2e e2e asan-build 'a third of the end-to-end tests, chosen by the commit, sanitized' sanitized_third
     step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 5
     step cost bench build 'instructions and system calls per request' tests/bench/run.sh --quick
     step alerts monitoring - 'alert rules and the Grafana dashboard' tests/monitoring/run.sh
@@ -66,6 +65,14 @@ steps() {
     step chart node - 'the Helm chart and the manifests' tests/kubernetes/run.sh
     step kubernetes kubernetes containers 'the chart, the manifests and the CronJob on a real Kubernetes (root)' tests/kubernetes/scenarios.sh
     step docs docs build 'the commands in the documentation (root)' tests/docs/run.sh
+}
+
+# The commit's hash chooses the third, because a shallow clone cannot count commits.
+sanitized_third() {
+    commit=$(git rev-parse --short=7 HEAD) || commit=0
+    third=${BATON_ASAN_THIRD:-$((0x$commit % 3 + 1))}
+    echo "note: third $third of 3; repeat it with: BATON_ASAN_THIRD=$third tests/run.sh asan-e2e"
+    tests/e2e/run.sh build/asan/server/node/batond --sanitized --part "$third/3"
 }
 
 # In a tier, the steps that only compute run at a lower priority beside those that mostly wait. The README's tier keeps the

@@ -7,7 +7,8 @@
 #   $results   a folder with one file per finished step: its numbers of passed, failed and skipped tests
 #
 # A step runs at most once per results folder. It counts as one test, unless it is ctest or its last line is `N passed, N failed`.
-# A step that exits with 77 is skipped, and its last line says why. Its output goes to build/tests/NAME.log.
+# A step that exits with 77 is skipped, and its last line says why. Its output goes to build/tests/NAME.log; lines that
+# begin with `note: ` are also printed.
 # shellcheck disable=SC2154 # $script and $results are the caller's
 
 logs=$PWD/build/tests
@@ -122,7 +123,7 @@ resume() {
 
 # The end of a log, without the lines of what went well.
 excerpt() {
-    grep -vE '^\[[0-9]+/[0-9]+\] |^ok  |[0-9]+ Test +#.* Passed |^ +Start +[0-9]+: ' "$1" | tail -n 200 | sed 's/^/        | /'
+    grep -vE '^\[[0-9]+/[0-9]+\] |^ok  |^note: |[0-9]+ Test +#.* Passed |^ +Start +[0-9]+: ' "$1" | tail -n 200 | sed 's/^/        | /'
 }
 
 # execute NAME COMMAND...
@@ -147,6 +148,7 @@ execute() {
     else
         printf 'FAILED  %s (%d s), %s:\n%s\n' "$name" "$took" "$log" "$(excerpt "$log")"
     fi
+    sed -n 's/^note: /        | /p' "$log"
 }
 
 # The lock makes a foreground and a background step share the step that both come after.

@@ -12,7 +12,7 @@ cat >script <<END
 script=$mine/script results=$mine/results
 . "$root/tests/steps.sh"
 steps() {
-    step base - - 'notes each of its runs' sh -c 'echo ran >>base-runs'
+    step base - - 'notes each of its runs' sh -c 'echo ran >>base-runs; echo "note: of the base"'
     step counted - base '' echo '3 passed, 0 failed, 2 skipped'
     step ctest - base '' sh -c 'echo "80% tests passed, 1 tests failed out of 5"; echo more; exit 8'
     step skipped - - '' sh -c 'echo needs root; exit 77'
@@ -147,6 +147,7 @@ check 'counts are added up, and a failure in the background fails the run' fresh
 check 'a step that two others need runs once' base_ran_once
 check 'a skipped step says why' fresh ends 0 '1 passed, 0 failed, 1 skipped' base skipped
 check 'its reason is shown' grep -x 'skip    skipped: needs root' out
+check 'so is a note' grep -x '        | of the base' out
 check 'a bad exit code counts as a failure' fresh ends 1 '2 passed, 1 failed' base late
 check 'a step fails if the one it needs has failed' fresh ends 1 '1 passed, 2 failed' base mended dependent
 check 'a resumed run repeats only what has not passed' resumes

@@ -8,7 +8,7 @@
 #   --quick      only the smoke tests: about 30 s, no root, no network, no build of an old release
 #   --sanitized  only the tests that are worth running in a build with sanitizers
 #   --long       only the long tests, which otherwise run only for a NAME that matches nothing else
-#   --every N    only every Nth of the selected tests
+#   --part K/N   only every Nth of the selected tests, beginning with the Kth
 #   --jobs N     the number of workers (default: BATON_E2E_JOBS, or 3 per CPU and at most 16)
 #   --list       print the names of the selected tests instead of running them
 #

@@ -5,6 +5,7 @@ import collections
 import contextlib
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -144,12 +145,19 @@ class Run:
             self.check(claim, unseen)
 
 
+def part_of(text: str) -> tuple[int, int]:
+    match = re.fullmatch(r"(\d+)/(\d+)", text)
+    if match is None or not 1 <= int(match[1]) <= int(match[2]):
+        raise argparse.ArgumentTypeError(f"{text!r} is not K/N with K from 1 to N, such as 2/3")
+    return int(match[1]), int(match[2])
+
+
 def parse(arguments: list[str], jobs_per_cpu: int) -> tuple[argparse.Namespace, list[str]]:
     """The options, and the words NAME and -NAME."""
     parser = argparse.ArgumentParser(prog="run.sh", allow_abbrev=False, add_help=False)
     jobs = os.environ.get("BATON_E2E_JOBS") or min(jobs_per_cpu * len(os.sched_getaffinity(0)), 16)
     parser.add_argument("--jobs", type=int, default=jobs)
-    parser.add_argument("--every", type=int, default=1)
+    parser.add_argument("--part", type=part_of, default=(1, 1))
     parser.add_argument("--list", action="store_true")
     subsets = parser.add_mutually_exclusive_group()
     for subset in ("quick", "sanitized", "long"):
@@ -172,7 +180,8 @@ def main(directories: list[pathlib.Path], jobs_per_cpu: int, covers_openapi: boo
     """`covers_openapi`: a run of all tests has to see everything that openapi/baton.yaml describes."""
     options, names = parse(sys.argv[2:], jobs_per_cpu)
     tests = selection.select([test for path in directories for test in selection.discover(path)], names, options.subset)
-    tests = tests[:: options.every]
+    part, parts = options.part
+    tests = tests[part - 1 :: parts]
     if not tests:
         sys.exit(f"no test matches {' '.join(sys.argv[2:])}")
     if options.list:
@@ -188,7 +197,7 @@ def main(directories: list[pathlib.Path], jobs_per_cpu: int, covers_openapi: boo
     finally:
         run.abort()
     run.check_processes()
-    if covers_openapi and not names and options.subset is None and options.every == 1:
+    if covers_openapi and not names and options.subset is None and parts == 1:
         run.check_openapi()
     passed, failed, skipped = (run.counts[verdict] for verdict in Verdict)
     print(f"{time.monotonic() - began:.0f} s, {run.cpu_seconds:.0f} s CPU")
