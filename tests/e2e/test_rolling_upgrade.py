@@ -68,10 +68,23 @@ def grow_until_snapshot(node):
     wait_for(lambda: any(name.endswith(".snapshot") for name, _ in snapshots(node) - before), f"{node.name} takes a snapshot", 60)
 
 
-def upgrade_from(version, ask_what_is_new):
+def is_accepted(answer, version):
+    """Whether a request that needs this feature version got 200. Otherwise it has to be refused for that reason."""
+    if answer.status != 200:
+        check(answer.status == 503 and b'"not_ready"' in answer.body and f"supports version {version}" in answer.body.decode(),
+              f"what needs new rules: {answer!r}")  # fmt: skip
+    return answer.status == 200
+
+
+def keeps_dst_marker(node):
+    equal(node.request("PUT", "/schedules/job/timetable", {"cron": "DST=cron 0 * 1 1 *"}).status, 200, "the timetable")
+    return node.request("GET", "/schedules/job/timetable").json["cron"].startswith("DST=cron ")
+
+
+def upgrade_from(version, has_what_is_new):
     old = released(version)
-    (old_name, was), (name, now) = versions_of(old), versions_of(harness.BATOND)
-    check(old_name == f"batond {version}" != name, f"{old_name!r} and {name!r} are two versions")
+    (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
+    equal(old_name, f"batond {version}", "the released program")
     check(was["rules"] < now["rules"] and was["protocol"] <= now["protocol"], f"versions differ: {was}, {now}")
     with Cluster(flags=["--state-hash-every", "5"], key=True) as cluster:
         for node in cluster.nodes:
@@ -84,9 +97,7 @@ def upgrade_from(version, ask_what_is_new):
         # An old one leads one of each.
         granted.update(under_load(cluster, lambda: (change(cluster, first, None), led_by(cluster, old))))
         equal([rules_of(node) for node in cluster.nodes], [was["rules"]] * 3, "rules in force")
-        refused = ask_what_is_new(first)
-        check(refused.status == 503 and b'"not_ready"' in refused.body and f"supports version {was['rules'] + 1}" in refused.body.decode(),
-              f"what needs new rules: {refused!r}")  # fmt: skip
+        equal(has_what_is_new(first), False, "what needs new rules")
 
         # A new one leads one of each.
         granted.update(under_load(cluster, lambda: (change(cluster, second, None), led_by(cluster, None))))
@@ -105,13 +116,13 @@ def upgrade_from(version, ask_what_is_new):
         granted.update(under_load(cluster, lambda: change(cluster, leader, None)))
         for node in cluster.nodes:
             wait_for(lambda node=node: rules_of(node) == RULES, f"{node.name} has rules {RULES}", nodes=cluster.nodes)
-        equal(ask_what_is_new(first).status, 200, "what needs new rules")
+        equal(has_what_is_new(first), True, "what needs new rules")
         equal(first.stop(), 0, "exit")
         first.binary = old
         first.start()
         equal(first.wait_exit(30), 65, "exit code of the old program on data of newer rules")
         last = first.log.splitlines()[-1]
-        check("rules" in last and "newer" in last, last)
+        check(("rules" in last or "feature version" in last) and "newer" in last, last)
         first.binary = None
         first.start()
         cluster.wait_ready()
@@ -121,14 +132,18 @@ def upgrade_from(version, ask_what_is_new):
 
 
 def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
-    return upgrade_from("0.3.0", lambda node: node.request("PUT", "/schedules/job/timetable", {"cron": "@yearly"}))
+    return upgrade_from("0.4.0", keeps_dst_marker)
+
+
+def test_the_last_release_may_be_left_out():
+    return upgrade_from("0.3.0", lambda node: is_accepted(node.request("PUT", "/schedules/job/timetable", {"cron": "@yearly"}), 4))
 
 
 @marks.long
 def test_one_release_may_be_left_out():
-    return upgrade_from("0.2.0", lambda node: ask(node, LOCK, "g", "m1"))
+    return upgrade_from("0.2.0", lambda node: is_accepted(ask(node, LOCK, "g", "m1"), 3))
 
 
 @marks.long
 def test_a_release_may_be_left_out():
-    return upgrade_from("0.1.0", lambda node: node.request("PUT", "/groups/g", {"slots": 1}))
+    return upgrade_from("0.1.0", lambda node: is_accepted(node.request("PUT", "/groups/g", {"slots": 1}), 2))
