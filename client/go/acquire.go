@@ -95,7 +95,7 @@ func (a *acquisition) try(ctx context.Context) (*lease, *Skip, error) {
 		if granted != nil {
 			granted.abandon()
 		}
-		return nil, nil, invalid("timetable of %s: %s", a.id, r.Timetable.Detail)
+		return nil, nil, &Error{Kind: ErrInvalid, Code: "invalid_timetable", Message: "timetable of " + a.id + ": " + r.Timetable.Detail}
 	}
 	a.warn(r)
 	if granted == nil {

@@ -14,7 +14,8 @@ const currentFiring = "@firing"
 type Job struct {
 	// Name is any text. EscapeName turns it into the schedule ID.
 	Name string
-	// TTL is how long the lock outlives a dead holder; a live one renews it. At least a second.
+	// TTL is how long the lock outlives a dead holder; a live one renews it.
+	// The service refuses less than 30 s, unless the schedule's policy has a smaller safety_margin_ms.
 	// Default: one minute, or what the schedule's policy requires.
 	TTL time.Duration
 	// Wait is how long to wait for the lock instead of skipping, at most an hour.

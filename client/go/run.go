@@ -49,6 +49,14 @@ func (l *Lock) abandonIfCancelled() error {
 	return err
 }
 
+// runUnlessCancelled is run for the adapters, which need no Result.
+func (l *Lock) runUnlessCancelled(fn Func) error {
+	if err := l.abandonIfCancelled(); err != nil {
+		return err
+	}
+	return l.run(fn)
+}
+
 // run calls fn and releases the lock.
 func (l *Lock) run(fn Func) error {
 	returned := false

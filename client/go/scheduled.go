@@ -1,0 +1,80 @@
+package baton
+
+// What the adapters share. No caller handles a scheduled job's error, so a job that the service refuses for its options would never run.
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+)
+
+// scheduledJob is a job whose Cron is in the service's grammar.
+type scheduledJob struct {
+	Job
+	spec   *spec  // nil for a job that only the service can name
+	marked string // Cron with DST=cron, if that makes a difference
+}
+
+// scheduled validates a job for a scheduler that uses robfig's parser and does not reveal the planned instant.
+func scheduled(job Job) (scheduledJob, error) {
+	if _, _, err := job.prepare(); err != nil {
+		return scheduledJob{}, err
+	}
+	if job.Cron == "" || job.Occurrence != "" {
+		return scheduledJob{}, invalid("job %q needs Cron and no Occurrence, or a host that starts late would repeat it", job.Name)
+	}
+	spec, err := parseSpec(job.Cron, job.Timezone)
+	if err != nil {
+		return scheduledJob{}, invalid("job %q: %v", job.Name, err)
+	}
+	job.Cron, job.Timezone = strings.Join(spec.words, " "), spec.zoneName
+	if spec.every != 0 {
+		job.Window = 0 // An interval counts from the start of the scheduler and a timetable from the epoch, so every call could miss it.
+	}
+	plan := scheduledJob{Job: job, spec: spec}
+	if spec.needsDSTMarker(time.Now()) {
+		plan.marked = "DST=cron " + job.Cron
+	}
+	_, _, err = job.prepare()
+	return plan, err
+}
+
+// acquire takes the lock for the current firing. It gives up a TTL or a timetable that the service refuses.
+func (plan scheduledJob) acquire(ctx context.Context, client *Client) (*Lock, *Skip, error) {
+	job, firedAt := plan.Job, time.Now()
+	if plan.marked != "" {
+		job.Cron = plan.marked
+	}
+	for {
+		lock, skip, err := client.acquire(ctx, job)
+		var problem *Error
+		if !errors.As(err, &problem) {
+			return lock, skip, err
+		}
+		isTimetableRefused := job.Cron != "" && (problem.Code == "no_timetable" || problem.Code == "invalid_timetable")
+		switch {
+		case job.TTL != 0 && (problem.Code == "ttl_too_short" || problem.Code == "ttl_too_long"):
+			client.logf(LevelWarn, "job %q uses the default TTL instead of %v: %s", job.Name, job.TTL, problem.Message)
+			job.TTL = 0
+		case isTimetableRefused && job.Cron == plan.marked: // as by batond 0.4.0
+			job.Cron = plan.Cron
+		case isTimetableRefused:
+			planned, known := plan.spec.lastFiring(firedAt)
+			if !known {
+				return nil, nil, err
+			}
+			client.logf(LevelWarn, "job %q has no timetable, so missed firings aren't recorded: %s", job.Name, problem.Message)
+			job = Job{Name: job.Name, TTL: job.TTL, Wait: job.Wait, Occurrence: planned.UTC().Format(time.RFC3339)}
+		default:
+			return nil, nil, err
+		}
+	}
+}
+
+// logUnseen logs an error that a scheduler would discard. An outage has been logged already.
+func (c *Client) logUnseen(job Job, err error) {
+	if err != nil && !errors.Is(err, ErrUnavailable) && !errors.Is(err, context.Canceled) {
+		c.logf(LevelError, "job %q: %v", job.Name, err)
+	}
+}

@@ -1,0 +1,86 @@
+package baton
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+)
+
+func TestVetoedFiringIsLeftToAnotherHost(t *testing.T) {
+	client, job := setUp(t)
+	for _, vetoes := range []bool{true, false} {
+		locker, err := NewLocker[Unlocker](client, job)
+		expect(t, err, nil)
+		task := locker.Task(job.Name, succeed)
+		lock, err := locker.Lock(context.Background(), job.Name)
+		expect(t, err, nil)
+		if !vetoes {
+			expect(t, task(), nil)
+		}
+		expect(t, lock.Unlock(context.Background()), nil)
+	}
+	expect(t, lastFiring(t, client, job).State, "succeeded")
+}
+
+func TestRobfigExpressions(t *testing.T) {
+	for from, to := range map[string]string{
+		"*/90 */48 * * *":                "*/60 */24 * * *",
+		"0 +5,,007 ? * ? *-3":            "0 5,7 * * * *",
+		"0 4 5,* * MON":                  "0 4 * * MON",
+		"0 4 ?/2 * 1/9":                  "0 4 1-31/2 * 1/7",
+		"0 4 L * 7":                      "0 4 L * 7",
+		"@every 1.5h":                    "@every 5400s",
+		"@every 10ms":                    "@every 1s",
+		"TZ=europe/berlin */5 0-6 * * *": "DST=cron */5 0-6 * * *",
+		"TZ=Europe/Berlin */5 3-6 * * *": "*/5 3-6 * * *",
+		"TZ=Europe/Berlin 30 2 * * *":    "30 2 * * *",
+	} {
+		plan, err := scheduled(Job{Name: "job", Cron: from, Timezone: "UTC"})
+		expect(t, err, nil)
+		if plan.marked != "" {
+			plan.Cron = plan.marked
+		}
+		expect(t, plan.Cron, to)
+	}
+}
+
+func TestSchedulesThatFailAtStartUp(t *testing.T) {
+	for _, job := range []Job{{Cron: "0 3 * *"}, {Cron: ", 3 * * *"}, {Cron: "@every 9000h"}, {Cron: "TZ=UTC"}, {Cron: "@daily", Timezone: "UTC+2"}} {
+		job.Name = "job"
+		_, err := scheduled(job)
+		expect(t, errors.Is(err, ErrInvalid), true)
+	}
+}
+
+func TestScheduledJobGivesUpWhatTheServiceRefuses(t *testing.T) {
+	client, job := setUp(t)
+	job.TTL = 40 * time.Second
+	api(t, client, "PUT", "/schedules/"+job.Name, `{"estimated_duration_ms": 300000}`, new(any))
+	plan, err := scheduled(job)
+	expect(t, err, nil)
+	plan.Timezone = "Only/Here" // as if the service lacked the zone
+	lock, _, err := plan.acquire(context.Background(), client)
+	expect(t, err, nil)
+	defer lock.finish(ending{outcome: "succeeded"})
+	planned := parseTime(lock.Occurrence)
+	expect(t, lock.lease.ttl, 330*time.Second)
+	expect(t, planned.Format("4 15 * * *"), job.Cron)
+	expect(t, time.Since(planned).Round(time.Hour), 2*time.Hour)
+}
+
+func TestIntervalRunsAtAnyPhaseUntilWithdrawn(t *testing.T) {
+	client, job := setUp(t)
+	job.Cron, job.Window = "@every 24h", time.Second
+	wrap, err := JobWrapper[interface{ Run() }](client, job)
+	expect(t, err, nil)
+	ran := false
+	wrap(runner(func() { ran = true })).Run()
+	expect(t, ran, true)
+	for i := 0; i < 2; i++ {
+		expect(t, client.Withdraw(context.Background(), job.Name), nil)
+		var timetable response
+		api(t, client, "GET", "/schedules/"+job.Name+"/timetable", "", &timetable)
+		expect(t, timetable.Code, "not_found")
+	}
+}
