@@ -23,7 +23,10 @@ export interface ClientOptions {
 }
 
 export interface LockOptions {
-    /** The lock is renewed, so this is how long it outlives a dead holder. At least 1 s. Default: 60 s, or what the policy requires. */
+    /**
+     * The lock is renewed, so this is how long it outlives a dead holder. Default: 60 s, or what the policy requires.
+     * The service refuses less than 30 s, unless the schedule's policy has a smaller `safety_margin_ms`.
+     */
     ttlMs?: number;
     /** Wait up to this long (at most an hour) instead of skipping. */
     waitMs?: number;
@@ -83,6 +86,12 @@ export class Baton {
      */
     withLock<T>(name: string, options: LockOptions, fn: (lock: Lock) => T): Promise<Result<Awaited<T>>>;
     withLock<T>(name: string, fn: (lock: Lock) => T): Promise<Result<Awaited<T>>>;
+
+    /**
+     * Withdraws this holder's declaration of a job's timetable, if there is one. The last withdrawal deletes the timetable.
+     * Call it when the job is removed, but not at a shutdown. Rejects with a `BatonError`.
+     */
+    withdraw(name: string): Promise<void>;
 }
 
 /** The lock of the enclosing `withLock` call or `@Locked` method. Throws `InvalidError` outside of one. */
@@ -112,9 +121,9 @@ export interface NodeCron {
     getTasks(): Map<string, unknown>;
 }
 
-/** A run coordinator for node-cron 4.6 or later. */
+/** A run coordinator for node-cron 4.6 or later. `task.destroy()` withdraws a task's timetable, and `cron.shutdown()` does not. */
 export class RunCoordinator {
-    /** `options` apply to all tasks. The TTL defaults to a task's `distributedLease`. */
+    /** `options` apply to all tasks. The TTL defaults to a task's `distributedLease`, and yields to the schedule's policy. */
     constructor(baton: Baton, cron: NodeCron, options?: Omit<AdapterOptions, "cron" | "timezone">);
     shouldRun(key: string, ttlMs: number): Promise<boolean>;
     onComplete(key: string): Promise<void>;
@@ -132,3 +141,13 @@ export interface LockedOptions extends AdapterOptions {
  * resolves to `undefined` when it is skipped.
  */
 export function Locked(name: string, options?: LockedOptions): MethodDecorator;
+
+/**
+ * A provider for the root module of a NestJS application, given the class `SchedulerRegistry`. For `@Locked` methods whose `@Cron` or
+ * `@Interval` has a name, it withdraws the timetable when the job is deleted from the registry, and follows `CronJob.setTime`.
+ */
+export function watchScheduler(registryClass: abstract new (...args: any[]) => object): {
+    provide: symbol;
+    inject: any[];
+    useFactory: (...args: any[]) => object;
+};

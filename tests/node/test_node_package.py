@@ -121,3 +121,12 @@ def test_the_api():
                    DAILY=ledger.daily()[0], TLS_PORT=str(secure.http_port), TLS_CA=str(issuer.certificate))  # fmt: skip
     secure.kill()
     check("fail 0" in output, output)
+
+
+@marks.takes(3)
+def test_dialects_and_removal_of_jobs():
+    project = new_project()
+    shutil.copytree(PACKAGE, project / "node_modules/baton-lock")
+    with_frameworks(project)
+    output = shell(project, "timeout 200 node schedulers.test.cjs", BATON_ENDPOINT=url(shared_node()), JOB_PREFIX=unique("job") + "-")
+    check("fail 0" in output, output)

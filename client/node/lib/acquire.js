@@ -260,4 +260,4 @@ class Acquisition {
     }
 }
 
-module.exports = { Acquisition };
+module.exports = { Acquisition, errorOf };

@@ -2,10 +2,11 @@
 
 const { AsyncLocalStorage } = require("node:async_hooks");
 const { types } = require("node:util");
-const { Acquisition } = require("./acquire.js");
+const { Acquisition, errorOf } = require("./acquire.js");
 const { now } = require("./clock.js");
 const { configure } = require("./config.js");
 const { InvalidError, LockLostError, NotStarted, UnavailableError, messageOf } = require("./errors.js");
+const { call } = require("./failover.js");
 const { Connections } = require("./http.js");
 const { Keeper } = require("./keeper.js");
 const { Lease } = require("./lease.js");
@@ -123,6 +124,22 @@ class Baton {
     withLock(name, options, fn) {
         return typeof options === "function" && fn === undefined ? guard(this, name, {}, options) : guard(this, name, options, fn);
     }
+
+    /** @param {string} name */
+    async withdraw(name) {
+        const config = /** @type {import("./config.js").Config} */ (configs.get(this));
+        const path = `/schedules/${escapeName(name)}/timetable?holder=${encodeURIComponent(config.holder)}`;
+        const connections = new Connections(config);
+        const response = await call(connections, { method: "DELETE", path }).finally(() => connections.close());
+        if (response.status >= 300 && response.body.code !== "not_found") {
+            throw errorOf(response);
+        }
+    }
+}
+
+/** @param {object} baton */
+function logOf(baton) {
+    return configs.get(baton)?.log ?? (() => {});
 }
 
 function currentLock() {
@@ -133,4 +150,4 @@ function currentLock() {
     return lock;
 }
 
-module.exports = { Baton, checkNotGenerator, currentLock, guard };
+module.exports = { Baton, checkNotGenerator, currentLock, guard, logOf };

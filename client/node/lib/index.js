@@ -2,13 +2,14 @@
 
 const { Baton, currentLock } = require("./client.js");
 const { BatonError, DeniedError, InvalidError, LockLostError, UnavailableError } = require("./errors.js");
-const { Locked } = require("./nestjs.js");
+const { Locked, watchScheduler } = require("./nestjs.js");
 const { RunCoordinator } = require("./node-cron.js");
 const { escapeName } = require("./request.js");
 
 // Node.js derives the named exports for `import` from this literal.
 module.exports = {
     Baton, BatonError, DeniedError, InvalidError, Locked, LockLostError, RunCoordinator, UnavailableError, currentLock, escapeName,
+    watchScheduler,
 };
 
 /** @satisfies {typeof import("../index")} tsc compares the exports with their declarations */ (module.exports);

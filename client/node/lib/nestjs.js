@@ -3,55 +3,83 @@
 // @nestjs/schedule keeps its metadata on the method's function, through the Reflect API that NestJS installs.
 
 const { Baton, checkNotGenerator } = require("./client.js");
+const { CronExpression } = require("./dialect.js");
 const { InvalidError } = require("./errors.js");
 const { checkOptions, escapeName } = require("./request.js");
+const { runScheduled, withdrawRemoved, withoutTimetable } = require("./scheduled.js");
+const { zoneOf } = require("./zone.js");
+
+/** @typedef {import("../index").LockOptions} LockOptions */
+
+/**
+ * A guarded method.
+ * @typedef {object} Job
+ * @property {string} name
+ * @property {(key: string) => any} read returns the method's metadata
+ * @property {import("../index").Baton | undefined} baton the client that it was given, or else the one that it used last
+ * @property {Set<Promise<unknown>>} unfinished the calls that may still send its timetable
+ */
 
 const metadata = /** @type {any} */ (Reflect);
-/** @type {Record<string, string>} */
-const PRESETS = { "@secondly": "* * * * * *", "@minutely": "* * * * *", "@weekdays": "0 0 * * 1-5", "@weekends": "0 0 * * 0,6" };
+/** @type {Job[]} */
+const jobs = [];
+/** @type {Set<any>} the SchedulerRegistry of each running application that has watchScheduler */
+const registries = new Set();
 
 /** @type {Baton | undefined} */
 let defaultClient;
 
 /**
- * Translates the dialect of the `cron` package, where a day field with a step is restricted even if it starts with `*`.
- * @param {string} expression
+ * The arguments of @Cron, or those of a later setTime().
+ * @param {Job} job
  */
-function translate(expression) {
-    const fields = (PRESETS[expression.toLowerCase()] ?? expression).trim().split(/\s+/);
-    const [day, month, weekday] = fields.slice(-3);
-    if (fields.length >= 5 && day !== "*" && weekday !== "*") {
-        fields.splice(-3, 3, day.replace("*/", "1-31/"), month, weekday.replace("*/", "0-6/"));
+function cronOptionsOf({ read }) {
+    const declared = read("SCHEDULE_CRON_OPTIONS") ?? {};
+    const time = [...registries].map((registry) => registry.getCronJobs().get(read("SCHEDULER_NAME"))).find(Boolean)?.cronTime;
+    if (!time) {
+        return declared;
     }
-    return fields.join(" ");
-}
-
-/** @param {number} minutes */
-function zoneOfOffset(minutes) {
-    if (minutes % 60 !== 0) {
-        throw new InvalidError(`utcOffset ${minutes} has no IANA name; use timeZone in @Cron`);
-    }
-    return `Etc/GMT${minutes > 0 ? "-" : "+"}${Math.abs(minutes / 60)}`;
+    const isHostZone = !declared.timeZone && time.timeZone === Intl.DateTimeFormat().resolvedOptions().timeZone;
+    return { cronTime: time.source, timeZone: isHostZone ? undefined : time.timeZone, utcOffset: time.utcOffset };
 }
 
 /**
- * The options that name the firings of a scheduled method.
- * @param {Function} method
- * @returns {import("../index").LockOptions}
+ * @param {CronExpression} expression
+ * @param {import("./zone.js").Zone} zone
+ * @param {LockOptions} options
+ * @returns {LockOptions[]}
  */
-function scheduleOf(method) {
-    const { cronTime, timeZone, utcOffset } = metadata.getMetadata?.("SCHEDULE_CRON_OPTIONS", method) ?? {};
-    const interval = metadata.getMetadata?.("SCHEDULE_INTERVAL_OPTIONS", method)?.timeout;
+function cronChoices(expression, zone, options) {
+    const named = withoutTimetable({ occurrence: expression.lastFiring(zone, Date.now()), ...options });
+    if (zone.name === undefined) {
+        return [named];
+    }
+    const plain = { ...options, cron: expression.translate(), timezone: zone.name };
+    // batond 0.4.0 rejects the marker.
+    return expression.needsDstMarker(zone) ? [{ ...plain, cron: `DST=cron ${plain.cron}` }, plain, named] : [plain, named];
+}
+
+/**
+ * The ways to name the current firing, best first. The last needs no timetable.
+ * @param {Job} job
+ * @param {LockOptions} options
+ * @returns {LockOptions[]}
+ */
+function choicesOf(job, options) {
+    const { cronTime, timeZone, utcOffset } = cronOptionsOf(job);
+    const intervalMs = Math.floor(job.read("SCHEDULE_INTERVAL_OPTIONS")?.timeout);
+    if (options.cron !== undefined || !(cronTime || intervalMs > 0)) {
+        return [options];
+    }
     if (typeof cronTime === "string") {
-        return { cron: translate(cronTime), timezone: timeZone ?? (typeof utcOffset === "number" ? zoneOfOffset(utcOffset) : undefined) };
+        return cronChoices(new CronExpression(cronTime), zoneOf(options.timezone || timeZone || utcOffset), options);
     }
     if (cronTime) {
-        return { occurrence: new Date(cronTime.valueOf()) };
+        return [withoutTimetable({ occurrence: new Date(cronTime.valueOf()), ...options })];
     }
-    if (interval % 1000 > 0) {
-        throw new InvalidError(`@Locked needs an @Interval of whole seconds, not ${interval} ms`);
-    }
-    return interval ? { cron: `@every ${interval / 1000}s` } : {};
+    const named = withoutTimetable({ occurrence: new Date(Math.floor(Date.now() / intervalMs) * intervalMs), ...options });
+    // An interval counts from the start of the process and a timetable from the epoch, so every call could miss a window.
+    return intervalMs % 1000 === 0 ? [{ ...options, cron: `@every ${intervalMs / 1000}s`, windowMs: undefined }, named] : [named];
 }
 
 /**
@@ -68,15 +96,23 @@ function Locked(name, { baton, ...options } = {}) {
             throw new InvalidError("@Locked decorates methods, and needs experimentalDecorators");
         }
         checkNotGenerator(method);
+        // Read at call time and from the outermost wrapper, because @Cron may be applied after this decorator.
+        /** @type {Job["read"]} */
+        const read = (what) => metadata.getMetadata?.(what, Reflect.get(prototype, key) ?? guarded) ?? metadata.getMetadata?.(what, guarded);
+        /** @type {Job} */
+        const job = { name, read, baton, unfinished: new Set() };
+        jobs.push(job);
         /**
          * @this {object}
          * @param {unknown[]} args
          */
         async function guarded(...args) {
             const client = baton ?? Object.values(this).find((value) => value instanceof Baton) ?? (defaultClient ??= new Baton());
-            // Read at call time and from the outermost wrapper, because @Cron may be applied after this decorator.
-            const schedule = options.cron === undefined ? { ...scheduleOf(guarded), ...scheduleOf(Reflect.get(prototype, key)) } : {};
-            const result = await client.withLock(name, { ...schedule, ...options }, () => method.apply(this, args));
+            job.baton = client;
+            const choices = choicesOf(job, options);
+            const call = runScheduled({ baton: client, name, choices }, () => method.apply(this, args), (choice, fn) => client.withLock(name, choice, fn));
+            job.unfinished.add(call);
+            const result = await call.finally(() => job.unfinished.delete(call));
             return result.ran ? result.value : undefined;
         }
         Object.defineProperty(guarded, "name", { value: method.name });
@@ -88,4 +124,37 @@ function Locked(name, { baton, ...options } = {}) {
     };
 }
 
-module.exports = { Locked };
+/**
+ * @param {any} registry
+ * @param {import("../index").Baton | undefined} injected
+ */
+function watch(registry, injected) {
+    for (const [type, method] of [["cron", "deleteCronJob"], ["interval", "deleteInterval"]]) {
+        const withdraw = async (/** @type {Job} */ job) => {
+            await Promise.allSettled(job.unfinished);
+            if (registries.has(registry) && !registry.doesExist(type, job.read("SCHEDULER_NAME"))) {
+                await withdrawRemoved(job.baton ?? injected ?? (defaultClient ??= new Baton()), job.name);
+            }
+        };
+        const remove = registry[method];
+        registry[method] = (/** @type {string} */ name) => {
+            remove.call(registry, name);
+            const isRemoved = (/** @type {Job} */ job) => job.read("SCHEDULER_NAME") === name && job.read(`SCHEDULE_${type.toUpperCase()}_OPTIONS`);
+            // Deferred, because the caller may be replacing the job or shutting down.
+            setImmediate(() => jobs.filter(isRemoved).forEach((job) => withdraw(job).catch(process.emitWarning)));
+        };
+    }
+    registries.add(registry);
+    // NestJS calls this hook before it deletes all jobs in a shutdown.
+    return { onModuleDestroy: () => registries.delete(registry) };
+}
+
+/** @param {abstract new (...args: any[]) => object} registryClass */
+function watchScheduler(registryClass) {
+    if (typeof registryClass?.prototype?.deleteCronJob !== "function") {
+        throw new InvalidError("watchScheduler needs the class SchedulerRegistry of @nestjs/schedule");
+    }
+    return { provide: Symbol("baton-lock"), inject: [registryClass, { token: Baton, optional: true }], useFactory: watch };
+}
+
+module.exports = { Locked, watchScheduler };

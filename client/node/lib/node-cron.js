@@ -4,24 +4,51 @@
 
 const { EventEmitter } = require("node:events");
 const { guard } = require("./client.js");
+const { HOUR, translateNodeCron } = require("./dialect.js");
 const { InvalidError, NotStarted } = require("./errors.js");
 const { checkOptions } = require("./request.js");
+const { runScheduled, withdrawRemoved, withoutTimetable } = require("./scheduled.js");
+const { firstPassOf, zoneOf } = require("./zone.js");
 
 /** @typedef {import("../index").LockOptions} LockOptions */
 
+/** What node-cron passes as the TTL of a task without `distributedLease`. */
+const DEFAULT_LEASE_MS = 30_000;
+
 /**
+ * Adds the task's timetable, if the service can express it, and the name of the firing.
  * @param {any} task
+ * @param {Date} planned
  * @param {LockOptions} options
  * @returns {LockOptions}
  */
-function withTimetable(task, options) {
-    const cron = task.getPattern();
-    const [day, , weekday] = cron.trim().split(/\s+/).slice(-3);
-    if (weekday !== undefined && !/^[*?]/.test(day) && !/^[*?]/.test(weekday)) {
-        // node-cron requires both day fields to match and a timetable either, so it would record false misses.
-        return { ttlMs: options.ttlMs, waitMs: options.waitMs, signal: options.signal };
+function withFiring(task, planned, options) {
+    const { expressions, timezone } = task.timeMatcher;
+    const [cron, zone] = [translateNodeCron(task.getPattern(), expressions), zoneOf(timezone)];
+    if (cron === undefined || zone.name === undefined) {
+        return withoutTimetable({ ...options, occurrence: planned });
     }
-    return { ...options, cron, timezone: task.timezone ?? task.options?.timezone };
+    // Of a time that the clock shows twice, node-cron may take the second. A timetable has only the first, unless it matches all hours.
+    const occurrence = new Set(expressions[HOUR]).size < 24 ? new Date(firstPassOf(zone, planned.getTime())) : planned;
+    return { ...options, cron, timezone: zone.name, occurrence };
+}
+
+/**
+ * Calls `removed` when the task is destroyed, unless cron.shutdown() does that.
+ * No event tells of a shutdown. It is recognized by the one-time listener for both results that it adds before it stops each task.
+ * @param {any} task
+ * @param {() => void} removed
+ */
+function onRemoval(task, removed) {
+    const { stop } = task;
+    const lastOnce = (/** @type {string} */ event) => task.emitter.rawListeners(event).at(-1)?.listener;
+    let isShutdown = false;
+    task.stop = () => {
+        isShutdown ||= lastOnce("execution:finished") !== undefined && lastOnce("execution:finished") === lastOnce("execution:failed");
+        return stop.call(task);
+    };
+    task.on("task:started", () => (isShutdown = false));
+    task.once("task:destroyed", () => isShutdown || removed());
 }
 
 /** @type {WeakMap<object, Map<string, EventEmitter>>} */
@@ -101,6 +128,8 @@ class RunCoordinator {
     #options;
     /** @type {Map<string, Execution>} */
     #running = new Map();
+    /** @type {WeakMap<object, Set<Promise<unknown>>>} by task: the executions that may still send its timetable */
+    #unfinished = new WeakMap();
 
     /**
      * @param {import("../index").Baton} baton
@@ -115,6 +144,31 @@ class RunCoordinator {
         this.#baton = baton;
         this.#cron = cron;
         this.#options = options;
+        setImmediate(() => this.#watchTasks());
+    }
+
+    /** @returns {any[]} */
+    #tasks() {
+        return [...this.#cron.getTasks().values()];
+    }
+
+    /** Includes tasks that have not fired yet, because an earlier process may have declared their timetables. */
+    #watchTasks() {
+        for (const task of this.#tasks()) {
+            if ((task.runner ?? task).runCoordinator === this && !this.#unfinished.has(task)) {
+                this.#unfinished.set(task, new Set());
+                onRemoval(task, () => setImmediate(() => this.#withdraw(task)));
+            }
+        }
+    }
+
+    /** @param {any} task */
+    async #withdraw(task) {
+        await Promise.allSettled(this.#unfinished.get(task) ?? []);
+        const identify = (/** @type {any} */ other) => JSON.stringify([other.name, other.getPattern(), other.timeMatcher.timezone]);
+        if (!this.#tasks().some((other) => identify(other) === identify(task))) {
+            await withdrawRemoved(this.#baton, task.name);
+        }
     }
 
     /**
@@ -124,15 +178,18 @@ class RunCoordinator {
      */
     async shouldRun(key, ttlMs) {
         const [, name, instant] = /^(.*):(\d{4}-\d\d-\d\dT[\d:.]+Z)$/s.exec(key) ?? [];
-        const tasks = [...this.#cron.getTasks().values()].filter((/** @type {any} */ task) => task.name === name);
+        const tasks = this.#tasks().filter((task) => task.name === name);
         if (tasks.length !== 1) {
             throw new InvalidError(`node-cron has ${tasks.length} tasks for the key ${key}; give each task a unique name`);
         }
-        const occurrence = new Date(instant);
-        const options = { ...withTimetable(tasks[0], { ttlMs, ...this.#options }), occurrence };
+        this.#watchTasks();
+        const [task, planned, baton] = [tasks[0], new Date(instant), this.#baton];
+        const leaseMs = ttlMs > 0 ? Math.max(Math.ceil(ttlMs), 1000) : undefined;
+        const options = withFiring(task, planned, { ttlMs: leaseMs, ...this.#options });
+        const job = { baton, name, choices: [options], isDefaultTtl: options.ttlMs === DEFAULT_LEASE_MS };
         // Not getNextRuns, which counts from now: a late execution would get the window of a later firing.
-        const nextFiring = /** @type {any} */ (tasks[0]).timeMatcher?.getNextMatch(occurrence);
-        const execution = new Execution(tasks[0], occurrence);
+        const scheduler = { timetableIsOptional: true, nextFiring: task.timeMatcher.getNextMatch(planned) };
+        const execution = new Execution(task, planned);
         return new Promise((resolve, reject) => {
             const run = (/** @type {import("../index").Lock} */ lock) => {
                 execution.lock = lock;
@@ -140,13 +197,16 @@ class RunCoordinator {
                 resolve(true);
                 return execution.ended;
             };
-            execution.reported = guard(this.#baton, name, options, run, { timetableIsOptional: true, nextFiring }).finally(() => {
+            const reported = runScheduled(job, run, (choice, fn) => guard(baton, name, choice, fn, scheduler)).finally(() => {
                 execution.close();
+                this.#unfinished.get(task)?.delete(reported);
                 if (execution.lock) {
                     this.#running.delete(key);
                 }
             });
-            execution.reported.then(() => resolve(false), reject);
+            execution.reported = reported;
+            this.#unfinished.get(task)?.add(reported);
+            reported.then(() => resolve(false), reject);
         });
     }
 

@@ -111,4 +111,4 @@ function acquireBody(holder, options) {
     };
 }
 
-module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName, instantOf };
+module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName, hostZone, instantOf };
