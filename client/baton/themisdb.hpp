@@ -7,8 +7,8 @@
 // docs/guides/themisdb.md has the details.
 //
 // The orchestrator's types are template parameters, so no header of ThemisDB is needed before this one. The adapter calls
-// getSchedule, listJobs, getJob and cancelJob: inside its own methods, and from a renewal thread between tryAcquire and the end
-// of release. The orchestrator holds none of its mutexes when it calls those methods.
+// getSchedule, listSchedules, listJobs, getJob and cancelJob: inside its own methods, and from a renewal thread between tryAcquire
+// and the end of release. The orchestrator holds none of its mutexes when it calls those methods.
 #ifndef BATON_THEMISDB_HPP
 #define BATON_THEMISDB_HPP
 
@@ -21,11 +21,20 @@
 
 #include "baton.hpp"
 #include "baton/themisdb_cron.hpp"
+#include "baton/themisdb_handler.hpp"
+#include "baton/themisdb_names.hpp"
 #include "baton/themisdb_reports.hpp"
 #include "baton/themisdb_zone.hpp"
 
 namespace baton::themisdb
 {
+
+// The schedule of which Options::estimateMs is asked.
+struct Schedule {
+    std::string id; // of this node's copy
+    std::string tenant;
+    std::string name;
+};
 
 struct Options {
     std::string nodeId;               // unique among the nodes; empty: the host name
@@ -41,6 +50,9 @@ struct Options {
     // Gets warnings and errors, but no skips: the orchestrator logs those. Called on any thread, one at a time, until the
     // orchestrator is destroyed, and must not throw. Default: standard error.
     std::function<void(baton_level level, const char *line)> log;
+    // How long a job of the schedule takes; 0: unknown. The TTL is then at least 30 s longer, and replaces ThemisDB's default.
+    // Called before each request for a lock, on the job's thread, and must not throw.
+    std::function<std::uint64_t(const Schedule &schedule)> estimateMs = nullptr;
 };
 
 namespace detail
@@ -53,13 +65,18 @@ struct Ending {
     const char *reason = nullptr;
 };
 
+constexpr std::uint64_t marginMs = 30000;             // of a TTL beyond the estimate
+constexpr std::int64_t sendableMs = INT64_C(1) << 40; // longer than any TTL of the service
+
 // What to lock, and for which firing.
 struct Plan {
     std::string name;
+    std::string sharedName; // empty, or a second lock to take for the occurrence: see Lock::sharesFiring
     std::string cron;       // in baton's dialect; empty: no timetable
     std::string occurrence; // empty: a plain lock
     bool isLate = false;    // the job started after its firing's minute, so it may come from triggerNow
     std::int64_t ttlMs = 0;
+    std::uint64_t estimateMs = 0;
     std::int64_t plannedMs = 0; // with an occurrence: the firing and the job's start, since 1970
     std::int64_t startedMs = 0;
 };
@@ -112,31 +129,41 @@ class Locks
     }
 
     // Empty if the lock is held now; else its holder, or in parentheses why there is none. `cancel` is called when the job must
-    // stop, but not after report has begun.
-    std::string acquire(const Plan &plan, std::function<void()> cancel)
+    // stop, but not after report has begun. Clears the plan's shared name if the job may run without that lock.
+    std::string acquire(Plan &plan, const std::function<void()> &cancel)
     {
-        {
-            const std::lock_guard<std::mutex> guard(mutex_);
-            if (!cancels_.emplace(plan.name, std::move(cancel)).second) {
-                return lock_.nodeId();
+        if (!plan.sharedName.empty()) {
+            Plan shared = plan;
+            shared.name = plan.sharedName;
+            shared.cron.clear();
+            if (const baton_result result = take(shared, cancel); result.status != BATON_OK) {
+                if (!leavesFiringOpen(result)) {
+                    return describe(result);
+                }
+                plan.sharedName.clear();
             }
         }
-        if (ask(plan)) {
-            return "";
+        const baton_result result = take(plan, cancel);
+        if (result.status != BATON_OK && !plan.sharedName.empty()) {
+            report({plan.sharedName}, {BATON_ABANDONED, ""});
         }
-        forget(plan.name);
-        return describe(DistributedLock::lastResult());
+        return result.status == BATON_OK ? "" : describe(result);
     }
 
-    // Waits for the response for one timeout. After that the report continues in the background.
-    void report(const std::string &name, const Ending &ending)
+    // Waits for the responses for one timeout. After that the report continues in the background.
+    void report(const std::vector<std::string> &names, const Ending &ending)
     {
-        {
+        for (const std::string &name : names) {
             const std::lock_guard<std::mutex> guard(mutex_);
             cancels_[name] = nullptr;
         }
-        reports_.run([this, name, ending](const std::atomic<bool> &isOver) { send(name, ending, isOver); },
-                     durationOf(options_.timeoutMs));
+        reports_.run(
+            [this, names, ending](const std::atomic<bool> &isOver) {
+                for (const std::string &name : names) {
+                    send(name, ending, isOver);
+                }
+            },
+            durationOf(options_.timeoutMs));
     }
 
     const DistributedLock &lock() const
@@ -182,7 +209,32 @@ class Locks
         return options;
     }
 
-    bool askOnce(const Plan &plan, std::uint64_t ttlMs)
+    baton_result take(const Plan &plan, const std::function<void()> &cancel)
+    {
+        {
+            const std::lock_guard<std::mutex> guard(mutex_);
+            if (!cancels_.emplace(plan.name, cancel).second) {
+                baton_result own{};
+                own.status = BATON_HELD;
+                lock_.nodeId().copy(own.holder, sizeof own.holder - 1);
+                return own;
+            }
+        }
+        if (!ask(plan)) {
+            forget(plan.name);
+        }
+        return DistributedLock::lastResult();
+    }
+
+    // Whether a refusal of the shared lock is no reason to skip: a namesake is running, or the firing may have another attempt,
+    // which that lock has no timetable to allow.
+    bool leavesFiringOpen(const baton_result &result) const
+    {
+        return result.status == BATON_HELD ? (result.facts & BATON_SAME_OCCURRENCE) == 0
+                                           : std::string(result.code) == "attempts_exhausted" && options_.attempts > 1;
+    }
+
+    bool askOnce(const Plan &plan, std::uint64_t ttlMs, std::uint64_t estimateMs)
     {
         baton_timetable timetable{};
         timetable.cron = plan.cron.c_str();
@@ -190,6 +242,7 @@ class Locks
         timetable.max_attempts = options_.attempts;
         baton_request request{};
         request.ttl_ms = ttlMs;
+        request.estimated_duration_ms = estimateMs;
         request.occurrence = plan.occurrence.empty() ? nullptr : plan.occurrence.c_str();
         request.timetable = plan.cron.empty() || zone_.empty() ? nullptr : &timetable;
         deferred().emplace();
@@ -200,12 +253,17 @@ class Locks
     {
         const baton_result &result = DistributedLock::lastResult();
         const std::string subject = "schedule " + scheduleOf(plan.name) + ": ";
-        const auto sendable = static_cast<std::uint64_t>(std::clamp<std::int64_t>(plan.ttlMs, 1000, INT64_C(1) << 40));
-        std::uint64_t ttlMs = std::max(sendable, options_.minTtlMs);
-        bool isHeld = askOnce(plan, ttlMs);
-        if (!isHeld && (result.minimum_ms != 0 || result.maximum_ms != 0)) { // the policy's bound
-            ttlMs = std::max(result.minimum_ms, result.maximum_ms);
-            isHeld = askOnce(plan, ttlMs);
+        std::uint64_t ttlMs =
+            std::max({static_cast<std::uint64_t>(std::clamp<std::int64_t>(plan.ttlMs, 1000, sendableMs)),
+                      options_.minTtlMs, plan.estimateMs != 0 ? plan.estimateMs + marginMs : 0});
+        bool isHeld = askOnce(plan, ttlMs, plan.estimateMs);
+        if (!isHeld && result.minimum_ms != 0) {
+            ttlMs = result.minimum_ms;
+            isHeld = askOnce(plan, ttlMs, plan.estimateMs);
+        }
+        if (!isHeld && result.maximum_ms != 0) { // the service grants no more, so renewals have to cover the rest
+            ttlMs = result.maximum_ms;
+            isHeld = askOnce(plan, ttlMs, 0);
         }
         Lines lines = *std::exchange(deferred(), std::nullopt);
         if (isHeld && static_cast<std::int64_t>(ttlMs) != plan.ttlMs) {
@@ -236,7 +294,7 @@ class Locks
         if (result.status == BATON_HELD) {
             return result.holder;
         }
-        if (result.status == BATON_UNAVAILABLE) {
+        if (result.status == BATON_UNAVAILABLE && result.endpoint_error[0] == 0) {
             return "(none: lock service unavailable)";
         }
         return std::string("(none: ") + (result.status == BATON_REFUSED ? result.code : result.text) + ")";
@@ -329,7 +387,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     // Throws std::invalid_argument for an invalid endpoint, node ID, token file or CA file. Makes no connection.
     Lock(Orchestrator &orchestrator, std::string endpoints, const Options &options = {})
         : orchestrator_(orchestrator), prefix_(options.prefix), lateMs_(options.lateMs),
-          locks_(std::move(endpoints), options)
+          estimateMs_(options.estimateMs), locks_(new detail::Locks(std::move(endpoints), options))
     {
     }
 
@@ -337,17 +395,27 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     {
         const auto schedule = orchestrator_.getSchedule(key);
         if (!schedule) {
-            locks_.log.write(BATON_ERROR, "the orchestrator has no schedule " + key);
+            locks_->log.write(BATON_ERROR, "the orchestrator has no schedule " + key);
             return refuse(key, "(none: unknown schedule)");
         }
         const auto jobs = startingJobs(key);
-        detail::Plan plan = planOf(*schedule, jobs);
-        plan.ttlMs = ttl_ms;
+        const detail::Entry entry = detail::entryOf(prefix_, *schedule);
+        const std::vector<detail::Entry> namesakes = detail::namesakesOf(entry, entries());
+        detail::Plan plan = planOf(entry, detail::lockNameOf(entry, namesakes), jobs);
+        plan.sharedName = sharesFiring(entry, namesakes, plan) ? entry.name : "";
+        if (estimateMs_) {
+            plan.estimateMs =
+                std::min<std::uint64_t>(estimateMs_({key, schedule->tenant_id, schedule->name}), detail::sendableMs);
+        }
+        const bool hasDefaultTtl = schedule->lock_ttl_ms <= 0;
+        plan.ttlMs = hasDefaultTtl && plan.estimateMs != 0
+                         ? static_cast<std::int64_t>(plan.estimateMs + detail::marginMs)
+                         : ttl_ms;
         if (isHoldingBack(key, plan)) {
             return refuse(key, "(none: another node goes first)");
         }
         const auto began = std::chrono::steady_clock::now();
-        const std::string refusal = locks_.acquire(plan, [orchestrator = &orchestrator_, key] {
+        const std::string refusal = locks_->acquire(plan, [orchestrator = &orchestrator_, key] {
             for (const auto &job : activeJobs(*orchestrator, key)) {
                 (void)orchestrator->cancelJob(job.id);
             }
@@ -355,9 +423,21 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         if (!refusal.empty()) {
             return refuse(key, refusal);
         }
-        Run run{plan, {}, schedule->last_job_id, began, DistributedLock::lastResult().attempts_left};
-        if (schedule->lock_ttl_ms == 0) {
-            checkDefaultTtl(*schedule, plan);
+        Run run{plan,
+                {},
+                schedule->last_job_id,
+                began,
+                DistributedLock::lastResult().attempts_left,
+                std::uncaught_exceptions()};
+        detail::thrownMessage().reset();
+        if (hasDefaultTtl && plan.estimateMs == 0) {
+            checkDefaultTtl(entry, plan);
+        }
+        if (namesakes.size() > 1) {
+            locks_->log.write(BATON_WARNING, "schedule " + scheduleOf(entry.name) + ": " +
+                                                 std::to_string(namesakes.size()) + " schedules have this name, so " +
+                                                 key + " is locked as " + scheduleOf(plan.name) +
+                                                 ": give each a name of its own");
         }
         std::transform(jobs.begin(), jobs.end(), std::back_inserter(run.jobs), [](const auto &job) { return job.id; });
         const std::lock_guard<std::mutex> guard(mutex_);
@@ -377,7 +457,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
             if (ending.outcome == BATON_FAILED) {
                 holdBack(key, run.mapped());
             }
-            locks_.report(run.mapped().plan.name, ending);
+            const detail::Plan &plan = run.mapped().plan;
+            locks_->report(plan.sharedName.empty() ? std::vector{plan.name} : std::vector{plan.name, plan.sharedName},
+                           ending);
         }
     }
 
@@ -390,12 +472,16 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         }
         guard.unlock();
         const auto schedule = orchestrator_.getSchedule(key);
-        return schedule ? locks_.lock().getHolderNodeId(nameOf(*schedule)) : "";
+        if (!schedule) {
+            return "";
+        }
+        const detail::Entry entry = detail::entryOf(prefix_, *schedule);
+        return locks_->lock().getHolderNodeId(detail::lockNameOf(entry, detail::namesakesOf(entry, entries())));
     }
 
     std::string nodeId() const override
     {
-        return locks_.lock().nodeId();
+        return locks_->lock().nodeId();
     }
 
     // The fencing token of the schedule's running job; 0 if this node doesn't hold the lock.
@@ -403,7 +489,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     {
         const std::lock_guard<std::mutex> guard(mutex_);
         const auto run = runs_.find(key);
-        return run != runs_.end() ? locks_.lock().token(run->second.plan.name) : 0;
+        return run != runs_.end() ? locks_->lock().token(run->second.plan.name) : 0;
     }
 
   private:
@@ -413,6 +499,12 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         std::string previousJob;       // the schedule's last_job_id then
         std::chrono::steady_clock::time_point began;
         std::uint64_t attemptsLeft;
+        int exceptions; // that were unwinding the stack at the acquire
+    };
+
+    struct Request {
+        std::string key;
+        std::string occurrence;
     };
 
     struct Pause {
@@ -420,15 +512,15 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         std::int64_t untilMs;
     };
 
-    // ThemisDB's default TTL is the maintenance window. It is kept, because a task cannot be stopped before it ends.
-    template <class Schedule> void checkDefaultTtl(const Schedule &schedule, const detail::Plan &plan)
+    // ThemisDB's default TTL is the maintenance window. Without an estimate it is kept, because a task cannot be stopped.
+    void checkDefaultTtl(const detail::Entry &entry, const detail::Plan &plan)
     {
-        const auto cron = detail::Cron::parse(schedule.cron_expression);
+        const auto cron = detail::Cron::parse(entry.cron);
         if (cron && !plan.occurrence.empty() && detail::blocksNextFiring(*cron, plan)) {
-            locks_.log.write(BATON_WARNING,
-                             "schedule " + scheduleOf(plan.name) + ": the default TTL of " +
-                                 std::to_string(plan.ttlMs) +
-                                 " ms outlasts the next firing, so a node that crashes blocks it: set lock_ttl_ms");
+            locks_->log.write(BATON_WARNING, "schedule " + scheduleOf(plan.name) + ": the default TTL of " +
+                                                 std::to_string(plan.ttlMs) +
+                                                 " ms outlasts the next firing, so a node that crashes blocks it: set "
+                                                 "lock_ttl_ms or Options::estimateMs");
         }
     }
 
@@ -481,27 +573,50 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         }
     }
 
-    // PREFIX TENANT:NAME. A colon in the tenant is encoded, so that no two pairs have the same lock.
-    template <class Schedule> std::string nameOf(const Schedule &schedule) const
+    std::vector<detail::Entry> entries() const
     {
-        std::string name = prefix_;
-        for (const char c : schedule.tenant_id) {
-            name += c == ':' ? "%3A" : c == '%' ? "%25" : std::string(1, c);
+        std::vector<detail::Entry> entries;
+        for (const auto &schedule : detail::schedulesOf(orchestrator_, 0)) {
+            entries.push_back(detail::entryOf(prefix_, schedule));
         }
-        return name + ':' + schedule.name;
+        return entries;
+    }
+
+    // Whether a schedule with a lock of its own takes the firing under the name that it shares, too. That excludes the nodes
+    // that use only this name: those with release 0.4.0, and those that lack the namesake. The name has one firing a minute. It
+    // goes to the schedule that asked for it while it had the name alone, or else to the first that fires in that minute.
+    bool sharesFiring(const detail::Entry &entry, const std::vector<detail::Entry> &namesakes, const detail::Plan &plan)
+    {
+        if (plan.occurrence.empty()) {
+            return false;
+        }
+        const std::lock_guard<std::mutex> guard(mutex_);
+        Request &sole = soleRequests_[entry.name];
+        if (namesakes.size() == 1) {
+            sole = {entry.id, plan.occurrence};
+            return false;
+        }
+        if (sole.occurrence == plan.occurrence) {
+            return sole.key == entry.id;
+        }
+        const auto first = std::find_if(namesakes.begin(), namesakes.end(), [&](const detail::Entry &namesake) {
+            const auto cron = detail::Cron::parse(namesake.cron);
+            return cron && cron->matches(static_cast<std::time_t>(plan.plannedMs / 1000));
+        });
+        return first != namesakes.end() && first->id == entry.id;
     }
 
     // Nothing tells a delayed job of the scheduler from one of triggerNow, so both belong to the last firing. A job that is
     // forced, or whose schedule is disabled, can only be manual and gets a plain lock.
-    template <class Schedule, class Jobs> detail::Plan planOf(const Schedule &schedule, const Jobs &jobs)
+    template <class Jobs> detail::Plan planOf(const detail::Entry &entry, const std::string &name, const Jobs &jobs)
     {
         detail::Plan plan;
-        plan.name = nameOf(schedule);
-        const auto cron = detail::Cron::parse(schedule.cron_expression);
+        plan.name = name;
+        const auto cron = detail::Cron::parse(entry.cron);
         if (!cron) {
-            locks_.log.write(BATON_WARNING, "schedule " + scheduleOf(plan.name) + ": cannot name the firings of \"" +
-                                                schedule.cron_expression + "\", so a late node may repeat one");
-        } else if (schedule.enabled && (jobs.empty() || !jobs.front().forced)) {
+            locks_->log.write(BATON_WARNING, "schedule " + scheduleOf(plan.name) + ": cannot name the firings of \"" +
+                                                 entry.cron + "\", so a late node may repeat one");
+        } else if (entry.isEnabled && (jobs.empty() || !jobs.front().forced)) {
             const std::int64_t startedMs = jobs.empty() ? std::time(nullptr) * 1000LL : jobs.front().started_at_ms;
             if (const auto firing = detail::firingOf(*cron, startedMs, lateMs_)) {
                 plan.occurrence = detail::occurrenceOf(*firing);
@@ -543,6 +658,13 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
                 break;
             }
         }
+        if (const std::optional<std::string> &message = detail::thrownMessage()) {
+            return {BATON_FAILED, *message};
+        }
+        if (std::uncaught_exceptions() > run.exceptions) {
+            return {BATON_FAILED, "a task threw an exception; to record its message, register the handler with "
+                                  "baton::themisdb::registerTaskHandler"};
+        }
         if (run.jobs.empty() ? last == "skipped" : skipped == run.jobs.size()) {
             return {BATON_ABANDONED, skipMessage};
         }
@@ -562,10 +684,12 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     Orchestrator &orchestrator_;
     const std::string prefix_;
     const std::uint64_t lateMs_;
-    detail::Locks locks_;
+    const decltype(Options::estimateMs) estimateMs_;
+    const std::unique_ptr<detail::Locks, detail::DeleteUnlessForked> locks_;
     mutable std::mutex mutex_; // guards what follows; never held during a request or a call of the orchestrator
     std::map<std::string, Run> runs_;
     std::map<std::string, Pause> pauses_;                 // after this node's last failure
+    std::map<std::string, Request> soleRequests_;         // by name: the last one while no other schedule had that name
     std::set<std::string> leftRunning_;                   // IDs of jobs
     mutable std::map<std::string, std::string> refusals_; // until getHolderNodeId has returned them
 };
@@ -578,6 +702,15 @@ std::shared_ptr<Lock<Orchestrator>> attach(Orchestrator &orchestrator, std::stri
     auto lock = std::make_shared<Lock<Orchestrator>>(orchestrator, std::move(endpoints), options);
     orchestrator.setDistributedLock(lock);
     return lock;
+}
+
+// As orchestrator.registerTaskHandler, and a job that `handler` ends with an exception is recorded with its message.
+template <class Orchestrator, class TaskType>
+void registerTaskHandler(Orchestrator &orchestrator, TaskType type,
+                         std::shared_ptr<detail::HandlerInterface<Orchestrator>> handler)
+{
+    using Handler = detail::Handler<detail::HandlerInterface<Orchestrator>, TaskType>;
+    orchestrator.registerTaskHandler(type, handler ? std::make_shared<Handler>(std::move(handler)) : nullptr);
 }
 
 } // namespace baton::themisdb

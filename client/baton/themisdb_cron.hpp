@@ -1,13 +1,15 @@
 // Part of baton/themisdb.hpp, not an interface of its own: cron expressions as ThemisDB evaluates them.
 //
 // Its dialect differs from baton's. Times are local, a sixth field is the year, and a day field counts as restricted whenever it
-// excludes a day, even if it begins with an asterisk.
+// excludes a day, even if it begins with an asterisk. A step may be longer than its field.
 #ifndef BATON_THEMISDB_CRON_HPP
 #define BATON_THEMISDB_CRON_HPP
 
 #include <array>
 #include <cctype>
 #include <charconv>
+#include <climits>
+#include <cstdlib>
 #include <ctime>
 #include <map>
 #include <optional>
@@ -56,14 +58,22 @@ class Cron
                (values_[year].empty() || has(year, local.tm_year + 1900));
     }
 
-    // The same firings in baton's dialect, which has no year.
+    // The same firings in baton's dialect, which has no year. A field keeps its text if baton reads it alike: nodes that
+    // declare different texts are in conflict, and those of earlier releases declare that one.
     std::string translated() const
     {
-        return texts_[minute] + ' ' + texts_[hour] + ' ' + translatedDays(day) + ' ' + texts_[month] + ' ' +
-               translatedDays(weekday);
+        std::string kept;
+        std::string listed;
+        for (std::size_t field = minute; field < year; field++) {
+            const std::string space = field == minute ? "" : " ";
+            kept += space + (isPortable(field) ? texts_[field] : listOf(field));
+            listed += space + listOf(field);
+        }
+        return kept.size() <= longestExpression ? kept : listed;
     }
 
   private:
+    static constexpr std::size_t longestExpression = 512; // that the service accepts
     static constexpr std::size_t minute = 0, hour = 1, day = 2, month = 3, weekday = 4, year = 5;
     static constexpr std::array<int, 6> lowest{0, 0, 1, 1, 0, 1970};
     static constexpr std::array<int, 6> highest{59, 23, 31, 12, 6, 2199};
@@ -101,13 +111,16 @@ class Cron
         const std::size_t slash = item.find('/');
         const std::string range = item.substr(0, slash);
         const std::size_t dash = range.find('-');
-        const int step = slash != std::string::npos ? valueOf(minute, item.substr(slash + 1)) : 1;
+        // ThemisDB ignores what follows the step's digits.
+        const long long step = slash != std::string::npos ? std::strtoll(&item[slash + 1], nullptr, 10) : 1;
         const int first = range == "*" ? lowest[field] : valueOf(field, range.substr(0, dash));
         const int impliedLast = range == "*" || slash != std::string::npos ? highest[field] : first;
         const int last = dash != std::string::npos ? valueOf(field, range.substr(dash + 1)) : impliedLast;
-        if (step < 1 || first < lowest[field] || last < first || last > (field == weekday ? 7 : highest[field])) {
+        if (step < 1 || step > INT_MAX || first < lowest[field] || last < first ||
+            last > (field == weekday ? 7 : highest[field])) {
             return false;
         }
+        hasLongStep_[field] = hasLongStep_[field] || step > sizeOf(field);
         for (long long value = first; value <= last; value += step) {
             values_[field].insert(static_cast<int>(field == weekday ? value % 7 : value));
         }
@@ -119,15 +132,39 @@ class Cron
         return values_[field].count(value) != 0;
     }
 
-    bool isFull(std::size_t field) const
+    static int sizeOf(std::size_t field)
     {
-        return static_cast<int>(values_[field].size()) == highest[field] - lowest[field] + 1;
+        return highest[field] - lowest[field] + 1;
     }
 
-    std::string translatedDays(std::size_t field) const
+    bool isFull(std::size_t field) const
     {
-        if (isFull(field) || texts_[field].find('/') == std::string::npos) {
-            return isFull(field) ? "*" : texts_[field];
+        return static_cast<int>(values_[field].size()) == sizeOf(field);
+    }
+
+    // Whether baton accepts the field's text, and reads it as ThemisDB does.
+    bool isPortable(std::size_t field) const
+    {
+        const std::string &text = texts_[field];
+        if ((field == day || field == weekday) && (isFull(field) || text.find('/') != std::string::npos)) {
+            return false;
+        }
+        std::size_t digits = 0;
+        bool isInStep = false;
+        for (const char c : text) {
+            digits = c >= '0' && c <= '9' ? digits + 1 : 0;
+            if (digits > 2 || (isInStep && digits == 0 && c != ',')) {
+                return false;
+            }
+            isInStep = c == '/' || (isInStep && c != ',');
+        }
+        return !hasLongStep_[field] && text.back() != ',';
+    }
+
+    std::string listOf(std::size_t field) const
+    {
+        if (isFull(field)) {
+            return "*";
         }
         std::string list;
         for (const int value : values_[field]) {
@@ -138,6 +175,7 @@ class Cron
 
     std::vector<std::string> texts_;
     std::array<std::set<int>, 6> values_;
+    std::array<bool, 6> hasLongStep_{};
 };
 
 } // namespace baton::themisdb::detail

@@ -116,6 +116,18 @@ class Reports
     std::list<std::shared_future<void>> running_;
 };
 
+// Deletes an object that has threads, except in a forked child. The child has none of them, and would wait for them forever.
+struct DeleteUnlessForked {
+    pid_t process = getpid();
+
+    template <class Object> void operator()(Object *object) const
+    {
+        if (process == getpid()) {
+            delete object;
+        }
+    }
+};
+
 } // namespace baton::themisdb::detail
 
 #endif

@@ -71,7 +71,8 @@ install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONE
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton0 NAMELINK_SKIP EXCLUDE_FROM_ALL)
 install(FILES ${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
 install(FILES ../baton.h ../baton.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libbaton)
-install(FILES ../baton/themisdb.hpp ../baton/themisdb_cron.hpp ../baton/themisdb_reports.hpp ../baton/themisdb_zone.hpp
+install(FILES ../baton/themisdb.hpp ../baton/themisdb_cron.hpp ../baton/themisdb_handler.hpp ../baton/themisdb_names.hpp
+    ../baton/themisdb_reports.hpp ../baton/themisdb_zone.hpp
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/baton COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton-config.cmake ${CMAKE_CURRENT_BINARY_DIR}/baton-config-version.cmake

@@ -1,8 +1,10 @@
-// One database node for test_themisdb.py. It reads JSON lines: its configuration and schedule, then one line per job, then one
-// per task of that job. It prints events as JSON lines. At the end of its input it destroys the orchestrator, or calls exit.
+// One database node for test_themisdb.py. It reads JSON lines: its configuration and first schedule, then one line per job or
+// other action, and one per task of a job. It prints events as JSON lines. At the end of its input it destroys the orchestrator,
+// or calls exit.
 #include <baton/themisdb.hpp>
 
 #include <jansson.h>
+#include <sys/wait.h>
 
 #include "orchestrator.hpp"
 
@@ -54,10 +56,82 @@ std::string runTask(Orchestrator &orchestrator, const std::string &schedule, std
     if (task.flag("delete")) {
         orchestrator.deleteSchedule(schedule);
     }
-    if (task.flag("throw")) {
-        throw std::runtime_error("thrown by a task");
+    if (task.text("throw") == "exception") {
+        throw std::runtime_error("corruption");
+    }
+    if (task.text("throw") == "number") {
+        throw 1;
     }
     return task.text("error");
+}
+
+struct Handler final : IMaintenanceTaskHandler {
+    Orchestrator::Task task;
+
+    std::string execute(const std::string &, MaintenanceTaskType) override
+    {
+        return task();
+    }
+    std::string handlerName() const override
+    {
+        return "test";
+    }
+};
+
+MaintenanceScheduleEntry entryOf(const Input &input)
+{
+    MaintenanceScheduleEntry entry;
+    entry.name = input.text("name");
+    entry.tenant_id = input.text("tenant");
+    entry.cron_expression = input.text("cron");
+    entry.tasks = {static_cast<MaintenanceTaskType>(input.number("task_type"))};
+    entry.enabled = !input.flag("disabled");
+    entry.lock_ttl_ms = input.number("ttl_ms");
+    return entry;
+}
+
+baton::themisdb::Options optionsOf(const Input &config)
+{
+    baton::themisdb::Options options;
+    options.nodeId = config.text("node");
+    options.tokenFile = config.text("token_file");
+    options.log = logLine;
+    options.attempts = config.number("attempts") != 0 ? config.number("attempts") : options.attempts;
+    options.timeoutMs = config.number("timeout_ms") != 0 ? config.number("timeout_ms") : options.timeoutMs;
+    options.minTtlMs = config.number("min_ttl_ms") != 0 ? config.number("min_ttl_ms") : options.minTtlMs;
+    options.lateMs = config.number("late_ms") != 0 ? config.number("late_ms") : options.lateMs;
+    options.shutdownMs = config.number("shutdown_ms") != 0 ? config.number("shutdown_ms") : options.shutdownMs;
+    options.estimateMs = [&config](const baton::themisdb::Schedule &schedule) {
+        return config.number(("estimate_ms of " + schedule.tenant + " " + schedule.name).c_str());
+    };
+    return options;
+}
+
+void runJob(Orchestrator &orchestrator, const std::string &schedule, const Input &line)
+{
+    static const char *const states[] = {"pending", "running", "succeeded", "failed", "cancelled", "skipped"};
+    OrchestratorJob job;
+    job.schedule_id = schedule;
+    job.started_at_ms = line.number("started_at_ms");
+    job.forced = line.flag("forced");
+    const std::vector<Orchestrator::Task> tasks(line.number("tasks"),
+                                                orchestrator.taskOf(MaintenanceTaskType::MVCC_CLEANUP));
+    const auto began = std::chrono::steady_clock::now();
+    const auto state = orchestrator.execute(job, !line.flag("outside_window"), tasks);
+    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+    emit(json_pack("{ss ss sf}", "event", "job", "state", states[static_cast<int>(state)], "seconds", took.count()));
+}
+
+// True in the child. The parent waits for its end.
+bool forkChild()
+{
+    const pid_t child = fork();
+    if (child != 0) {
+        int status = -1;
+        (void)waitpid(child, &status, 0);
+        emit(json_pack("{ss si}", "event", "child", "status", status));
+    }
+    return child == 0;
 }
 
 void serve(const Input &config)
@@ -65,38 +139,27 @@ void serve(const Input &config)
     Orchestrator orchestrator;
     orchestrator.debug = [](const std::string &line) { logLine(BATON_DEBUG, line.c_str()); };
     orchestrator.onCancel = [] { emit(json_pack("{ss}", "event", "cancelled")); };
+    const auto lock = baton::themisdb::attach(orchestrator, config.text("endpoints"), optionsOf(config));
 
-    baton::themisdb::Options options;
-    options.nodeId = config.text("node");
-    options.log = logLine;
-    options.attempts = config.number("attempts") != 0 ? config.number("attempts") : options.attempts;
-    options.timeoutMs = config.number("timeout_ms") != 0 ? config.number("timeout_ms") : options.timeoutMs;
-    options.minTtlMs = config.number("min_ttl_ms") != 0 ? config.number("min_ttl_ms") : options.minTtlMs;
-    options.lateMs = config.number("late_ms") != 0 ? config.number("late_ms") : options.lateMs;
-    options.shutdownMs = config.number("shutdown_ms") != 0 ? config.number("shutdown_ms") : options.shutdownMs;
-    const auto lock = baton::themisdb::attach(orchestrator, config.text("endpoints"), options);
-
-    MaintenanceScheduleEntry entry;
-    entry.name = config.text("name");
-    entry.tenant_id = config.text("tenant");
-    entry.cron_expression = config.text("cron");
-    entry.enabled = !config.flag("disabled");
-    entry.lock_ttl_ms = config.number("ttl_ms");
-    const std::string schedule = orchestrator.createSchedule(entry);
-    const auto task = [&] { return runTask(orchestrator, schedule, lock->token(schedule)); };
+    std::vector<std::string> schedules{orchestrator.createSchedule(entryOf(config))};
+    std::string schedule;
+    const auto handler = std::make_shared<Handler>();
+    handler->task = [&] { return runTask(orchestrator, schedule, lock->token(schedule)); };
+    if (config.flag("registers_directly")) {
+        orchestrator.registerTaskHandler(MaintenanceTaskType::MVCC_CLEANUP, handler);
+    } else {
+        baton::themisdb::registerTaskHandler(orchestrator, MaintenanceTaskType::MVCC_CLEANUP, handler);
+    }
 
     for (Input line; line.json; line = Input()) {
-        static const char *const states[] = {"pending", "running", "succeeded", "failed", "cancelled", "skipped"};
-        OrchestratorJob job;
-        job.schedule_id = schedule;
-        job.started_at_ms = line.number("started_at_ms");
-        job.forced = line.flag("forced");
-        const auto began = std::chrono::steady_clock::now();
-        const auto state = orchestrator.execute(job, !line.flag("outside_window"),
-                                                std::vector<Orchestrator::Task>(line.number("tasks"), task));
-        const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-        emit(
-            json_pack("{ss ss sf}", "event", "job", "state", states[static_cast<int>(state)], "seconds", took.count()));
+        schedule = schedules.at(line.number("schedule"));
+        if (const std::string action = line.text("do"); action == "create") {
+            schedules.push_back(orchestrator.createSchedule(entryOf(line)));
+        } else if (action != "fork") {
+            runJob(orchestrator, schedule, line);
+        } else if (forkChild()) {
+            return;
+        }
     }
     emit(json_pack("{ss}", "event", "stopping"));
     if (config.flag("calls_exit")) {

@@ -1,12 +1,13 @@
 // A small orchestrator with the public names of ThemisDB's, and its behaviour where that matters to a lock:
-// - each copy of a schedule has a random ID, which is the lock's key;
+// - each copy of a schedule has a random ID, which is the lock's key, and names need not be unique;
 // - it locks before it checks the window, asks for the holder after each refusal, and releases without a result;
 // - the default TTL is the maintenance window, here four hours, and 30 s;
 // - a cancellation is noticed between tasks, and leaves last_run_state stale, or "success" if it came during the last task;
-// - a task's exception releases the lock, and leaves the job running for good;
+// - a task's exception releases the lock while it unwinds the stack, and leaves the job running for good, without a message;
 // - no mutex is held while the lock is called, and none is recursive.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -28,12 +29,22 @@ struct IDistributedLock {
     [[nodiscard]] virtual std::string nodeId() const = 0;
 };
 
+enum class MaintenanceTaskType { MVCC_CLEANUP, STORAGE_COMPACTION };
+
+struct IMaintenanceTaskHandler {
+    virtual ~IMaintenanceTaskHandler() = default;
+    [[nodiscard]] virtual std::string execute(const std::string &job_id, MaintenanceTaskType task_type) = 0;
+    [[nodiscard]] virtual std::string handlerName() const = 0;
+};
+
 enum class MaintenanceJobState { PENDING, RUNNING, SUCCEEDED, FAILED, CANCELLED, SKIPPED };
 
 struct MaintenanceScheduleEntry {
-    std::string id, name, tenant_id, cron_expression, last_run_state, last_job_id;
-    bool enabled = true;
-    std::int64_t lock_ttl_ms = 0;
+    std::string id, name, description, tenant_id, cron_expression, last_run_state, last_job_id;
+    std::vector<MaintenanceTaskType> tasks;
+    bool enabled = true, enforce_window = true;
+    int window_start_hour = 2, window_end_hour = 6;
+    std::int64_t lock_ttl_ms = 0, created_at_ms = 0;
 };
 
 struct OrchestratorJob {
@@ -57,10 +68,21 @@ class Orchestrator
         lock_ = std::move(lock);
     }
 
+    void registerTaskHandler(MaintenanceTaskType type, std::shared_ptr<IMaintenanceTaskHandler> handler)
+    {
+        handlers_[type] = std::move(handler);
+    }
+
+    Task taskOf(MaintenanceTaskType type) const
+    {
+        return [handler = handlers_.at(type), type] { return handler->execute("", type); };
+    }
+
     std::string createSchedule(MaintenanceScheduleEntry entry)
     {
         const std::scoped_lock guard(mutex_);
         entry.id = randomId();
+        entry.created_at_ms = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
         schedules_[entry.id] = entry;
         return entry.id;
     }
@@ -75,6 +97,16 @@ class Orchestrator
     {
         const std::scoped_lock guard(mutex_);
         return schedules_.count(id) != 0 ? std::optional(schedules_.at(id)) : std::nullopt;
+    }
+
+    std::vector<MaintenanceScheduleEntry> listSchedules() const
+    {
+        const std::scoped_lock guard(mutex_);
+        std::vector<MaintenanceScheduleEntry> schedules;
+        for (const auto &[id, schedule] : schedules_) {
+            schedules.push_back(schedule);
+        }
+        return schedules;
     }
 
     std::optional<OrchestratorJob> getJob(const std::string &id) const
@@ -113,7 +145,7 @@ class Orchestrator
             jobs_[job.id] = job;
         }
         const std::int64_t ttlMs = getSchedule(job.schedule_id)->lock_ttl_ms;
-        if (!lock_->tryAcquire(job.schedule_id, ttlMs != 0 ? ttlMs : 4 * 3600000 + 30000)) {
+        if (!lock_->tryAcquire(job.schedule_id, ttlMs > 0 ? ttlMs : 4 * 3600000 + 30000)) {
             const std::string holder = lock_->getHolderNodeId(job.schedule_id);
             debug("schedule " + job.schedule_id + " skipped — lock held by peer " +
                   (holder.empty() ? "<unknown>" : holder));
@@ -121,14 +153,23 @@ class Orchestrator
             return State::SKIPPED;
         }
         try {
+            const Releaser releaser{*lock_, job.schedule_id};
             isInWindow ? runTasks(job, tasks) : finish(job, State::SKIPPED, "not in the window");
-        } catch (const std::exception &) {
+        } catch (...) { // as the task scheduler, which calls the orchestrator
         }
-        lock_->release(job.schedule_id);
         return getJob(job.id)->state;
     }
 
   private:
+    struct Releaser {
+        IDistributedLock &lock;
+        std::string key;
+        ~Releaser()
+        {
+            lock.release(key);
+        }
+    };
+
     static std::string randomId()
     {
         std::random_device random;
@@ -163,9 +204,10 @@ class Orchestrator
     }
 
     mutable std::mutex mutex_;
-    std::shared_ptr<IDistributedLock> lock_;
     std::map<std::string, MaintenanceScheduleEntry> schedules_;
     std::map<std::string, OrchestratorJob> jobs_;
+    std::map<MaintenanceTaskType, std::shared_ptr<IMaintenanceTaskHandler>> handlers_;
+    std::shared_ptr<IDistributedLock> lock_; // destroyed before the schedules
 };
 
 } // namespace themis::maintenance

@@ -18,14 +18,15 @@ ZONEINFO = pathlib.Path("/usr/share/zoneinfo")
 
 
 class Database(Process):
-    """A node with one schedule. The timeout is raised, so that a busy machine causes no skip."""
+    """A node with one schedule at first. The timeout is raised, so that a busy machine causes no skip."""
 
     def __init__(self, name, node="db-a", zone="UTC", zoneinfo=ZONEINFO, prefix=(), **config):
         program = pathlib.Path(harness.BATOND).parents[2] / "tests/themisdb/themisdb_node"
         super().__init__([*prefix, str(program)], {"TZ": str(zone), "TZDIR": str(zoneinfo)})
         self.jobs = 0
         defaults = {"endpoints": url(shared_node()), "tenant": "acme", "cron": CRON, "ttl_ms": 60000, "timeout_ms": 20000}
-        self.send(**{**defaults, "name": name, "node": node, **config})
+        self.config = {**defaults, "name": name, "node": node, **config}
+        self.send(**self.config)
 
     def __enter__(self):
         return self
@@ -34,6 +35,10 @@ class Database(Process):
         self.process.stdin.close()
         if kind is None:
             self.wait_exit()
+
+    def create(self, **changes: object) -> None:
+        """Adds a schedule like the first. A job chooses it by its number, as `schedule`."""
+        self.send(**{**self.config, **changes}, do="create")
 
     def fire(self, at=PLANNED, tasks=1, **job):
         """Starts a job when the node's clock shows `at`. Each task waits for a line."""
@@ -94,12 +99,91 @@ def test_locks_are_named_by_tenant_and_name():
         equal(outcomes(shared_node(), schedule), ["succeeded"], f"runs of {schedule}")
 
 
+def test_a_name_that_is_too_long_is_shortened() -> None:
+    name = unique("n") + "ü" * 50
+    with Database(name + "1", "db-a") as a, Database(name + "1", "db-b") as b, Database(name + "2", "db-c") as c:
+        a.run("succeeded")
+        b.run("skipped")
+        c.run("succeeded")
+    equal(b.peers(), ["(none: occurrence_done)"], "the reason")
+
+
+def own_locks(schedule: str) -> list[str]:
+    """The locks with a timetable that schedules of this name have for themselves."""
+    return [found["schedule_id"] for found in shared_node().request("GET", f"/timetables?prefix={schedule}@").json["timetables"]]
+
+
+def test_schedules_with_one_name_each_run_once() -> None:
+    """The nodes create them in different orders, and two are identical."""
+    name, schedule = new_schedule()
+    with Database(name, "db-a", cron="* * * * *") as a, Database(name, "db-b", cron="* * * * *", task_type=1) as b:
+        for database, task_type in ((a, 0), (a, 1), (b, 0), (b, 0)):
+            database.create(task_type=task_type)
+        a.fire(schedule=2)
+        a.wait("task")
+        b.run("skipped", schedule=0)
+        b.run("succeeded", schedule=1)
+        b.run("succeeded", schedule=2)
+        a.send()
+        a.ends("succeeded")
+        for database in (a, b):
+            for number in range(3):
+                database.run("skipped", schedule=number)
+    names = [f"{schedule}@{end}" for end in ("84326aa0", "b6eb5ebf", "b6eb5ebf-2")]
+    equal(own_locks(schedule), names, "the locks, whose names no release may change")
+    check(all("3 schedules have this name" in line for line in a.logged("warning")) and a.logged("warning"), str(a))
+
+
+def test_a_namesake_that_is_added_runs_and_repeats_nothing() -> None:
+    for first, second in ((0, 1), (1, 0), (0, 0)):
+        with Database(unique("vacuum"), task_type=first) as database:
+            database.run("succeeded")
+            database.create(task_type=second)
+            database.run("succeeded", schedule=1)
+            database.run("skipped")
+
+
+def test_a_disabled_namesake_changes_no_lock() -> None:
+    name, schedule = new_schedule()
+    with Database(name) as database:
+        database.create(disabled=True)
+        database.run("succeeded")
+    equal((occurrences(schedule), own_locks(schedule)), ([ledger.name(PLANNED)], []), "occurrences and other locks")
+
+
+def test_namesakes_exclude_nodes_that_use_the_plain_name() -> None:
+    """Those are nodes of 0.4.0, and as here, nodes that have only one of the schedules."""
+    name, _ = new_schedule()
+    later_cron, later = ledger.daily(3600)
+    with Database(name, "both") as both, Database(name, "early") as early, Database(name, "late", cron=later_cron) as late:
+        both.create(cron=later_cron)
+        early.run("succeeded", PLANNED - 86400)
+        both.run("skipped", PLANNED - 86400)
+        both.run("succeeded", later - 86400, schedule=1)
+        late.run("skipped", later - 86400)
+        early.fire()
+        early.wait("task")
+        both.run("skipped")
+        both.run("succeeded", later, schedule=1)  # although its namesake is still running
+        early.send()
+        early.ends("succeeded")
+        both.run("skipped", later, schedule=1)
+
+
+def test_a_namesake_has_all_attempts() -> None:
+    with Database(unique("vacuum"), attempts=2) as database:
+        database.create(task_type=1)
+        fail(database, PLANNED)
+        database.run("succeeded", PLANNED + 30)
+
+
 def test_the_result_is_recorded():
     for tasks, task, state, outcome, message in (
         (1, {"error": "disk full"}, "failed", "failed", "disk full"),
         (2, {"cancel": True}, "cancelled", "failed", "the job was cancelled"),  # last_run_state is that of the run before
         (1, {"cancel": True}, "cancelled", "failed", "the job was cancelled"),  # last_run_state is "success"
-        (1, {"throw": True}, "running", "failed", "the job ended without a result"),
+        (1, {"throw": "exception"}, "running", "failed", "corruption"),
+        (1, {"throw": "number"}, "running", "failed", "a task threw an exception of an unknown type"),
         (1, {"delete": True}, "succeeded", "succeeded", None),
     ):
         name, schedule = new_schedule()
@@ -110,6 +194,16 @@ def test_the_result_is_recorded():
             database.ends(state)
         run = runs(shared_node(), schedule)[0]
         equal((run["outcome"], run.get("message")), (outcome, message), f"the run after {task}")
+
+
+def test_an_exception_whose_message_is_out_of_reach_says_what_to_do() -> None:
+    name, schedule = new_schedule()
+    with Database(name, registers_directly=True) as database:
+        database.fire()
+        database.send(throw="exception")
+        database.ends("running")
+    (run,) = runs(shared_node(), schedule)
+    check(run["outcome"] == "failed" and "baton::themisdb::registerTaskHandler" in run["message"], str(run))
 
 
 def test_a_job_outside_its_window_leaves_the_firing_open():
@@ -181,7 +275,7 @@ def test_a_job_that_threw_does_not_name_later_ones():
         name, schedule = new_schedule()
         with Database(name) as database:
             database.fire(PLANNED - 86400, forced=forced)
-            database.send(throw=True)
+            database.send(throw="exception")
             database.ends("running")
             database.run("succeeded")
             database.run("skipped")
@@ -200,6 +294,9 @@ def test_cron_is_read_as_themisdb_reads_it():
         ("0 4 */10 * SAT", "0 4 1,11,21,31 * SAT", saturday, saturday + 2 * 86400),
         ("0 4 1-31 jan 6", "0 4 * jan 6", saturday, saturday + 86400),
         ("5/20,7 1-9/3 * * *", "5/20,7 1-9/3 * * *", saturday + 45 * 60, saturday + 65 * 60),
+        ("*/90 4/30 * */13 *", "0 4 * 1 *", saturday, saturday + 90 * 60),
+        ("000, */4h * * *", "0 0,4,8,12,16,20 * * *", saturday, saturday + 3600),
+        ("0," * 300 + "5 4 * * *", "0,5 4 * * *", saturday, saturday + 120),
     ):
         name, schedule = new_schedule()
         with Database(name, zone="Asia/Tokyo", cron=cron, late_ms=1) as database:
@@ -254,20 +351,42 @@ def test_a_zone_that_is_mounted_over_another_does_not_get_its_name():
     equal(declared_zone(prefix=mount, **setup), None, "the zone")
 
 
+def granted_ttl_ms(database: Database, schedule: str) -> int:
+    database.fire()
+    database.wait("task")
+    (held,) = shared_node().status(schedule).json["holders"]
+    database.send()
+    database.ends("succeeded")
+    return held["ttl_ms"]
+
+
+def test_the_ttl_covers_the_estimate() -> None:
+    """Only an estimate shortens ThemisDB's default, and nothing but the service's limit shortens a TTL that was set."""
+    for asked, estimate, policy, used, warnings in (
+        (0, 0, {}, 4 * ledger.HOUR_MS + 30000, 0),
+        (0, 600000, {}, 630000, 0),
+        (0, 5 * ledger.HOUR_MS, {}, 5 * ledger.HOUR_MS + 30000, 0),
+        (60000, 600000, {"safety_margin_ms": 0}, 630000, 1),
+        (900000, 600000, {}, 900000, 0),
+        (0, 600000, {"safety_margin_ms": 60000}, 660000, 1),
+        (0, 2**62, {}, 604800000, 1),
+    ):
+        name, schedule = new_schedule(**policy)
+        with Database(name, ttl_ms=asked, **{f"estimate_ms of acme {name}": estimate}) as database:
+            equal(granted_ttl_ms(database, schedule), used, f"the TTL for {asked} and an estimate of {estimate}")
+        equal(len(database.logged("warning", "error")), warnings, f"warnings in {database}")
+
+
 def test_any_ttl_is_accepted():
     for asked, policy, used in (
         (1, {}, 30000),
         (5000, {"estimated_duration_ms": 60000}, 90000),
-        (-1, {"safety_margin_ms": 0}, 30000),
+        (1, {"safety_margin_ms": 0}, 30000),
         (2**62, {}, 604800000),
     ):
         name, schedule = new_schedule(**policy)
         with Database(name, ttl_ms=asked) as database:
-            database.fire()
-            database.wait("task")
-            equal(shared_node().status(schedule).json["holders"][0]["ttl_ms"], used, f"the TTL for {asked}")
-            database.send()
-            database.ends("succeeded")
+            equal(granted_ttl_ms(database, schedule), used, f"the TTL for {asked}")
         (line,) = database.logged("warning", "error")
         check(f"using a TTL of {used} ms" in line, line)
 
@@ -334,7 +453,7 @@ def test_a_lock_is_renewed_until_an_outage_cancels_the_job():
 
 
 @marks.takes(4)
-def test_release_does_not_wait_for_the_end_of_an_outage():
+def test_neither_release_nor_a_forked_child_waits_for_the_end_of_an_outage():
     name, schedule = new_schedule()
     with FaultyProxy(shared_node()) as proxy, Database(name, endpoints=proxy.url, timeout_ms=3000) as database:
         database.fire()
@@ -342,6 +461,8 @@ def test_release_does_not_wait_for_the_end_of_an_outage():
         proxy.fault = "reset"
         database.send()
         database.ends("succeeded")
+        database.send(do="fork")  # the child destroys its orchestrator
+        equal(database.wait("child")["status"], 0, "the child's exit status")
         proxy.fault = None
         wait_for(lambda: outcomes(shared_node(), schedule) == ["succeeded"], "the report")
 
@@ -380,11 +501,13 @@ def test_exit_waits_for_an_unsent_result():
 def test_mistakes_are_reported_as_what_they_are():
     with Database("vacuum", endpoints=closed_url().replace("http", "ftp")) as database:
         check("endpoint" in database.wait("invalid")["message"], str(database))
-    with Database("v" * 300) as database:
+    token_file = pathlib.Path(harness.ROOT, unique("token"))
+    token_file.touch()
+    with Database(unique("vacuum"), token_file=str(token_file)) as database:
         database.run("skipped")
         database.run("skipped")
     (line,) = database.logged("warning", "error")
-    check("1 to 256" in line and "unavailable" not in str(database), str(database))
+    check(str(token_file) in line and "unavailable" not in str(database), str(database))
 
 
 def check_wrong_endpoint(endpoint, cause, **setup):
