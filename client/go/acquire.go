@@ -29,8 +29,10 @@ type acquisition struct {
 // onTime is how long after its planned instant a firing waits for another run's lock.
 const onTime = time.Minute
 
+const maxUnusedGrants = 3
+
 // errGrantEnded means that nothing ran under a grant, so that a new request is safe.
-var errGrantEnded = &Error{Kind: ErrUnavailable, Code: "grant_ended", Message: "the grant ended before it was confirmed"}
+var errGrantEnded = &Error{Kind: ErrUnavailable, Code: "grant_ended", Message: "each grant ended before it could be confirmed"}
 
 // acquire returns a lock that is being renewed, or a skip, or an error.
 func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
@@ -51,14 +53,17 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 		a.standby = shortest(job.Window, time.Hour)
 	}
 	granted, skip, err := a.try(ctx)
-	if err == errGrantEnded {
+	for unused := 1; err == errGrantEnded && unused < maxUnusedGrants; unused++ {
 		granted, skip, err = a.try(ctx)
 	}
 	if granted != nil {
 		return keep(ctx, granted), nil, nil
 	}
 	a.close()
-	if errors.Is(err, ErrUnavailable) {
+	var problem *Error
+	if errors.As(err, &problem) && problem.EndpointError != "" {
+		c.logf(LevelError, "schedule %s cannot run: %v", id, err)
+	} else if errors.Is(err, ErrUnavailable) {
 		c.logf(LevelWarn, "schedule %s skipped — %v", id, err)
 	}
 	return nil, skip, err
@@ -87,7 +92,7 @@ func (a *acquisition) try(ctx context.Context) (*lease, *Skip, error) {
 	var granted *lease
 	if r.status/100 == 2 {
 		if r.ScheduleID != a.id || r.Holder != a.holder || r.Token == 0 || r.TTLMs <= 0 {
-			return nil, nil, invalid("the response is not a grant of this lock: is baton at this address?")
+			return nil, nil, endpointError(notBaton, "the response is not a grant of this lock: is baton at this address?")
 		}
 		granted = &lease{session: a.session, grant: r, ttl: time.Duration(r.TTLMs) * time.Millisecond}
 	}
@@ -219,14 +224,14 @@ func (a *acquisition) refusal(r *response) (*Skip, error) {
 	return skip, nil
 }
 
-// confirm renews a provisional grant. It repeats a slow renewal, which can use up most of a short TTL.
+// confirm renews a provisional grant. A renewal that took a third of the TTL is repeated, because the next one is already due.
 func confirm(ctx context.Context, granted *lease) error {
-	for tries := 0; tries < 3; tries++ {
+	for _, leastLeft := range []time.Duration{granted.ttl / 3 * 2, granted.ttl / 2} {
 		err := granted.renew(ctx, 0)
 		if errors.Is(err, ErrLockLost) {
 			return errGrantEnded
 		}
-		if err != nil || granted.left() > granted.ttl/2 {
+		if err != nil || granted.left() > leastLeft {
 			return err
 		}
 	}

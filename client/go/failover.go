@@ -10,6 +10,7 @@ import (
 const (
 	hedgeAfter      = time.Second
 	maxOpenAttempts = 4
+	leastRounds     = 3 // before wrong endpoints end a call: a load balancer may have one bad node
 	firstQueueCheck = 4 * time.Second
 	maxQueueCheck   = 32 * time.Second
 )
@@ -42,6 +43,10 @@ type call struct {
 	patience   time.Duration
 	hedgeAt    instant       // when the open attempts count as silent
 	queueCheck time.Duration // nonzero once a node has confirmed a waiting acquire
+
+	hasMetOutage    bool // a node or a proxy took a request and then failed, so later failures belong to that outage
+	mayBeRestarting bool // wrong endpoints are retried until the deadline; a call that may wait has asked for that
+	hasWarned       bool
 }
 
 func (s *session) call(ctx context.Context, req request) (*response, error) {
@@ -51,7 +56,7 @@ func (s *session) call(ctx context.Context, req request) (*response, error) {
 	}
 	req.waitUntil = longest(req.waitUntil, now())
 	c := call{session: s, request: req, finished: make(chan *attempt), continued: make(chan struct{}, 1)}
-	c.deadline = req.waitUntil + timeout
+	c.deadline, c.mayBeRestarting = req.waitUntil+timeout, req.waitUntil > now()
 	c.patience = shortest(hedgeAfter, shortest(timeout/3, timeout/time.Duration(len(s.endpoints))))
 	first := int(s.preferred.Load())
 	for i := range s.endpoints {
@@ -81,11 +86,8 @@ func (c *call) step(ctx context.Context) (*response, error) {
 	if c.isTooLate(longest(startAt, now())) {
 		startAt = never
 	}
-	// An unknown name may be a pod that is being replaced, so it is retried until the deadline.
-	// So are endpoints that have served before: some proxies respond with 404 while the service restarts.
-	futile := !c.reached.Load() && !c.anyFailedBy(outage, dropped, unknownName)
 	switch {
-	case now() >= c.deadline, len(c.open) == 0 && (startAt >= c.deadline || futile):
+	case now() >= c.deadline, len(c.open) == 0 && (startAt >= c.deadline || c.isFutile()):
 		return nil, c.err()
 	case now() < startAt:
 		return c.await(ctx, shortest(startAt, c.deadline)), nil
@@ -95,6 +97,16 @@ func (c *call) step(ctx context.Context) (*response, error) {
 		c.start(ctx, next)
 	}
 	return nil, nil
+}
+
+// isFutile tells whether to give up before the deadline. An unknown name may be a pod that is being replaced, so it is retried.
+func (c *call) isFutile() bool {
+	seemsFutile := !c.reached.Load() && !c.hasMetOutage && c.failures >= leastRounds*len(c.targets) && !c.anyFailedBy(outage, dropped, unknownHost)
+	if seemsFutile && c.mayBeRestarting && !c.hasWarned {
+		c.hasWarned = true
+		c.logf(LevelWarn, "retrying until the timeout: %s", c.reasons())
+	}
+	return seemsFutile && !c.mayBeRestarting
 }
 
 // isTooLate tells whether an attempt at this time would be a retry that the request does not allow.
@@ -108,7 +120,7 @@ func (c *call) start(ctx context.Context, t *target) {
 	}
 	req, continued, finished := c.request, c.continued, c.finished
 	// A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
-	req.probesTLS = t.drops == 1 || t.failure.cause == wrongEndpoint
+	req.probesTLS = t.drops == 1
 	var onContinue func()
 	if wait := c.waitUntil - now(); wait > 0 {
 		body := *req.body
@@ -164,7 +176,13 @@ func (c *call) await(ctx context.Context, until instant) *response {
 			c.reached.Store(true)
 			return a.response
 		} else if wasOpen {
-			a.target.failure = *a.failure
+			isOutage := a.failure.cause == outage || a.failure.cause == dropped
+			c.hasMetOutage = c.hasMetOutage || isOutage && (a.failure.status != 0 || c.queueCheck > 0)
+			c.mayBeRestarting = c.mayBeRestarting || a.failure.mayBeRestarting
+			// A plain port rejects a handshake or just closes it, depending on its random bytes.
+			if a.failure.cause != dropped || a.target.failure.cause != wrongScheme {
+				a.target.failure = *a.failure
+			}
 			if a.failure.cause == dropped {
 				a.target.drops++
 			}
@@ -184,7 +202,7 @@ func (c *call) expectSilence(duration time.Duration) {
 // hasWaiters reads the lock. No waiters means that the node with our request is paused or cut off.
 func (c *call) hasWaiters(ctx context.Context) bool {
 	r, err := c.session.call(ctx, request{method: http.MethodGet, path: c.path, timeout: 3 * c.patience})
-	return err == nil && r.Waiting > 0
+	return err != nil || r.status != http.StatusOK || r.Waiting > 0
 }
 
 func (c *call) anyFailedBy(causes ...cause) bool {
@@ -198,18 +216,27 @@ func (c *call) anyFailedBy(causes ...cause) bool {
 	return false
 }
 
-// err is an outage unless every endpoint is wrong. Names that have led to the service before are not wrong.
-func (c *call) err() error {
+func (c *call) reasons() string {
 	reasons := make([]string, len(c.targets))
 	for _, t := range c.targets {
 		reasons[t.index] = c.endpoints[t.index] + ": " + t.failure.why
 	}
-	text := strings.Join(reasons, "; ")
-	switch {
-	case c.anyFailedBy(outage, dropped), c.anyFailedBy(unknownName) && c.reached.Load():
-		return unavailable("%s", text)
-	case c.anyFailedBy(wrongEndpoint, unknownName):
-		return invalid("endpoint %s", text)
+	return strings.Join(reasons, "; ")
+}
+
+// err is a plain outage unless every endpoint is wrong. Names that have led to the service before are not wrong.
+func (c *call) err() error {
+	if c.hasMetOutage || c.anyFailedBy(outage, dropped) || c.anyFailedBy(unknownHost) && c.reached.Load() {
+		return unavailable("%s", c.reasons())
 	}
-	return &Error{Kind: ErrDenied, Message: "endpoint " + text}
+	if !c.anyFailedBy(badCertificate, unknownHost, wrongScheme, notBaton) {
+		return &Error{Kind: ErrDenied, Message: "endpoint " + c.reasons()}
+	}
+	first := notBaton
+	for _, t := range c.targets {
+		if t.index == 0 && t.failure.cause != wrongCredentials {
+			first = t.failure.cause
+		}
+	}
+	return endpointError(first, c.reasons())
 }

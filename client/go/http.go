@@ -93,21 +93,27 @@ func (r *response) err() error {
 }
 
 // cause is why an attempt failed.
-type cause int
+type cause string
 
 const (
-	outage  cause = iota
-	dropped       // a plain connection ended without a response, as at a TLS port
-	unknownName
-	wrongEndpoint
-	wrongCredentials
+	outage           cause = ""
+	dropped          cause = "dropped" // the connection ended without a response, as it may with the wrong scheme
+	wrongCredentials cause = "credentials"
+
+	// The values of Error.EndpointError.
+	badCertificate cause = "certificate"
+	unknownHost    cause = "unknown_host"
+	wrongScheme    cause = "wrong_scheme"
+	notBaton       cause = "not_baton"
 )
 
 // failure is an attempt without a decision. Another attempt may succeed.
 type failure struct {
-	why        string
-	retryAfter time.Duration
-	cause      cause
+	why             string
+	retryAfter      time.Duration
+	cause           cause
+	status          int  // of the response, if there was one
+	mayBeRestarting bool // a 404 that is not baton's, as some proxies send while the service restarts
 }
 
 // session holds the connections of one run.
@@ -183,8 +189,8 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	incoming, err := s.transport.RoundTrip(outgoing) // follows no redirects
 	if err != nil {
 		failed := failureOf(err, outgoing)
-		if failed.cause == dropped && req.probesTLS && speaksTLS(ctx, outgoing.URL) {
-			failed = &failure{why: "the server expects TLS: use https://", cause: wrongEndpoint}
+		if failed.cause == dropped && req.probesTLS && outgoing.URL.Scheme == "http" && speaksTLS(ctx, outgoing.URL) {
+			failed = &failure{why: "the server expects TLS: use https://", cause: wrongScheme}
 		}
 		return nil, failed
 	}
@@ -198,15 +204,16 @@ func failureOf(err error, outgoing *http.Request) *failure {
 	var network *net.OpError
 	switch {
 	case errors.As(err, new(tls.RecordHeaderError)):
-		return &failure{why: "the server does not speak TLS: use http://", cause: wrongEndpoint}
+		return &failure{why: "the server does not speak TLS: use http://", cause: wrongScheme}
 	case isUntrusted(err):
-		return &failure{why: fmt.Sprintf("untrusted certificate (%v): check the host name and CAFile", err), cause: wrongEndpoint}
+		return &failure{why: fmt.Sprintf("untrusted certificate (%v): check the host name and CAFile", err), cause: badCertificate}
 	case strings.Contains(err.Error(), "malformed HTTP"): // net/http has no type for it
-		return &failure{why: "the response is not HTTP: is baton at this address?", cause: wrongEndpoint}
+		return &failure{why: "the response is not HTTP: is baton at this address?", cause: notBaton}
 	case proxy != nil:
 	case errors.As(err, &lookup) && lookup.IsNotFound:
-		return &failure{why: "the host name does not resolve", cause: unknownName}
-	case outgoing.URL.Scheme == "http" && !(errors.As(err, &network) && network.Op == "dial"):
+		return &failure{why: "the host name does not resolve", cause: unknownHost}
+	case outgoing.URL.Scheme == "http" && !(errors.As(err, &network) && network.Op == "dial"),
+		errors.Is(err, io.EOF), errors.As(err, &network) && network.Op == "read":
 		return &failure{why: "the connection ended without a response: " + err.Error(), cause: dropped}
 	}
 	return &failure{why: err.Error()}
@@ -252,20 +259,23 @@ func readResponse(incoming *http.Response, req request, sentAt instant) (*respon
 	r := &response{status: status, sentAt: sentAt}
 	isJSON := json.Unmarshal(content, r) == nil
 	isProblem := isJSON && r.Code != ""
+	seconds, _ := strconv.ParseUint(incoming.Header.Get("Retry-After"), 10, 16)
+	failed := &failure{why: r.Detail, retryAfter: time.Duration(seconds) * time.Second, status: status}
+	failed.mayBeRestarting = status == http.StatusNotFound && !isProblem
 	switch {
+	case status == http.StatusRequestURITooLong && req.method == http.MethodDelete:
+		return &response{status: status, Detail: "the URL is too long"}, nil
 	case req.key != "" && isJSON && (status/100 == 2 && r.ScheduleID == "" || status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
-		return nil, &failure{why: fmt.Sprintf("HTTP %d for an acquire: is baton at this address and path?", status), cause: wrongEndpoint}
+		failed.why, failed.cause = fmt.Sprintf("HTTP %d for an acquire: is baton at this address and path?", status), notBaton
 	case isJSON && status/100 == 2, isProblem && (status/100 == 4 || status == http.StatusInsufficientStorage):
 		return r, nil
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		return nil, &failure{why: fmt.Sprintf("a proxy or another server responded with HTTP %d", status), cause: wrongCredentials}
+		failed.why, failed.cause = fmt.Sprintf("a proxy or another server responded with HTTP %d", status), wrongCredentials
 	case !isProblem:
-		r.Detail = fmt.Sprintf("unexpected HTTP %d response: is baton at this address?", status)
-	}
-	seconds, _ := strconv.ParseUint(incoming.Header.Get("Retry-After"), 10, 16)
-	failed := &failure{why: r.Detail, retryAfter: time.Duration(seconds) * time.Second}
-	if !isProblem && isOtherServer(incoming) {
-		failed.cause = wrongEndpoint
+		failed.why = fmt.Sprintf("unexpected HTTP %d response: is baton at this address?", status)
+		if isOtherServer(incoming) {
+			failed.cause = notBaton
+		}
 	}
 	return nil, failed
 }

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	maxMessageBytes = 1024
-	maxReportTime   = 5 * time.Minute
+	maxMessageBytes    = 1024
+	maxCancelledReport = 5 * time.Minute
+	successOvertime    = time.Minute // a success that is reported late still prevents another attempt
 )
 
 // lease is a grant: its deadline, its renewal and its release.
@@ -72,13 +73,17 @@ func (l *lease) looksLost(ctx context.Context, timeout time.Duration) bool {
 // abandon gives back a grant under which nothing ran. If that fails, it expires.
 func (l *lease) abandon() { _, _ = l.release(ending{outcome: "abandoned"}, time.Second) }
 
-// report releases the lock, retrying until one timeout after its deadline.
-func (l *lease) report(end ending) (revoked bool) {
-	until := now() + shortest(longest(l.left(), 0), maxReportTime) + l.timeout
+// report releases the lock, in rounds of one timeout until its deadline.
+func (l *lease) report(caller context.Context, end ending) (revoked bool) {
+	began := now()
+	until := began + longest(l.left(), 0)
+	if (end.outcome == "succeeded" || end.outcome == "ended") && l.grant.AttemptsLeft > 0 {
+		until += successOvertime
+	}
 	r, err := l.release(end, l.timeout)
-	for err != nil && now() < until {
+	for err != nil && now() < until && (caller.Err() == nil || now() < began+maxCancelledReport) {
 		time.Sleep(200 * time.Millisecond)
-		r, err = l.release(end, longest(until-now(), time.Millisecond))
+		r, err = l.release(end, l.timeout)
 	}
 	if err == nil && r.status/100 != 2 && r.Code != "lock_lost" {
 		err = r.err()
@@ -104,9 +109,9 @@ func (l *lease) release(end ending, timeout time.Duration) (*response, error) {
 	path := l.path() + "?" + strings.ReplaceAll(query.Encode(), "+", "%20")
 	r, err := l.call(context.Background(), request{method: http.MethodDelete, path: path, timeout: timeout})
 
-	// 0.3.0 knows neither the details nor the outcome "ended".
+	// 0.3.0 knows neither the details nor the outcome "ended", and a proxy may limit the URL's length.
 	plain := ending{outcome: strings.Replace(end.outcome, "ended", "succeeded", 1)}
-	if err == nil && r.status == http.StatusBadRequest && end != plain {
+	if err == nil && (r.status == http.StatusBadRequest || r.status == http.StatusRequestURITooLong) && end != plain {
 		return l.release(plain, timeout)
 	}
 	return r, err

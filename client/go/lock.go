@@ -20,6 +20,7 @@ type Lock struct {
 	Attempt    int    // 0 for a plain lock
 
 	lease      *lease
+	caller     context.Context
 	ctx        context.Context
 	cancel     func(error)
 	stop       func()
@@ -60,7 +61,7 @@ func (c lockContext) Err() error {
 // keep renews a confirmed lease until finish is called.
 func keep(parent context.Context, granted *lease) *Lock {
 	grant := granted.grant
-	l := &Lock{ScheduleID: grant.ScheduleID, Token: grant.Token, Occurrence: grant.Occurrence, Attempt: grant.Attempt, lease: granted}
+	l := &Lock{ScheduleID: grant.ScheduleID, Token: grant.Token, Occurrence: grant.Occurrence, Attempt: grant.Attempt, lease: granted, caller: parent}
 	l.ctx, l.cancel = withCancelCause(parent)
 	running, stop := context.WithCancel(context.Background())
 	l.stop = stop
@@ -145,7 +146,7 @@ func (l *Lock) finish(end ending) *Error {
 	l.stop()
 	l.background.Wait()
 	defer l.lease.close()
-	revoked := l.lease.report(end)
+	revoked := l.lease.report(l.caller, end)
 	switch {
 	case lost != nil:
 		return lost

@@ -100,16 +100,21 @@ export function currentLock(): Lock;
 /** The schedule id of a name, as the `baton` command and the dashboard show it. */
 export function escapeName(name: string): string;
 
+/** Why no endpoint led to the service. */
+export type EndpointError = "certificate" | "unknown_host" | "wrong_scheme" | "not_baton";
+
 export class BatonError extends Error {
-    constructor(message: string, code?: string, options?: { cause?: unknown });
+    constructor(message: string, code?: string, options?: { cause?: unknown; endpointError?: EndpointError });
     /** The service's error code, if it sent one. */
     readonly code: string | undefined;
+    /** Set if the cause may be a wrong endpoint or an outage. The error is then both an `InvalidError` and an `UnavailableError`. */
+    readonly endpointError: EndpointError | undefined;
 }
-/** A bad argument or configuration, including wrong endpoints and an untrusted certificate. */
+/** A bad argument or configuration. Retrying does not help, unless `endpointError` is set. */
 export class InvalidError extends BatonError {}
 /** The API token is missing, unknown or not allowed to take this lock. */
 export class DeniedError extends BatonError {}
-/** The service gave no decision in time. The function did not run. */
+/** The service gave no decision in time, or `endpointError` is set. The function did not run. */
 export class UnavailableError extends BatonError {}
 /** The lock was lost while the function ran. `code` is `lock_lost`, `revoked` or `deadline`. */
 export class LockLostError extends BatonError {}

@@ -81,6 +81,8 @@ class Call(Process):
         """Checks the result, and that the driver exits."""
         got = self.wait("result")
         check({"result": result, **fields}.items() <= got.items(), f"expected {result} {fields}: {self}")
+        if result != "denied":  # libbaton also names a cause for a proxy's 401
+            equal(bool(got.get("endpoint_error")), result == "endpoint", f"whether there is an endpoint_error in {self}")
         equal(len(self.seen("started")), int(result in ("ran", "failed", "lost")), f"starts of the function in {self}")
         self.wait_exit()
         return got

@@ -1,4 +1,4 @@
-"""A wrong endpoint is an invalid argument in every client, an outage is not, and neither keeps a client from a good endpoint."""
+"""Only a malformed endpoint is purely invalid. Any other wrong one may be an outage, and none keeps a client from a good endpoint."""
 
 import time
 
@@ -7,7 +7,7 @@ from call import Driver
 from certificates import Issuer
 from fixtures import closed_url, shared_node, url
 from harness import Node, equal, unique, wait_for
-from scenarios import rejected
+from scenarios import rejected, unreachable
 from strangers import NameServer, WebServer
 from test_client_tls import https_node
 
@@ -30,27 +30,53 @@ def test_malformed_endpoints(driver: Driver) -> None:
 
 
 @marks.takes(2)
-def test_another_server_is_invalid(driver: Driver) -> None:
+def test_another_server(driver: Driver) -> None:
     with WebServer() as server:
-        ambiguous = driver.start(f"{server.url}/404", "job", timeout_ms=1500)  # libbaton retries it until the timeout
-        rejected(driver.start(",".join(f"{server.url}/{name}/" for name in FOREIGN if name != "404"), "job"), about="at this address")
-        rejected(ambiguous, about="at this address")
+        others = ",".join(f"{server.url}/{name}/" for name in FOREIGN if name != "404")
+        calls = [driver.start(others, "job"), driver.start(f"{url(shared_node())}/wrong/path", "job")]
         rejected(driver.start(f"{server.url}/401", "job"), "denied", about="401")
-        driver.start(f"{server.url}/502+frozen", "job").finish("skipped", code="frozen")
+        for call in calls:
+            unreachable(call, "not_baton", "at this address")
 
 
-@marks.takes(2)
-def test_an_endpoint_that_has_served_is_retried(driver: Driver) -> None:
-    """Some proxies respond with 404 while the service restarts. The first response is a node's, and makes every client ask again."""
+@marks.takes(3)
+def test_a_proxy_without_a_route_is_retried_until_the_timeout(driver: Driver) -> None:
     with WebServer() as server:
-        driver.start(f"{server.url}/unknown-field+404+404+404+frozen", "job").finish("skipped", code="frozen")
+        lasting = driver.start(f"{server.url}/404", "job", timeout_ms=2500)
+        passing = driver.start(f"{server.url}/404+404+404+404+frozen", "job")
+        passing.finish("skipped", code="frozen")
+        equal([line.partition(":")[0] for line in passing.logged("warning", "error")], ["retrying until the timeout"], "warnings")
+        unreachable(lasting, "not_baton", "404")
 
 
 @marks.takes(2)
-def test_the_wrong_scheme_is_invalid(driver: Driver) -> None:
+def test_bad_certificates(driver: Driver) -> None:
+    issuer = Issuer("cluster CA")
+    expired, untrusted, misnamed = issuer.issue(starts_in_days=-3, days=1), Issuer("other CA").issue(), issuer.issue("DNS:other")
+    with WebServer(expired) as first, WebServer(untrusted) as second, WebServer(misnamed) as third:
+        for call in [driver.start(f"{server.url}/frozen", "job", ca_file=str(issuer.certificate)) for server in (first, second, third)]:
+            unreachable(call, "certificate", "certificate")
+
+
+@marks.takes(2)
+def test_an_endpoint_that_seems_wrong_is_retried(driver: Driver) -> None:
+    """A maintenance page may follow a node's response, or a proxy's 502. A load balancer may have a bad node, and a waiter has time."""
+    with WebServer() as server:
+        scripts = ("unknown-field+200+200+200+frozen", "502+200+200+frozen", "501+501+frozen")
+        calls = [driver.start(f"{server.url}/{script}", "job") for script in scripts]
+        calls.append(driver.start(f"{server.url}/200+200+200+frozen", "job", wait_ms=60000))
+        driver.start(f"{server.url}/502+200", "job", timeout_ms=1000).finish("unavailable")
+        for call in calls:
+            call.finish("skipped", code="frozen")
+
+
+@marks.takes(2)
+def test_the_wrong_scheme(driver: Driver) -> None:
     node = tls_node()
-    rejected(driver.start(url(node), "job"), about="use https://")
-    rejected(driver.start(url(shared_node()).replace("http:", "https:"), "job"), about="use http://")
+    plain, waiting = driver.start(url(node), "job"), driver.start(url(node), "job", wait_ms=1500, timeout_ms=1500)
+    unreachable(driver.start(url(shared_node()).replace("http:", "https:"), "job"), "wrong_scheme", "use http://")
+    for call in (plain, waiting):
+        unreachable(call, "wrong_scheme", "use https://")
     node.kill()
 
 
@@ -80,5 +106,5 @@ def test_an_unknown_host_name(driver: Driver) -> None:
         time.sleep(1)  # the name is absent for several rounds of retries
         names.known.add("pod.invalid")
         late.finish()
-        rejected(unknown, about=r"typo\.invalid.*does not resolve")
+        unreachable(unknown, "unknown_host", r"typo\.invalid.*does not resolve")
         failing.finish("unavailable")

@@ -4,6 +4,7 @@ import contextlib
 import functools
 import socket
 import threading
+from collections.abc import Callable
 
 import harness
 from client_setups import Balancer
@@ -61,6 +62,7 @@ class FaultyProxy(Balancer):
         self.discarded = bytearray()  # what clients sent during a fault
         self.lose_response_to: bytes | None = None  # once, for the next request that contains this
         self.lost_responses = 0
+        self.intercept: Callable[[bytes], bytes | None] = lambda _: None  # sees what clients send, and may respond in the node's place
         super().__init__([node.http_port])
 
     def _serve(self, client: socket.socket, port: int) -> None:
@@ -78,6 +80,10 @@ class FaultyProxy(Balancer):
                 if fault == "reset":
                     return
                 continue
+            if response := self.intercept(part):
+                self.discarded += part
+                client.sendall(response)
+                return
             if self.lose_response_to and self.lose_response_to in part:
                 self.lose_response_to = None
                 loses.set()

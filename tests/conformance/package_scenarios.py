@@ -1,16 +1,17 @@
 """What the language packages decide alike, and libbaton leaves to its caller."""
 
 import pathlib
+import threading
 import time
 
 import ledger
 import marks
 from call import Driver
 from clients import wait_waiting
-from fixtures import closed_url, outcomes, shared_node, url, without_margin
-from harness import Cluster, equal, unique
-from scenarios import holders, rejected, write
-from strangers import WebServer
+from fixtures import FaultyProxy, closed_url, outcomes, shared_node, url, without_margin
+from harness import Cluster, check, equal, unique, wait_for
+from scenarios import holders, rejected, unreachable, write
+from strangers import RESPONSES, WebServer
 from test_tokens import TokenFile
 
 
@@ -119,6 +120,66 @@ def test_other_refusals_are_not_skips(driver: Driver) -> None:
     with WebServer() as server:
         rejected(driver.start(f"{server.url}/unheard-of", "job"), about="unheard_of")
         driver.start(f"{server.url}/capacity", "job").finish("unavailable")
+
+
+def test_a_grant_to_another_holder_is_not_used(driver: Driver) -> None:
+    with WebServer() as server:
+        unreachable(driver.start(f"{server.url}/foreign-grant", "job"), "not_baton", "not a grant")
+
+
+def revoke_before_confirmation(proxy: FaultyProxy, name: str, count: int) -> None:
+    """Revokes the first `count` grants, each when its confirmation reaches the proxy."""
+    node, mutex = shared_node(), threading.Lock()
+    revoked: set[int] = set()
+
+    def intercept(part: bytes) -> None:
+        with mutex:
+            for _, token in holders(node, name) if b"/renew " in part and len(revoked) < count else []:
+                node.request("POST", f"/locks/{name}/revoke", {"reason": "test", "actor": "ops", "token": token})
+                revoked.add(token)
+
+    proxy.intercept = intercept
+
+
+def test_a_grant_that_is_revoked_before_its_confirmation_is_replaced(driver: Driver) -> None:
+    """Three grants are tried, and none of them uses the firing's only attempt."""
+    node = shared_node()
+    for count, result, expected in ((2, "ran", ["succeeded", "revoked", "revoked"]), (3, "unavailable", ["revoked"] * 3)):
+        name = unique("job")
+        with FaultyProxy(node) as proxy:
+            revoke_before_confirmation(proxy, name, count)
+            driver.start(proxy.url, name, cron=ledger.daily()[0], timezone="UTC", wait_ms=60000).finish(result)
+        check(b"outcome=abandoned" in proxy.requests, "no grant was given back")
+        wait_for(lambda name=name: not holders(node, name), "the lock is free")
+        equal(outcomes(node, name), expected, "runs")
+
+
+def test_the_outcome_is_sent_alone_if_a_proxy_limits_urls(driver: Driver) -> None:
+    node, name = shared_node(), unique("job")
+    with FaultyProxy(node) as proxy:
+        proxy.intercept = lambda part: RESPONSES["414"] if b"message=" in part else None
+        call = driver.start(proxy.url, name)
+        call.send(do="fail", message="disk full")
+        call.ends("failed")
+    equal(outcomes(node, name), ["failed"], "runs")
+
+
+@marks.long
+@marks.takes(12)
+def test_a_success_is_reported_after_the_lock_has_expired(driver: Driver) -> None:
+    """Otherwise another host would use the second attempt."""
+    node = shared_node()
+    name, timetable = without_margin(node, "job"), {"cron": ledger.daily()[0], "timezone": "UTC", "attempts": 2}
+    with FaultyProxy(node) as proxy:
+        call = driver.start(proxy.url, name, None, ttl_ms=5000, timeout_ms=3000, **timetable)
+        call.wait("started")
+        proxy.fault = "reset"
+        call.send(do="return")
+        wait_for(lambda: not holders(node, name), "the lock expires", pause=0.1)
+        time.sleep(3.5)  # the outage outlasts the lock by more than the timeout of a call
+        proxy.fault = None
+        call.ends("ran")
+    driver.start(url(node), name, None, holder="node-b", **timetable).finish("skipped", code="occurrence_done")
 
 
 @marks.takes(2)

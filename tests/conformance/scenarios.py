@@ -15,6 +15,7 @@ from client_setups import Balancer
 from clients import wait_waiting
 from fixtures import FaultyProxy, closed_url, outcomes, revoke, runs, shared_node, url, without_margin
 from harness import Cluster, check, equal, unique, wait_for
+from strangers import RESPONSES
 from test_client_tls import https_node
 from test_rolling_upgrade import released
 from test_tokens import TokenFile
@@ -43,6 +44,13 @@ def rejected(call, result="invalid", about=""):
     check(re.search(about, message, re.IGNORECASE), f"the error does not mention {about!r}: {message}")
     for line in [message, *call.logged("debug", "info", "warning", "error")]:
         check("skipped" not in line and "unavailable" not in line, f"misleading: {line}")
+
+
+def unreachable(call, cause, about):
+    """No endpoint leads to the service. That is logged as an error, since a scheduler may discard the result."""
+    message = call.finish("endpoint", endpoint_error=cause)["message"]
+    for text in (message, "".join(call.logged("error"))):
+        check(re.search(about, text, re.IGNORECASE), f"the error or the log does not mention {about!r}: {call}")
 
 
 def test_one_runs_and_the_others_skip(driver):
@@ -211,17 +219,22 @@ def test_the_deadline_holds_while_requests_hang(driver):
 
 @marks.takes(4)
 def test_the_outcome_is_reported_after_an_outage(driver):
-    node, name = shared_node(), unique("job")
-    with FaultyProxy(node) as proxy:
+    node, name, failing_name = shared_node(), unique("job"), unique("job")
+    with FaultyProxy(node) as proxy, FaultyProxy(node) as without_route:
         call = driver.start(proxy.url, name, timeout_ms=3000)
         call.wait("started")
-        proxy.fault = "reset"
+        failing = driver.start(without_route.url, failing_name, timeout_ms=3000)
+        failing.wait("started")
+        proxy.fault, without_route.intercept = "reset", lambda _: RESPONSES["404"]
         call.send(do="return")
-        wait_for(lambda: b"DELETE " in proxy.discarded, "the first report")
+        failing.send(do="fail", message="disk full")
+        wait_for(lambda: b"DELETE " in proxy.discarded and b"DELETE " in without_route.discarded, "the first reports")
         time.sleep(3.2)  # the outage is longer than the timeout of a call
-        proxy.fault = None
+        proxy.fault, without_route.intercept = None, lambda _: None
         call.ends("ran")
+        failing.ends("failed")
     equal(outcomes(node, name), ["succeeded"], "runs")
+    check("disk full" in str(runs(node, failing_name)), f"the message is lost: {runs(node, failing_name)}")
 
 
 def test_an_outage_is_an_error(driver):
@@ -253,7 +266,6 @@ def test_what_the_service_rejects_is_invalid(driver):
     rejected(driver.start(endpoint, unique("job"), ttl_ms=30 * 86400000), about="ttl")
     rejected(driver.start(endpoint, unique("job"), cron="61 * * * *", timezone="UTC"), about="cron|minute")
     rejected(driver.start(endpoint, unique("job"), cron="0 3 * * *", timezone="Mars/Olympus"), about="zone")
-    rejected(driver.start(f"{endpoint}/wrong/path", unique("job")))
 
 
 @marks.takes(3)
@@ -267,14 +279,9 @@ def test_tls_and_tokens(driver):
     calls = [driver.start(node.url, "app-job", **good)]
     calls[0].finish()
     equal(outcomes(node, "app-job"), ["succeeded"], "runs")
-    for endpoint, name, change, result, about in (
-        (node.url, "app-job", {"token_file": write(wrong)}, "denied", "token"),
-        (node.url, "other-job", {}, "denied", "token"),
-        (node.url, "app-job", {"ca_file": str(Issuer("other CA").certificate)}, "invalid", "certificate|CA"),
-        (node.url.replace("127.0.0.1", "localhost"), "app-job", {}, "invalid", "certificate"),
-    ):
-        calls.append(driver.start(endpoint, name, **{**good, **change}))
-        rejected(calls[-1], result, about)
+    for name, change in (("app-job", {"token_file": write(wrong)}), ("other-job", {})):
+        calls.append(driver.start(node.url, name, **{**good, **change}))
+        rejected(calls[-1], "denied", "token")
     check(not any(secret in str(call) or wrong in str(call) for call in calls), "a token is shown")
     node.kill()
 

@@ -5,6 +5,7 @@ import http.server
 import pathlib
 import socket
 import socketserver
+import ssl
 import struct
 import threading
 
@@ -13,8 +14,9 @@ import marks
 from client_setups import with_mount
 
 
-def response(status: int, content_type: str, body: str) -> bytes:
-    return f"HTTP/1.1 {status} X\r\nContent-Type: {content_type}\r\nContent-Length: {len(body)}\r\nConnection: close\r\n\r\n{body}".encode()
+def response(status: int, content_type: str, body: str, headers: str = "") -> bytes:
+    headers += f"Content-Type: {content_type}\r\nContent-Length: {len(body)}\r\nConnection: close\r\n"
+    return f"HTTP/1.1 {status} X\r\n{headers}\r\n{body}".encode()
 
 
 def problem(status: int, code: str) -> bytes:
@@ -22,7 +24,9 @@ def problem(status: int, code: str) -> bytes:
 
 
 RESPONSES = {
-    **{str(status): response(status, "text/html", "<p>hello") for status in (200, 301, 401, 404, 501, 502)},
+    **{str(status): response(status, "text/html", "<p>hello") for status in (200, 301, 401, 404, 414, 501, 502)},
+    **{f"retry-after-{seconds}": response(503, "text/html", "<p>busy", f"Retry-After: {seconds}\r\n") for seconds in (1, 3600)},
+    "foreign-grant": response(201, "application/json", '{"schedule_id": "job", "holder": "other", "token": 1, "ttl_ms": 60000}'),
     "json": response(200, "application/json", '{"ok": true}'),
     "ssh": b"SSH-2.0-Example 1\r\n",
     "close": b"",
@@ -52,12 +56,17 @@ class WebHandler(http.server.BaseHTTPRequestHandler):
 
 
 class WebServer(http.server.ThreadingHTTPServer):
-    """The path lists the RESPONSES, as in /502+frozen/. The last one repeats."""
+    """The path lists the RESPONSES, as in /502+frozen/. The last one repeats. With a certificate and its key, it serves HTTPS."""
 
-    def __init__(self) -> None:
+    def __init__(self, certificate: tuple[bytes, bytes] | None = None) -> None:
         super().__init__(("127.0.0.1", 0), WebHandler)
         self.paths: list[str] = []
         self.url = f"http://127.0.0.1:{self.server_port}"
+        if certificate:
+            file, context = pathlib.Path(harness.ROOT, harness.unique("pem")), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            file.write_bytes(b"".join(certificate))
+            context.load_cert_chain(file)
+            self.socket, self.url = context.wrap_socket(self.socket, server_side=True), self.url.replace("http:", "https:")
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def __exit__(self, *_: object) -> None:

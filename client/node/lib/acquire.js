@@ -8,6 +8,7 @@ const { Lease } = require("./lease.js");
 const { FIRING, MAX_WAIT_MS, acquireBody, instantOf } = require("./request.js");
 
 const SKIPS = ["lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down"];
+const MAX_UNUSED_GRANTS = 3;
 /** For so long after its planned instant, a firing waits for another run's lock. */
 const ON_TIME_MS = 60_000;
 /** Takes the place of the response to an acquire that is too late to be sent. */
@@ -159,12 +160,14 @@ class Acquisition {
 
     /** @returns {Promise<Lease | import("../index").Skipped>} */
     async run() {
-        // A grant can end before its response arrives. Nothing ran under it, so a new request is safe.
-        const result = (await this.attempt()) ?? (await this.attempt());
-        if (!result) {
-            throw new UnavailableError("lock service unavailable: the grant ended before it could be confirmed", "grant_ended");
+        // A grant can end before it is confirmed. Nothing ran under it, so a new request is safe.
+        for (let grants = 0; grants < MAX_UNUSED_GRANTS; grants++) {
+            const result = await this.attempt();
+            if (result) {
+                return result;
+            }
         }
-        return result;
+        throw new UnavailableError("lock service unavailable: each grant ended before it could be confirmed", "grant_ended");
     }
 
     async attempt() {
@@ -228,20 +231,20 @@ class Acquisition {
     /** @param {Lease} lease */
     async confirm(lease) {
         try {
-            // A slow renewal can use up most of a short TTL.
-            for (let tries = 0; tries < 3; tries++) {
+            // A renewal that took a third of the TTL is repeated, because the next one is already due.
+            for (const shareLeft of [2 / 3, 1 / 2]) {
                 const response = await lease.renew({ signal: this.options.signal });
                 if (response.status !== 200) {
                     throw errorOf(response);
                 }
-                if (lease.deadline - now() > lease.ttlMs / 2) {
+                if (lease.deadline - now() > lease.ttlMs * shareLeft) {
                     return lease;
                 }
             }
             throw new UnavailableError(`lock service unavailable: it responds too slowly for a TTL of ${lease.ttlMs} ms`);
         } catch (error) {
             await lease.abandon();
-            if (error instanceof LockLostError && error.code !== "revoked") {
+            if (error instanceof LockLostError) {
                 return undefined;
             }
             throw error;

@@ -61,7 +61,7 @@ async function runUnder(lease, fn, callerSignal) {
     callerSignal?.removeEventListener("abort", forward);
     const overran = now() >= lease.deadline;
     const cancelled = await keeper.stop();
-    const revoked = await lease.report(endingOf(settled, cancelled ? signal : undefined));
+    const revoked = await lease.report(endingOf(settled, cancelled ? signal : undefined), callerSignal);
 
     const lost = signal.reason instanceof LockLostError ? signal.reason : (revoked || overran) && lease.lost(revoked ? "revoked" : "deadline");
     if (lost) {
@@ -99,7 +99,9 @@ async function guard(baton, name, options, fn, scheduler = {}) {
     const connections = new Connections(config);
     try {
         const acquired = await new Acquisition(connections, id, options, scheduler).run().catch((error) => {
-            if (error instanceof UnavailableError) {
+            if (error instanceof InvalidError && error.endpointError) {
+                config.log("error", `schedule ${id} cannot run: ${error.message}`);
+            } else if (error instanceof UnavailableError) {
                 config.log("warn", `schedule ${id} skipped — ${error.message}`);
             }
             throw error;

@@ -4,19 +4,31 @@ class BatonError extends Error {
     /**
      * @param {string} message
      * @param {string} [code]
-     * @param {{cause?: unknown}} [options]
+     * @param {{cause?: unknown, endpointError?: import("../index").EndpointError}} [options]
      */
     constructor(message, code, options) {
         super(message, options);
         this.name = new.target.name;
         this.code = code;
+        this.endpointError = options?.endpointError;
     }
 }
 
 class InvalidError extends BatonError {}
 class DeniedError extends BatonError {}
-class UnavailableError extends BatonError {}
 class LockLostError extends BatonError {}
+
+class UnavailableError extends BatonError {
+    /**
+     * An endpoint error may be a mistake or an outage, so it is an instance of InvalidError and of this class.
+     * @param {unknown} value
+     * @returns {boolean}
+     */
+    static [Symbol.hasInstance](value) {
+        const isEndpointError = this === UnavailableError && value instanceof InvalidError && value.endpointError !== undefined;
+        return isEndpointError || Function.prototype[Symbol.hasInstance].call(this, value);
+    }
+}
 
 /** Thrown by an adapter whose framework never started the job, so that no attempt is used. */
 class NotStarted extends Error {}

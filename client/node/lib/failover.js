@@ -8,6 +8,8 @@ const { DeniedError, InvalidError, UnavailableError } = require("./errors.js");
 
 const HEDGE_AFTER_MS = 1000;
 const MAX_OPEN = 4;
+/** Rounds before wrong endpoints end a call. A load balancer may have one bad node. */
+const LEAST_ROUNDS = 3;
 const FIRST_QUEUE_CHECK_MS = 4000;
 const MAX_QUEUE_CHECK_MS = 32_000;
 
@@ -23,6 +25,9 @@ class Call {
     /** @type {Response | undefined} */
     response;
     failures = 0;
+    /** A node or a proxy took a request and then failed, so later failures belong to that outage. */
+    hasMetOutage = false;
+    hasWarned = false;
     /** When an open attempt counts as silent. */
     hedgeAt = 0;
     /** Nonzero once a node has confirmed a waiting acquire. */
@@ -42,6 +47,8 @@ class Call {
         this.request = request;
         this.waitUntil = Math.max(request.waitUntil ?? 0, now());
         this.deadline = this.waitUntil + timeoutMs;
+        /** Wrong endpoints are retried until the deadline. A call that may wait has asked for that. */
+        this.mayBeRestarting = this.waitUntil > now();
         this.patienceMs = Math.min(HEDGE_AFTER_MS, timeoutMs / Math.max(3, config.endpoints.length));
         const all = config.endpoints.map((endpoint, index) => ({
             endpoint, index, notBefore: 0, drops: 0, failure: /** @type {Failure | undefined} */ (undefined),
@@ -72,10 +79,7 @@ class Call {
         const target = this.targets.reduce((best, other) => (other.notBefore < best.notBefore ? other : best));
         const readyAt = Math.max(target.notBefore, this.open.size > 0 ? this.hedgeAt : 0);
         const startAt = this.isTooLate(Math.max(readyAt, now())) ? Infinity : readyAt;
-        // An unknown name may be a pod that is being replaced, so it is retried until the deadline.
-        // So are endpoints that have served before: some proxies respond with 404 while the service restarts.
-        const isFutile = !this.connections.config.hasReachedService && this.targets.every(({ failure }) => failure?.wrong && failure.wrong !== "name");
-        if (now() >= this.deadline || (this.open.size === 0 && (startAt >= this.deadline || isFutile))) {
+        if (now() >= this.deadline || (this.open.size === 0 && (startAt >= this.deadline || this.isFutile()))) {
             throw this.error();
         }
         if (now() < startAt) {
@@ -89,6 +93,18 @@ class Call {
         } else if (!this.response && !this.isTooLate(now())) {
             this.start(target);
         }
+    }
+
+    /** Whether to give up before the deadline. An unknown name may be a pod that is being replaced, so it is retried. */
+    isFutile() {
+        const { config } = this.connections;
+        const seemsFutile = !config.hasReachedService && !this.hasMetOutage && this.failures >= LEAST_ROUNDS * this.targets.length
+            && this.targets.every(({ failure }) => failure?.wrong && failure.wrong !== "unknown_host");
+        if (seemsFutile && this.mayBeRestarting && !this.hasWarned) {
+            this.hasWarned = true;
+            config.log("warn", `retrying until the timeout: ${this.reasons()}`);
+        }
+        return seemsFutile && !this.mayBeRestarting;
     }
 
     /**
@@ -108,7 +124,7 @@ class Call {
         const waitMs = Math.floor(this.waitUntil - now());
         const request = waitMs > 0 ? { ...this.request, body: { ...this.request.body, wait_ms: waitMs } } : this.request;
         // A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
-        const probesTls = target.drops === 1 || target.failure?.wrong === "endpoint";
+        const probesTls = target.drops === 1;
         const onContinue = waitMs > this.patienceMs ? () => this.expectSilence(FIRST_QUEUE_CHECK_MS) : undefined;
         this.open.add(attempt);
         this.queueCheckMs = 0;
@@ -119,13 +135,16 @@ class Call {
             if (!this.open.delete(attempt)) {
                 return;
             }
-            if ("status" in result) {
+            if ("body" in result) {
                 this.response ??= result;
                 this.connections.config.preferred = target.index;
                 this.connections.config.hasReachedService = true;
             } else {
                 const rounds = Math.floor(this.failures++ / this.targets.length);
-                target.failure = result;
+                this.hasMetOutage ||= !result.wrong && (result.status !== undefined || this.queueCheckMs > 0);
+                this.mayBeRestarting ||= Boolean(result.mayBeRestarting);
+                // A plain port rejects a handshake or just closes it, depending on its random bytes.
+                target.failure = result.dropped && target.failure?.wrong === "wrong_scheme" ? target.failure : result;
                 target.drops += result.dropped ? 1 : 0;
                 target.notBefore = now() + Math.max(backoffMs(rounds), result.retryAfterMs ?? 0);
                 this.hedgeAt = this.queueCheckMs = 0;
@@ -154,17 +173,23 @@ class Call {
         const read = { method: "GET", path: this.request.path, timeoutMs: 3 * this.patienceMs, signal: this.request.signal };
         const response = await call(this.connections, read).catch(() => undefined);
         this.dueAt = now();
-        return response?.body.waiting > 0 && this.queueCheckMs > 0;
+        return response?.body.waiting !== 0 && this.queueCheckMs > 0;
     }
 
-    /** It is an outage unless every endpoint is wrong. Names that have led to the service before are not wrong. */
+    reasons() {
+        return this.targets.map(({ endpoint, failure }) => `${endpoint.url.href.replace(/\/+$/, "")}: ${failure?.why ?? "no response"}`).join("; ");
+    }
+
+    /** It is a plain outage unless every endpoint is wrong. Names that have led to the service before are not wrong. */
     error() {
-        const reasons = this.targets.map(({ endpoint, failure }) => `${endpoint.url.href.replace(/\/+$/, "")}: ${failure?.why ?? "no response"}`).join("; ");
-        const wrongs = this.targets.map(({ failure }) => failure?.wrong);
-        if (wrongs.includes(undefined) || (wrongs.includes("name") && this.connections.config.hasReachedService)) {
-            return new UnavailableError(`lock service unavailable: ${reasons}`);
+        const wrongs = [...this.targets].sort((a, b) => a.index - b.index).map(({ failure }) => failure?.wrong);
+        if (this.hasMetOutage || wrongs.includes(undefined) || (wrongs.includes("unknown_host") && this.connections.config.hasReachedService)) {
+            return new UnavailableError(`lock service unavailable: ${this.reasons()}`);
         }
-        return new (wrongs.every((wrong) => wrong === "credentials") ? DeniedError : InvalidError)(`invalid endpoint: ${reasons}`);
+        if (wrongs.every((wrong) => wrong === "credentials")) {
+            return new DeniedError(`invalid endpoint: ${this.reasons()}`);
+        }
+        return new InvalidError(this.reasons(), undefined, { endpointError: wrongs[0] === "credentials" ? "not_baton" : wrongs[0] });
     }
 }
 

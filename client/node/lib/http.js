@@ -28,8 +28,10 @@ const NOT_TLS = /wrong.version.number|packet.length.too.long/i;
  * @typedef {object} Failure another attempt may succeed
  * @property {string} why
  * @property {number} [retryAfterMs]
- * @property {"endpoint" | "name" | "credentials"} [wrong] absent for an outage
- * @property {boolean} [dropped] a plain connection ended without a response, as at a TLS port
+ * @property {number} [status] of the response, if there was one
+ * @property {import("../index").EndpointError | "credentials"} [wrong] absent for a plain outage
+ * @property {boolean} [mayBeRestarting] a 404 that is not baton's, as some proxies send while the service restarts
+ * @property {boolean} [dropped] the connection ended without a response, as it may with the wrong scheme
  */
 
 /**
@@ -64,19 +66,24 @@ async function readResponse(message, request, sentAt) {
     }
     const status = message.statusCode ?? 0;
     const isProblem = typeof body?.code === "string";
+    const failure = { status, retryAfterMs: Number.parseInt(message.headers["retry-after"] ?? "", 10) * 1000 || 0 };
+    if (status === 414 && request.method === "DELETE") {
+        return { status, body: { detail: "the URL is too long" }, sentAt };
+    }
     if (status < 300 ? body && typeof body === "object" : isProblem && status >= 400 && (status < 500 || status === 507)) {
         if (request.key && (status < 300 ? !body.schedule_id : status === 404 || status === 405)) {
-            return { why: `HTTP ${status} for an acquire: is baton at this address and path?`, wrong: "endpoint" };
+            return { ...failure, why: `HTTP ${status} for an acquire: is baton at this address and path?`, wrong: "not_baton" };
         }
         return { status, body, sentAt };
     }
     if (status === 401 || status === 403) {
-        return { why: `a proxy or another server responded with HTTP ${status}`, wrong: "credentials" };
+        return { ...failure, why: `a proxy or another server responded with HTTP ${status}`, wrong: "credentials" };
     }
     return {
+        ...failure,
         why: isProblem ? String(body.detail ?? body.code) : `unexpected HTTP ${status} response: is baton at this address?`,
-        retryAfterMs: Number(message.headers["retry-after"]) * 1000 || 0,
-        wrong: !isProblem && isOtherServer(status, message.headers["content-type"] ?? "") ? "endpoint" : undefined,
+        mayBeRestarting: status === 404,
+        wrong: !isProblem && isOtherServer(status, message.headers["content-type"] ?? "") ? "not_baton" : undefined,
     };
 }
 
@@ -85,22 +92,22 @@ async function readResponse(message, request, sentAt) {
  * @param {{url: URL, proxy?: URL}} endpoint
  * @returns {Failure}
  */
-function failureOf(error, { url, proxy }) {
+function failureOf(error, { proxy }) {
     const why = messageOf(error).trim();
     const cause = error.code === "EPROTO" ? error.message : error.code;
     if (NOT_TLS.test(cause)) {
-        return { why: "the server does not speak TLS: use http://", wrong: "endpoint" };
+        return { why: "the server does not speak TLS: use http://", wrong: "wrong_scheme" };
     }
     if (UNTRUSTED.test(cause)) {
-        return { why: `untrusted certificate (${why}): check the host name and caFile`, wrong: "endpoint" };
+        return { why: `untrusted certificate (${why}): check the host name and caFile`, wrong: "certificate" };
     }
     if (error.code === "HPE_INVALID_CONSTANT") {
-        return { why: "the response is not HTTP: is baton at this address?", wrong: "endpoint" };
+        return { why: "the response is not HTTP: is baton at this address?", wrong: "not_baton" };
     }
     if (error.code === "ENOTFOUND" && !proxy) {
-        return { why: "the host name does not resolve", wrong: "name" };
+        return { why: "the host name does not resolve", wrong: "unknown_host" };
     }
-    return { why, dropped: ["ECONNRESET", "EPIPE"].includes(error.code) && url.protocol === "http:" && !proxy };
+    return { why, dropped: ["ECONNRESET", "EPIPE"].includes(error.code) && !proxy };
 }
 
 /**
@@ -165,8 +172,8 @@ class Connections {
             outgoing.on("error", reject).on("close", () => clearTimeout(timer));
         }).catch(async (error) => {
             const failure = failureOf(error, endpoint);
-            if (failure.dropped && request.probesTls && !signal.aborted && (await speaksTls(url, signal))) {
-                return { why: "the server expects TLS: use https://", wrong: "endpoint" };
+            if (failure.dropped && request.probesTls && url.protocol === "http:" && !signal.aborted && (await speaksTls(url, signal))) {
+                return { why: "the server expects TLS: use https://", wrong: "wrong_scheme" };
             }
             return failure;
         });

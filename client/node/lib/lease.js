@@ -8,7 +8,9 @@ const { call } = require("./failover.js");
 
 const DRIFT = 0.999;
 const MAX_MESSAGE_BYTES = 1024;
-const MAX_REPORT_MS = 300_000;
+const MAX_CANCELLED_REPORT_MS = 300_000;
+/** A success that is reported late still prevents another attempt. */
+const SUCCESS_OVERTIME_MS = 60_000;
 
 /** @typedef {{outcome: "succeeded" | "failed" | "abandoned", reason?: string, message?: string}} Ending */
 
@@ -30,7 +32,7 @@ class Lease {
      */
     constructor(connections, id, { body }) {
         if (body.schedule_id !== id || body.holder !== connections.config.holder || !(body.token > 0 && body.ttl_ms > 0)) {
-            throw new InvalidError("the response is not a grant of this lock: is baton at this address?");
+            throw new InvalidError("the response is not a grant of this lock: is baton at this address?", undefined, { endpointError: "not_baton" });
         }
         this.connections = connections;
         this.id = id;
@@ -41,6 +43,7 @@ class Lease {
         this.ttlMs = body.ttl_ms;
         this.occurrence = body.occurrence ?? null;
         this.attempt = body.attempt ?? null;
+        this.hasAttemptsLeft = body.attempts_left > 0;
     }
 
     /**
@@ -86,16 +89,18 @@ class Lease {
     }
 
     /**
-     * Releases the lock, retrying until one timeout after its deadline. Returns whether the run was revoked.
+     * Releases the lock, in rounds of one timeout until its deadline. Returns whether the run was revoked.
      * @param {Ending} ending
+     * @param {AbortSignal} [callerSignal]
      */
-    async report(ending) {
+    async report(ending, callerSignal) {
         const { config } = this.connections;
-        const until = now() + Math.min(Math.max(this.deadline - now(), 0), MAX_REPORT_MS) + config.timeoutMs;
+        const began = now();
+        const until = Math.max(this.deadline, began) + (ending.outcome === "succeeded" && this.hasAttemptsLeft ? SUCCESS_OVERTIME_MS : 0);
         let why;
         do {
             try {
-                const { status, body } = await this.release(ending, until - now());
+                const { status, body } = await this.release(ending, config.timeoutMs);
                 if (status < 300 || body.code === "lock_lost") {
                     return (body.run ?? body).outcome === "revoked";
                 }
@@ -105,7 +110,7 @@ class Lease {
                 why = messageOf(error);
                 await sleep(200);
             }
-        } while (now() < until);
+        } while (now() < until && !(callerSignal?.aborted && now() >= began + MAX_CANCELLED_REPORT_MS));
         config.log("warn", `schedule ${this.id}: the outcome (${ending.outcome}) was not reported: ${why}`);
         return false;
     }
@@ -118,8 +123,8 @@ class Lease {
         const path = `${this.path}?token=${this.token}&outcome=${outcome}`;
         const details = (reason ? `&reason=${reason}` : "") + (message ? `&message=${encodeURIComponent(truncate(message))}` : "");
         const response = await call(this.connections, { method: "DELETE", path: path + details, timeoutMs });
-        // 0.3.0 accepts only the outcome.
-        return details && response.status === 400 ? call(this.connections, { method: "DELETE", path, timeoutMs }) : response;
+        // 0.3.0 accepts only the outcome, and a proxy may limit the URL's length.
+        return details && [400, 414].includes(response.status) ? call(this.connections, { method: "DELETE", path, timeoutMs }) : response;
     }
 }
 

@@ -1,7 +1,7 @@
 """Run each firing of a scheduled function on one host, using the baton lock service. Start with `Client.lock`."""
 
 from ._client import Client
-from ._errors import AccessDenied, BatonError, InvalidArgument, LockLost, Skip, Skipped, Unavailable, UntrustedCertificate
+from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, LockLost, Skip, Skipped, Unavailable, UntrustedCertificate
 from ._guard import Guard, current
 from ._lock import Lock
 from ._request import escape
@@ -10,6 +10,7 @@ __all__ = [
     "AccessDenied",
     "BatonError",
     "Client",
+    "EndpointError",
     "Guard",
     "InvalidArgument",
     "Lock",

@@ -7,14 +7,14 @@ import secrets
 import time
 from collections.abc import Iterator
 
-from ._errors import BatonError, InvalidArgument, Skip, Skipped, Unavailable
+from ._errors import BatonError, EndpointError, InvalidArgument, Skip, Skipped, Unavailable
 from ._exchange import Json, Message, Response, now
-from ._lease import Lease, log, run_outcome
+from ._lease import Lease
 from ._request import FIRING, Request, end_before, instant
-from ._session import Session
+from ._session import Session, log
 
 DEFAULT_TTL_MS = 60000
-MAX_LAPSED_GRANTS = 3
+MAX_UNUSED_GRANTS = 3
 ON_TIME = 60.0  # for so long after its planned instant, a firing waits for another run's lock
 SKIPS = ("lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down")
 FLAG_WARNINGS = {
@@ -77,10 +77,14 @@ class Acquisition:
     def run(self) -> Lease:
         """Returns a confirmed lease, or raises Skipped or a BatonError."""
         try:
-            for _ in range(MAX_LAPSED_GRANTS):
+            for _ in range(MAX_UNUSED_GRANTS):
                 if lease := self._try(secrets.token_hex(16)):
                     return lease
-            raise Unavailable("lock service unavailable: each grant ended before it could be confirmed")
+            raise Unavailable("lock service unavailable: each grant ended before it could be confirmed", "grant_ended")
+        except EndpointError as error:
+            if not self.session.stopped:
+                log.error("schedule %s cannot run: %s", self.request.schedule, error)
+            raise
         except Unavailable as error:
             if not self.session.stopped:
                 log.warning("schedule %s skipped — %s", self.request.schedule, error)
@@ -105,13 +109,14 @@ class Acquisition:
         if response.code == "grant_ended":
             return None
         lease = Lease(self.config, self.request.schedule, response.body) if response.status < 300 else None
+        is_confirmed = False
         try:
             self._check(response)
-            return lease if lease and self._confirm(lease) else None
-        except BaseException:
-            if lease:
+            is_confirmed = lease is not None and self._confirm(lease)
+        finally:
+            if lease and not is_confirmed:  # a revoked grant keeps its slot until it is given back
                 lease.abandon()
-            raise
+        return lease if is_confirmed else None
 
     def _read_window(self) -> None:
         """Reads the firing's planned instant and the end of its window from the timetable, unless they are known or do not apply."""
@@ -190,14 +195,12 @@ class Acquisition:
 
     def _confirm(self, lease: Lease) -> bool:
         """The lease's deadline counts from this renewal, so time spent waiting is not lost."""
-        for _ in range(2):  # a renewal that needed a failover may have used up most of a short TTL
+        for share_left in (2 / 3, 1 / 2):  # a renewal that took a third of the TTL is repeated, because the next one is already due
             response = lease.renew(self.session, self.config.timeout)
             if response.code == "lock_lost":
-                if run_outcome(response) != "revoked":
-                    return False
-                raise BatonError(f"schedule {lease.schedule}: the lock was revoked before the function started", "revoked")
+                return False
             if response.status != 200:
                 raise response.error()
-            if lease.deadline - now() > lease.ttl / 2:
+            if lease.deadline - now() > lease.ttl * share_left:
                 return True
         raise Unavailable("lock service unavailable: its responses take more than half of the TTL")

@@ -6,7 +6,9 @@ from dataclasses import dataclass
 
 
 class BatonError(Exception):
-    """Base class of all errors. `code` is the service's error code, if it sent one."""
+    """Base class of all errors. `code` is the service's error code, if it sent one. Only an EndpointError has an `endpoint_error`."""
+
+    endpoint_error: str | None = None
 
     def __init__(self, message: str, code: str | None = None) -> None:
         super().__init__(message)
@@ -14,19 +16,32 @@ class BatonError(Exception):
 
 
 class InvalidArgument(BatonError, ValueError):
-    """A name, endpoint, token, TTL, timetable or other setting is wrong. Retrying does not help."""
+    """A name, endpoint, token, TTL, timetable or other setting is wrong. Retrying does not help, unless it is an EndpointError."""
 
 
 class AccessDenied(BatonError):
     """The API token is missing or unknown, or does not cover this schedule or holder."""
 
 
-class UntrustedCertificate(BatonError):
-    """The server's TLS certificate could not be verified."""
-
-
 class Unavailable(BatonError):
     """The service gave no usable response in time. The function did not run."""
+
+
+class EndpointError(InvalidArgument, Unavailable):
+    """No endpoint led to the service, which may be a mistake or an outage.
+
+    `endpoint_error` is `certificate`, `unknown_host`, `wrong_scheme` or `not_baton`."""
+
+    def __init__(self, message: str, code: str | None = None, *, endpoint_error: str = "not_baton") -> None:
+        super().__init__(message, code)
+        self.endpoint_error = endpoint_error
+
+
+class UntrustedCertificate(EndpointError):
+    """The server's TLS certificate could not be verified."""
+
+    def __init__(self, message: str, code: str | None = None) -> None:
+        super().__init__(message, code, endpoint_error="certificate")
 
 
 class LockLost(BatonError):

@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from ._config import Config
-from ._errors import AccessDenied, BatonError, InvalidArgument, Unavailable, UntrustedCertificate
+from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
 
 Json = dict[str, Any]
 MAX_RESPONSE_BYTES = 1 << 20
@@ -68,10 +68,6 @@ class Response:
         return InvalidArgument(self.detail, self.code)
 
 
-class UnknownHost(InvalidArgument):
-    """A typo, or a pod that is being replaced. It is retried until the timeout."""
-
-
 class Connection(http.client.HTTPConnection):
     """A connection that another thread can abort at any stage after name resolution."""
 
@@ -112,10 +108,14 @@ class Connection(http.client.HTTPConnection):
 
     def _start_tls(self) -> None:
         try:
-            self.sock = self.config.tls_context().wrap_socket(self.sock, server_hostname=self.host)
+            context = self.config.tls_context()
+        except InvalidArgument as error:  # it was valid when the client was created, so it may be in the middle of a rotation
+            raise EndpointError(str(error), endpoint_error="certificate") from None
+        try:
+            self.sock = context.wrap_socket(self.sock, server_hostname=self.host)
         except ssl.SSLError as error:
             if any(phrase in str(error) for phrase in PLAIN_TEXT):
-                raise InvalidArgument("the server does not speak TLS: use http://") from None
+                raise EndpointError("the server does not speak TLS: use http://", endpoint_error="wrong_scheme") from None
             raise
 
     def speaks_tls(self) -> bool:
@@ -168,9 +168,11 @@ class Exchange(threading.Thread):
         super().__init__(name="baton-request", daemon=True)
         self.connection, self.message, self.wait, self.notify = connection, message, wait, notify
         self.probes_tls = probes_tls  # if the connection is dropped
-        self.was_dropped = False  # a plain connection ended without a response, as at a TLS port
+        self.was_dropped = False  # the connection ended without a response, as it may with the wrong scheme
         self.sent = now()
         self.accepted = False  # a live server has this waiting request
+        self.status: int | None = None  # of the response, if there was one
+        self.may_be_restarting = False  # a 404 that is not baton's, as some proxies send while the service restarts
         self.retry_after = 0.0
         self.result: Response | BatonError | None = None
 
@@ -192,14 +194,15 @@ class Exchange(threading.Thread):
         if isinstance(error, ssl.SSLCertVerificationError):
             return UntrustedCertificate(f"untrusted certificate ({error.verify_message}): check the host name, and ca_file or BATON_CA_FILE")
         if type(error) is http.client.BadStatusLine and not "HTTP/".startswith(str(error)[:5]):
-            return InvalidArgument("the response is not HTTP: is the lock service at this address?")
+            return EndpointError("the response is not HTTP: is the lock service at this address?")
         endpoint = self.connection.endpoint
         if isinstance(error, socket.gaierror) and error.errno in NO_SUCH_HOST and not self.connection.is_proxied:
-            kind = Unavailable if self.connection.config.has_reached_service else UnknownHost
-            return kind("the host name does not resolve")
-        self.was_dropped = isinstance(error, (ConnectionResetError, BrokenPipeError)) and endpoint.scheme == "http"
-        if self.was_dropped and self.probes_tls and not self.connection.is_proxied and self.connection.speaks_tls():
-            return InvalidArgument("the server expects TLS: use https://")
+            text = "the host name does not resolve"
+            return Unavailable(text) if self.connection.config.has_reached_service else EndpointError(text, endpoint_error="unknown_host")
+        self.was_dropped = isinstance(error, (ConnectionResetError, BrokenPipeError, ssl.SSLEOFError, ssl.SSLZeroReturnError))
+        may_expect_tls = self.was_dropped and endpoint.scheme == "http" and not self.connection.is_proxied
+        if may_expect_tls and self.probes_tls and self.connection.speaks_tls():
+            return EndpointError("the server expects TLS: use https://", endpoint_error="wrong_scheme")
         return Unavailable(str(error) or type(error).__name__)
 
     def _send(self) -> None:
@@ -223,7 +226,9 @@ class Exchange(threading.Thread):
             assert connection.sock is not None
             with selectors.DefaultSelector() as selector:
                 selector.register(connection.sock, selectors.EVENT_READ)
-                self.accepted = bool(selector.select(CONTINUE_TIMEOUT))
+                is_readable = bool(selector.select(CONTINUE_TIMEOUT))
+            # A TLS port that closes a plain connection makes it readable too.
+            self.accepted = is_readable and (connection.endpoint.scheme == "https" or bool(connection.sock.recv(1, socket.MSG_PEEK)))
             self.notify()
             with contextlib.suppress(OSError):  # the server may have rejected the headers and closed
                 connection.send(payload)
@@ -232,21 +237,24 @@ class Exchange(threading.Thread):
         with self.connection.getresponse() as response:
             status, data = response.status, response.read(MAX_RESPONSE_BYTES)
             retry_after, content_type = response.getheader("Retry-After", ""), response.getheader("Content-Type", "")
-        self.retry_after = float(retry_after) if retry_after.isdecimal() else 0.0
+        self.status, self.retry_after = status, float(retry_after) if retry_after.isdecimal() else 0.0
+        if status == 414 and self.message.method == "DELETE":
+            return Response(status, {"detail": "the URL is too long"}, self.sent)
         try:
             body = json.loads(data)
         except ValueError:
             body = None
         if isinstance(body, dict) and (status // 100 == 2 or isinstance(body.get("code"), str)):
             if self.message.key and (status in (404, 405) or (status < 300 and "schedule_id" not in body)):
-                return InvalidArgument(f"HTTP status {status} for an acquire: is the lock service at this address and path?")
-            if status < 500 or status == 507:
+                return EndpointError(f"HTTP status {status} for an acquire: is the lock service at this address and path?")
+            if status // 100 in (2, 4) or status == 507:
                 return Response(status, body, self.sent)
             return Unavailable(str(body.get("detail") or body["code"]), body["code"])
         text = f"HTTP status {status} without a response of the lock service: is it at this address?"
+        self.may_be_restarting = status == 404
         if status in (401, 403):
             return AccessDenied(text)
-        return InvalidArgument(text) if _is_other_server(status, content_type) else Unavailable(text)
+        return EndpointError(text) if _is_other_server(status, content_type) else Unavailable(text)
 
 
 def _is_other_server(status: int, content_type: str) -> bool:

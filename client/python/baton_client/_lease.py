@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import logging
 import re
 import time
 from urllib.parse import quote, urlencode
 
 from ._config import Config
-from ._errors import BatonError, InvalidArgument, Unavailable
+from ._errors import BatonError, EndpointError, Unavailable
 from ._exchange import Json, Message, Response, now
-from ._session import Session
-
-log = logging.getLogger("baton")
+from ._session import Session, log
 
 DRIFT = 0.999
 MAX_MESSAGE_BYTES = 1024
-REPORT_ROUND = 3.0  # each round restarts the back-off, so that a report follows soon after an outage
 
 
 def run_outcome(response: Response) -> str | None:
@@ -34,8 +30,9 @@ def describe(error: BaseException) -> str:
 
 class Lease:
     def __init__(self, config: Config, schedule: str, grant: Json) -> None:
-        if grant.get("schedule_id") != schedule or not all(isinstance(grant.get(name), int) for name in ("token", "ttl_ms")):
-            raise InvalidArgument("the response is not a grant of this lock: is the lock service at this address?")
+        is_ours = grant.get("schedule_id") == schedule and grant.get("holder") == config.holder
+        if not is_ours or not all(isinstance(grant.get(name), int) for name in ("token", "ttl_ms")):
+            raise EndpointError("the response is not a grant of this lock: is the lock service at this address?")
         self.config, self.schedule, self.grant = config, schedule, grant
         self.path = f"/locks/{schedule}"
         self.token: int = grant["token"]
@@ -66,26 +63,28 @@ class Lease:
 
     def abandon(self) -> None:
         """Gives back a grant under which nothing ran. If that fails, the grant expires."""
-        self.release({"outcome": "abandoned"}, now() + min(1.0, self.config.timeout))
+        self.release({"outcome": "abandoned"}, min(1.0, self.config.timeout), now())
 
-    def release(self, fields: dict[str, str], until: float) -> Response | None:
-        """Retries through an outage until `until`. Logs a failure, which must not replace the function's own result."""
+    def release(self, fields: dict[str, str], timeout: float, until: float) -> Response | None:
+        """Retries in rounds of `timeout` until `until`. Logs a failure, which must not replace the function's own result."""
         session = Session(self.config)
         try:
             while True:
                 try:
                     query = urlencode({"token": self.token, **fields}, quote_via=quote)
-                    response = session.call(Message("DELETE", f"{self.path}?{query}"), min(REPORT_ROUND, max(until - now(), 0.1)))
+                    response = session.call(Message("DELETE", f"{self.path}?{query}"), timeout)
                     if response.status in (200, 409):
                         return response
-                    raise response.error()
+                    if response.status not in (400, 414) or len(fields) == 1:
+                        failure = response.error()
+                        break
+                    fields = {"outcome": fields["outcome"]}  # 0.3.0, or a proxy that limits URLs
                 except BatonError as error:
-                    if isinstance(error, InvalidArgument) and len(fields) > 1:  # 0.3.0, or a proxy that limits URLs
-                        fields = {"outcome": fields["outcome"]}
-                    elif now() >= until or (error.code and not isinstance(error, Unavailable)):
-                        log.warning("schedule %s: the outcome %s could not be reported: %s", self.schedule, fields["outcome"], error)
-                        return None
-                    else:
-                        time.sleep(0.2)
+                    if now() >= until:
+                        failure = error
+                        break
+                    time.sleep(0.2)
         finally:
             session.close()
+        log.warning("schedule %s: the outcome %s could not be reported: %s", self.schedule, fields["outcome"], failure)
+        return None

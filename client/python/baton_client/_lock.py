@@ -10,8 +10,8 @@ from collections.abc import Callable
 
 from ._errors import BatonError, LockLost
 from ._exchange import now
-from ._lease import Lease, describe, log, run_outcome
-from ._session import MAX_SLEEP, Session
+from ._lease import Lease, describe, run_outcome
+from ._session import MAX_SLEEP, Session, backoff, log
 
 POLL_INTERVAL = 0.5  # for revocations
 SUCCESS_OVERTIME = 60.0  # a success that is reported late still prevents another attempt
@@ -40,6 +40,7 @@ class Lock:
         self._mutex = threading.Lock()
         self._cancelled = threading.Event()
         self._session = Session(lease.config)
+        self._failed_renewals = 0  # in a row
         self._keeper = threading.Thread(target=self._keep, name="baton-renewal", daemon=True)
         self._keeper.start()
 
@@ -144,13 +145,16 @@ class Lock:
         try:
             response = self._lease.renew(self._session, self._time_for_call())
             if response.status == 200:
+                self._failed_renewals = 0
                 return self._next_renewal()
             if response.code != "lock_lost":
                 raise response.error()
         except BatonError as error:
             if not self._session.stopped:
                 log.info("schedule %s: the lock isn't renewed yet: %s", self.schedule, error)
-            return now() + random.uniform(0.1, 0.3)
+            pause = min(backoff(self._failed_renewals), self._lease.ttl / 10)
+            self._failed_renewals += 1
+            return now() + pause
         revoked = run_outcome(response) == "revoked"
         if not revoked or response.body.get("holder") is None:  # a revoked lock keeps its slot, unless it was forced
             self._lease.deadline = 0
@@ -185,7 +189,7 @@ class Lock:
         noticed, expired = self._noticed, self.remaining == 0  # what arrives from now on cannot have stopped the function
         self._stop_keeper()
         lost = noticed or expired or self._reason in ("revoked", "lock_lost")
-        until = max(self._lease.deadline, now() + self._lease.config.timeout)
+        until = max(self._lease.deadline, now())
         if noticed and (error is None or interrupted or isinstance(error, LockLost)):
             error, interrupted = self._error(), True
         if error is None:
@@ -193,7 +197,7 @@ class Lock:
             until += SUCCESS_OVERTIME if self._lease.grant.get("attempts_left") else 0
         else:
             fields = {"outcome": "failed", "message": describe(error), **({"reason": "interrupted"} if interrupted else {})}
-        response = self._lease.release(fields, until)
+        response = self._lease.release(fields, self._lease.config.timeout, until)
         if response is not None and run_outcome(response) == "revoked":
             self._reason, lost = "revoked", True
         return self._error() if lost else None

@@ -3,18 +3,28 @@
 from __future__ import annotations
 
 import contextlib
+import logging
 import queue
 import random
 from collections.abc import Callable
 
 from ._config import Config
-from ._errors import BatonError, InvalidArgument, Unavailable
-from ._exchange import Connection, Exchange, Message, Response, UnknownHost, now
+from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
+from ._exchange import Connection, Exchange, Message, Response, now
+
+log = logging.getLogger("baton")
 
 MAX_OPEN = 4
+LEAST_ROUNDS = 3  # before wrong endpoints end a call: a load balancer may have one bad node
 MAX_PATIENCE = 1.0
 MAX_SLEEP = 0.5  # timeouts don't count suspension, so the clock is read this often
-WAIT_CHECK_INTERVAL = 4.0
+FIRST_WAIT_CHECK = 4.0
+MAX_WAIT_CHECK = 32.0
+
+
+def backoff(failures: int) -> float:
+    """Exponential back-off with jitter, from 0.1 s to about 2 s."""
+    return min(2.0, 0.1 * (1 << min(5, failures))) * random.uniform(0.5, 1.5)
 
 
 class Session:
@@ -62,23 +72,40 @@ class _Call:
         self.patience = min(MAX_PATIENCE, timeout / max(3, self.count))
         self.first = self.config.preferred
         self.started = 0
+        self.failed = 0
+        self.has_met_outage = False  # a node or a proxy took a request and then failed, so later failures belong to that outage
+        self.may_be_restarting = wait > 0  # wrong endpoints are retried until the deadline
+        self.has_warned = False
         self.open: list[Exchange] = []
         self.failures: dict[int, BatonError] = {}
         self.drops = [0] * self.count
         self.not_before = [0.0] * self.count
         self.hedge_at = 0.0
-        self.check_at = now() + WAIT_CHECK_INTERVAL
+        self.check_interval = FIRST_WAIT_CHECK
+        self.check_at = now() + self.check_interval
 
     def run(self, is_queued: Callable[[], bool]) -> Response:
         while not self.session.stopped:
             for exchange in [exchange for exchange in self.open if exchange.result is not None]:
                 if response := self.finish(exchange):
                     return response
-            if now() >= self.deadline or (self.is_too_late(now()) and not self.open):
+            start_at = max(now(), min(self.not_before))
+            if now() >= self.deadline or (not self.open and (start_at >= self.deadline or self.is_too_late(start_at) or self.is_futile())):
                 break
             due = self.tend_waiter(is_queued) or self.start_if_due()
             self.session.sleep(min(due, self.deadline))
         raise self.misconfiguration() or Unavailable(f"lock service unavailable: {self.explain()}")
+
+    def is_futile(self) -> bool:
+        """Whether to give up before the deadline. An unknown name may be a pod that is being replaced, so it is retried."""
+        if self.config.has_reached_service or self.failed < LEAST_ROUNDS * self.count or self.misconfiguration() is None:
+            return False
+        if any(failure.endpoint_error == "unknown_host" for failure in self.failures.values()):
+            return False
+        if self.may_be_restarting and not self.has_warned:
+            self.has_warned = True
+            log.warning("retrying until the timeout: %s", self.explain())
+        return not self.may_be_restarting
 
     def is_too_late(self, at: float) -> bool:
         return self.started > 0 and at >= self.message.repeat_until
@@ -92,7 +119,8 @@ class _Call:
         if now() >= self.wait_until + self.patience or (now() >= self.check_at and not is_queued()):
             waiter.accepted = False
         if now() >= self.check_at:
-            self.check_at = now() + WAIT_CHECK_INTERVAL
+            self.check_interval = min(2 * self.check_interval, MAX_WAIT_CHECK) if waiter.accepted else FIRST_WAIT_CHECK
+            self.check_at = now() + self.check_interval
         return min(self.check_at, self.wait_until + self.patience) if waiter.accepted else None
 
     def start_if_due(self) -> float:
@@ -114,7 +142,7 @@ class _Call:
             self.config.preferred = index
         left = self.wait_until - now()
         # A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
-        probes_tls = self.drops[index] == 1 or isinstance(self.failures.get(index), InvalidArgument)
+        probes_tls = self.drops[index] == 1
         exchange = Exchange(connection, self.message, left if left >= 0.001 else 0, self.session.wake, probes_tls)
         exchange.start()
         self.open.append(exchange)
@@ -135,24 +163,27 @@ class _Call:
             return result
         connection.abort()
         assert result is not None
-        self.failures[connection.index] = result
+        earlier = self.failures.get(connection.index, result)
+        # A plain port rejects a handshake or just closes it, depending on its random bytes.
+        self.failures[connection.index] = earlier if exchange.was_dropped and earlier.endpoint_error == "wrong_scheme" else result
         self.drops[connection.index] += exchange.was_dropped
-        pause = min(2.0, 0.1 * 2 ** min(5, (self.started - 1) // self.count)) * random.uniform(0.5, 1.5)
-        self.not_before[connection.index] = now() + max(pause, exchange.retry_after)
+        self.has_met_outage |= type(result) is Unavailable and (exchange.status is not None or exchange.accepted)
+        self.may_be_restarting |= exchange.may_be_restarting
+        self.not_before[connection.index] = now() + max(backoff(self.failed // self.count), exchange.retry_after)
+        self.failed += 1
         self.hedge_at = 0
-        # Some proxies respond with 404 while the service restarts.
-        may_recover = self.config.has_reached_service or any(isinstance(failure, UnknownHost) for failure in self.failures.values())
-        if not self.open and not may_recover and (error := self.misconfiguration()):
-            raise error
         return None
 
     def misconfiguration(self) -> BatonError | None:
         """The error if every endpoint is wrong. One that is merely down may still serve the call."""
         kinds = {type(error) for error in self.failures.values()}
-        if len(self.failures) < self.count or Unavailable in kinds:
+        if self.has_met_outage or len(self.failures) < self.count or Unavailable in kinds:
             return None
-        kind = kinds.pop() if len(kinds) == 1 and UnknownHost not in kinds else InvalidArgument
-        return kind(f"invalid endpoint: {self.explain()}")
+        if kinds in ({AccessDenied}, {InvalidArgument}):
+            return kinds.pop()(f"invalid endpoint: {self.explain()}")
+        if kinds == {UntrustedCertificate}:
+            return UntrustedCertificate(self.explain())
+        return EndpointError(self.explain(), endpoint_error=self.failures[0].endpoint_error or "not_baton")
 
     def explain(self) -> str:
         return "; ".join(f"{endpoint}: {self.failures.get(index, 'no response')}" for index, endpoint in enumerate(self.config.endpoints))

@@ -50,11 +50,11 @@ static void on_event(void *context, struct baton_lock *lock, enum baton_event ev
 
 static const char *classify(const struct baton_result *result)
 {
-    if (result->status == BATON_UNAVAILABLE) {
-        return "unavailable";
-    }
     if (result->http_status == 401 || result->http_status == 403) {
         return "denied";
+    }
+    if (result->status == BATON_UNAVAILABLE) {
+        return result->endpoint_error[0] != 0 ? "endpoint" : "unavailable";
     }
     return result->http_status == 409 ? "skipped" : "invalid";
 }
@@ -109,8 +109,8 @@ int main(void)
     if (baton_open(&options, &client, &result) == BATON_OK && acquire(client, call, &lock, &result) == BATON_OK) {
         run(lock);
     } else {
-        emit(json_pack("{ss ss ss ss ss}", "event", "result", "result", classify(&result), "code", result.code,
-                       "holder", result.holder, "message", result.text));
+        emit(json_pack("{ss ss ss ss ss ss}", "event", "result", "result", classify(&result), "code", result.code,
+                       "holder", result.holder, "message", result.text, "endpoint_error", result.endpoint_error));
     }
     baton_close(client);
     json_decref(call);

@@ -34,11 +34,11 @@ async function run(call) {
 
 function classify(error) {
     const types = { failed: JobError, lost: LockLostError, invalid: InvalidError, denied: DeniedError, unavailable: UnavailableError };
-    const result = Object.keys(types).find((name) => error instanceof types[name]);
+    const result = Object.keys(types).filter((name) => error instanceof types[name]).join();
     if (!result) {
         throw error;
     }
-    return { result, message: error.message };
+    return { result: result === "invalid,unavailable" ? "endpoint" : result, message: error.message, endpoint_error: error.endpointError };
 }
 
 print("result", await run(await read()).catch(classify));

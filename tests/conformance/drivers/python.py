@@ -11,7 +11,6 @@ import baton
 RESULTS = {
     baton.LockLost: "lost",
     baton.InvalidArgument: "invalid",
-    baton.UntrustedCertificate: "invalid",
     baton.AccessDenied: "denied",
     baton.Unavailable: "unavailable",
 }
@@ -79,7 +78,8 @@ def main():
     except JobError as error:
         emit("result", result="failed", message=str(error))
     except tuple(RESULTS) as error:
-        emit("result", result=RESULTS[type(error)], message=str(error))
+        name = ",".join(name for kind, name in RESULTS.items() if isinstance(error, kind))
+        emit("result", result="endpoint" if name == "invalid,unavailable" else name, message=str(error), endpoint_error=error.endpoint_error)
     else:
         if isinstance(result, baton.Skip):
             emit("result", result="skipped", code=result.code, holder=result.holder)

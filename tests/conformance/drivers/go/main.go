@@ -85,9 +85,13 @@ func run(c call) (baton.Result, error) {
 
 func describe(result baton.Result, err error) fields {
 	kinds := map[string]error{"lost": baton.ErrLockLost, "invalid": baton.ErrInvalid, "denied": baton.ErrDenied, "unavailable": baton.ErrUnavailable}
+	var problem *baton.Error
 	for name, kind := range kinds {
-		if errors.Is(err, kind) {
-			return fields{"result": name, "message": err.Error()}
+		if errors.Is(err, kind) && errors.As(err, &problem) {
+			if errors.Is(err, baton.ErrInvalid) && errors.Is(err, baton.ErrUnavailable) {
+				name = "endpoint"
+			}
+			return fields{"result": name, "message": err.Error(), "endpoint_error": problem.EndpointError}
 		}
 	}
 	switch {
