@@ -80,6 +80,7 @@ class _Call:
         self.failures: dict[int, BatonError] = {}
         self.drops = [0] * self.count
         self.not_before = [0.0] * self.count
+        self.retry_at = [0.0] * self.count  # by Retry-After alone
         self.hedge_at = 0.0
         self.check_interval = FIRST_WAIT_CHECK
         self.check_at = now() + self.check_interval
@@ -89,8 +90,8 @@ class _Call:
             for exchange in [exchange for exchange in self.open if exchange.result is not None]:
                 if response := self.finish(exchange):
                     return response
-            start_at = max(now(), min(self.not_before))
-            if now() >= self.deadline or (not self.open and (start_at >= self.deadline or self.is_too_late(start_at) or self.is_futile())):
+            is_turned_away = min(self.retry_at) >= self.deadline
+            if now() >= self.deadline or (not self.open and (is_turned_away or self.is_too_late(now()) or self.is_futile())):
                 break
             due = self.tend_waiter(is_queued) or self.start_if_due()
             self.session.sleep(min(due, self.deadline))
@@ -170,6 +171,7 @@ class _Call:
         self.has_met_outage |= type(result) is Unavailable and (exchange.status is not None or exchange.accepted)
         self.may_be_restarting |= exchange.may_be_restarting
         self.not_before[connection.index] = now() + max(backoff(self.failed // self.count), exchange.retry_after)
+        self.retry_at[connection.index] = now() + exchange.retry_after
         self.failed += 1
         self.hedge_at = 0
         return None
