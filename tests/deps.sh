@@ -6,7 +6,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit e2e languages web node analysis lint fuzz install client-only bench monitoring packages containers kubernetes docs'
+ALL='unit e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages containers kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -30,6 +30,7 @@ packages() {
         echo faketime golang-go golang-github-robfig-cron-dev redis-server "$(packages releases)" "$(packages python)" \
             "$(packages harness)" "$(packages node)"
         ;;
+    compat) echo "$(packages e2e)" "$(packages languages)" ;;
     web) echo chromium fonts-dejavu-core nginx haproxy "$(packages harness)" "$(packages node)" ;;
     analysis) echo clang-format clang-tidy cppcheck shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
@@ -85,7 +86,7 @@ for service in $absent; do
 done
 
 case " $* " in
-*" e2e "*) "$here/e2e/libcurl.sh" ;;
+*" e2e "* | *" compat "*) "$here/e2e/libcurl.sh" ;;
 esac
 case " $* " in
 *" client-only "*) "$here/e2e/libcurl.sh" oldest ;;

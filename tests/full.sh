@@ -26,6 +26,7 @@ steps() {
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
+    step compat-all compat build "the last release's client, API and conformance tests" tests/compat/run.sh --all
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
     step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
     step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS=200 tests/e2e/run.sh "$batond" test_flips

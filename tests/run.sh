@@ -57,6 +57,7 @@ steps() {
     step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
     step asan-e2e e2e asan-build 'a third of the end-to-end tests, chosen by the commit, sanitized' sanitized_third
     step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 5
+    step compat languages build "a part of the last release's tests, against today's programs and packages" tests/compat/run.sh
     step cost bench build 'instructions and system calls per request' tests/bench/run.sh --quick
     step alerts monitoring - 'alert rules and the Grafana dashboard' tests/monitoring/run.sh
     step monitoring monitoring build 'a real Prometheus watches a real cluster' tests/monitoring/run.sh "$batond"
@@ -82,7 +83,7 @@ DEFAULT='build web languages cluster e2e' # those that leave CPU time to the bac
 DEFAULT_BACKGROUND='unit model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
 EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi openapi-types licenses alerts chart monitoring
-    packages containers kubernetes docs asan-unit asan-e2e'
+    compat packages containers kubernetes docs asan-unit asan-e2e'
 EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words

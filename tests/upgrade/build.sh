@@ -6,7 +6,7 @@
 #
 # Once for each commit: what is built stays in build/releases/COMMIT. Wants the repository's whole history.
 set -eu
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$(realpath "$0")")/../.." # tests/compat calls it through a link
 
 commit=$(awk -v version="$1" '$1 == version { print $2 }' tests/upgrade/releases)
 [ -n "$commit" ] || {

@@ -1,0 +1,91 @@
+"""Assembles build/compat: a source and build tree with the tests of a release and today's product.
+
+The tests find everything by its path in the tree, so they need no change. The programs in the release's guides and examples count
+as tests, and so do the tests in the Go package.
+"""
+
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+REPOSITORY = Path(__file__).resolve().parents[2]
+TREE = REPOSITORY / "build/compat"
+BATOND = TREE / "build/release/server/node/batond"
+
+FROM_TODAY = ("client", "deploy", "openapi", "server")
+FROM_RELEASE = ("tests", "docs", "openapi/examples", "client/go/*_test.go")
+LINKED = (
+    "build/release/server/node/batond",
+    "build/release/client/command/baton",
+    "build/release/client/lib",
+    "build/release/tests/faults",
+    "build/tools",
+    "tests/upgrade/build.sh",
+)
+# Source and program. C is compiled with the release's header, which tests the ABI. The C++ headers are code, so they are today's.
+PROGRAMS = {
+    "tests/client/lib/hold.c": "tests/client/lib/hold",
+    "tests/client/lib/contend.cpp": "tests/client/lib/contend",
+    "tests/conformance/drivers/libbaton.c": "tests/conformance/libbaton_driver",
+    "tests/themisdb/node.cpp": "tests/themisdb/themisdb_node",
+}
+
+
+def last_release() -> tuple[str, str]:
+    """Its version and commit."""
+    version, commit = (REPOSITORY / "tests/upgrade/releases").read_text().split()[-2:]
+    return version, commit
+
+
+def remove(path: Path) -> None:
+    if path.is_dir() and not path.is_symlink():
+        shutil.rmtree(path)
+    else:
+        path.unlink(missing_ok=True)
+
+
+def extract(commit: str, paths: tuple[str, ...], folder: Path) -> None:
+    archive = subprocess.run(["git", "archive", commit, *paths], cwd=REPOSITORY, stdout=subprocess.PIPE, check=False)
+    if archive.returncode != 0:
+        sys.exit(f"run.sh: this repository lacks {commit}: fetch its whole history (git fetch --unshallow)")
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "-x", "--no-same-owner", "-C", folder], input=archive.stdout, check=True)
+
+
+def set_feature_version() -> None:
+    """The harness waits until a new cluster has the feature version of the program under test, which it has as a constant."""
+    line = re.compile(r"^RULES = \d+", re.MULTILINE)
+    (today,) = line.findall((REPOSITORY / "tests/e2e/harness.py").read_text())
+    harness = TREE / "tests/e2e/harness.py"
+    harness.write_text(line.sub(today, harness.read_text()))
+
+
+def compile_programs(commit: str) -> None:
+    old, library = TREE / "build/release/old", REPOSITORY / "build/release/client/lib"
+    extract(commit, ("client/baton.h",), old)
+    for source, name in PROGRAMS.items():
+        program = TREE / "build/release" / name
+        program.parent.mkdir(parents=True, exist_ok=True)
+        compiler = ["cc", "-std=c11", f"-I{old}/client"] if source.endswith(".c") else ["c++", "-std=c++17", f"-I{TREE}/client"]
+        libraries = [f"-L{library}", f"-Wl,-rpath,{library}", "-lbaton", "-ljansson"]
+        if subprocess.run([*compiler, "-D_GNU_SOURCE", "-pthread", "-o", program, TREE / source, *libraries], check=False).returncode != 0:
+            sys.exit(f"run.sh: {source} of the last release no longer builds with today's libbaton")
+
+
+def assemble(commit: str) -> None:
+    """Keeps only what the tests have installed or built themselves, such as npm packages."""
+    for name in (*FROM_TODAY, "tests", "docs", "build/release"):
+        remove(TREE / name)
+    for name in FROM_TODAY:
+        shutil.copytree(REPOSITORY / name, TREE / name, symlinks=True)
+    for path in [path for pattern in FROM_RELEASE for path in TREE.glob(pattern)]:
+        remove(path)
+    extract(commit, FROM_RELEASE, TREE)
+    for name in LINKED:
+        remove(TREE / name)
+        (TREE / name).parent.mkdir(parents=True, exist_ok=True)
+        (TREE / name).symlink_to(REPOSITORY / name)
+    set_feature_version()
+    compile_programs(commit)
