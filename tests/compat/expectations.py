@@ -18,8 +18,9 @@ def changes_since(changelog: str, version: str) -> str:
     return plain(re.split(rf"^## {re.escape(version)}\b", changelog, flags=re.MULTILINE)[0])
 
 
-def listed(entries: Entries) -> list[str]:
-    return [name for group in entries.values() for entry in group for name in entry.get("tests", [])]
+def listed(entries: Entries) -> dict[str, bool]:
+    """Each listed test, and whether it may also pass."""
+    return {name: entry.get("sometimes", False) for group in entries.values() for entry in group for name in entry.get("tests", [])}
 
 
 def problems(entries: Entries, known: list[str], changes: str) -> list[str]:
@@ -30,17 +31,17 @@ def problems(entries: Entries, known: list[str], changes: str) -> list[str]:
             found.append(f"[[{kind}]] is none of {', '.join(KINDS)}")
             continue
         for entry in group:
-            if entry.keys() != {KINDS[kind], "tests"} or not all(entry.values()):
+            if entry.keys() - {"sometimes"} != {KINDS[kind], "tests"} or not all(entry.values()):
                 found.append(f"each [[{kind}]] needs exactly `{KINDS[kind]}` and `tests`: {entry}")
             elif "changelog" in entry and plain(entry["changelog"]) not in changes:
                 found.append(f"CHANGELOG.md lacks this text above the last release: {entry['changelog']}")
     return found
 
 
-def judge(verdict: str, is_listed: bool) -> tuple[str, str]:
+def judge(name: str, verdict: str, listed: dict[str, bool]) -> tuple[str, str]:
     """Turns the verdict of the release's runner (ok, FAILED or skip) into that of this step, and a remark."""
-    if is_listed and verdict == "FAILED":
+    if name in listed and verdict == "FAILED":
         return "ok", "fails as listed"
-    if is_listed and verdict == "ok":
+    if name in listed and verdict == "ok" and not listed[name]:
         return "FAILED", "passes, so remove it from expected_failures.toml"
     return verdict, ""

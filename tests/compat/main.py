@@ -31,14 +31,14 @@ def matching(tests: list[str], names: list[str]) -> list[str]:
     return [test for test in tests if any(part in test for part in wanted) and not any(part in test for part in unwanted)]
 
 
-def judge(output: Iterable[str], chosen: list[str], listed: list[str]) -> Iterator[str]:
+def judge(output: Iterable[str], chosen: list[str], listed: dict[str, bool]) -> Iterator[str]:
     """Prints a runner's output with this step's verdicts, and yields those. A test or a total that is missing is a failure."""
     missing, is_shown = {*chosen, "the runner's total"}, True
     for line in output:
         if report := REPORT.match(line):
             name = f"test_{report[2]}.test_{report[3].replace(' ', '_')}"
             missing.discard(name)
-            verdict, remark = expectations.judge(report[1], name in listed)
+            verdict, remark = expectations.judge(name, report[1], listed)
             title = line[report.start(2) : report.end(3)] if report[2] == "end" else name
             line = f"{verdict:6} {title}{': ' + remark if remark else ''}{line[report.end(3) :]}"
             print(line, end="", flush=True)
@@ -53,7 +53,7 @@ def judge(output: Iterable[str], chosen: list[str], listed: list[str]) -> Iterat
         yield "FAILED"
 
 
-def run(runner: Path, chosen: list[str], options: list[str], listed: list[str]) -> list[str]:
+def run(runner: Path, chosen: list[str], options: list[str], listed: dict[str, bool]) -> list[str]:
     environment = {**os.environ, "PATH": f"{HERE / 'bin'}:{os.environ['PATH']}"}
     with subprocess.Popen([runner, tree.BATOND, *options, *chosen], cwd=tree.TREE, env=environment, stdout=subprocess.PIPE, text=True) as process:
         return list(judge(process.stdout, chosen, listed))

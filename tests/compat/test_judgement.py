@@ -16,7 +16,7 @@ def problems(kind: str, **entry: object) -> list[str]:
     return expectations.problems({kind: [{"tests": [TEST], **entry}]}, [TEST], expectations.changes_since(CHANGELOG, "1.0.0"))
 
 
-def verdicts(output: list[str], listed: list[str]) -> list[str]:
+def verdicts(output: list[str], listed: dict[str, bool]) -> list[str]:
     with contextlib.redirect_stdout(io.StringIO()):
         return list(main.judge(output, [TEST], listed))
 
@@ -37,14 +37,15 @@ class Judgement(unittest.TestCase):
     def test_the_reports(self) -> None:
         passed, failed = "ok     run: a job (0.1 s, 0.1 s CPU)\n", "FAILED run: a job (0.1 s, 0.1 s CPU): 1 instead of 2\n"
         for output, listed, expected in (
-            ([passed, TOTAL], [], ["ok"]),
-            ([failed, TOTAL], [], ["FAILED"]),
-            ([failed, TOTAL], [TEST], ["ok"]),
-            ([passed, TOTAL], [TEST], ["FAILED"]),
-            (["skip   run: a job: needs root\n", TOTAL], [TEST], ["skip"]),
-            ([passed, "FAILED end: every node stopped with 0, and no process was left behind\n", TOTAL], [], ["ok", "FAILED"]),
-            ([TOTAL], [], ["FAILED"]),
-            ([passed], [], ["ok", "FAILED"]),
+            ([passed, TOTAL], {}, ["ok"]),
+            ([failed, TOTAL], {}, ["FAILED"]),
+            ([failed, TOTAL], {TEST: False}, ["ok"]),
+            ([passed, TOTAL], {TEST: False}, ["FAILED"]),
+            ([passed, TOTAL], {TEST: True}, ["ok"]),
+            (["skip   run: a job: needs root\n", TOTAL], {TEST: False}, ["skip"]),
+            ([passed, "FAILED end: every node stopped with 0, and no process was left behind\n", TOTAL], {}, ["ok", "FAILED"]),
+            ([TOTAL], {}, ["FAILED"]),
+            ([passed], {}, ["ok", "FAILED"]),
         ):
             self.assertEqual(verdicts(output, listed), expected, output)
 
