@@ -15,6 +15,22 @@ umask 077
 }
 directory=$1
 shift
+
+fail() {
+    printf 'make-certs.sh: %s\n' "$2" >&2
+    exit "$1"
+}
+
+case ${DAYS:-365} in
+0* | *[!0-9]* | ??????*) fail 64 "DAYS is a number from 1 to 99999" ;;
+esac
+for node in "$@"; do
+    case ${node%%,*} in
+    ca) fail 64 "a node called ca would overwrite the authority: choose another name" ;;
+    '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._:@~-]*) fail 64 "\"$node\": NODE is made of A-Z a-z 0-9 . _ : @ ~ - and begins with a letter or digit" ;;
+    esac
+done
+
 mkdir -p "$directory"
 cd "$directory"
 
@@ -33,18 +49,23 @@ alternative() {
     esac
 }
 
+# A running node reloads its files, so they are replaced only by complete ones.
+draft=$(mktemp -d draft.XXXXXX)
+trap 'rm -rf "$draft"' EXIT
+set -f # a HOST may be a wildcard
 for node in "$@"; do
     name=${node%%,*}
     names=DNS:$name
     for host in $(printf '%s' "${node#"$name"}" | tr , ' '); do
         names=$names$(alternative "$host")
     done
-    extensions=$(mktemp)
-    printf 'subjectAltName=%s\nextendedKeyUsage=serverAuth,clientAuth\nkeyUsage=critical,digitalSignature\n' "$names" >"$extensions"
-    openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$name" -keyout "$name.key" 2>/dev/null |
+    printf 'subjectAltName=%s\nextendedKeyUsage=serverAuth,clientAuth\nkeyUsage=critical,digitalSignature\n' "$names" >"$draft/extensions"
+    openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$(printf %.64s "$name")" -keyout "$draft/key" 2>/dev/null |
         openssl x509 -req -CA ca.pem -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days "${DAYS:-365}" \
-            -extfile "$extensions" -out "$name.pem" 2>/dev/null
-    rm -f "$extensions"
-    chmod 644 "$name.pem"
+            -extfile "$draft/extensions" -out "$draft/pem" 2>"$draft/error" ||
+        fail 1 "no certificate for \"$node\"; a HOST is a name or an address without a port or brackets. openssl said: $(cat "$draft/error")"
+    chmod 644 "$draft/pem"
+    mv "$draft/key" "$name.key"
+    mv "$draft/pem" "$name.pem"
     printf '%s/%s.pem: %s\n' "$directory" "$name" "$names"
 done

@@ -5163,6 +5163,8 @@ components:
             - `disk_slow`: writes to this node's disk have taken more than 100 ms each for at least 2 s;
             - `snapshot_busy`: a snapshot is long overdue and couldn't be taken;
             - `stalled_loop`: the event loop stalled for too long;
+            - `tokens_not_reloaded`, `certificates_not_reloaded`: the tokens file or a TLS file has changed and can't be used, so
+              the previous one stays in use;
             - `member_rolled_back`: a member restarted with less data than it had stored, for example from an old copy of its
               directory;
             - `member_unreachable`: another member is unreachable from this node;
@@ -5173,7 +5175,7 @@ components:
           maxItems: 64
           items:
             type: string
-            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|member_rolled_back|member_unreachable|member_clock|clock_disagreement|timezone_missing): ."
+            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|tokens_not_reloaded|certificates_not_reloaded|member_rolled_back|member_unreachable|member_clock|clock_disagreement|timezone_missing): ."
     HealthUnavailable:
       description: The health of a node that can't serve.
       type: object

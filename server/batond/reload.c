@@ -34,10 +34,10 @@ struct contents {
 };
 
 struct history {
-    uint64_t seen;    /* fingerprint of the previous read */
-    uint64_t handled; /* of what was last applied or refused */
-    bool was_refused;
-    unsigned polls; /* since then */
+    uint64_t seen;             /* fingerprint of the previous read */
+    uint64_t handled;          /* of what was last applied or refused */
+    struct error_text refusal; /* of that; "": it was applied */
+    unsigned polls;            /* since then */
 };
 
 struct reload {
@@ -180,8 +180,12 @@ static void apply(struct reload *reload, enum group group, struct contents *cont
     if (failed == ERROR_NONE) {
         failed = group == GROUP_TOKENS ? apply_tokens(reload->node, contents) : apply_tls(reload, contents, trigger);
     }
-    reload->history[group] = (struct history){
-        .seen = contents->fingerprint, .handled = contents->fingerprint, .was_refused = failed != ERROR_NONE};
+    reload->history[group] =
+        (struct history){.seen = contents->fingerprint,
+                         .handled = contents->fingerprint,
+                         .refusal = failed != ERROR_NONE ? contents->error : (struct error_text){""}};
+    service_note_reload(reload->node->service, &reload->history[GROUP_TOKENS].refusal,
+                        &reload->history[GROUP_TLS].refusal);
     if (failed == ERROR_NONE || trigger == TRIGGER_RETRY) {
         return;
     }
@@ -203,7 +207,7 @@ static void judge(struct reload *reload, enum group group)
         history->seen = contents->fingerprint; /* it may still be being written */
     } else if (contents->fingerprint != history->handled) {
         apply(reload, group, contents, TRIGGER_CHANGE);
-    } else if (group == GROUP_TLS && history->was_refused && ++history->polls >= RETRY_POLLS) {
+    } else if (group == GROUP_TLS && history->refusal.text[0] != 0 && ++history->polls >= RETRY_POLLS) {
         apply(reload, group, contents, TRIGGER_RETRY);
     }
 }
@@ -255,8 +259,10 @@ struct reload *reload_open(struct node *node)
         reload->history[group] = (struct history){.seen = contents.fingerprint, .handled = contents.fingerprint};
         if (group == GROUP_TLS) {
             keep_certificate(reload, &contents);
-        } else if (node->tokens != NULL && contents.failed == ERROR_NONE) {
-            (void)replace_tokens(node, &contents); /* the file may have changed since the flags were parsed */
+        } else if (node->tokens != NULL &&
+                   (contents.failed != ERROR_NONE || replace_tokens(node, &contents) != ERROR_NONE)) {
+            reload->history[group].handled =
+                0; /* it has changed since the flags were parsed: the first poll reports it */
         }
         contents_close(&contents);
     }

@@ -3,7 +3,7 @@
  * A pool thread reads the files once a second, by path, so it makes no difference whether they are rewritten, renamed or
  * swapped behind a symlink, and a file system that hangs doesn't stall the loop. A change is applied when two reads in a row
  * agree, and exactly the bytes that were read are applied. The TLS files change together or not at all. What is refused leaves
- * everything as it was, and is logged once. */
+ * everything as it was, is logged once, and degrades /health until it is corrected. */
 #ifndef BATON_BATOND_RELOAD_H
 #define BATON_BATOND_RELOAD_H
 

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-enum { REASONS = 2 * LIMIT_MEMBERS + 12, REASON_BYTES = LIMIT_NAME_BYTES + 384 };
+enum { REASONS = 2 * LIMIT_MEMBERS + 14, REASON_BYTES = LIMIT_NAME_BYTES + 384 };
 
 struct reasons {
     struct arena *arena;
@@ -109,6 +109,19 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct r
     }
 }
 
+static void reasons_collect_files(const struct health_facts *facts, struct reasons *reasons)
+{
+    if (facts->tokens_refusal[0] != 0) {
+        reason_add(reasons, "tokens_not_reloaded",
+                   "The previous tokens stay valid, removed ones too, until the file is corrected: %s.",
+                   facts->tokens_refusal);
+    }
+    if (facts->tls_refusal[0] != 0) {
+        reason_add(reasons, "certificates_not_reloaded",
+                   "The previous TLS files stay in use until the new ones are corrected: %s.", facts->tls_refusal);
+    }
+}
+
 static void reasons_collect_clocks(const struct replica_status *status, struct reasons *reasons)
 {
     if (status->clock_agreement != REPLICA_CLOCK_MAJORITY) {
@@ -143,6 +156,7 @@ void health_render(const struct health_facts *facts, struct arena *arena, struct
         reasons_collect_degrading(facts, &reasons);
         reasons_collect_clocks(status, &reasons);
     }
+    reasons_collect_files(facts, &reasons);
     const char *members[LIMIT_MEMBERS];
     CHECK(status->n_members <= LIMIT_MEMBERS);
     for (size_t i = 0; i < status->n_members; i++) {

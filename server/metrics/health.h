@@ -19,6 +19,8 @@ struct health_facts {
     const struct replica_status *status; /* NULL: the replica isn't open */
     uint64_t stall_ms;                   /* how long the loop stood still; 0: it didn't, or that is long ago */
     uint64_t stall_ago_ms;
+    const char *tokens_refusal; /* why the last reload failed; "": it didn't */
+    const char *tls_refusal;
 };
 
 /* 200 when this node can serve, else 503, with every reason why not, and what else isn't as it should be. */

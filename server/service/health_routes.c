@@ -17,6 +17,8 @@ static void show_health(struct request *request, struct api_answer *answer)
         .node = service->options.node,
         .uptime_ms = now_ms - service->opened_ms,
         .stopping = service->stopping,
+        .tokens_refusal = service->tokens_refusal.text,
+        .tls_refusal = service->tls_refusal.text,
         .status = service->replica == NULL ? NULL : &status,
     };
     if (service->stall_ns > 0 && now_ms - service->stall_seen_ms <= HEALTH_STALL_KEEP_MS) {

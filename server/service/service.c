@@ -228,6 +228,12 @@ void service_use_tokens(struct service *service, const struct tokens *tokens)
     backup_check_token(service);
 }
 
+void service_note_reload(struct service *service, const struct error_text *tokens, const struct error_text *tls)
+{
+    service->tokens_refusal = *tokens;
+    service->tls_refusal = *tls;
+}
+
 void service_look_again(struct service *service)
 {
     service->leader_is_stale = true;

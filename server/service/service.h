@@ -38,6 +38,8 @@ struct service_options {
 /* From now on clients need one of these, kept by the caller until the next call; before the first one they need none. Who
  * listens with a token that is none of them any more hears its end, a waiter gets 401, and a backup is cut. */
 void service_use_tokens(struct service *service, const struct tokens *tokens);
+/* For /health: why the tokens file, and the TLS files, on disk are not the ones in use; "" if they are. Copies the texts. */
+void service_note_reload(struct service *service, const struct error_text *tokens, const struct error_text *tls);
 
 /* Copies the options. Never NULL. Until service_attach every request but those that this node answers by itself (health,
  * metrics, the contract) is answered 503 not_ready. */

@@ -36,7 +36,9 @@ struct service {
     struct service_options options;
     struct replica *replica;
     struct http_server *http;
-    const struct tokens *tokens; /* NULL: they are off */
+    const struct tokens *tokens;      /* NULL: they are off */
+    struct error_text tokens_refusal; /* see service_note_reload */
+    struct error_text tls_refusal;
     struct rate_limit rate_limit;
     bool stopping;
     uint64_t opened_ms;

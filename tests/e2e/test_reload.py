@@ -10,6 +10,7 @@ from certificates import Issuer
 from client_setups import fault_library
 from harness import ROOT, Cluster, check, equal, unique, wait_for
 from test_client_tls import https_node
+from test_health import wait_gone, wait_reason
 from test_tls import certificate_of
 from test_tokens import TokenFile, bearer
 
@@ -100,11 +101,17 @@ def test_a_change_in_progress_keeps_the_old_files_and_is_logged_once():
     refuses(node, lambda: node.certificate.write_bytes(new[0][:-100]), "truncated", old)
     refuses(node, lambda: node.certificate.write_bytes(new[0].removesuffix(intermediate)), "incomplete chain", old)
     refuses(node, node.certificate.unlink, "No such file", old)
+    check("No such file" in wait_reason(node, "certificates_not_reloaded", 200, "degraded"), "/health has the cause")
     node.certificate.write_bytes(new[0])
     wait_shown(node, new)
+    wait_gone(node, "certificates_not_reloaded")
     os.truncate(tokens.path, os.path.getsize(tokens.path) - 20)
     wait_for(lambda: "tokens not reloaded" in node.log, "half a token is refused", nodes=[node])
     equal(node.request("GET", "/locks").status, 200, "the old tokens")
+    check(": line " in wait_reason(node, "tokens_not_reloaded", 200, "degraded"), "/health names the line")
+    tokens.write()
+    node.signal(signal.SIGHUP)
+    wait_gone(node, "tokens_not_reloaded")
     node.kill()
 
 

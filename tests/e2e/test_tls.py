@@ -327,3 +327,13 @@ def test_plain_text_and_strangers_are_closed_at_the_raft_port():
             except OSError:
                 pass  # an alert, or a reset
         cluster.wait_ready()
+
+
+def test_make_certs_refuses_what_no_node_could_use():
+    authority = Authority()
+    authority.make("n1,127.0.0.1")
+    before = {path.name: path.read_bytes() for path in pathlib.Path(authority.path).iterdir()}
+    for node, days, cause in (("ca", "1", "authority"), ("n 1", "1", "NODE"), ("n1", "0", "DAYS"), ("n1,127.0.0.1:7420", "1", "HOST")):
+        done = subprocess.run([MAKE_CERTS, authority.path, node], env={**os.environ, "DAYS": days}, capture_output=True, text=True)
+        check(done.returncode != 0 and cause in done.stderr, f"{node}: {done}")
+    equal({path.name: path.read_bytes() for path in pathlib.Path(authority.path).iterdir()}, before, "the files")

@@ -268,8 +268,25 @@ def test_the_command_makes_tokens():
         said = client.refused("token", "new", name, "--file", tokens.path, code=OUTPUT)
         check("it has a token of that name" in said, f"the service would refuse the whole file: {said!r}")
     for wrong in (["a b"], ["a", "--role", "root"], ["a", "--prefixes", "web"], ["a", "--prefixes", "a*,"], ["a", "--holder", ""],
-                  ["a", "--role", "admin", "--prefixes", "a*"], ["a", "--role", "read", "--holder", "h"]):  # fmt: skip
+                  ["a", "--role", "admin", "--prefixes", "a*"], ["a", "--role", "read", "--holder", "h"],
+                  ["a", "--holder", "web-*"], ["a", "--holder", "max_waiters=1"]):  # fmt: skip
         client.refused("token", "new", *wrong, code=USAGE)
+
+
+def test_the_command_adds_to_no_file_that_a_node_would_refuse():
+    line, path = f"a read * {'0' * 64}", os.path.join(ROOT, unique("tokens"))
+    for content, mode, cause in (
+        (f"\ufeffb{line[1:]}\n".encode(), 0o600, "a token of that name"),
+        (f"{line}\n".encode("utf-16"), 0o600, "UTF-8"),
+        (f"# comment\r{line}\r".encode(), 0o600, "line endings"),
+        (b"#" * (1024 * 1024 - 10), 0o600, "1 MiB"),
+        (f"{line}\n".encode(), 0o606, "world-writable"),
+    ):
+        with open(path, "wb") as file:
+            file.write(content)
+        os.chmod(path, mode)
+        check(cause in Client().refused("token", "new", "b", "--file", path, code=OUTPUT), cause)
+        equal(os.path.getsize(path), len(content), "the file's size")
 
 
 def forged_acquire(number, schedule, permit):

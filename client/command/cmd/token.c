@@ -56,6 +56,19 @@ static bool are_prefixes(const char *text)
     return false;
 }
 
+static const char *holder_complaint(const char *holder)
+{
+    if (!name_is_printable(holder, BATON_NAME_MAX)) {
+        return "--holder is 1 to 256 characters of printable ASCII without spaces";
+    }
+    if (holder[strlen(holder) - 1] == '*') {
+        return "--holder is one exact name and can't end in *: create a token for each host, or omit --holder";
+    }
+    return strncmp(holder, "max_", strlen("max_")) == 0 && strchr(holder, '=') != NULL
+               ? "--holder looks like a quota: write quotas at the end of the token's line"
+               : NULL;
+}
+
 /* NULL, or what is wrong. */
 static const char *wish_complaint(const struct wish *wish)
 {
@@ -76,9 +89,7 @@ static const char *wish_complaint(const struct wish *wish)
     if (wish->holder != NULL && !is_lock) {
         return "--holder requires --role lock";
     }
-    return wish->holder == NULL || name_is_printable(wish->holder, BATON_NAME_MAX)
-               ? NULL
-               : "--holder is printable ASCII without spaces";
+    return wish->holder != NULL ? holder_complaint(wish->holder) : NULL;
 }
 
 /* ---- the secret and its line ---- */
@@ -90,30 +101,22 @@ static bool line_render(const struct wish *wish, const char *hex, char line[LINE
     return len > 0 && len < LINE_BYTES;
 }
 
-/* All of the file, with a zero behind it; to be freed. NULL: `why` says so. */
-static char *file_read(int file, const char **why)
-{
-    struct stat about;
-    *why = NULL;
-    if (fstat(file, &about) != 0 || about.st_size > FILE_BYTES) {
-        *why = "it is too large for a token file";
-        return NULL;
-    }
-    char *text = calloc(1, (size_t)about.st_size + 1);
-    if (text == NULL || pread(file, text, (size_t)about.st_size, 0) != about.st_size) {
-        *why = text == NULL ? strerror(ENOMEM) : "it can't be read";
-        free(text);
-        return NULL;
-    }
-    return text;
-}
-
 /* What would make the service refuse the whole file; NULL: nothing. */
-static const char *file_complaint(const char *text, const char *name)
+static const char *file_complaint(const char *text, const struct stat *about, const char *name)
 {
+    static const char bom[] = "\xef\xbb\xbf";
+    if ((about->st_mode & S_IWOTH) != 0) {
+        return "it is world-writable: chmod o-w it first";
+    }
+    const char *first_end = text + strcspn(text, "\r\n");
+    if (strlen(text) != (size_t)about->st_size ||
+        (*first_end != 0 && first_end[1] != 0 && strchr(text, '\n') == NULL)) {
+        return "it isn't UTF-8 text with LF or CRLF line endings: save it as such";
+    }
     int n = 0;
     for (const char *line = text; *line != 0; line += strcspn(line, "\n"), line += *line == '\n') {
-        line += strspn(line, " \t");
+        line += strncmp(line, bom, strlen(bom)) == 0 ? strlen(bom) : 0;
+        line += strspn(line, " \t\r");
         size_t len = strcspn(line, " \t\r\n");
         n += len > 0 && line[0] != '#';
         if (len == strlen(name) && memcmp(line, name, len) == 0) {
@@ -123,20 +126,30 @@ static const char *file_complaint(const char *text, const char *name)
     return n >= TOKENS_MOST ? "it has 1000 tokens, the maximum" : NULL;
 }
 
-/* Nobody else's line comes between the look and the write: all who make tokens wait for each other. */
+/* Nobody else's line comes between the look and the write: all who make tokens wait for each other. False: `why` says why, or
+ * else errno. */
 static bool file_add(int file, const char *name, const char *line, const char **why)
 {
-    char *text = flock(file, LOCK_EX) == 0 ? file_read(file, why) : NULL;
-    if (text == NULL) {
+    struct stat about;
+    if (flock(file, LOCK_EX) != 0 || fstat(file, &about) != 0) {
         return false;
     }
-    *why = file_complaint(text, name);
-    size_t len = strlen(text);
-    bool is_open = len > 0 && text[len - 1] != '\n'; /* somebody's editor left the last line without an end */
+    if (about.st_size + (off_t)strlen(line) >= FILE_BYTES) {
+        *why = "it would exceed 1 MiB, the maximum";
+        return false;
+    }
+    size_t len = (size_t)about.st_size;
+    char *text = calloc(1, len + 1);
+    bool is_read = text != NULL && pread(file, text, len, 0) == about.st_size;
+    *why = is_read ? file_complaint(text, &about, name) : "it can't be read";
+    bool is_open =
+        is_read && len > 0 && text[len - 1] != '\n'; /* somebody's editor left the last line without an end */
     free(text);
-    char added[LINE_BYTES + 1];
-    int wanted = snprintf(added, sizeof added, "%s%s", is_open ? "\n" : "", line);
-    return *why == NULL && write(file, added, (size_t)wanted) == wanted && fsync(file) == 0;
+    if (*why == NULL && (dprintf(file, "%s%s", is_open ? "\n" : "", line) < 0 || fsync(file) != 0)) {
+        *why = strerror(errno);
+        (void)!ftruncate(file, about.st_size); /* half a line, as on a full disk, would invalidate the file */
+    }
+    return *why == NULL;
 }
 
 static bool line_append(const struct wish *wish, const char *line)
@@ -181,7 +194,7 @@ static int token_new(int argc, char **argv)
     const struct option_entry options[] = {
         {"role", 0, "ROLE", "read, lock or admin (default: lock)", .text = &wish.role},
         {"prefixes", 0, "LIST", "schedule id prefixes, as in web.*,cache.* (default: *)", .text = &wish.prefixes},
-        {"holder", 0, "NAME", "bind the token to this holder", .text = &wish.holder},
+        {"holder", 0, "NAME", "bind the token to this holder (an exact name)", .text = &wish.holder},
         {"file", 0, "FILE", "append the line to FILE, and print only the secret", .text = &wish.file},
         {0},
     };
