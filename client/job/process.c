@@ -72,6 +72,9 @@ void process_become(const struct guard_setup *setup, pid_t guard)
     cgroup_join(&setup->cgroup);
     restore_signals(setup->options.heritage);
     close_others_on_exec(setup->options.heritage);
+    if (setup->options.user != NULL && !setup->options.user->is_caller) {
+        process_close_but(NULL, 0); /* root may have opened what the user must not reach */
+    }
     if (setup->options.user != NULL) {
         if (!user_become(setup->options.user)) {
             atomic_store(&setup->shared->exec_error, errno);

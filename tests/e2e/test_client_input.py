@@ -93,6 +93,16 @@ def test_a_command_runs_as_another_user():
 
 
 @marks.root
+def test_another_user_gets_none_of_roots_descriptors():
+    line = "for fd in 7 1500; do [ -e /proc/self/fd/$fd ] && echo $fd; done; true"
+    for options, wanted in (([], "7\n1500\n"), (["--user", "root"], "7\n1500\n"), (["--user", "nobody"], "")):
+        command = [harness.BATON, "run", unique("fd"), "--ttl", "1m", *options, "-c", line]
+        opener = ["bash", "-c", 'ulimit -n 2000; exec 7</dev/null 1500</dev/null; exec "$@"', "bash"]
+        done = subprocess.run([*opener, *command], env=client().environment, capture_output=True, text=True, timeout=60, check=False)
+        equal((done.returncode, done.stdout), (0, wanted), f"the open descriptors with {options}: {done.stderr}")
+
+
+@marks.root
 def test_the_agent_runs_a_job_as_its_user_by_seconds():
     secret = pathlib.Path(harness.ROOT, unique("secret"))
     secret.write_bytes(b"\xef\xbb\xbfsecret \r\n")
