@@ -85,6 +85,19 @@ def test_a_lock_whose_token_nobody_gets_is_given_back():
     equal((status["held"], status["last_run"]["outcome"]), (False, "abandoned"), "the lock")
 
 
+def test_options_leave_out_the_timetable_and_a_runs_details():
+    leader, _ = leader_and_follower()
+    client, schedule = Client(leader), unique("command")
+    client.done("schedule", "set", schedule, "--cron", "0 3 1 1 *")
+    check("timetable" in client.done("schedule", "get", schedule), "a timetable alone is shown")
+    check("no policy" in client.refused("schedule", "get", schedule, "--policy"), "but it is no policy")
+    client.done("schedule", "set", schedule, "--estimate", "1s")
+    shown = client.done("schedule", "get", schedule, "--policy")
+    check("estimate" in shown and "timetable" not in shown, shown)
+    client.run("run", schedule, "--ttl", "1m", "--", "false")
+    equal([client.done("runs", schedule, *options).count("\t") + 1 for options in ([], ["--brief"])], [12, 10], "columns")
+
+
 def test_refusals_say_what_to_do():
     leader, _ = leader_and_follower()
     client, schedule, group = Client(leader), unique("command"), unique("group")

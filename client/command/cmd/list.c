@@ -1,5 +1,6 @@
 /* baton show, list and runs: who holds what, and what ran. */
 #include <stdio.h>
+#include <string.h>
 
 #include "command/api/listing.h"
 #include "command/cmd/command.h"
@@ -139,14 +140,16 @@ static const struct show_field run_fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-static const struct list_layout run_layout = {.fields = run_fields, .none = "nothing has run", .base_columns = 10};
+enum { BRIEF_COLUMNS = 10 };
 
 int command_runs(int argc, char **argv)
 {
     struct request request;
     uint64_t limit = OPTION_ABSENT;
+    bool is_brief = false;
     const struct option_entry options[] = {
         {"limit", 'n', "N", "only the newest N", .number = &limit},
+        {"brief", 0, NULL, "leave out the exit code and the message", .flag = &is_brief},
         {0},
     };
     const struct usage usage = {.name = "runs",
@@ -159,7 +162,11 @@ int command_runs(int argc, char **argv)
     if (request_open(&request, &usage, argc, argv)) {
         char *path =
             request_query_number(request_path("/schedules/", request.arguments.list[0], "/runs"), "limit", limit);
-        listing_print(&request, path, "runs", &run_layout);
+        struct show_field brief[BRIEF_COLUMNS + 1] = {0};
+        memcpy(brief, run_fields, BRIEF_COLUMNS * sizeof *brief);
+        const struct list_layout layout = {
+            .fields = is_brief ? brief : run_fields, .none = "nothing has run", .base_columns = BRIEF_COLUMNS};
+        listing_print(&request, path, "runs", &layout);
     }
     return request_close(&request);
 }

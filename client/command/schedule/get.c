@@ -53,7 +53,7 @@ void schedule_print(struct request *request, json_t *policy, json_t *timetable)
     json_decref(schedule);
 }
 
-static void get(struct request *request, const char *schedule)
+static void get(struct request *request, const char *schedule, bool only_policy)
 {
     char *policy_path = request_path("/schedules/", schedule, "");
     char *timetable_path = request_path("/schedules/", schedule, "/timetable");
@@ -62,7 +62,9 @@ static void get(struct request *request, const char *schedule)
     json_t *response = NULL;
     json_t *timetable = NULL;
     (void)baton_call(request->client, &call, &response, &result);
-    if (request_is_not_found(&result)) {
+    if (only_policy) {
+        (void)json_object_del(response, "timetable");
+    } else if (request_is_not_found(&result)) {
         call.path = timetable_path;
         timetable = request_find(request, &call);
     }
@@ -79,15 +81,21 @@ static void get(struct request *request, const char *schedule)
 int schedule_get(int argc, char **argv)
 {
     struct request request;
+    bool only_policy = false;
+    const struct option_entry options[] = {
+        {"policy", 0, NULL, "only the policy; exit with 1 if there is none", .flag = &only_policy},
+        {0},
+    };
     const struct usage usage = {
         .name = "schedule get",
         .arguments = "SCHEDULE",
         .about = "Shows a schedule's policy with its run statistics, and its timetable with the next firing, the last\n"
                  "missed or failed firing, and the hosts that declare a conflicting timetable.",
-        .example = "baton schedule get nightly"};
+        .example = "baton schedule get nightly",
+        .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         request.what = "policy for schedule";
-        get(&request, request.arguments.list[0]);
+        get(&request, request.arguments.list[0], only_policy);
     }
     return request_close(&request);
 }
