@@ -82,10 +82,10 @@ struct baton_result {
     char holder[BATON_NAME_MAX + 1]; /* BATON_HELD: who has the lock */
     char text[1024];                 /* a sentence for people, always there unless BATON_OK */
     uint64_t minimum_ms;             /* "ttl_too_short": the smallest TTL that would do */
-    uint64_t remaining_ms;           /* of what refuses: the lock, the freeze, the cool-down; 0: unknown */
-    uint64_t facts;                  /* enum baton_fact */
-    uint64_t attempts_left;          /* starts that remain for the occurrence if the current attempt fails */
-    uint64_t maximum_ms;             /* "ttl_too_long": the largest TTL that would do */
+    uint64_t remaining_ms;  /* of what refuses: the lock, the freeze, the cool-down, a Retry-After; 0: unknown */
+    uint64_t facts;         /* enum baton_fact */
+    uint64_t attempts_left; /* starts that remain for the occurrence if the current attempt fails */
+    uint64_t maximum_ms;    /* "ttl_too_long": the largest TTL that would do */
     /* BATON_UNAVAILABLE: "" for a plain outage. If every endpoint is wrong, the cause at the first one: "certificate",
      * "unknown_host", "wrong_scheme" or "not_baton". */
     char endpoint_error[16];

@@ -56,6 +56,10 @@ static void print_firings(const struct config_job *job, int64_t now_s)
 
 static int check(const struct config *config, int64_t now_s)
 {
+    if (config->awaited != NULL) {
+        command_complain("%s", config->awaited);
+        return EXIT_CONFIG;
+    }
     for (int i = 0; i < config->warning_count; i++) {
         command_complain("%s", config->warnings[i]);
     }

@@ -335,7 +335,8 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     const struct config_job *job = job_state->job;
     int64_t late_ms = now->wall_ms - planned_s * SECOND_MS;
     bool is_wanted = late_ms <= on_time_ms(job) || progress == JOB_STATE_ATTEMPTED ||
-                     progress == JOB_STATE_SERVICE_DOWN || (progress == JOB_STATE_REFUSED && job->window_ms != 0);
+                     progress == JOB_STATE_SERVICE_DOWN ||
+                     (progress == JOB_STATE_REFUSED && job->window_ms != 0 && !job->skips_if_blocked);
     if (late_ms < 0 || !is_wanted) {
         return;
     }

@@ -5,6 +5,7 @@
 
 #include "agent/agent.h"
 #include "lib/acquire_body.h"
+#include "lib/client.h"
 #include "lib/result.h"
 #include "time/duration.h"
 
@@ -33,7 +34,7 @@ struct baton *agent_open_client(const struct agent *agent, struct baton_result *
                          timeout);
         return NULL;
     }
-    return baton_open(&options, &client, result) == BATON_OK ? client : NULL;
+    return client_open_patient(&options, &client, result) == BATON_OK ? client : NULL;
 }
 
 /* ---- declaring ---- */

@@ -13,7 +13,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     bool has_window = job->window_ms != 0;
     firing->rules = (struct firing_rules){
         .has_timetable = true,
-        .has_window = has_window,
+        .has_window = has_window && !job->skips_if_blocked,
         .stands_by = true,
         .asks_in_batches = true,
         .attempts = job->attempts,

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "common/text.h"
 
 static void job_state_free(struct agent *agent, struct job_state *job_state)
 {
@@ -111,8 +112,7 @@ static void remove_job(struct job_state *job_state)
 
 static bool has_same_service(const struct config *a, const struct config *b)
 {
-    return strcmp(a->holder, b->holder) == 0 &&
-           strcmp(a->endpoints != NULL ? a->endpoints : "", b->endpoints != NULL ? b->endpoints : "") == 0;
+    return text_is_same(a->holder, b->holder) && text_is_same(a->endpoints, b->endpoints);
 }
 
 /* An edited line's new id starts with the next firing. So its former id retires: it plans nothing more, but keeps its job and
@@ -199,6 +199,9 @@ bool agent_take_config(struct agent *agent, struct config *config)
     agent->config = config;
     agent->loaded_s = agent->now.wall_ms / 1000;
     agent->log.level = config->log_level;
+    if (config->awaited != NULL) {
+        log_event(&agent->log, LOG_ERROR, "waiting for a file", "reason", config->awaited, NULL);
+    }
     for (int i = 0; i < config->warning_count; i++) {
         log_event(&agent->log, LOG_WARNING, "configuration warning", "reason", config->warnings[i], NULL);
     }
@@ -254,10 +257,14 @@ void agent_reload(struct agent *agent)
     char why[CONFIG_WHY_BYTES];
     char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
     struct config *config = config_load(agent->path, agent->format, agent->now.wall_ms / 1000, why);
-    if (config != NULL && !agent_take_config(agent, config)) {
+    /* A new path that leads to no secret is more likely a typo, and would stop the jobs that run now. */
+    bool is_typo = config != NULL && config->awaited != NULL &&
+                   !(text_is_same(config->token_file, agent->config->token_file) &&
+                     text_is_same(config->ca_file, agent->config->ca_file));
+    if (config != NULL && (is_typo || !agent_take_config(agent, config))) {
+        (void)snprintf(why, sizeof why, "%s", is_typo ? config->awaited : "out of memory");
         config_close(config);
         config = NULL;
-        (void)snprintf(why, sizeof why, "out of memory");
     }
     if (config == NULL) {
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);

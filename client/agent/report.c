@@ -7,6 +7,7 @@
 
 #include "agent/agent.h"
 #include "command/run/clock.h"
+#include "lib/client.h"
 #include "lib/result.h"
 
 /* The firing that has come farthest; NULL: none. */
@@ -56,6 +57,12 @@ static json_t *reasons_render(const struct agent *agent)
         (void)snprintf(text, sizeof text, "the configuration was rejected, and the previous one is active: %s",
                        agent->refused);
         (void)json_array_append_new(reasons, json_string(text));
+    }
+    const struct baton_options options = config_client_options(agent->config);
+    struct baton_result files;
+    if (client_check_files(&options, &files) != SECRET_OK) {
+        result_make_utf8(files.text);
+        (void)json_array_append_new(reasons, json_string(files.text));
     }
     for (int i = 0; i < agent->job_state_count; i++) {
         if (agent->job_states[i]->lacks_service) {

@@ -5,6 +5,7 @@
 #include "agent/agent.h"
 #include "command/run/run.h"
 #include "common/run_defaults.h"
+#include "common/text.h"
 #include "lib/acquire_body.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
@@ -152,21 +153,16 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
 
 /* ---- edits ---- */
 
-static bool is_same_text(const char *a, const char *b)
-{
-    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
-}
-
 static bool is_same_request(const struct pending *pending, const struct config *config, const struct config_job *job)
 {
     const struct config_job *old = pending->job;
     const struct baton_timetable before = request_timetable(old);
     const struct baton_timetable after = request_timetable(job);
-    return is_same_text(pending->config->holder, config->holder) &&
-           is_same_text(pending->config->endpoints, config->endpoints) &&
-           is_same_text(pending->config->token_file, config->token_file) &&
-           is_same_text(pending->config->ca_file, config->ca_file) && is_same_text(before.cron, after.cron) &&
-           is_same_text(before.timezone, after.timezone) && before.every_ms == after.every_ms &&
+    return text_is_same(pending->config->holder, config->holder) &&
+           text_is_same(pending->config->endpoints, config->endpoints) &&
+           text_is_same(pending->config->token_file, config->token_file) &&
+           text_is_same(pending->config->ca_file, config->ca_file) && text_is_same(before.cron, after.cron) &&
+           text_is_same(before.timezone, after.timezone) && before.every_ms == after.every_ms &&
            old->window_ms == job->window_ms && old->attempts == job->attempts &&
            old->retry_delay_ms == job->retry_delay_ms && old->ttl_ms == job->ttl_ms && old->wait_ms == job->wait_ms &&
            old->estimate_ms == job->estimate_ms && old->margin_ms == job->margin_ms &&

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/errors.h"
-#include "lib/secret.h"
+#include "lib/client.h"
 
 void common_options(struct common *common, struct option_entry table[COMMON_OPTIONS])
 {
@@ -74,7 +74,9 @@ int common_open(const struct common *common, struct baton **client)
         .log = common_log,
         .log_context = (void *)common,
     };
-    if (baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result)) {
+    if (common->is_patient
+            ? client_open_patient(&options, client, &result) == BATON_OK
+            : baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result)) {
         return OPTIONS_GO_ON;
     }
     baton_close(*client);

@@ -14,6 +14,7 @@ struct common {
     const char *token_file; /* --token-file, BATON_TOKEN_FILE */
     const char *ca_file;    /* --ca-file, BATON_CA_FILE */
     uint64_t timeout_ms;    /* --timeout, BATON_TIMEOUT; 0: the library's default */
+    bool is_patient;        /* see client_open_patient */
     bool json;              /* --json */
     bool verbose;           /* -v: as BATON_LOG_LEVEL=debug */
     const char *log_level_text;

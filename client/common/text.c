@@ -137,3 +137,8 @@ size_t text_fit(const char *text, size_t width, size_t *used)
     }
     return at;
 }
+
+bool text_is_same(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}

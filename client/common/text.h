@@ -26,4 +26,6 @@ size_t text_width(const char *text);
 /* Bytes of the longest beginning that fits `width` columns; *used are the columns that it takes. */
 size_t text_fit(const char *text, size_t width, size_t *used);
 
+bool text_is_same(const char *a, const char *b); /* either may be NULL */
+
 #endif

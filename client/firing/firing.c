@@ -172,7 +172,7 @@ static void handle_refusal(const struct step *step, const struct firing_response
 }
 
 /* A standby outlasts an outage while its firing may start; without a timetable, for an hour. */
-static void handle_outage(struct step *step)
+static void handle_outage(struct step *step, uint64_t retry_after_ms)
 {
     struct firing *firing = step->firing;
     const struct firing_rules *rules = step->rules;
@@ -185,6 +185,7 @@ static void handle_outage(struct step *step)
     firing->is_settled = time_until(step, until_ms) == 0;
     firing->queues = firing->queues && !rules->asks_in_batches;
     back_off(step, 0, until_ms);
+    firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(retry_after_ms, time_until(step, until_ms)));
 }
 
 /* ---- grants ---- */
@@ -215,7 +216,7 @@ static void handle_response(struct step *step, const struct firing_response *res
 {
     const struct baton_result *result = response->result;
     if (result->status == BATON_UNAVAILABLE) {
-        handle_outage(step);
+        handle_outage(step, result->remaining_ms);
         return;
     }
     step->firing->heard_ms = step->now->boot_ms;

@@ -31,7 +31,7 @@ struct moment {
 /* What the job allows. */
 struct firing_rules {
     bool has_timetable;
-    bool has_window;      /* an explicit one */
+    bool has_window;      /* an explicit one, for which a blocked firing waits */
     bool stands_by;       /* for another host's attempt, and during an outage */
     bool has_own_key;     /* the caller chose the idempotency key, so there is no other */
     bool asks_in_batches; /* the agent: its standbys poll at first, and it retries errors */

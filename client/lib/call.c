@@ -21,6 +21,7 @@ static enum baton_status unavailable(struct retry_plan *plan, const json_t *answ
     if (result != NULL) {
         const char *code = result_code(answer);
         result->http_status = plan->http_status;
+        result->remaining_ms = retry_after_ms(plan);
         (void)snprintf(result->code, sizeof result->code, "%s", code != NULL ? code : "");
         (void)snprintf(result->endpoint_error, sizeof result->endpoint_error, "%s", cause);
     }
@@ -34,7 +35,11 @@ static enum baton_status conclude(struct retry_plan *plan, const json_t *answer,
         return unavailable(plan, answer, result);
     }
     if (plan->http_status / 100 != 2) {
-        return result_set_problem(result, plan->http_status, answer);
+        enum baton_status status = result_set_problem(result, plan->http_status, answer);
+        if (result != NULL && plan->http_status == 429) {
+            result->remaining_ms = retry_after_ms(plan);
+        }
+        return status;
     }
     (void)result_set(result, BATON_OK, "%s", "");
     if (result != NULL) {
@@ -52,7 +57,8 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
         *answer = NULL;
     }
     if (client_check(client, result) != BATON_OK ||
-        (!call->is_for_held_lock && !secret_require(client->token_file, &client->piped_secret, result))) {
+        (!call->is_for_held_lock && !client->is_patient &&
+         !secret_require(client->token_file, &client->piped_secret, result))) {
         return BATON_INVALID;
     }
     retry_begin(&plan, client, call);

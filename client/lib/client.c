@@ -46,17 +46,30 @@ static enum baton_status set_holder(struct baton *client, const char *holder, st
     return BATON_OK;
 }
 
-/* A path that can't be read is better told now than by the first job. */
-static enum baton_status check_file(const char *what, const char *path, struct baton_result *result)
+static enum baton_status check_path(const char *what, const char *path, struct baton_result *result)
 {
     if (path != NULL && name_has_control(path)) {
         return result_set(result, BATON_INVALID, "%s: the path \"%.500s\" has a control character, such as a line end",
                           what, path);
     }
+    return BATON_OK;
+}
+
+static enum secret_status check_file(const char *what, const char *path, struct baton_result *result)
+{
     if (path == NULL || access(path, R_OK) == 0) {
-        return BATON_OK;
+        return SECRET_OK;
     }
-    return result_set(result, BATON_INVALID, "%s: can't read %.500s: %s", what, path, strerror(errno));
+    int error = errno;
+    (void)result_set(result, BATON_INVALID, "%s: can't read %.500s: %s", what, path, strerror(error));
+    return error == ENOENT ? SECRET_EMPTY : SECRET_INVALID;
+}
+
+enum secret_status client_check_files(const struct baton_options *options, struct baton_result *result)
+{
+    enum secret_status status = check_file("token file", options->token_file, result);
+    status = status == SECRET_OK ? check_file("CA file", options->ca_file, result) : status;
+    return status == SECRET_OK ? secret_check(options->token_file, NULL, result) : status;
 }
 
 static enum baton_status client_fill(struct baton *client, const struct baton_options *options,
@@ -71,8 +84,8 @@ static enum baton_status client_fill(struct baton *client, const struct baton_op
         return result_set(result, BATON_INVALID, "timeout_ms: at most %d", INT32_MAX);
     }
     if (!endpoints_parse(client, endpoints, result) || set_holder(client, options->holder, result) != BATON_OK ||
-        check_file("token file", options->token_file, result) != BATON_OK ||
-        check_file("CA file", options->ca_file, result) != BATON_OK) {
+        check_path("token file", options->token_file, result) != BATON_OK ||
+        check_path("CA file", options->ca_file, result) != BATON_OK) {
         return BATON_INVALID;
     }
     client->multi = curl_multi_init();
@@ -95,8 +108,8 @@ static void client_free(struct baton *client)
     free(client);
 }
 
-static enum baton_status client_open(const struct baton_options *options, struct baton **client,
-                                     struct baton_result *result)
+enum baton_status client_open_patient(const struct baton_options *options, struct baton **client,
+                                      struct baton_result *result)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     static const struct baton_options defaults;
@@ -111,17 +124,21 @@ static enum baton_status client_open(const struct baton_options *options, struct
         client_free(opened);
         return BATON_INVALID;
     }
+    opened->is_patient = true;
     *client = opened;
     return BATON_OK;
 }
 
 enum baton_status baton_open(const struct baton_options *options, struct baton **client, struct baton_result *result)
 {
-    if (client_open(options, client, result) != BATON_OK) {
+    if (client_open_patient(options, client, result) != BATON_OK) {
         return BATON_INVALID;
     }
-    /* An empty token file may still be filled before the first call. */
-    if (secret_check((*client)->token_file, NULL, result) == SECRET_INVALID) {
+    (*client)->is_patient = false;
+    /* A path that can't be read is better told now than by the first job. An empty token file may still be filled. */
+    if (check_file("token file", (*client)->token_file, result) != SECRET_OK ||
+        check_file("CA file", (*client)->ca_file, result) != SECRET_OK ||
+        secret_check((*client)->token_file, NULL, result) == SECRET_INVALID) {
         client_free(*client);
         *client = NULL;
         return BATON_INVALID;
@@ -159,9 +176,10 @@ struct baton *client_copy(const struct baton *client)
         .log_context = client->log_context,
     };
     struct baton *copy = NULL;
-    if (client_open(&options, &copy, NULL) != BATON_OK) {
+    if (client_open_patient(&options, &copy, NULL) != BATON_OK) {
         return NULL;
     }
+    copy->is_patient = client->is_patient;
     copy->piped_secret = client->piped_secret;
     for (size_t i = 0; i < client->n_endpoints; i++) {
         copy->endpoints[i].suspects = client->endpoints[(client->current + i) % client->n_endpoints].suspects;

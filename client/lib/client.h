@@ -40,6 +40,7 @@ struct baton {
     char *token_file;
     struct secret_pipe piped_secret;
     char *ca_file;
+    bool is_patient; /* see client_open_patient */
     uint64_t timeout_ms;
     baton_log *log;
     void *log_context;
@@ -54,7 +55,15 @@ struct baton {
     struct baton_lock *locks;    /* granted and not released */
 };
 
-/* Another client with the same options and no locks, for another thread. NULL: no memory, or no files. */
+/* As baton_open, for a program that outlasts its token file and CA file: they are not looked at, and a call that cannot use them
+ * is an outage. */
+enum baton_status client_open_patient(const struct baton_options *options, struct baton **client,
+                                      struct baton_result *result);
+
+/* SECRET_EMPTY: one of the two files is absent, or the token file is empty. Unless it is SECRET_OK, `result` is BATON_INVALID. */
+enum secret_status client_check_files(const struct baton_options *options, struct baton_result *result);
+
+/* Another client with the same options and no locks, for another thread. NULL: no memory. */
 struct baton *client_copy(const struct baton *client);
 
 /* Fills `result` and returns BATON_INVALID when this process may not use the client. */

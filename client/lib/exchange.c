@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 #include "lib/curl_options.h"
@@ -13,7 +14,10 @@
 #include "lib/secret.h"
 #include "lib/trust.h"
 
-enum { RETRY_DNS_CACHE_S = 5 }; /* a retry doesn't rely on older addresses: the node may have moved */
+enum {
+    RETRY_DNS_CACHE_S = 5,    /* a retry doesn't rely on older addresses: the node may have moved */
+    RETRY_AFTER_MOST_S = 600, /* a proxy's mistake must not stop an agent for days */
+};
 
 /* The value when `line` is the header `name`, which includes its colon; else NULL. */
 static const char *header_value(const char *line, const char *name)
@@ -27,8 +31,11 @@ static void take_status(struct exchange *exchange)
 {
     long status = 0;
     char *address = NULL;
+    curl_off_t after_s = 0;
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_IP, &address);
+    (void)curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &after_s); /* seconds, or a date */
+    exchange->retry_after_ms = after_s > 0 ? (uint64_t)MIN(after_s, RETRY_AFTER_MOST_S) * 1000 : 0;
     exchange->http_status = status >= 200 ? (int)status : 0;
     if (status == 100) {
         exchange->was_continued = exchange->continue_ms != 0;
@@ -41,13 +48,9 @@ static void take_status(struct exchange *exchange)
 
 static void take_header(struct exchange *exchange, const char *line)
 {
-    const char *seconds = header_value(line, "Retry-After:");
     const char *leader = header_value(line, "Baton-Leader:");
     const char *type = header_value(line, "Content-Type:");
-    if (seconds != NULL) {
-        unsigned long after = strtoul(seconds, NULL, 10);
-        exchange->retry_after_ms = after < 1000000 ? after * 1000 : 0;
-    } else if (leader != NULL) {
+    if (leader != NULL) {
         (void)snprintf(exchange->leader, sizeof exchange->leader, "%.*s", (int)strcspn(leader, " \t"), leader);
     } else if (type != NULL) {
         exchange->has_other_type = strcasestr(type, "json") == NULL;

@@ -121,6 +121,10 @@ static void renew(struct keeper *keeper)
         client_say(keeper->client, BATON_INFO, "schedule %s: the lock isn't renewed yet: %s", keeper->lock->schedule,
                    keeper->last.text);
         keeper->renew_ns = deadline_now_ns() + (keeper->pause_ms / 2 + random_below(keeper->pause_ms)) * NS_PER_MS;
+        uint64_t after_ns = deadline_now_ns() + keeper->last.remaining_ms * NS_PER_MS;
+        if (after_ns < keeper->near_ns) { /* a longer Retry-After would cost the job its lock */
+            keeper->renew_ns = MAX(keeper->renew_ns, after_ns);
+        }
         keeper->pause_ms = keeper->pause_ms * 2 < PAUSE_MOST_MS ? keeper->pause_ms * 2 : PAUSE_MOST_MS;
     }
     json_decref(answer);

@@ -45,9 +45,13 @@ static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, con
 static enum baton_status send_until(struct baton *client, const char *path, const struct baton_ending *ending,
                                     uint64_t until_ns, struct baton_result *result)
 {
-    for (;;) {
-        struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
-        enum baton_status status = baton_call(client, &call, NULL, result);
+    enum baton_status status = BATON_UNAVAILABLE;
+    for (uint64_t ready_ns = 0;;) {
+        if (deadline_now_ns() >= ready_ns) {
+            struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
+            status = baton_call(client, &call, NULL, result);
+            ready_ns = deadline_now_ns() + result->remaining_ms * NS_PER_MS;
+        }
         uint64_t now_ns = deadline_now_ns();
         if (status != BATON_UNAVAILABLE || now_ns >= until_ns ||
             (ending->gives_up != NULL && ending->gives_up(ending->context))) {

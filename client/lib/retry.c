@@ -44,13 +44,25 @@ uint64_t retry_wait_left_ms(const struct retry_plan *plan)
     return deadline_left_ms(plan->wait_until_ns, deadline_now_ns());
 }
 
-uint64_t retry_ready_ns(const struct retry_plan *plan)
+static uint64_t earliest_ns(const struct retry_plan *plan, const uint64_t *times_ns)
 {
     uint64_t earliest = UINT64_MAX;
     for (size_t i = 0; i < plan->client->n_endpoints; i++) {
-        earliest = plan->not_before_ns[i] < earliest ? plan->not_before_ns[i] : earliest;
+        earliest = times_ns[i] < earliest ? times_ns[i] : earliest;
     }
     return earliest;
+}
+
+uint64_t retry_ready_ns(const struct retry_plan *plan)
+{
+    return earliest_ns(plan, plan->not_before_ns);
+}
+
+uint64_t retry_after_ms(const struct retry_plan *plan)
+{
+    uint64_t until_ns = earliest_ns(plan, plan->retry_after_ns);
+    uint64_t now = deadline_now_ns();
+    return until_ns > now ? deadline_left_ms(until_ns, now) + 1 : 0;
 }
 
 bool retry_pause(const struct retry_plan *plan)
@@ -141,6 +153,11 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     struct baton *client = plan->client;
     plan->is_answered = verdict == VERDICT_ANSWERED;
     plan->http_status = exchange->http_status != 0 ? exchange->http_status : plan->http_status;
+    for (size_t i = 0; i < client->n_endpoints; i++) {
+        if (i == at || plan->is_answered) { /* the service speaks for all of its nodes */
+            plan->retry_after_ns[i] = deadline_now_ns() + exchange->retry_after_ms * NS_PER_MS;
+        }
+    }
     if (plan->is_answered) {
         client->endpoints[at].failed_ns = 0;
         client->current = at;

@@ -30,6 +30,7 @@ struct retry_plan {
     bool is_answered;                                   /* the last attempt decided */
     int http_status;                                    /* of the newest answer; 0: none came */
     uint64_t not_before_ns[CLIENT_ENDPOINTS_MAX];       /* 0: not asked yet */
+    uint64_t retry_after_ns[CLIENT_ENDPOINTS_MAX];      /* the end of its last response's Retry-After */
     char why[CLIENT_ENDPOINTS_MAX][EXCHANGE_WHY_BYTES]; /* what is wrong with each */
     struct finding findings[CLIENT_ENDPOINTS_MAX];
 };
@@ -41,7 +42,10 @@ uint64_t retry_wait_left_ms(const struct retry_plan *plan);
 /* When the first endpoint may be asked again. */
 uint64_t retry_ready_ns(const struct retry_plan *plan);
 
-/* Sleeps until then. False: there is no time left, or the client is stopping. */
+/* After the last attempt: for how long Retry-After keeps another call away; 0: some endpoint may be asked now. */
+uint64_t retry_after_ms(const struct retry_plan *plan);
+
+/* Sleeps until retry_ready_ns. False: there is no time left, or the client is stopping. */
 bool retry_pause(const struct retry_plan *plan);
 
 /* Not before retry_ready_ns. Returns the endpoint of the next attempt, and sets the bounds of `exchange`. */

@@ -4,6 +4,7 @@
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/call.h"
 #include "lib/deadline.h"
@@ -132,7 +133,7 @@ static void stream_tend(struct revocation_watch *watch)
         size_t rounds = watch->failures++ / watch->client->n_endpoints;
         uint64_t pause_ms = rounds == 0 ? 1 : rounds < 7 ? RETRY_FIRST_MS << (rounds - 1) : RETRY_MOST_MS;
         stream_close(watch);
-        watch->open_ns = in_ms(pause_ms / 2 + random_below(pause_ms));
+        watch->open_ns = in_ms(watch->stream.retry_after_ms + pause_ms / 2 + random_below(pause_ms));
         watch->look_ns = 0;
     }
     if (deadline_now_ns() >= watch->open_ns) {
@@ -157,12 +158,13 @@ enum revocation_watch_sight revocation_watch_look(struct revocation_watch *watch
     char path[sizeof "/locks/" + BATON_NAME_MAX];
     (void)snprintf(path, sizeof path, "/locks/%s", watch->schedule);
     struct baton_call call = {
-        .method = "GET", .path = path, .may_repeat = true, .timeout_ms = timeout_ms < LOOK_MS ? timeout_ms : LOOK_MS};
+        .method = "GET", .path = path, .may_repeat = true, .timeout_ms = MIN(timeout_ms, LOOK_MS)};
     json_t *answer = NULL;
-    enum baton_status status = baton_call(watch->client, &call, &answer, NULL);
+    struct baton_result result;
+    enum baton_status status = baton_call(watch->client, &call, &answer, &result);
     enum revocation_watch_sight sight = status == BATON_OK ? find(watch, answer) : REVOCATION_WATCH_UNKNOWN;
     json_decref(answer);
-    watch->look_ns = sight != REVOCATION_WATCH_UNKNOWN ? next_look_ns(watch) : in_ms(LOOK_MS);
+    watch->look_ns = sight != REVOCATION_WATCH_UNKNOWN ? next_look_ns(watch) : in_ms(MAX(LOOK_MS, result.remaining_ms));
     return sight;
 }
 

@@ -303,7 +303,42 @@ def test_a_wrong_file_or_port_is_no_start():
     check("can't listen on" in taken.log and "Address already in use" in taken.log, taken.log)
 
 
+def test_it_waits_for_a_token_file_that_is_absent_or_empty():
+    secret, schedule = os.path.join(harness.ROOT, unique("secret")), fresh()
+    agent = Agent([job(schedule, every="1s")], token_file=secret)
+    agent.wait_log("waiting for a file")
+    agent.wait_log("started")
+    check("No such file" in agent.page("/health") and "degraded" in agent.page("/health"), agent.page("/health"))
+    with open(secret, "w", encoding="ascii") as file:
+        checked = subprocess.run([harness.BATON, "agent", "--config", agent.path, "--check"], env=agent.env, capture_output=True, text=True)
+        equal((checked.returncode, "is empty" in checked.stderr), (78, True), f"--check: {checked.stderr}")
+        agent.signal(signal.SIGHUP)
+        agent.wait_log("configuration reloaded")
+        agent.wait_log("is empty: write the secret into it", times=2)  # the second time as the reason of a firing
+        equal(agent.lines, [], "runs without a secret")
+        file.write("secret\n")
+    agent.wait_lines()
+    agent.top["token_file"] = f"{secret}.typo"
+    agent.configure([job(schedule, every="1s")])
+    agent.signal(signal.SIGHUP)
+    agent.wait_log("configuration rejected")
+    equal(agent.stop(), 0, "exit code")
+
+
 # ---- windows ----
+
+
+def test_if_blocked_skip_does_not_wait_in_the_window():
+    waits, skips = fresh(), fresh()
+    jobs = [at_once(waits), at_once(skips, if_blocked="skip")]
+    tokens = {schedule: nodes()[0].acquire(schedule, ttl_ms=600000).json["token"] for schedule in (waits, skips)}
+    agent = Agent(jobs, at=LATE)
+    agent.wait_log(f"schedule {skips} skipped — another run still holds the lock")
+    agent.wait_log(f"schedule {waits} skipped — lock held by peer")
+    for schedule, token in tokens.items():
+        nodes()[0].release(schedule, token)
+    equal([line.split()[0] for line in agent.wait_lines()], [waits], "the jobs that ran")
+    equal(agent.stop(), 0, "exit code")
 
 
 def test_what_was_missed_is_made_up_for_while_its_window_lasts():

@@ -44,6 +44,7 @@ struct config_job {
     uint64_t kill_after_ms;  /* 0: as `baton run` has it */
     uint64_t max_runtime_ms; /* 0: none */
     bool makes_up;           /* misfire: run */
+    bool skips_if_blocked;   /* in spite of a window */
     bool is_crontab_line;
 };
 
@@ -52,7 +53,8 @@ struct config {
     char *endpoints;    /* comma-separated; NULL: the default */
     const char *token_file;
     const char *ca_file;
-    const char *listen; /* NULL: off */
+    const char *awaited; /* "FILE:LINE: reason" if client_check_files found a file empty or absent; else NULL */
+    const char *listen;  /* NULL: off */
     bool is_listen_given;
     enum log_level log_level;
     struct config_job *jobs;

@@ -7,7 +7,7 @@
 #include "agent/config/loader.h"
 #include "agent/monitor/web.h"
 #include "common/options.h"
-#include "lib/secret.h"
+#include "lib/client.h"
 #include "time/duration.h"
 
 enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32, WEEK_MS = 7 * 24 * 3600000 };
@@ -16,7 +16,8 @@ enum key_type {
     KEY_TEXT,     /* const char * */
     KEY_DURATION, /* uint64_t milliseconds, at most `most` */
     KEY_COUNT,    /* uint64_t, from `least` to `most` */
-    KEY_MISFIRE,  /* bool */
+    KEY_MISFIRE,  /* bool: run, and not skip */
+    KEY_BLOCKED,  /* bool: skip, and not wait */
     KEY_WORDS,    /* a list of `least` to `most` texts */
     KEY_JOBS,     /* a list of at most `most` mappings */
     KEY_MAPPING,
@@ -51,6 +52,7 @@ static const struct key keys[] = {
     {"margin", JOB_OR_DEFAULTS, KEY_DURATION, JOB(margin_ms), 0, WEEK_MS},
     {"ttl", JOB_OR_DEFAULTS, KEY_DURATION, JOB(ttl_ms), 0, WEEK_MS},
     {"misfire", JOB_OR_DEFAULTS, KEY_MISFIRE, JOB(makes_up), 0, 0},
+    {"if_blocked", JOB_OR_DEFAULTS, KEY_BLOCKED, JOB(skips_if_blocked), 0, 0},
     {"retry", JOB_OR_DEFAULTS, KEY_COUNT, JOB(retry), 0, 100},
     {"wait", JOB_OR_DEFAULTS, KEY_DURATION, JOB(wait_ms), 0, WEEK_MS},
     {"jitter", JOB_OR_DEFAULTS, KEY_DURATION, JOB(jitter_ms), 0, WEEK_MS},
@@ -202,6 +204,10 @@ static bool parse_value(struct loader *loader, const struct key *key, const stru
         *(bool *)member = strcmp(text, "run") == 0;
         return *(bool *)member || strcmp(text, "skip") == 0 ||
                loader_fail(loader, value->place, "%s: \"%.60s\" is neither skip nor run", key->name, text);
+    case KEY_BLOCKED:
+        *(bool *)member = strcmp(text, "skip") == 0;
+        return *(bool *)member || strcmp(text, "wait") == 0 ||
+               loader_fail(loader, value->place, "%s: \"%.60s\" is neither wait nor skip", key->name, text);
     default:
         *(const char **)member = text;
         return true;
@@ -255,11 +261,11 @@ static bool read_client(struct loader *loader, const struct value *mapping)
     struct baton_options options = config_client_options(config);
     struct baton *client = NULL;
     struct baton_result result;
-    bool is_valid =
-        baton_open(&options, &client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result);
-    config->holder = is_valid ? config_arena_copy(&config->arena, baton_holder(client)) : NULL;
+    bool is_open = client_open_patient(&options, &client, &result) == BATON_OK;
+    enum secret_status status = is_open ? client_check_files(&options, &result) : SECRET_INVALID;
+    config->holder = is_open ? config_arena_copy(&config->arena, baton_holder(client)) : NULL;
     baton_close(client);
-    if (is_valid) {
+    if (status == SECRET_OK) {
         return config->holder != NULL;
     }
     const char *key = strstr(result.text, "holder") == result.text       ? "holder"
@@ -267,7 +273,9 @@ static bool read_client(struct loader *loader, const struct value *mapping)
                       : strstr(result.text, "CA file") == result.text    ? "ca_file"
                                                                          : "endpoints";
     const struct value *value = value_get(mapping, key); /* NULL: it came from the environment */
-    return loader_fail(loader, value != NULL ? value->place : loader->file, "%s", result.text);
+    (void)loader_fail(loader, value != NULL ? value->place : loader->file, "%s", result.text);
+    config->awaited = status == SECRET_EMPTY ? config_arena_copy(&config->arena, loader->why) : NULL;
+    return config->awaited != NULL && config->holder != NULL;
 }
 
 /* libbaton takes one text with commas. */

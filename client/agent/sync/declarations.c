@@ -168,7 +168,7 @@ static void pause_unavailable(struct sync *sync, const struct baton_result *resu
     sync_notify(sync, &notice);
     uint64_t pause_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
     declarations->failures++;
-    declarations->paused_until_ms = run_boot_ms() + pause_ms / 2 + random_below(pause_ms);
+    declarations->paused_until_ms = run_boot_ms() + result->remaining_ms + pause_ms / 2 + random_below(pause_ms);
 }
 
 /* One warning for all jobs, which run without a timetable meanwhile. */
@@ -211,6 +211,7 @@ static bool pause_if_general(struct sync *sync, const struct baton_result *resul
                       "the policy's. Upgrade all of its nodes");
     } else if (result->status == BATON_INVALID || status == 401 || status == 429) {
         pause_blocked(sync, 401, result->text);
+        sync->declarations.paused_until_ms += result->remaining_ms;
     } else if (result->status != BATON_UNAVAILABLE || status == 507) {
         return false;
     } else if (is_only_ledger_down(sync)) {

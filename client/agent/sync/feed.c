@@ -131,7 +131,8 @@ static void stream_tend(struct sync *sync)
     }
     feed->failures = run_boot_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
     size_t rounds = feed->failures++ / sync->client->n_endpoints;
-    feed->open_ms = in_about_ms((uint64_t)RETRY_FIRST_MS << (rounds < RETRY_DOUBLINGS ? rounds : RETRY_DOUBLINGS));
+    feed->open_ms = feed->stream.retry_after_ms +
+                    in_about_ms((uint64_t)RETRY_FIRST_MS << (rounds < RETRY_DOUBLINGS ? rounds : RETRY_DOUBLINGS));
     uint64_t poll_ms = in_about_ms(POLL_MS);
     feed->poll_ms = poll_ms < feed->poll_ms ? poll_ms : feed->poll_ms;
     stream_close(sync);
@@ -154,14 +155,14 @@ static void take_triggers(struct sync *sync, const json_t *timetables)
     }
 }
 
-static enum baton_status list_triggers(struct sync *sync)
+static enum baton_status list_triggers(struct sync *sync, struct baton_result *result)
 {
     char after[BATON_NAME_MAX + 1] = "";
     for (;;) {
         char path[sizeof after + 64];
         json_t *page = NULL;
         (void)snprintf(path, sizeof path, "/timetables?triggered=true%s%s", after[0] != 0 ? "&after=" : "", after);
-        enum baton_status status = sync_get(sync, path, &page, NULL);
+        enum baton_status status = sync_get(sync, path, &page, result);
         take_triggers(sync, json_object_get(page, "timetables"));
         const char *next = json_string_value(json_object_get(page, "next"));
         bool has_more = status == BATON_OK && next != NULL && name_is_schedule(next) && strcmp(next, after) > 0;
@@ -194,8 +195,9 @@ uint64_t feed_work(struct sync *sync)
     if (declarations->failures == 0 && run_boot_ms() >= feed->poll_ms) {
         /* Set first, since an event may ask for the next poll while this one is under way. */
         uint64_t next_ms = feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
-        if (list_triggers(sync) == BATON_UNAVAILABLE && feed->poll_ms == next_ms) {
-            feed->poll_ms = in_about_ms(POLL_RETRY_MS);
+        struct baton_result result;
+        if (list_triggers(sync, &result) == BATON_UNAVAILABLE && feed->poll_ms == next_ms) {
+            feed->poll_ms = result.remaining_ms + in_about_ms(POLL_RETRY_MS);
         }
     }
     stream_tend(sync);

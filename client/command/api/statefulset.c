@@ -61,6 +61,7 @@ static bool call_scale(struct statefulset *set, const char *method, const json_t
     struct baton_result result;
     json_t *response = NULL;
     enum baton_status status = baton_call(set->client, &call, &response, &result);
+    set->retry_after_ms = result.remaining_ms;
     set->is_denied = result.http_status == 401 || result.http_status == 403 || result.http_status == 404;
     /* A count of 0 is omitted, so only the kind tells it from a response of something else. */
     if (status != BATON_OK || !result_has_string(response, "kind", "Scale")) {

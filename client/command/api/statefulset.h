@@ -13,8 +13,9 @@ struct statefulset {
     char *path;
     json_t *scale; /* as last read */
     int replicas;
-    bool is_denied; /* the last call got 401, 403 or 404, so repeating it is futile */
-    char why[600];  /* after a failure */
+    bool is_denied;          /* the last call got 401, 403 or 404, so repeating it is futile */
+    uint64_t retry_after_ms; /* of the last call; 0: none */
+    char why[600];           /* after a failure */
 };
 
 /* Uses the pod's service account. Like the other functions it returns false with the reason in `why`. Close it in either case. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -18,6 +19,7 @@ enum {
     IDLE_MS = 1000,
     BUSY_MS = 250,
     READ_ATTEMPTS = 3,
+    THROTTLED_MOST_MS = 30000, /* half of a pod's grace period */
 };
 
 enum sync_state { SYNC_DONE, SYNC_SURPLUS, SYNC_UNKNOWN };
@@ -26,7 +28,8 @@ struct sync {
     struct request request;
     struct statefulset set;
     int voters;
-    int highest; /* ordinal among the members and the one that is joining; -1: none */
+    int highest;             /* ordinal among the members and the one that is joining; -1: none */
+    uint64_t retry_after_ms; /* of the last call to the service; 0: none */
     char said[1024];
 };
 
@@ -39,9 +42,12 @@ static void say(struct sync *sync, const char *text)
     }
 }
 
-static void pause_ms(unsigned ms)
+/* Longer if the service or Kubernetes has asked for that since the last pause. */
+static void pause_ms(struct sync *sync, uint64_t ms)
 {
-    const struct timespec span = {.tv_sec = ms / 1000, .tv_nsec = (long)(ms % 1000) * 1000000};
+    ms = MAX(ms, MAX(sync->retry_after_ms, sync->set.retry_after_ms));
+    sync->retry_after_ms = sync->set.retry_after_ms = 0;
+    const struct timespec span = {.tv_sec = (time_t)(ms / 1000), .tv_nsec = (long)(ms % 1000) * 1000000};
     (void)nanosleep(&span, NULL);
 }
 
@@ -67,6 +73,7 @@ static bool read_members(struct sync *sync)
         sync->highest = ordinal > sync->highest ? ordinal : sync->highest;
     }
     json_decref(cluster);
+    sync->retry_after_ms = result.remaining_ms;
     if (status != BATON_OK) {
         say(sync, result.text);
     }
@@ -108,13 +115,14 @@ static void remove_surplus(struct sync *sync)
         struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
         enum baton_status status = baton_call(sync->request.client, &call, NULL, &result);
         free(path);
+        sync->retry_after_ms = result.remaining_ms;
         if (request_is_not_found(&result) || strcmp(result.code, "change_in_progress") == 0) {
             continue;
         }
         (void)snprintf(text, sizeof text, "removing %s: %.600s", name,
                        status == BATON_OK ? "it has no pod" : result.text);
         say(sync, text);
-        if (status == BATON_OK || status == BATON_UNAVAILABLE) {
+        if (status == BATON_OK || status == BATON_UNAVAILABLE || sync->retry_after_ms > 0) {
             return;
         }
     }
@@ -146,18 +154,21 @@ static int check(struct sync *sync)
 /* A pod that is only restarted stops at once. A surplus pod keeps its vote available until no member is surplus. */
 static int stop_pod(struct sync *sync, int ordinal)
 {
-    for (int attempt = 1; !statefulset_read(&sync->set); attempt++) {
+    uint64_t throttled_ms = 0;
+    for (int failures = 0; !statefulset_read(&sync->set);) {
         say(sync, sync->set.why);
-        if (sync->set.is_denied || attempt == READ_ATTEMPTS) {
+        throttled_ms += sync->set.retry_after_ms;
+        failures += sync->set.retry_after_ms == 0;
+        if (sync->set.is_denied || failures == READ_ATTEMPTS || throttled_ms > THROTTLED_MOST_MS) {
             return EXIT_UNAVAILABLE;
         }
-        pause_ms(BUSY_MS);
+        pause_ms(sync, BUSY_MS);
     }
     if (sync->set.replicas == 0 || ordinal < sync->set.replicas) {
         return EXIT_DONE;
     }
     while (sync_once(sync) != SYNC_DONE) {
-        pause_ms(BUSY_MS);
+        pause_ms(sync, BUSY_MS);
     }
     return EXIT_DONE;
 }
@@ -172,7 +183,7 @@ static _Noreturn void follow(struct sync *sync)
 {
     (void)signal(SIGTERM, exit_at_once); /* PID 1 has no default action */
     for (;;) {
-        pause_ms(sync_once(sync) == SYNC_SURPLUS ? BUSY_MS : IDLE_MS);
+        pause_ms(sync, sync_once(sync) == SYNC_SURPLUS ? BUSY_MS : IDLE_MS);
     }
 }
 

@@ -170,6 +170,7 @@ static int run_open(struct run *run)
     if (!naming_open(&run->naming, &run->firing, &run->options) || !open_user(run)) {
         return EXIT_USAGE;
     }
+    run->common.is_patient = run->options.is_agents;
     int code = common_open(&run->common, &run->client);
     if (code != OPTIONS_GO_ON) {
         return code;

@@ -7,6 +7,7 @@
 #include "command/api/request.h"
 #include "command/cmd/command.h"
 #include "command/format/event_line.h"
+#include "lib/client.h"
 #include "lib/deadline.h"
 #include "lib/event_stream.h"
 #include "lib/result.h"
@@ -130,6 +131,7 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
         command_complain("connection lost, reconnecting: %s", status == BATON_OK ? "the node closed it" : result.text);
         watch->has_lost = true;
     }
+    client_pause(watch->request->client, deadline_now_ns() + result.remaining_ms * NS_PER_MS); /* Retry-After */
     return true;
 }
 

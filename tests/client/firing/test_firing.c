@@ -132,6 +132,17 @@ static void test_the_last_attempt_is_awaited_once_for_each_holder(void **state)
     assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").action, FIRING_GIVE_UP);
 }
 
+static void test_a_standby_honours_retry_after(void **state)
+{
+    (void)state;
+    struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
+    const struct baton_result outage = {.status = BATON_UNAVAILABLE, .remaining_ms = 30000};
+    (void)on(&firing, 0, FIRING_NOTHING);
+    struct firing_decision next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0});
+    assert_true(next.action == FIRING_WAIT && next.ms == 30000);
+    assert_int_equal(on(&firing, 30000, FIRING_NOTHING).action, FIRING_ASK);
+}
+
 static void test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing(void **state)
 {
     (void)state;
@@ -358,6 +369,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_refusal_has_its_wait),
         cmocka_unit_test(test_the_last_attempt_is_awaited_once_for_each_holder),
+        cmocka_unit_test(test_a_standby_honours_retry_after),
         cmocka_unit_test(test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing),
         cmocka_unit_test(test_a_grant_runs_only_while_it_is_wanted),
         cmocka_unit_test(test_broken_hosts_let_the_others_go_first),

@@ -114,7 +114,27 @@ static void test_retry_after_is_waited_out(void **state)
     assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, &result),
                      BATON_UNAVAILABLE);
     assert_string_equal(result.code, "overloaded");
+    assert_in_range(result.remaining_ms, 500000, 600001);
     assert_int_equal(server_count(server), 1);
+    baton_close(client);
+    server_close(server);
+}
+
+static bool is_third_time(const void *context)
+{
+    return ++*(int *)context == 3;
+}
+
+static void test_a_report_is_not_repeated_before_retry_after(void **state)
+{
+    (void)state;
+    struct reply replies[] = {{201, "", LOCK}, {429, "Retry-After: Fri, 01 Jan 2038 00:00:00 GMT\r\n", ""}, {0}};
+    struct server *server = server_open(answer_in_turn, replies);
+    struct baton *client = open_at(server_url(server), NULL, NULL);
+    int rounds = 0;
+    const struct baton_ending ending = {.gives_up = is_third_time, .context = &rounds};
+    assert_int_equal(baton_report(acquire(client), &ending, NULL), BATON_UNAVAILABLE);
+    assert_int_equal(server_count(server), 2);
     baton_close(client);
     server_close(server);
 }
@@ -424,6 +444,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_may_have_taken_effect_is_repeated_with_its_key),
         cmocka_unit_test(test_retry_after_is_waited_out),
+        cmocka_unit_test(test_a_report_is_not_repeated_before_retry_after),
         cmocka_unit_test(test_what_may_not_be_repeated_is_sent_once),
         cmocka_unit_test(test_it_stays_with_the_endpoint_that_answers),
         cmocka_unit_test(test_the_leader_is_followed_only_to_an_endpoint),

@@ -1,6 +1,6 @@
-# 3: token file: can't read /nonexistent/token: No such file or directory
+# 3: token file: can't read /dev/null/token: Not a directory
 holder: node-a
-token_file: /nonexistent/token
+token_file: /dev/null/token
 jobs:
   - schedule: a
     every: 15m
