@@ -147,7 +147,7 @@ def test_strange_answers():
         equal((code, out.count("a\t"), error.count("\n")), (UNAVAILABLE, 2, 1), f"a list without an end: {error}")
         check(client.run("list", "--json")[0] == UNAVAILABLE, "the same as JSON")
         server.how = "empty"
-        equal(client.run("acquire", "x", "--ttl", "1m")[:2], (USAGE, ""), "acquire, empty")
+        equal(client.run("acquire", "x", "--ttl", "1m")[:2], (UNAVAILABLE, ""), "acquire, empty")
         client.environment["BATON_TIMEOUT"] = "50ms"  # what makes no sense is asked for again
         for how in ("empty", "list"):
             server.how = how
