@@ -12,8 +12,10 @@ import sys
 import threading
 import time
 import unittest
+import unittest.mock
 import urllib.request
 import uuid
+import zoneinfo
 from datetime import datetime, timedelta, timezone
 
 import baton_client
@@ -280,6 +282,133 @@ class Scheduler(Case):
         either = OrTrigger([CronTrigger(hour=hour, timezone="UTC", jitter=60) for hour in (3, 15)], jitter=60)
         planned = datetime(2026, 1, 1, 15, tzinfo=timezone.utc)
         self.assertEqual(_triggers.planned_time(either, planned + timedelta(seconds=119.5)), planned)
+
+    def test_a_time_that_the_clock_skips_runs_as_the_services_firing(self):
+        from apscheduler.triggers.cron import CronTrigger
+
+        trigger = CronTrigger(hour=2, minute=30, timezone="Europe/Berlin", end_date="2025-03-31 12:00:00")
+        self.add(trigger, coalesce=False, next_run_time=trigger.get_next_fire_time(None, datetime(2025, 3, 29, tzinfo=timezone.utc)))
+        self.scheduler.start()
+        names = ["2025-03-29T01:30:00Z", "2025-03-30T01:00:00Z", "2025-03-31T00:30:00Z"]
+        self.assertEqual([self.events.get(timeout=60).retval for _ in names], names)
+
+    def test_each_run_around_a_clock_change_has_its_own_name(self):
+        from apscheduler.triggers.combining import OrTrigger
+        from apscheduler.triggers.cron import CronTrigger
+        from apscheduler.triggers.interval import IntervalTrigger
+        from baton_client import _triggers
+
+        for zone in ("Europe/Berlin", zoneinfo.ZoneInfo("Europe/Berlin")):
+            for trigger in (
+                CronTrigger(hour="2,3", minute="15,45", timezone=zone),
+                OrTrigger([CronTrigger(hour=2, minute=30, timezone=zone), CronTrigger(hour=9, timezone="UTC")]),
+                IntervalTrigger(days=1, start_date="2020-01-01 09:00:00", timezone=zone),
+            ):
+                for start in (datetime(2025, 3, 29, tzinfo=timezone.utc), datetime(2025, 10, 25, tzinfo=timezone.utc)):
+                    with self.subTest(trigger=trigger, start=start):
+                        runs = [trigger.get_next_fire_time(None, start)]
+                        while len(runs) < 12:
+                            runs.append(trigger.get_next_fire_time(runs[-1], start + timedelta(days=30)))
+                        planned = [_triggers.planned_time(trigger, run) for run in runs]
+                        self.assertEqual(planned, [run.astimezone(timezone.utc) for run in runs])
+                        self.assertEqual(len({_triggers.occurrence(trigger, firing) for firing in planned}), len(set(planned)))
+        jittered = CronTrigger(hour=2, minute=30, jitter=3600, timezone="Europe/Berlin")
+        early = datetime(2025, 3, 30, 1, 2, tzinfo=timezone.utc)  # 02:30 and 32 minutes is 03:02
+        self.assertEqual(_triggers.planned_time(jittered, early), early.replace(minute=30))
+
+    def test_start_refuses_jobs_that_could_never_run(self):
+        job = self.scheduler.add_job(asyncio.sleep, "cron", [0], hour=3, id=self.name)
+        self.assertRaisesRegex(self.refused, "AsyncIOExecutor", self.scheduler.start)
+        job.remove()
+        self.scheduler.add_jobstore("memory", "other")
+        for store in ("default", "other"):
+            self.add("cron", hour=3, jobstore=store)
+        self.assertRaisesRegex(self.refused, "same id", self.scheduler.start)
+
+    def test_a_job_runs_although_the_service_refuses_its_ttl_and_its_timetable(self):
+        from baton_client.apscheduler import ThreadPoolExecutor
+
+        api("PUT", f"/schedules/{self.name}", estimated_duration_ms=600000)
+        self.scheduler.add_executor(ThreadPoolExecutor(client, ttl=60), "short")
+        with unittest.mock.patch("baton_client._triggers.zone_name", return_value="Mars/Olympus"), self.assertLogs("baton", "WARNING") as logs:
+            names = self.overdue(coalesce=True, executor="short")
+            self.assertEqual(self.events.get(timeout=60).retval, names[2])
+        self.assertRegex("".join(logs.output), "630 s.*timetable wasn't declared")
+
+    def test_removal_withdraws_the_timetable_and_shutdown_does_not(self):
+        def declarers():
+            found = api("GET", f"/timetables?prefix={self.name}")["timetables"]
+            return {timetable["schedule_id"].removeprefix(self.name): timetable["declarers"] for timetable in found}
+
+        hour = (time.gmtime().tm_hour + 12) % 24
+        self.scheduler.add_jobstore("memory", "other")
+        for suffix in ("kept", "removed", "shared", "rescheduled", "cleared"):
+            api("PUT", f"/schedules/{self.name}{suffix}/timetable", cron=f"0 {hour} * * *", holder=client._config.holder)
+            self.add("cron", hour=hour, id=self.name + suffix, jobstore="other" if suffix == "cleared" else "default")
+        api("PUT", f"/schedules/{self.name}shared/timetable", cron=f"0 {hour} * * *", holder="another-host")
+        self.scheduler.start()
+        self.scheduler.remove_job(self.name + "removed")
+        self.scheduler.remove_job(self.name + "shared")
+        self.scheduler.reschedule_job(self.name + "rescheduled", trigger="cron", year=2100)
+        self.scheduler.remove_all_jobs("other")
+        self.scheduler.pause_job(self.name + "kept")
+        self.scheduler.shutdown()
+        self.assertEqual(declarers(), {"kept": [client._config.holder], "shared": ["another-host"]})
+        client.withdraw(self.name + "removed")  # a second time is no error
+
+
+class Celery(Case):
+    """`apply` runs a task and its retries in this process."""
+
+    def setUp(self):
+        import celery
+
+        super().setUp()
+        self.app = celery.Celery(broker="memory://")
+        self.guard = client.lock(self.name, cron=f"0 {(time.gmtime().tm_hour + 12) % 24} * * *", timezone="UTC")
+        self.calls = []
+
+    def task(self, failures, guard=None, **options):
+        def report():
+            self.calls.append(baton_client.current().occurrence)
+            if len(self.calls) <= failures:
+                raise ConnectionError
+
+        return self.app.task(name=self.name, shared=False, **options)((guard or self.guard)(report))
+
+    def state(self):
+        return api("GET", f"/schedules/{self.name}/firings")["firings"][0]["state"]
+
+    def test_a_retry_is_the_next_attempt_of_its_firing(self):
+        task = self.task(2, autoretry_for=(ConnectionError,))
+        self.assertEqual((task.apply().result, task.apply().result.code), (None, "occurrence_done"))
+        self.assertEqual((self.runs("attempt", "outcome"), self.state()), ([(3, "succeeded"), (2, "failed"), (1, "failed")], "succeeded"))
+
+    def test_the_last_retry_fails_the_task_and_the_firing(self):
+        result = self.task(9, autoretry_for=(ConnectionError,), max_retries=2).apply()
+        self.assertEqual((result.state, len(self.calls), self.state()), ("FAILURE", 3, "failed"))
+
+    def test_another_hosts_message_gets_no_attempt_that_is_meant_for_a_retry(self):
+        task = self.task(1, autoretry_for=(KeyError,))
+        self.assertEqual((task.apply().state, task.apply().result.code, len(self.calls)), ("FAILURE", "attempts_exhausted", 1))
+
+    def test_without_retries_a_failure_is_final(self):
+        self.assertEqual((self.task(1).apply().state, self.state()), ("FAILURE", "failed"))
+
+    def test_a_retry_runs_although_the_firing_has_no_attempt_left(self):
+        task = self.task(2, client.lock(self.name, occurrence="batch-7"), autoretry_for=(ConnectionError,))
+        self.assertEqual((task.apply().state, self.calls), ("SUCCESS", ["batch-7", "retry-1:batch-7", "retry-2:batch-7"]))
+
+    def test_a_schedule_becomes_a_timetable_or_is_refused(self):
+        from baton_client.celery import timetable
+        from celery.schedules import crontab
+
+        self.app.conf.timezone = "Asia/Tokyo"
+        for schedule, cron in ((crontab(minute="*/90"), "0 * * * *"), (crontab(minute=5, hour="22-2", day_of_week="fri-sun"), "5 0-2,22-23 * * 0,5-6")):
+            self.assertEqual(timetable(self.app, schedule), {"cron": cron, "timezone": "Asia/Tokyo"})
+        self.assertEqual(timetable(self.app, 90.0), {"every": timedelta(seconds=90)})
+        for schedule in (crontab(day_of_month=13, day_of_week="fri"), crontab(nowfun=datetime.now), 0.5, timedelta(days=400)):
+            self.assertRaises(baton_client.InvalidArgument, timetable, self.app, schedule)
 
 
 if __name__ == "__main__":

@@ -25,6 +25,10 @@ def test_the_apscheduler_executor():
     run_cases("Scheduler")
 
 
+def test_celery_retries_and_schedules():
+    run_cases("Celery")
+
+
 def test_a_link_to_utc_with_other_rules_is_not_utc():
     """As after `cp ZONE /etc/localtime` or a bind mount, which both follow the link."""
     root = directory()

@@ -13,10 +13,18 @@ from fixtures import outcomes, runs, shared_node, url
 from harness import check, equal, unique, wait_for
 from python_setup import PACKAGE, PYTHON, directory, recipe
 
-# Makes beat send the task at once, as if it had just become due.
+# Makes beat send the task at once, as if it had just become due, and adds one that retries twice.
 OVERDUE = """
 import datetime
 app.conf.beat_schedule["report"]["last_run_at"] = datetime.datetime(2020, 1, 1, tzinfo=datetime.timezone.utc)
+
+@app.task(bind=True, ignore_result=True)
+@baton_client.Client().lock(NAME, **timetable(app, schedule))
+def flaky(self):
+    if self.request.retries < 2:
+        raise self.retry(countdown=0)
+
+app.conf.beat_schedule["flaky"] = {**app.conf.beat_schedule["report"], "task": "tasks.flaky"}
 """
 
 
@@ -62,7 +70,7 @@ def test_apscheduler_runs_each_firing_once():
 @marks.takes(8)
 def test_celery_with_beat_on_two_hosts():
     node, home, name, port = shared_node(), directory(), unique("report"), harness.free_port()
-    save_recipe(home, "tasks.py", "report", name, OVERDUE)
+    save_recipe(home, "tasks.py", "report", name, OVERDUE.replace("NAME", repr(f"{name}-flaky")))
     broker = Process(["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", "", "--dir", str(home)])
     wait_for(lambda: "Ready to accept" in str(broker), "Redis listens")
     options = "--beat --pool prefork --concurrency 1 --loglevel debug --without-mingle --without-gossip --without-heartbeat".split()
@@ -76,9 +84,11 @@ def test_celery_with_beat_on_two_hosts():
         return sum(process.errors.read_text().count(text) for process in hosts)
 
     try:
-        wait_for(lambda: count("] succeeded in ") + count("raised unexpected") >= 2, "both messages are handled", seconds=120, pause=0.05)
+        wait_for(lambda: count("] succeeded in ") + count("raised unexpected") >= 4, "all messages are handled", seconds=120, pause=0.05)
         equal((count("] report sent"), count(f"] schedule {name} skipped — ")), (1, 1), f"runs and skips in {hosts[0]} {hosts[1]}")
         equal(outcomes(node, name), ["succeeded"], "runs")
+        retried = [outcome for outcome in outcomes(node, f"{name}-flaky") if outcome != "abandoned"]
+        equal((sorted(retried), count("raised unexpected")), (["failed", "failed", "succeeded"], 0), "attempts of the task that retries")
     finally:
         for process in (*hosts, broker):
             os.killpg(process.process.pid, signal.SIGKILL)

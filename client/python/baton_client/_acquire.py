@@ -148,8 +148,10 @@ class Acquisition:
                 raise InvalidArgument("cron and every need batond 0.4.0: upgrade all nodes, or pass occurrence", "no_timetable")
             self.legacy = True
             response = self._send(key)
-        if response.code in ("ttl_too_short", "ttl_too_long") and self.request.ttl_ms is None:
+        if response.code in ("ttl_too_short", "ttl_too_long") and (self.request.ttl_ms is None or self.request.is_flexible):
             self.ttl_ms = response.body.get("minimum_ms") or response.body["maximum_ms"]
+            if self.request.ttl_ms is not None:
+                log.warning("schedule %s: the service refuses the given TTL, so it is %g s", self.request.schedule, self.ttl_ms / 1000)
             response = self._send(key)
         return response
 
@@ -177,7 +179,7 @@ class Acquisition:
     def _check(self, response: Response) -> None:
         """Raises unless the response is a usable grant."""
         timetable = response.body.get("timetable") or {}
-        if timetable.get("status") == "invalid":
+        if timetable.get("status") == "invalid" and not self.request.is_flexible:
             raise InvalidArgument(f"schedule {self.request.schedule}: invalid timetable: {timetable.get('detail')}", "no_timetable")
         if response.status != 201 and response.code not in SKIPS:
             raise response.error()

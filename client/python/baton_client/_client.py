@@ -5,10 +5,13 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from datetime import datetime, timedelta, tzinfo
+from urllib.parse import quote
 
 from ._config import Config
+from ._exchange import Message
 from ._guard import Guard
-from ._request import Request, timetable
+from ._request import Request, escape, timetable
+from ._session import Session
 
 
 class Client:
@@ -72,3 +75,16 @@ class Client:
         """
         table = timetable(cron, every, timezone, attempts=attempts, window=window, retry_delay=retry_delay)
         return Guard(self._config, Request(name, table, occurrence, ttl=ttl, wait=wait, standby=standby), interrupt, kill)
+
+    def withdraw(self, name: str) -> None:
+        """Says that this host no longer schedules the job. Once no host does, its firings no longer count as missed.
+
+        Does nothing if this host has not declared a timetable."""
+        path = f"/schedules/{escape(name)}/timetable?holder={quote(self._config.holder, safe='')}"
+        session = Session(self._config)
+        try:
+            response = session.call(Message("DELETE", path), self._config.timeout)
+        finally:
+            session.close()
+        if response.status not in (200, 404):
+            raise response.error()

@@ -17,6 +17,7 @@ from types import FrameType
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from ._acquire import Acquisition
+from ._celery_retry import Delivery, current_delivery
 from ._config import Config
 from ._errors import InvalidArgument, LockLost, Skip, Skipped, Unavailable
 from ._lock import Lock
@@ -111,8 +112,8 @@ class Guard:
         if not self._in_use.acquire(blocking=False):
             raise RuntimeError("this guard is in use: call client.lock() for each `with`")
 
-    def _acquire(self, session: Session) -> Lock:
-        return Lock(Acquisition(session, self._request).run(), self._kill)
+    def _acquire(self, session: Session, delivery: Delivery | None) -> Lock:
+        return Lock(delivery.acquire(session, self._request) if delivery else Acquisition(session, self._request).run(), self._kill)
 
     def _begin(self, lock: Lock) -> Lock:
         self._lock, self._outer = lock, _current.get()
@@ -124,7 +125,7 @@ class Guard:
             raise InvalidArgument("interrupt=True needs the main thread of a Unix process: use lock.check() or kill=True")
         self._claim()
         try:
-            lock = self._acquire(Session(self._config))
+            lock = self._acquire(Session(self._config), current_delivery())
         except BaseException:
             self._in_use.release()
             raise
@@ -164,8 +165,8 @@ class Guard:
         return self._begin(lock)
 
     async def _acquire_async(self) -> Lock:
-        session = Session(self._config)
-        future, error = await _in_thread(lambda: self._acquire(session), session.stop)
+        session, delivery = Session(self._config), current_delivery()
+        future, error = await _in_thread(lambda: self._acquire(session, delivery), session.stop)
         if future.exception() is None and (error or future.result().lost):
             _, cancellation = await _in_thread(future.result()._abandon, lambda: None)
             raise error or cancellation or Unavailable("the lock ended before the event loop could start the function")

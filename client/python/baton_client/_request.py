@@ -133,6 +133,7 @@ class Request:
         self.ttl_ms = None if ttl is None else round(seconds("ttl", ttl) * 1000)
         if self.ttl_ms is not None and self.ttl_ms < 1000:
             raise InvalidArgument(f"ttl: expected at least 1 second, got {ttl!r}")
+        self.is_flexible = False  # if set, the service's objection to the TTL or the timetable is a warning, and the function runs
         self.wait = seconds("wait", wait)
         if self.wait > MAX_WAIT:
             raise InvalidArgument(f"wait: expected at most 3600 seconds, got {wait!r}")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import re
+from collections.abc import Iterator
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
@@ -15,6 +16,7 @@ from apscheduler.triggers.interval import IntervalTrigger
 from ._request import zone_name
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+SECOND, DAY = timedelta(seconds=1), timedelta(days=1)
 WEEKDAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
@@ -40,15 +42,63 @@ def objection(trigger: Any) -> str | None:
     return None
 
 
-def _without_jitter(trigger: Any) -> tuple[Any, float]:
-    """Returns a copy without jitter, and the most that jitter can add."""
+def _without_jitter(trigger: Any) -> Any:
     plain = copy.copy(trigger)
-    plain.jitter, most = None, trigger.jitter or 0
+    plain.jitter = None
+    return plain
+
+
+def _most_jitter(trigger: Any) -> float:
+    return (trigger.jitter or 0) + max(map(_most_jitter, getattr(trigger, "triggers", ())), default=0)
+
+
+def _offset(trigger: Any, at: datetime) -> timedelta:
+    return at.astimezone(trigger.timezone).utcoffset() or timedelta(0)
+
+
+def _shifts(trigger: Any, since: datetime, until: datetime) -> set[timedelta]:
+    """How far the clocks of a trigger's zones moved forward."""
+    if isinstance(trigger, CronTrigger):
+        return {_offset(trigger, until) - _offset(trigger, since)}
+    return {shift for part in trigger.triggers for shift in _shifts(part, since, until)}
+
+
+def _matches(trigger: Any, offset: timedelta, since: datetime, until: datetime) -> Iterator[datetime]:
+    """The instants at which a clock with a fixed offset matches the fields of a cron trigger."""
+    plain = _without_jitter(trigger)
+    plain.timezone = timezone(offset)
+    while (match := plain.get_next_fire_time(None, since)) and since <= match <= until:
+        yield match.astimezone(timezone.utc)
+        since = match + SECOND
+
+
+def _cron_firings(trigger: Any, since: datetime, until: datetime) -> set[datetime]:
+    """APScheduler runs a time that the clock skips by the old offset: 02:30 at 03:30. Asked at 03:30, it does not find that firing."""
     if not isinstance(trigger, CronTrigger):
-        parts = [_without_jitter(part) for part in trigger.triggers]
-        plain.triggers = [part for part, _ in parts]
-        most += max(jitter for _, jitter in parts)
-    return plain, most
+        parts = [_cron_firings(part, since, until) for part in trigger.triggers]
+        return set.intersection(*parts) if isinstance(trigger, AndTrigger) else set.union(*parts)
+    firings = set()
+    for offset in {_offset(trigger, at) for at in (since - DAY, since, until)}:
+        for match in _matches(trigger, offset, since, until):
+            shift = _offset(trigger, match) - offset
+            if not shift or (shift > timedelta(0) and _offset(trigger, match - shift) == offset):
+                firings.add(match)
+    return firings
+
+
+def _interval_firing(trigger: Any, run_time: datetime) -> datetime:
+    """Jitter accumulates, so a run belongs to the period that it falls into.
+
+    The trigger finds the periods, because some versions of APScheduler count them by the local clock."""
+    plain = _without_jitter(trigger)
+    plain.end_date = None
+    planned: datetime = run_time - (run_time - trigger.start_date) % trigger.interval
+    if trigger.start_date.utcoffset() == run_time.astimezone(trigger.start_date.tzinfo).utcoffset():
+        return planned
+    firing = plain.get_next_fire_time(None, (run_time - trigger.interval).astimezone(trigger.timezone))
+    while firing <= run_time:
+        planned, firing = firing.astimezone(timezone.utc), plain.get_next_fire_time(firing, firing)
+    return planned
 
 
 def planned_time(trigger: Any, run_time: datetime) -> datetime | None:
@@ -56,15 +106,27 @@ def planned_time(trigger: Any, run_time: datetime) -> datetime | None:
     run_time = run_time.astimezone(timezone.utc)
     if isinstance(trigger, DateTrigger):
         return run_time if run_time == trigger.run_date.astimezone(timezone.utc) else None
-    if isinstance(trigger, IntervalTrigger):  # its jitter accumulates, so a run belongs to the period that it falls into
-        offset: timedelta = (run_time - trigger.start_date) % trigger.interval
-        return run_time - offset
-    plain, jitter = _without_jitter(trigger)
-    planned, since = None, run_time - timedelta(seconds=jitter)
-    while (firing := plain.get_next_fire_time(None, since)) and since <= firing.astimezone(timezone.utc) <= run_time:
-        planned = firing.astimezone(timezone.utc)
-        since = planned + timedelta(seconds=1)
-    return planned
+    if isinstance(trigger, IntervalTrigger):
+        return _interval_firing(trigger, run_time)
+    since = run_time - timedelta(seconds=_most_jitter(trigger))
+    firings = _cron_firings(trigger, since, run_time)
+    if not firings and since < run_time:  # jitter is added to the local time, so a clock change moves the run
+        for shift in _shifts(trigger, since - DAY, run_time):
+            firings |= _cron_firings(trigger, since + shift, run_time + shift)
+    return max(firings, default=None)
+
+
+def occurrence(trigger: Any, planned: datetime) -> datetime:
+    """The service's name for a firing. It plans the first time that the clock skips at the moment of the change."""
+    if not isinstance(trigger, CronTrigger):
+        return planned
+    old, new = _offset(trigger, planned - DAY), _offset(trigger, planned)
+    if new <= old or _offset(trigger, planned - (new - old)) != old or any(_matches(trigger, new, planned, planned)):
+        return planned
+    change = planned
+    while _offset(trigger, change - SECOND) == new:
+        change -= SECOND
+    return planned if _cron_firings(trigger, change, planned - SECOND) else change
 
 
 def next_firing(trigger: Any, planned: datetime) -> datetime | None:
@@ -72,7 +134,7 @@ def next_firing(trigger: Any, planned: datetime) -> datetime | None:
     if isinstance(trigger, IntervalTrigger):
         interval: timedelta = trigger.interval
         return planned + interval
-    firing: datetime | None = _without_jitter(trigger)[0].get_next_fire_time(None, planned + timedelta(seconds=1))
+    firing: datetime | None = _without_jitter(trigger).get_next_fire_time(None, planned + SECOND)
     return firing
 
 

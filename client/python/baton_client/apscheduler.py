@@ -24,12 +24,14 @@ from apscheduler.util import iscoroutinefunction_partial
 
 from . import _triggers
 from ._client import Client
-from ._errors import InvalidArgument, Skip
+from ._errors import BatonError, InvalidArgument, Skip, Unavailable
 from ._request import end_before, escape
 
 __all__ = ["AsyncIOExecutor", "JobRefused", "ThreadPoolExecutor"]
 
 GENERATED_ID = re.compile(r"[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}")  # uuid4().hex
+JOB_CHANGES = events.EVENT_JOB_ADDED | events.EVENT_JOB_MODIFIED | events.EVENT_JOB_REMOVED
+STORE_CHANGES = events.EVENT_SCHEDULER_STARTED | events.EVENT_JOBSTORE_ADDED | events.EVENT_JOBSTORE_REMOVED | events.EVENT_ALL_JOBS_REMOVED
 
 
 class JobRefused(InvalidArgument):
@@ -57,26 +59,37 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
     ) -> None:
         """`prefix` goes before each job id. With `timetables`, triggers are declared to the service, which records missed firings.
 
-        The other options are those of `Client.lock`. `attempts` and `retry_delay` need a trigger that can be declared."""
+        The other options are those of `Client.lock`. `attempts` and `retry_delay` need a trigger that can be declared.
+        `ttl` is for all jobs, so a schedule's policy overrides it."""
         super().__init__()
-        self._guard = functools.partial((client or Client()).lock, ttl=ttl, kill=kill)
+        self._client = client or Client()
+        self._guard = functools.partial(self._client.lock, ttl=ttl, kill=kill)
         self._guard(prefix + "x", every=1, attempts=attempts, retry_delay=retry_delay)  # rejects bad options now
         self._prefix, self._timetables, self._attempts, self._retry_delay = prefix, timetables, attempts, retry_delay
         self._max_workers = max_workers
 
     def start(self, scheduler: Any, alias: str) -> None:
         """Raises JobRefused from `scheduler.start()` for a job that was added before."""
-        for job in scheduler.get_jobs():
-            if job.executor == alias:
-                self._check(job)
-        super().start(scheduler, alias)
         self._alias = alias
+        self._stores: dict[str, dict[str, dict[str, Any]]] = {}  # the timetables of this executor's jobs, by job store and id
+        self._removed_while_running: set[str] = set()
+        for store in {"default", *scheduler._jobstores}:
+            for job in scheduler.get_jobs(store):
+                if job.executor == alias:
+                    self._stores.setdefault(store, {})[job.id] = self._timetable(job)
+                    self._check(job)
+        super().start(scheduler, alias)
         self._pool = concurrent.futures.ThreadPoolExecutor(self._max_workers)
-        scheduler.add_listener(self._check_changed, events.EVENT_JOB_ADDED | events.EVENT_JOB_MODIFIED)
+        self._withdrawals = concurrent.futures.ThreadPoolExecutor(self._max_workers)
+        scheduler.add_listener(self._on_job_change, JOB_CHANGES)
+        scheduler.add_listener(self._on_store_change, STORE_CHANGES)
 
     def shutdown(self, wait: bool = True) -> None:
-        self._scheduler.remove_listener(self._check_changed)
+        """Timetables stay declared: a firing for which no host is up is a miss."""
+        self._scheduler.remove_listener(self._on_job_change)
+        self._scheduler.remove_listener(self._on_store_change)
         self._pool.shutdown(wait)
+        self._withdrawals.shutdown(wait)
 
     def _timetable(self, job: Any) -> dict[str, Any]:
         return _triggers.timetable(job.trigger) if self._timetables else {}
@@ -84,6 +97,10 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
     def _check(self, job: Any) -> None:
         if GENERATED_ID.fullmatch(job.id):
             raise _refusal(job, 'its id is random, so each host would lock another name. Pass id="a-fixed-name" to add_job')
+        if sum(job.id in jobs for jobs in list(self._stores.values())) > 1:
+            raise _refusal(job, "a job in another job store has the same id, so they would share a lock. Change one id")
+        if iscoroutinefunction_partial(job.func) and not isinstance(self, AsyncIOExecutor):
+            raise _refusal(job, "a coroutine needs baton_client.apscheduler.AsyncIOExecutor")
         if reason := _triggers.objection(job.trigger):
             raise _refusal(job, reason)
         if ((self._attempts or 1) > 1 or self._retry_delay) and not self._timetable(job):
@@ -93,14 +110,49 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         except InvalidArgument as error:
             raise _refusal(job, f"{error}. Shorten its id") from None
 
-    def _check_changed(self, event: Any) -> None:
-        """A listener cannot make `add_job` fail, so this logs the refusal long before the job is due."""
-        job = self._scheduler.get_job(event.job_id, event.jobstore)
-        try:
+    def _on_job_change(self, event: Any) -> None:
+        job = None if event.code == events.EVENT_JOB_REMOVED else self._scheduler.get_job(event.job_id, event.jobstore)
+        self._update(event.jobstore, {event.job_id: job})
+
+    def _on_store_change(self, event: Any) -> None:
+        """Also finds the jobs that a persistent store has loaded."""
+        alias = getattr(event, "alias", None)
+        for store in {alias} if alias else {*self._scheduler._jobstores}:
+            jobs = {job.id: job for job in self._scheduler.get_jobs(store)}
+            self._update(store, {**dict.fromkeys(self._stores.get(store, ())), **jobs})
+
+    def _update(self, store: str, jobs: dict[str, Any]) -> None:
+        """Withdraws the timetables that no longer apply. None stands for a removed job."""
+        known, outdated = self._stores.setdefault(store, {}), []
+        for job_id, job in jobs.items():
+            before = known.pop(job_id, None)
             if job is not None and job.executor == self._alias:
-                self._check(job)
-        except JobRefused as error:
-            self._logger.error("%s", error)
+                known[job_id] = self._timetable(job)
+                try:
+                    self._check(job)
+                except JobRefused as error:  # a listener cannot make `add_job` fail, but this is long before the job is due
+                    self._logger.error("%s", error)
+            if before and before != known.get(job_id):
+                outdated.append(job_id)
+        self._removed_while_running.update(job_id for job_id in outdated if self._instances.get(job_id))
+        self._withdraw_soon(outdated)
+
+    def _withdraw_soon(self, job_ids: list[str]) -> None:
+        """The caller may be the event loop, or hold the scheduler's locks."""
+        if job_ids:
+            with contextlib.suppress(RuntimeError):  # after shutdown
+                self._withdrawals.submit(self._withdraw, job_ids)
+
+    def _withdraw(self, job_ids: list[str]) -> None:
+        outage = None
+        for name in (self._prefix + job_id for job_id in job_ids):
+            try:
+                if outage:  # one timeout is enough
+                    raise outage
+                self._client.withdraw(name)
+            except BatonError as error:
+                outage = error if isinstance(error, Unavailable) else None
+                self._logger.warning('The timetable of "%s" was not withdrawn, so its firings may count as missed: %s', name, error)
 
     def _guarded(self, job: Any, run_time: datetime) -> Callable[[], Any]:
         self._check(job)
@@ -110,7 +162,8 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         timetable = self._timetable(job)
         if timetable:
             timetable.update(attempts=self._attempts, retry_delay=self._retry_delay)
-        guard = self._guard(self._prefix + job.id, occurrence=planned, **timetable)
+        guard = self._guard(self._prefix + job.id, occurrence=_triggers.occurrence(job.trigger, planned), **timetable)
+        guard._request.is_flexible = True
         if timetable and (following := _triggers.next_firing(job.trigger, planned)):
             guard._request.window_end = end_before(planned.timestamp(), following.timestamp())
         return functools.partial(guard(job.func), *job.args, **job.kwargs)
@@ -154,6 +207,9 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         return results
 
     def _done(self, job: Any, future: concurrent.futures.Future[list[Any]] | asyncio.Future[list[Any]]) -> None:
+        if job.id in self._removed_while_running:  # this run may have declared the timetable again
+            self._removed_while_running.discard(job.id)
+            self._withdraw_soon([job.id])
         if future.cancelled():
             self._run_job_success(job.id, [])
         elif error := future.exception():
