@@ -59,8 +59,10 @@
 #define LIMIT_HTTP_ACCEPTS         64u
 /* The same, when a TLS handshake begins with each. Past it: the same. */
 #define LIMIT_HTTP_GREETINGS       2u
-/* Clients of HTTPS that haven't asked for anything yet. Past it: the next one is accepted when one of these asks, or closes;
- * one that has had a second gives way. */
+/* Suspended TLS handshakes that are continued in one turn of the loop. Past it: the rest is continued in the next turns. */
+#define LIMIT_HTTP_HANDSHAKES      16u
+/* In libmicrohttpd compatibility mode, clients of HTTPS that haven't asked for anything yet. Past it: the next one is accepted when
+ * one of these asks, or closes; one that has had a second gives way. */
 #define LIMIT_HTTP_SILENT          256u
 /* Rounds of work that the HTTP library gets in one turn of the loop. Past it: the rest is done in the next turn. */
 #define LIMIT_HTTP_ROUNDS          4u

@@ -11,7 +11,7 @@
 /* Out of descriptors: how long until accepting is tried again, and until the log is told again. */
 #define ACCEPT_PAUSE_MS 100u
 #define ACCEPT_SAY_MS   1000u
-/* How long clients of HTTPS may take until their first request when others wait to be accepted. */
+/* In compatibility mode: how long clients of HTTPS may take until their first request when others wait to be accepted. */
 #define GREETING_MS     1000u
 /* How often a server without room looks for a connection to evict. */
 #define EVICT_LOOK_MS   5u
@@ -125,10 +125,12 @@ static bool server_accept_one(struct http_server *server, struct arrivals *arriv
     }
 }
 
-/* Slow clients must not keep the others out for long, nor be able to let thousands of handshakes end in one turn. */
+/* In compatibility mode each run of MHD retries every pending handshake, and computes all that are ready, so their number is limited.
+ * Slow clients must then not keep the others out for long. */
 static bool server_make_room_for_handshake(struct http_server *server)
 {
-    return server->n_queued[CONNECTION_GREETING] < LIMIT_HTTP_SILENT || !socket_is_readable(server->listen_fd) ||
+    return !server->is_compat || server->n_queued[CONNECTION_GREETING] < LIMIT_HTTP_SILENT ||
+           !socket_is_readable(server->listen_fd) ||
            reserve_evict_from(server, CONNECTION_GREETING, GREETING_MS, 1) > 0;
 }
 

@@ -1,7 +1,7 @@
 /* HTTPS: the certificate that libmicrohttpd shows.
  *
- * libmicrohttpd asks for the certificate at each handshake. It gets copies, which GnuTLS frees when it is done with them, so
- * that another certificate may take the place of this one at any time. */
+ * It is parsed once, and shared by the sessions. Each connection holds a reference to the one that was current when it was accepted,
+ * so another certificate may take the place of this one at any time. */
 #include <gnutls/abstract.h>
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
@@ -14,23 +14,24 @@
 #define PRIORITIES "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"
 
 struct certificate {
-    gnutls_datum_t *chain; /* DER; the server's own first */
+    gnutls_pcert_st *chain; /* the server's own first */
     unsigned n_chain;
-    gnutls_x509_privkey_t key;
+    gnutls_privkey_t key;
     int64_t expiry_s; /* of that which expires first */
+    size_t n_references;
 };
 
 /* ---- files ---- */
 
-void certificate_close(struct certificate *certificate)
+void certificate_release(struct certificate *certificate)
 {
-    if (certificate == NULL) {
+    if (certificate == NULL || --certificate->n_references > 0) {
         return;
     }
     for (unsigned i = 0; i < certificate->n_chain; i++) {
-        gnutls_free(certificate->chain[i].data);
+        gnutls_pcert_deinit(&certificate->chain[i]);
     }
-    gnutls_x509_privkey_deinit(certificate->key);
+    gnutls_privkey_deinit(certificate->key);
     free(certificate->chain);
     free(certificate);
 }
@@ -73,12 +74,14 @@ static int chain_parse(struct certificate *certificate, const gnutls_datum_t *te
     for (unsigned i = 0; i < n; i++) {
         int64_t expiry_s = gnutls_x509_crt_get_expiration_time(list[i]);
         certificate->expiry_s = i == 0 || expiry_s < certificate->expiry_s ? expiry_s : certificate->expiry_s;
-        CHECK(gnutls_x509_crt_export2(list[i], GNUTLS_X509_FMT_DER, &certificate->chain[i]) == 0);
+        error = error < 0 ? error : gnutls_pcert_import_x509(&certificate->chain[i], list[i], 0);
+        if (error >= 0) {
+            certificate->n_chain++;
+        }
         gnutls_x509_crt_deinit(list[i]);
     }
-    certificate->n_chain = n;
     gnutls_free(list);
-    return 0;
+    return error < 0 ? error : 0;
 }
 
 /* GnuTLS's own check whether the two belong together. */
@@ -94,7 +97,8 @@ static int pair_check(const gnutls_datum_t *chain, const gnutls_datum_t *key)
 enum error certificate_read(const struct http_tls_files *files, struct certificate **read, struct error_text *text)
 {
     struct certificate *certificate = calloc(1, sizeof *certificate);
-    CHECK(certificate != NULL && gnutls_x509_privkey_init(&certificate->key) == 0);
+    CHECK(certificate != NULL && gnutls_privkey_init(&certificate->key) == 0);
+    certificate->n_references = 1;
     const char *path = files->certificate;
     gnutls_datum_t chain = {NULL, 0};
     gnutls_datum_t key = {NULL, 0};
@@ -104,12 +108,12 @@ enum error certificate_read(const struct http_tls_files *files, struct certifica
         path = files->key;
         error = text_load(path, files->key_pem, &key);
     }
-    error = error != 0 ? error : gnutls_x509_privkey_import2(certificate->key, &key, GNUTLS_X509_FMT_PEM, NULL, 0);
+    error = error != 0 ? error : gnutls_privkey_import_x509_raw(certificate->key, &key, GNUTLS_X509_FMT_PEM, NULL, 0);
     error = error != 0 ? error : pair_check(&chain, &key);
     text_close(&chain);
     text_close(&key);
     if (error != 0) {
-        certificate_close(certificate);
+        certificate_release(certificate);
         *read = NULL;
         return error_set(text, ERROR_INVALID, "%.300s can't be used for TLS: %s", path, gnutls_strerror(error));
     }
@@ -119,24 +123,13 @@ enum error certificate_read(const struct http_tls_files *files, struct certifica
 
 /* ---- what libmicrohttpd asks ---- */
 
-static int copies_make(const struct certificate *certificate, gnutls_pcert_st *chain, gnutls_privkey_t *key)
+/* The callback below gets no argument of ours, and the session's user pointer belongs to libmicrohttpd. That of the session cache is
+ * free, since there is no cache. */
+struct certificate *certificate_attach(struct certificate *certificate, gnutls_session_t session)
 {
-    for (unsigned i = 0; i < certificate->n_chain; i++) {
-        int error = gnutls_pcert_import_x509_raw(&chain[i], &certificate->chain[i], GNUTLS_X509_FMT_DER, 0);
-        if (error < 0) {
-            return error;
-        }
-    }
-    int error = gnutls_privkey_init(key);
-    return error < 0 ? error : gnutls_privkey_import_x509(*key, certificate->key, GNUTLS_PRIVKEY_IMPORT_COPY);
-}
-
-/* The callback below gets no argument of ours, and the session's user pointer belongs to libmicrohttpd. */
-static _Thread_local const struct certificate *selected;
-
-void certificate_select(const struct certificate *certificate)
-{
-    selected = certificate;
+    gnutls_db_set_ptr(session, certificate);
+    certificate->n_references++;
+    return certificate;
 }
 
 static int certificate_show(gnutls_session_t session, const struct gnutls_cert_retr_st *info, gnutls_pcert_st **chain,
@@ -144,16 +137,15 @@ static int certificate_show(gnutls_session_t session, const struct gnutls_cert_r
                             unsigned *flags)
 {
     (void)info;
-    (void)session;
-    const struct certificate *certificate = selected;
+    const struct certificate *certificate = gnutls_db_get_ptr(session);
     CHECK(certificate != NULL);
-    *chain = gnutls_calloc(certificate->n_chain, sizeof **chain);
-    CHECK(*chain != NULL);
+    *chain = certificate->chain;
     *n_chain = certificate->n_chain;
     *ocsp = NULL;
     *n_ocsp = 0;
-    *flags = GNUTLS_CERT_RETR_DEINIT_ALL;
-    return copies_make(certificate, *chain, key) < 0 ? -1 : 0;
+    *key = certificate->key;
+    *flags = 0;
+    return 0;
 }
 
 void certificate_fill_options(struct MHD_OptionItem options[CERTIFICATE_OPTIONS])

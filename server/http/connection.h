@@ -17,7 +17,7 @@
  * When many are `waiting` already it is `idle` in place of that, away from MHD, until its first bytes.
  *
  * With TLS there is `greeting` in front of `reading`, until the first request line: a handshake costs more than most requests,
- * and all of a turn's are computed in it, so that few are begun in one, and few are under way (accept_uv.c).
+ * and all of a turn's are computed in it, so that few are begun in one (accept_uv.c), and few are continued (hangup_uv.c).
  *
  * All but `busy` are queues in the order of their deadlines, since every connection that enters one gets the same time
  * from now on. Who is late in `reading` with its request, or in `ending` with taking the rest of a stream, the next bytes
@@ -37,6 +37,7 @@
 
 #include "http/http.h"
 
+struct certificate;
 struct drain;
 
 enum connection_place {
@@ -65,14 +66,15 @@ enum connection_hands {
 
 /* See handshake_tls.c. */
 enum connection_handshake {
-    HANDSHAKE_ACTIVE,
-    HANDSHAKE_SUSPENDED,   /* and watched */
-    HANDSHAKE_LEFT_TO_MHD, /* it is complete, or can't be watched */
+    HANDSHAKE_NONE,      /* there is no TLS, or it is complete, or can't be watched */
+    HANDSHAKE_ACTIVE,    /* in the server's `handshakes` */
+    HANDSHAKE_SUSPENDED, /* and watched */
 };
 
 struct connection {
     TAILQ_ENTRY(connection) entry; /* in the queue of its place; unused when busy */
     TAILQ_ENTRY(connection) given_entry;
+    TAILQ_ENTRY(connection) handshake_entry;
     enum connection_place place;
     enum connection_hands hands;
     enum connection_handshake handshake;
@@ -81,10 +83,11 @@ struct connection {
     bool is_uncounted;    /* … but for one whose length isn't known */
     bool may_be_shut;     /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
     struct http_server *server;
-    struct MHD_Connection *mhd; /* while MHD has it */
-    struct exchange *exchange;  /* owned; NULL between requests */
-    struct drain *drain;        /* takes over when MHD closes; NULL but after a refused upload */
-    int fd;                     /* closed by who has it in hands */
+    struct certificate *certificate; /* a reference to the one that its TLS session uses */
+    struct MHD_Connection *mhd;      /* while MHD has it */
+    struct exchange *exchange;       /* owned; NULL between requests */
+    struct drain *drain;             /* takes over when MHD closes; NULL but after a refused upload */
+    int fd;                          /* closed by who has it in hands */
 };
 TAILQ_HEAD(connection_queue, connection);
 

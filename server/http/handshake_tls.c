@@ -1,12 +1,49 @@
 /* While a TLS handshake waits for its client, MHD asks to run at once, and retries it in each run. Such a connection is therefore
- * suspended until its socket is readable. A deadline or an eviction shuts the socket down, which makes it readable too. */
+ * suspended until its socket is ready. A deadline or an eviction shuts the socket down, which makes it ready too.
+ *
+ *      active ──(complete)──> none
+ *       │  ^
+ *       v  │ (socket ready)
+ *     suspended
+ *
+ * MHD's manual doesn't allow that, so in compatibility mode a handshake stays active, and MHD runs less often than it asks to. */
 #include <gnutls/gnutls.h>
 
 #include "http/server.h"
 
-static bool handshake_is_complete(gnutls_session_t session)
+#define RETRY_MAX_MS 250u
+
+static gnutls_session_t session_of(const struct connection *connection)
 {
-    char *description = gnutls_session_get_desc(session);
+    return MHD_get_connection_info(connection->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
+}
+
+static void handshake_move(struct connection *connection, enum connection_handshake to)
+{
+    if (connection->handshake == HANDSHAKE_ACTIVE) {
+        TAILQ_REMOVE(&connection->server->handshakes, connection, handshake_entry);
+    }
+    connection->handshake = to;
+    if (to == HANDSHAKE_ACTIVE) {
+        TAILQ_INSERT_TAIL(&connection->server->handshakes, connection, handshake_entry);
+    }
+}
+
+void handshake_init(struct connection *connection)
+{
+    connection->certificate = certificate_attach(connection->server->certificate, session_of(connection));
+    handshake_move(connection, HANDSHAKE_ACTIVE);
+}
+
+void handshake_close(struct connection *connection)
+{
+    handshake_move(connection, HANDSHAKE_NONE);
+    certificate_release(connection->certificate);
+}
+
+static bool handshake_is_complete(const struct connection *connection)
+{
+    char *description = gnutls_session_get_desc(session_of(connection));
     bool is_complete = description != NULL;
     gnutls_free(description);
     return is_complete;
@@ -14,28 +51,45 @@ static bool handshake_is_complete(gnutls_session_t session)
 
 static void handshake_suspend(struct connection *connection)
 {
-    gnutls_session_t session =
-        MHD_get_connection_info(connection->mhd, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
-    if (handshake_is_complete(session)) {
-        connection->handshake = HANDSHAKE_LEFT_TO_MHD;
-    } else if (gnutls_record_get_direction(session) == 0 && !socket_is_readable(connection->fd)) {
-        connection->handshake = watch_silent(connection) ? HANDSHAKE_SUSPENDED : HANDSHAKE_LEFT_TO_MHD;
+    bool is_sending = gnutls_record_get_direction(session_of(connection)) == 1;
+    if (!is_sending && socket_is_readable(connection->fd)) {
+        return;
     }
-    if (connection->handshake == HANDSHAKE_SUSPENDED) {
+    if (is_sending ? watch_writable(connection) : watch_silent(connection)) {
+        handshake_move(connection, HANDSHAKE_SUSPENDED);
         MHD_suspend_connection(connection->mhd);
+    } else {
+        handshake_move(connection, HANDSHAKE_NONE);
     }
 }
 
 void handshakes_suspend(struct http_server *server)
 {
-    if (server->is_compat) {
-        return;
-    }
-    struct connection *connection;
-    TAILQ_FOREACH(connection, &server->queues[CONNECTION_GREETING], entry)
-    {
-        if (connection->hands == CONNECTION_WITH_MHD && connection->handshake == HANDSHAKE_ACTIVE) {
+    struct connection *next = TAILQ_FIRST(&server->handshakes);
+    while (next != NULL) {
+        struct connection *connection = next;
+        next = TAILQ_NEXT(connection, handshake_entry);
+        if (handshake_is_complete(connection)) {
+            handshake_move(connection, HANDSHAKE_NONE);
+        } else if (!server->is_compat) {
             handshake_suspend(connection);
         }
     }
+}
+
+void handshake_resume(struct connection *connection)
+{
+    handshake_move(connection, HANDSHAKE_ACTIVE);
+    MHD_resume_connection(connection->mhd);
+    server_wake(connection->server);
+}
+
+/* MHD may need a few more runs after an event, and one for each TLS record of a request or a response. New bytes are an event. */
+uint64_t handshakes_retry_ms(const struct http_server *server)
+{
+    if (!server->is_compat || TAILQ_EMPTY(&server->handshakes)) {
+        return 0;
+    }
+    uint64_t delay_ms = server_is_transferring(server) ? 1 : 1 + (server_now_ms(server) - server->event_ms) / 2;
+    return delay_ms < RETRY_MAX_MS ? delay_ms : RETRY_MAX_MS;
 }

@@ -7,7 +7,7 @@
  * in it at once, and what one turn doesn't collect the next one does.
  *
  * The rest of an answer that MHD doesn't send (detached.c) waits here for room in its socket, and for nothing else; a
- * connection of a crowd waits for the first bytes of a request.
+ * connection of a crowd waits for the first bytes of a request, and a suspended TLS handshake for its client.
  *
  * A set knows a socket by its open file, not by its number, and a drain may keep that open after MHD closed its number:
  * so each socket is taken out before its exchange ends or gets another number, always. An event carries its connection,
@@ -19,6 +19,12 @@
 
 #include "base/limits.h"
 #include "http/server.h"
+
+/* While so many TLS handshakes are pending, and those that continue are so old, the watch is looked at only every GATHER_MS. Their age
+ * keeps silent clients from slowing down the others. */
+#define STORM_HANDSHAKES 16u
+#define STORM_AGE_MS     40u
+#define GATHER_MS        20u
 
 enum error watch_open(struct http_server *server, struct error_text *text)
 {
@@ -38,11 +44,17 @@ static void watch_ready(uv_poll_t *poll, int status, int events)
     server_wake(server);
 }
 
+static void watch_resume(struct http_server *server)
+{
+    server->watch_resume_ms = UINT64_MAX;
+    CHECK(uv_poll_start(&server->watch, UV_READABLE, watch_ready) == 0);
+}
+
 void watch_start(struct http_server *server)
 {
     CHECK(uv_poll_init(server->options.loop, &server->watch, server->watch_fd) == 0);
     server->watch.data = server;
-    CHECK(uv_poll_start(&server->watch, UV_READABLE, watch_ready) == 0);
+    watch_resume(server);
 }
 
 void watch_close(struct http_server *server)
@@ -88,12 +100,15 @@ bool watch_silent(struct connection *connection)
     return watch_add(connection, EPOLLIN);
 }
 
+bool watch_writable(struct connection *connection)
+{
+    return watch_add(connection, EPOLLOUT);
+}
+
 static void watch_resume_handshake(struct connection *connection)
 {
-    connection->handshake = HANDSHAKE_ACTIVE;
     watch_remove(connection);
-    MHD_resume_connection(connection->mhd);
-    server_wake(connection->server);
+    handshake_resume(connection);
 }
 
 void watch_resume_handshakes(struct http_server *server)
@@ -112,10 +127,6 @@ void watch_resume_handshakes(struct http_server *server)
 
 static void watch_end_silence(struct connection *connection)
 {
-    if (connection->handshake == HANDSHAKE_SUSPENDED) {
-        watch_resume_handshake(connection);
-        return;
-    }
     if (connection->hands == CONNECTION_PARTING) {
         return; /* it is reported again */
     }
@@ -126,17 +137,44 @@ static void watch_end_silence(struct connection *connection)
     connection_give(connection);
 }
 
+static bool handshake_is_of_storm(const struct connection *connection)
+{
+    return connection->server->n_queued[CONNECTION_GREETING] >= STORM_HANDSHAKES &&
+           connection_time_in_place_ms(connection) >= STORM_AGE_MS;
+}
+
+/* A handshake's last message comes with the request. A server that keeps up with a storm would wake for each of them, and so would
+ * the members that decide the requests. */
+static void watch_gather(struct http_server *server)
+{
+    server->watch_resume_ms = server_now_ms(server) + GATHER_MS;
+    CHECK(uv_poll_stop(&server->watch) == 0);
+}
+
 void watch_collect(struct http_server *server)
 {
+    if (server_now_ms(server) >= server->watch_resume_ms) {
+        watch_resume(server);
+        server->hung_up = true;
+    }
     if (!server->hung_up) {
         return;
     }
     server->hung_up = false; /* the loop says it again while there are more */
     struct epoll_event events[LIMIT_HTTP_CALLS];
     int n = epoll_wait(server->watch_fd, events, LIMIT_HTTP_CALLS, 0);
+    unsigned n_handshakes = 0;
+    bool is_storm = false;
     for (int i = 0; i < n; i++) {
         struct connection *connection = events[i].data.ptr;
         struct exchange *exchange = connection->exchange;
+        if (connection->handshake == HANDSHAKE_SUSPENDED) {
+            if (n_handshakes++ < LIMIT_HTTP_HANDSHAKES) { /* the others are reported again */
+                is_storm = is_storm || handshake_is_of_storm(connection);
+                watch_resume_handshake(connection);
+            }
+            continue;
+        }
         if (exchange == NULL) {
             watch_end_silence(connection);
             continue;
@@ -149,6 +187,10 @@ void watch_collect(struct http_server *server)
         } else {
             exchange_tell_later(exchange, EXCHANGE_CALL_GONE);
         }
+    }
+    bool has_more = n == (int)LIMIT_HTTP_CALLS || n_handshakes > LIMIT_HTTP_HANDSHAKES;
+    if (is_storm && !has_more) {
+        watch_gather(server);
     }
 }
 

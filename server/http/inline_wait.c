@@ -62,10 +62,15 @@ void orphan_answer(struct exchange *exchange)
     server_wake(server); /* there is room for one more */
 }
 
+bool server_is_transferring(const struct http_server *server)
+{
+    return server->n_pending > server->n_unanswered + server->n_quiet ||
+           !TAILQ_EMPTY(&server->queues[CONNECTION_READING]);
+}
+
 /* Behind an answer MHD may have yet to read what came meanwhile; and of what TLS has read, we see nothing. */
 bool server_may_have_work(const struct http_server *server)
 {
-    return server->n_queued[CONNECTION_HELD] == 0 || server->has_completed ||
-           server->n_pending > server->n_unanswered + server->n_quiet ||
-           !TAILQ_EMPTY(&server->queues[CONNECTION_READING]) || server->certificate != NULL;
+    return server->n_queued[CONNECTION_HELD] == 0 || server->has_completed || server_is_transferring(server) ||
+           server->certificate != NULL;
 }

@@ -39,6 +39,9 @@ static struct connection *connection_start(struct http_server *server, struct MH
     }
     connection->hands = CONNECTION_WITH_MHD;
     connection->mhd = mhd;
+    if (server->certificate != NULL) {
+        handshake_init(connection);
+    }
     return connection;
 }
 
@@ -47,6 +50,7 @@ static void connection_close(void **context)
     struct connection *connection = *context;
     *context = NULL;
     connection->mhd = NULL;
+    handshake_close(connection);
     if (connection->hands == CONNECTION_PARTING) {
         connection->hands = CONNECTION_AWAY;
         return;
@@ -92,9 +96,7 @@ void connection_give(struct connection *connection)
 
 void library_run(struct http_server *server)
 {
-    certificate_select(server->certificate);
     CHECK(MHD_run(server->daemon) == MHD_YES);
-    certificate_select(NULL);
     /* A connection that MHD can't set up is closed without notice, and its descriptor must not be touched again. */
     while (!TAILQ_EMPTY(&server->given)) {
         connection_free(server_take_given(server, TAILQ_FIRST(&server->given)->fd));

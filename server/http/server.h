@@ -10,7 +10,7 @@
 #include "http/http.h"
 #include "http/socket.h"
 
-struct certificate;
+struct gnutls_session_int;
 
 struct http_server {
     struct http_options options;
@@ -24,10 +24,11 @@ struct http_server {
     uv_idle_t idle; /* runs while the loop must not sleep */
     int listen_fd;  /* -1 after http_quiesce */
     int watch_fd;
-    int ended_fd;                  /* a socket whose other side has closed: what MHD is left with */
-    struct connection_queue given; /* to MHD, which hasn't announced them yet */
-    bool is_compat;                /* documented behaviour of MHD only */
-    bool cuts_target_at_zero;      /* a defect of MHD before 1.0 */
+    int ended_fd;                       /* a socket whose other side has closed: what MHD is left with */
+    struct connection_queue given;      /* to MHD, which hasn't announced them yet */
+    struct connection_queue handshakes; /* the TLS handshakes that MHD retries in each run */
+    bool is_compat;                     /* documented behaviour of MHD only */
+    bool cuts_target_at_zero;           /* a defect of MHD before 1.0 */
     uint16_t port;
     bool wanted;        /* something happened since the last run of MHD */
     bool running;       /* inside that run */
@@ -36,7 +37,9 @@ struct http_server {
     bool acceptable;    /* the listening socket is readable */
     bool accept_paused; /* until accept_resume_ms */
     bool quiesced;
+    uint64_t event_ms; /* when it was last woken by anything but its timer */
     uint64_t accept_resume_ms;
+    uint64_t watch_resume_ms; /* `watch` is stopped until then; UINT64_MAX: it isn't */
     uint64_t storm_end_ms;
     uint64_t accept_said_ms; /* when the log was told last; 0: never */
     size_t n_connections;
@@ -89,6 +92,7 @@ void exchange_hold_or_park(struct exchange *exchange);              /* from MHD'
 void exchange_orphan(struct exchange *exchange);                    /* MHD is about to close its connection */
 void orphan_answer(struct exchange *exchange);                      /* frees it */
 void server_end_holds(struct http_server *server, uint64_t now_ms); /* those that have lasted long; MHD must run next */
+bool server_is_transferring(const struct http_server *server);      /* a request or a response is partly read or sent */
 /* MHD wants to run at once: false when that is only for those that are held. */
 bool server_may_have_work(const struct http_server *server);
 
@@ -113,24 +117,30 @@ void watch_begin(
 void watch_end(struct exchange *exchange); /* nothing, when it isn't watched */
 bool watch_silent(
     struct connection *connection); /* until it speaks or ends, when MHD gets it; false: it can't be watched */
+bool watch_writable(struct connection *connection); /* the same for a handshake, until its socket takes more */
 void watch_collect(struct http_server *server);
 void watch_resume_handshakes(struct http_server *server); /* all of them, before MHD stops */
 
 /* ---- handshake_tls.c ---- */
 
-void handshakes_suspend(struct http_server *server); /* after a run of MHD */
+void handshake_init(struct connection *connection);   /* MHD has announced a TLS connection */
+void handshake_close(struct connection *connection);  /* MHD has closed a connection of any kind */
+void handshakes_suspend(struct http_server *server);  /* after a run of MHD */
+void handshake_resume(struct connection *connection); /* it is no longer watched */
+/* MHD wants to run at once: how long to wait, because that may be only for handshakes that wait for their clients. */
+uint64_t handshakes_retry_ms(const struct http_server *server);
 
 /* ---- certificate_tls.c ---- */
 
 enum error certificate_read(const struct http_tls_files *files, struct certificate **certificate,
                             struct error_text *text) MUST_CHECK;
-void certificate_close(struct certificate *certificate); /* NULL is allowed */
+void certificate_release(struct certificate *certificate); /* the last reference frees it; NULL is allowed */
 int64_t certificate_expiry_s(const struct certificate *certificate);
 /* What makes a daemon ask for the certificate of its server. */
 #define CERTIFICATE_OPTIONS 3u
 void certificate_fill_options(struct MHD_OptionItem options[CERTIFICATE_OPTIONS]);
-/* The certificate that this thread's handshakes show; set around each run of MHD. */
-void certificate_select(const struct certificate *certificate);
+/* Makes it the certificate of a session, and returns a reference that is to be kept for as long as the session is used. */
+struct certificate *certificate_attach(struct certificate *certificate, struct gnutls_session_int *session);
 
 /* ---- drain_uv.c: reading out what a refused upload still sends ----
  * A socket that is closed with unread bytes resets its connection, and the client may lose the answer that told it why.

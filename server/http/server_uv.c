@@ -22,10 +22,16 @@ static void idle_nothing(uv_idle_t *idle)
     (void)idle;
 }
 
-void server_wake(struct http_server *server)
+static void server_want_turn(struct http_server *server)
 {
     server->wanted = true;
     CHECK(uv_idle_start(&server->idle, idle_nothing) == 0);
+}
+
+void server_wake(struct http_server *server)
+{
+    server->event_ms = server_now_ms(server);
+    server_want_turn(server);
 }
 
 /* ---- the one place ---- */
@@ -43,6 +49,7 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     if (server->accept_paused && server->accept_resume_ms < earliest) {
         earliest = server->accept_resume_ms;
     }
+    earliest = server->watch_resume_ms < earliest ? server->watch_resume_ms : earliest;
     uint64_t now_ms = server_now_ms(server);
     uint64_t left_ms = earliest == UINT64_MAX ? UINT64_MAX : earliest <= now_ms ? 0 : earliest - now_ms;
     MHD_UNSIGNED_LONG_LONG mhd_ms;
@@ -52,13 +59,15 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     /* It may have none: to believe it would be to spin until the answers are there. */
     if (server->n_queued[CONNECTION_HELD] > 0) {
         mhd_ms = 1;
+    } else if (mhd_ms == 0 && !server->has_completed) {
+        mhd_ms = handshakes_retry_ms(server);
     }
     return mhd_ms < left_ms ? mhd_ms : left_ms;
 }
 
 static void timer_fired(uv_timer_t *timer)
 {
-    server_wake(timer->data);
+    server_want_turn(timer->data);
 }
 
 static void server_schedule(struct http_server *server)
@@ -171,6 +180,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
         TAILQ_INIT(&opened->queues[i]);
     }
     TAILQ_INIT(&opened->given);
+    TAILQ_INIT(&opened->handshakes);
     TAILQ_INIT(&opened->drains);
     TAILQ_INIT(&opened->calls);
     enum error error = options->tls == NULL ? ERROR_NONE : certificate_read(options->tls, &opened->certificate, text);
@@ -208,7 +218,7 @@ close_watch:
 close_listening:
     (void)close(opened->listen_fd);
 free_server:
-    certificate_close(opened->certificate);
+    certificate_release(opened->certificate);
     free(opened);
     return error;
 }
@@ -219,7 +229,7 @@ enum error http_read_certificate(struct http_server *server, const struct http_t
     struct certificate *newer;
     enum error error = certificate_read(files, &newer, text);
     if (error == ERROR_NONE) {
-        certificate_close(server->certificate);
+        certificate_release(server->certificate);
         server->certificate = newer;
     }
     return error;
@@ -271,7 +281,7 @@ void server_release_handle(struct http_server *server)
         CHECK(server->n_pending == 0);
         void (*closed)(void *arg) = server->closed;
         void *arg = server->closed_arg;
-        certificate_close(server->certificate);
+        certificate_release(server->certificate);
         free(server);
         closed(arg);
     }

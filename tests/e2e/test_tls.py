@@ -1,6 +1,7 @@
 """HTTPS for clients, and mutual TLS between nodes: who is let in, by which certificate, and what happens when that changes."""
 
 import contextlib
+import itertools
 import json
 import os
 import pathlib
@@ -211,38 +212,110 @@ def first_word(context):
         return said.read()
 
 
+class StepwiseClient:
+    """A client of HTTPS that has connected, and sends only when it is told to."""
+
+    def __init__(self, node):
+        self.incoming, self.outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+        self.tls = node.tls.wrap_bio(self.incoming, self.outgoing, server_hostname="127.0.0.1")
+        self.socket = socket.create_connection(("127.0.0.1", node.http_port), timeout=60)
+        with contextlib.suppress(ssl.SSLWantReadError):
+            self.tls.do_handshake()
+
+    def close(self):
+        self.socket.close()
+
+    def send(self, length=-1):
+        self.socket.sendall(self.outgoing.read(length))
+
+    def receiving(self, call):
+        while True:
+            try:
+                return call()
+            except ssl.SSLWantReadError:
+                received = self.socket.recv(65536)
+                check(received, "the node keeps the connection")
+                self.incoming.write(received)
+
+    def prepare_request(self):
+        """The rest of the handshake and a request are then ready to be sent."""
+        self.receiving(self.tls.do_handshake)
+        self.tls.write(b"GET /health/live HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
+
+    def status(self):
+        return int(self.receiving(self.tls.read).split()[1])
+
+
 @marks.unsanitized
 def test_a_pending_handshake_costs_no_cpu_and_does_not_delay_a_stop():
     authority = Authority()
     authority.make("n1,127.0.0.1")
-    node = single(authority).start().wait_ready()
-    with contextlib.ExitStack() as clients:
-        for word in (first_word(node.tls), first_word(node.tls)[:10]):
-            clients.enter_context(socket.create_connection(("127.0.0.1", node.http_port), timeout=60)).sendall(word)
-        equal(node.acquire("served").status, 201, "another client's request")
-        before = cpu.used_seconds(node)
+    mutual = ["--tls-ca", authority.file("ca.pem"), "--request-timeout", "60000"]
+    nodes = [single(authority, *mutual, *mode).start().wait_ready() for mode in ([], ["--http-compat"])]
+    with contextlib.ExitStack() as stack:
+        halfway = []
+        for node in nodes:
+            for port, length in itertools.product((node.http_port, node.raft_port), (None, 10)):
+                stack.enter_context(socket.create_connection(("127.0.0.1", port), timeout=60)).sendall(first_word(node.tls)[:length])
+            for is_in_request in (False, True):  # half a record of the handshake's end, or of the request
+                halfway.append(client := stack.enter_context(contextlib.closing(StepwiseClient(node))))
+                client.send()
+                client.prepare_request()
+                client.send(client.outgoing.pending - 10 if is_in_request else 20)
+            equal(node.acquire("served").status, 201, "another client's request")
+        before = [cpu.used_seconds(node) for node in nodes]
         time.sleep(2)
-        used = cpu.used_seconds(node) - before
-        check(used < 0.4, f"the node used {used:.2f} s of CPU time in 2 s")
-        equal(node.stop(), 0, "the exit code")
+        for node, seconds in zip(nodes, before):
+            used = cpu.used_seconds(node) - seconds
+            check(used < 0.2, f"the node with {node.flags} used {used:.2f} s of CPU time in 2 s")
+        for client in halfway:
+            client.send()
+            equal(client.status(), 200, "the response after the rest of the record")
+        for node in nodes:
+            equal(node.stop(), 0, "the exit code")
+
+
+def test_pending_handshakes_outlast_a_crowd_and_a_new_certificate():
+    authority = Authority()
+    authority.make("n1,127.0.0.1", "next,n1,127.0.0.1")
+    node = single(authority, "--request-timeout", "120000").start().wait_ready()
+    with contextlib.ExitStack() as stack:
+        first = certificate_of(node)
+        crowd = [stack.enter_context(contextlib.closing(StepwiseClient(node))) for _ in range(300)]
+        crowd[0].send(10)
+        for client in crowd[1:]:
+            client.send()
+        for client in crowd[1:]:
+            client.prepare_request()
+        authority.give("next", "n1")
+        node.signal(signal.SIGHUP)
+        wait_for(lambda: certificate_of(node) != first, "new connections get the new certificate", nodes=[node])
+        crowd[0].send()
+        crowd[0].prepare_request()
+        node.signal(signal.SIGSTOP)  # so that it finds them all ready at once
+        for client in crowd:
+            client.send()
+        node.signal(signal.SIGCONT)
+        equal([client.status() for client in crowd], [200] * len(crowd), "the responses")
 
 
 @marks.unsanitized
 def test_hundreds_of_handshakes_at_once_dont_cost_leadership():
-    authority = Authority()
-    with Guarded(authority) as cluster:
-        leader = cluster.start(extra=["--log-level", "debug"]).leader()
-        crowd = []
-        for word in [first_word(leader.tls) for _ in range(600)]:
-            crowd.append(socket.create_connection(("127.0.0.1", leader.http_port), timeout=60))
-            crowd[-1].sendall(word)  # at once: who is silent for a second gives way to the next
-        for client in crowd:
-            check(client.recv(1), "each is answered")
-            client.close()
-        check("leadership ended" not in leader.log, "it leads still")
-        longest = cpu.longest_turn_ms(leader.log)
-        check(longest < 150, f"a turn of the loop took {longest:.0f} ms of CPU time, half of the default election timeout")
-        return f"the longest turn took {longest:.0f} ms of CPU time"
+    authority, longest = Authority(), []
+    for mode in ([], ["--http-compat"]):
+        with Guarded(authority) as cluster:
+            leader = cluster.start(extra=["--log-level", "debug", *mode]).leader()
+            crowd = []
+            for word in [first_word(leader.tls) for _ in range(600)]:
+                crowd.append(socket.create_connection(("127.0.0.1", leader.http_port), timeout=60))
+                crowd[-1].sendall(word)  # at once: in compatibility mode, who is silent for a second gives way to the next
+            for client in crowd:
+                check(client.recv(1), "each is answered")
+                client.close()
+            check("leadership ended" not in leader.log, "it leads still")
+            longest.append(cpu.longest_turn_ms(leader.log))
+    check(max(longest) < 150, f"a turn of the loop took {max(longest):.0f} ms of CPU time, half of the default election timeout")
+    return f"the longest turn took {max(longest):.0f} ms of CPU time"
 
 
 def test_a_node_joins_and_another_leaves_behind_tls_with_tokens():
