@@ -61,10 +61,12 @@ def of_timetables(results):
 def of_storm(results):
     """These are ratios of medians."""
     title, ours = results["title"], results["systems"]["baton"]
-    times = {name.split()[0] if name.startswith("etcd") else name: statistics.median(measured["last_ms"]) for name, measured in results["systems"].items()}
+    times, cpu = ({name.split()[0] if name.startswith("etcd") else name: statistics.median(measured[figure]) for name, measured in results["systems"].items()}
+                  for figure in ("last_ms", "cpu_us"))  # fmt: skip
     if "renewal_p99_ms" in ours:
         yield Goal(f"{title}: p99 of renewals on kept connections, ms", "≤", 100, ours["renewal_p99_ms"], max)
         yield Goal("… elections", "≤", 0, ours["elections"], max)
+        yield from (Goal(f"… CPU time of baton ÷ {peer}", "≤", bound, [cpu["baton"] / cpu[peer]]) for peer, bound in (("etcd", 0.5), ("nginx", 1.25)) if peer in cpu)
         return
     if "etcd" in times:
         yield Goal(f"{title}: time of etcd ÷ baton", "≥", 4, [times["etcd"] / times["baton"]])

@@ -2,7 +2,9 @@
  *
  * REQUESTS is a file of HTTP requests, each ended by a zero byte. They go to the ports in turn, each from a source address of its
  * own, and at most OPEN_MAX connections are open at a time. A connection is closed when its response is complete. Prints JSON: the
- * time to the last response, how many responses contain the text WINNER, and how many have a status other than 200, 201 and 409. */
+ * time to the last response, how many responses contain the text WINNER, and how many have a status other than 200, 201 and 409.
+ *
+ * With TLS, all of these send their ClientHello before the first one reads the reply, so that all handshakes are pending at once. */
 #include <arpa/inet.h>
 #include <err.h>
 #include <errno.h>
@@ -18,8 +20,6 @@
 #include "samples.h"
 
 enum { OPEN_MAX = 10000, PORTS_MAX = 7, BURST = 256, READ_BYTES = 4096, PATIENCE_MS = 60000 };
-/* Hosts have processors of their own, so a handshake must not wait for thousands of other hosts' key shares. */
-enum { TLS_BURST = 16 };
 #define FIRST_SOURCE 0x7f010001u /* 127.1.0.1 */
 
 enum stage { STAGE_HANDSHAKE, STAGE_SEND, STAGE_RECEIVE, STAGE_DONE };
@@ -148,12 +148,14 @@ static void host_step(struct storm *storm, struct host *host, uint32_t events)
     }
 }
 
-/* The server's certificate isn't verified: that is the hosts' work, and they have processors of their own. */
+/* The server's certificate isn't verified: that is the hosts' work, and they have processors of their own. Like OpenSSL, a host
+ * sends one key share, for X25519. */
 static void host_start_tls(const struct storm *storm, struct host *host)
 {
     const int on = 1;
     CHECK(setsockopt(host->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0);
-    CHECK(gnutls_init(&host->tls, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS | GNUTLS_NO_SIGNAL) == 0);
+    CHECK(gnutls_init(&host->tls, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS | GNUTLS_NO_SIGNAL |
+                                      GNUTLS_KEY_SHARE_TOP) == 0);
     CHECK(gnutls_priority_set(host->tls, storm->priority) == 0);
     CHECK(gnutls_credentials_set(host->tls, GNUTLS_CRD_CERTIFICATE, storm->credentials) == 0);
     gnutls_transport_set_int(host->tls, host->fd);
@@ -193,7 +195,7 @@ static bool may_open(const struct storm *storm)
 
 static void storm_run(struct storm *storm)
 {
-    const unsigned burst = storm->credentials != NULL ? TLS_BURST : BURST;
+    const unsigned burst = storm->credentials != NULL ? OPEN_MAX : BURST;
     while (storm->n_done < storm->n_hosts) {
         for (unsigned i = 0; i < burst && may_open(storm); i++) {
             host_open(storm);

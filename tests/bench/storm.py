@@ -1,7 +1,8 @@
 """The top of the minute: thousands of hosts connect anew, and each asks for one of ten locks. Measures the time to the last response.
 
 nginx with a fixed response is the limit. etcd takes a transaction through its JSON gateway. All systems listen on three ports, and
-the rounds are interleaved. With TLS, kept connections renew locks while baton is measured."""
+the rounds are interleaved. With TLS, all handshakes are pending at once, and baton gets a second storm in each round, during which
+kept connections renew locks. Its time and CPU time come from the first, since the others serve no renewals."""
 
 import base64
 import concurrent.futures
@@ -24,7 +25,7 @@ from systems import Server
 from test_tls import Authority
 
 # name: (hosts, TLS, the most rounds that fit into two minutes on two cores)
-SCENES = {"storm": (10000, False, 20), "storm-10x": (100000, False, 2), "tls-storm": (1000, True, 10), "tls-storm-10x": (10000, True, 1)}
+SCENES = {"tls-storm": (1000, True, 10), "tls-storm-10x": (10000, True, 1), "storm": (10000, False, 20), "storm-10x": (100000, False, 2)}
 SCHEDULES = 10
 RENEWERS = 4  # connections to each node
 RENEWALS_PER_S = 5  # on each: seldom enough that a renewal within the goal does not delay the next
@@ -76,6 +77,9 @@ class Target:
             print(f"{name} responded with {result['errors']} errors, which count as responses", flush=True)
         return figures | {"last_ms": result["last_ms"]}
 
+    def round(self, hosts: int) -> Figures:
+        return self.storm(hosts)
+
 
 def renew_until(node: Node, ready: threading.Barrier, done: threading.Event) -> list[float]:
     """Latencies in ms. The loop is open: each renewal counts from when it was due."""
@@ -121,10 +125,16 @@ class Baton(Target):
     @contextlib.contextmanager
     def watched(self, figures: Figures) -> Iterator[None]:
         before = self.cluster.leader().health()
-        with self.renewing(figures) if self.is_tls else contextlib.nullcontext():
-            yield
+        yield
         after = self.cluster.leader().health()
         figures |= {"elections": after["term"] - before["term"], "entries": after["commit_index"] - before["commit_index"]}
+
+    def round(self, hosts: int) -> Figures:
+        figures = self.storm(hosts)
+        if self.is_tls:
+            with self.renewing(figures):
+                figures["elections"] += self.storm(hosts)["elections"]
+        return figures
 
 
 class Etcd(Target):
@@ -200,7 +210,7 @@ def measure(scene: str, rounds: int, with_peers: bool, against: str | None) -> d
         target.storm(200 if is_tls else 10000)  # warms it up
     for _ in range(min(rounds, most_rounds)):
         for name, target in targets.items():
-            for figure, value in target.storm(hosts).items():
+            for figure, value in target.round(hosts).items():
                 measured[name].setdefault(figure, []).append(value)
     harness.kill_everything()
     return {"title": f"{hosts:,} hosts connect{' with TLS' * is_tls}", "systems": measured}
