@@ -116,6 +116,8 @@ bool lock_table_freeze_of(struct lock_table *table, struct slice scope, struct f
 size_t lock_table_list_freezes(struct lock_table *table, const struct list_query *query, struct freeze_view *views,
                                bool *more);
 bool lock_table_is_frozen(struct lock_table *table, struct slice schedule_id);
+/* Roughly the work of a command on this schedule, in bytes that are unpacked and packed again. It invalidates no view. */
+uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice id);
 
 /* The change of the members that is wanted and not over yet; every new leader carries it on. Valid until the table's next
  * change. */

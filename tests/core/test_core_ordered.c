@@ -137,6 +137,7 @@ static void look_for(struct ordered_test *test, uint64_t probe, size_t steps)
     bool is_there = position < test->len && test->keys[test->array[position]] == probe;
     assert_int_equal(ordered_find(&test->set, &probe, &value), is_there);
     assert_int_equal(value, is_there ? test->array[position] : VALUES);
+    assert_int_equal(ordered_rank(&test->set, &probe), position);
     struct ordered_cursor at = ordered_seek(&test->set, &probe);
     for (; steps > 0 && position < test->len; steps--, position++) {
         assert_true(ordered_next(&at, &value));

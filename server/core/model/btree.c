@@ -26,6 +26,7 @@
 struct ordered_node {
     struct ordered_node *next; /* the one behind it on its level */
     size_t len;
+    uint64_t total;                /* values in the leaves at or below it */
     uint64_t values[NODE_LEN_MAX]; /* of an inner node: the first value below each child */
     struct ordered_node *children[];
 };
@@ -157,16 +158,23 @@ bool ordered_next(struct ordered_cursor *cursor, uint64_t *value)
     return true;
 }
 
-uint64_t ordered_count_between(struct ordered_cursor from, struct ordered_cursor to, uint64_t enough)
+uint64_t ordered_rank(const struct ordered *set, const void *probe)
 {
-    uint64_t count = 0;
-    for (; from.leaf != to.leaf; from = (struct ordered_cursor){.leaf = from.leaf->next}) {
-        count += from.leaf->len - from.position;
-        if (count >= enough) {
-            return count;
-        }
+    const struct target target = {.probe = probe};
+    const struct ordered_node *node = set->root;
+    uint64_t rank = 0;
+    bool is_equal;
+    if (node == NULL) {
+        return 0;
     }
-    return count + to.position - from.position;
+    for (size_t height = set->height; height > 0; height--) {
+        size_t position = child_of(set, node, &target);
+        for (size_t i = 0; i < position; i++) {
+            rank += node->children[i]->total;
+        }
+        node = node->children[position];
+    }
+    return rank + position_of(set, node, &target, 0, &is_equal);
 }
 
 /* ---- entries and nodes ---- */
@@ -176,6 +184,15 @@ static struct ordered_node *node_new(bool is_inner)
     struct ordered_node *node = calloc(1, is_inner ? INNER_BYTES : LEAF_BYTES);
     CHECK(node != NULL);
     return node;
+}
+
+static uint64_t node_sum(const struct ordered_node *node, bool is_inner)
+{
+    uint64_t total = is_inner ? 0 : node->len;
+    for (size_t i = 0; is_inner && i < node->len; i++) {
+        total += node->children[i]->total;
+    }
+    return total;
 }
 
 struct entries {
@@ -224,6 +241,8 @@ static void children_even_out(struct ordered_node *parent, size_t position, bool
         close_gap(right, 0, count, are_inner);
     }
     left->len = wanted;
+    left->total = node_sum(left, are_inner);
+    right->total = node_sum(right, are_inner);
     parent->values[position + 1] = right->values[0];
 }
 
@@ -234,6 +253,7 @@ static void children_merge(struct ordered_node *parent, size_t position, bool ar
     struct ordered_node *right = parent->children[position + 1];
     move_entries((struct entries){left, left->len}, (struct entries){right, 0}, right->len, are_inner);
     left->len += right->len;
+    left->total += right->total;
     left->next = right->next;
     free(right);
     close_gap(parent, position + 1, 1, true);
@@ -293,6 +313,15 @@ static void path_set_first(const struct path *path, uint64_t value)
     }
 }
 
+/* `leaf`, where the path ends, has gained (1) or lost (-1) a value. */
+static void path_count(const struct path *path, struct ordered_node *leaf, int change)
+{
+    leaf->total = leaf->len;
+    for (size_t i = 0; i < path->len; i++) {
+        path->nodes[i]->total += (uint64_t)change;
+    }
+}
+
 static void grow_root(struct ordered *set)
 {
     if (set->root == NULL) {
@@ -301,6 +330,7 @@ static void grow_root(struct ordered *set)
     } else if (set->root->len == NODE_LEN_MAX) {
         struct ordered_node *root = node_new(true);
         root->len = 1;
+        root->total = set->root->total;
         root->values[0] = set->root->values[0];
         root->children[0] = set->root;
         set->root = root;
@@ -326,7 +356,10 @@ static void shrink_root(struct ordered *set)
 static bool append(struct ordered *set, uint64_t value)
 {
     struct ordered_node *last = set->root;
+    struct path path;
+    path.len = 0;
     for (size_t height = set->height; height > 0; height--) {
+        path_append(&path, last, last->len - 1);
         last = last->children[last->len - 1];
     }
     if (last == NULL || last->len == NODE_LEN_MAX ||
@@ -334,6 +367,7 @@ static bool append(struct ordered *set, uint64_t value)
         return false;
     }
     last->values[last->len++] = value;
+    path_count(&path, last, 1);
     set->count++;
     return true;
 }
@@ -363,6 +397,7 @@ bool ordered_insert(struct ordered *set, uint64_t value)
     }
     open_gap(node, position, 1, false);
     node->values[position] = value;
+    path_count(&path, node, 1);
     set->count++;
     if (position == 0) {
         path_set_first(&path, value);
@@ -391,6 +426,7 @@ bool ordered_remove(struct ordered *set, uint64_t value)
     size_t position = position_of(set, node, &target, 0, &is_equal);
     if (is_equal) {
         close_gap(node, position, 1, false);
+        path_count(&path, node, -1);
         set->count--;
         if (position == 0 && node->len > 0) {
             path_set_first(&path, node->values[0]);
@@ -408,6 +444,7 @@ static void check_node(const struct ordered *set, const struct ordered_node *nod
         CHECK(node->len >= NODE_LEN_MIN);
     }
     CHECK(node->len >= (height > 0 ? 2 : 1) && node->len <= NODE_LEN_MAX);
+    CHECK(node->total == node_sum(node, height > 0));
     for (size_t i = 1; i < node->len; i++) {
         CHECK(set->order->compare(set->argument, node->values[i - 1], node->values[i]) < 0);
     }

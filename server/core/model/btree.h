@@ -34,6 +34,7 @@ void ordered_close(struct ordered *set); /* looks at no value */
 bool ordered_insert(struct ordered *set, uint64_t value); /* false: one that is equal is there already and stays */
 bool ordered_remove(struct ordered *set, uint64_t value); /* false: it isn't there */
 bool ordered_find(const struct ordered *set, const void *probe, uint64_t *value); /* false: none equals the probe */
+uint64_t ordered_rank(const struct ordered *set, const void *probe);              /* how many go before it */
 
 /* Between two values; a change of the set ends the walk. */
 struct ordered_cursor {
@@ -43,8 +44,6 @@ struct ordered_cursor {
 struct ordered_cursor ordered_first(const struct ordered *set);
 struct ordered_cursor ordered_seek(const struct ordered *set, const void *probe); /* behind all that go before it */
 bool ordered_next(struct ordered_cursor *cursor, uint64_t *value);                /* the value it steps over */
-/* How many values lie between two cursors, `from` not after `to`; counting may stop once there are `enough`. One step per leaf. */
-uint64_t ordered_count_between(struct ordered_cursor from, struct ordered_cursor to, uint64_t enough);
 
 /* Aborts when the set isn't as it must be. O(n); for tests. */
 void ordered_check(const struct ordered *set);

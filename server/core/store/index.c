@@ -313,8 +313,17 @@ struct table_node *table_find(const struct lock_table *table, struct slice id)
     return table_node(table, (uint32_t)slot);
 }
 
-/* Schedules whose ids begin with `prefix`; counting may stop once there are `enough`. */
-static uint64_t count_prefix(const struct lock_table *table, struct slice prefix, uint64_t enough)
+uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice id)
+{
+    const struct table_node *node = table_find(table, id);
+    const struct schedule *schedule = node == NULL ? NULL : table_schedule(table, node);
+    const uint64_t lookup_cost = 512; /* freezes take one lookup for each length of a scope */
+    uint64_t lookups = table->freezes.by_scope.count < id.len ? table->freezes.by_scope.count : id.len;
+    return lookups * lookup_cost + (schedule == NULL ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);
+}
+
+/* Schedules whose ids begin with `prefix`. */
+static uint64_t count_prefix(const struct lock_table *table, struct slice prefix)
 {
     uint8_t end[LIMIT_NAME_BYTES + 1]; /* sorts after every id with this prefix, since ids are ASCII */
     if (prefix.len == 0 || prefix.len > LIMIT_NAME_BYTES) {
@@ -323,8 +332,7 @@ static uint64_t count_prefix(const struct lock_table *table, struct slice prefix
     memcpy(end, prefix.base, prefix.len);
     end[prefix.len] = UINT8_MAX;
     const struct slice after = {.base = end, .len = prefix.len + 1};
-    return ordered_count_between(ordered_seek(&table->index.by_id, &prefix), ordered_seek(&table->index.by_id, &after),
-                                 enough);
+    return ordered_rank(&table->index.by_id, &after) - ordered_rank(&table->index.by_id, &prefix);
 }
 
 bool table_quota_is_reached(const struct lock_table *table, struct slice prefixes, uint64_t max_schedules)
@@ -333,7 +341,7 @@ bool table_quota_is_reached(const struct lock_table *table, struct slice prefixe
     for (size_t begin = 0, end = 0; end < prefixes.len && count < max_schedules; end++) {
         if (prefixes.base[end] == '*') {
             const struct slice prefix = {.base = prefixes.base + begin, .len = end - begin};
-            count += count_prefix(table, prefix, max_schedules - count);
+            count += count_prefix(table, prefix);
             begin = end + 1;
         }
     }
