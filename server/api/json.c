@@ -42,16 +42,17 @@ bool json_text_is_valid(struct slice text)
     return true;
 }
 
+/* `c` is a quote, a backslash or below a space. */
 static void append_escape(struct buffer *text, uint8_t c)
 {
-    static const char named[] = "\"\\\b\f\n\r\t";
-    static const char names[] = "\"\\bfnrt";
-    const char *found = c == 0 ? NULL : strchr(named, c);
-    if (found != NULL) {
-        char escape[2] = {'\\', names[found - named]};
+    static const char names[] = {
+        ['"'] = '"', ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
+    if (names[c] != 0) {
+        const char escape[] = {'\\', names[c]};
         buffer_append(text, escape, sizeof escape);
     } else {
-        buffer_printf(text, "\\u%04X", c);
+        const char escape[] = {'\\', 'u', '0', '0', (char)('0' + c / 16), "0123456789ABCDEF"[c % 16]};
+        buffer_append(text, escape, sizeof escape);
     }
 }
 

@@ -1,33 +1,48 @@
 /* metadata: what a holder gives with its lock, any JSON object, and the form in which it is kept. */
+#include <float.h>
+#include <stdio.h>
+#include <stdlib.h>
+
 #include "api/field.h"
 #include "base/limits.h"
 
-/* True when nothing in `value` is deeper than `depth`. `*has_real` becomes true when there is a float in it. */
-static bool is_shallow(const json_t *value, unsigned depth, bool *has_real)
+/* Whether `test` holds for each item or member of `value`, if it has any. */
+static bool holds_for_children(const json_t *value, bool (*test)(const json_t *child, int argument), int argument)
 {
-    *has_real = *has_real || json_is_real(value);
-    if (!json_is_object(value) && !json_is_array(value)) {
-        return true;
-    }
-    if (depth == 0) {
-        return false;
-    }
     size_t i;
     json_t *item;
     const char *key;
     json_array_foreach(value, i, item)
     {
-        if (!is_shallow(item, depth - 1, has_real)) {
+        if (!test(item, argument)) {
             return false;
         }
     }
     json_object_foreach((json_t *)value, key, item)
     {
-        if (!is_shallow(item, depth - 1, has_real)) {
+        if (!test(item, argument)) {
             return false;
         }
     }
     return true;
+}
+
+/* True when nothing in `value` is deeper than `depth`. */
+static bool is_shallow(const json_t *value, int depth)
+{
+    return (!json_is_object(value) && !json_is_array(value)) ||
+           (depth > 0 && holds_for_children(value, is_shallow, depth - 1));
+}
+
+/* True when every float in `value` is read back unchanged from so many significant digits. */
+static bool fits_precision(const json_t *value, int digits)
+{
+    char text[32];
+    if (!json_is_real(value)) {
+        return holds_for_children(value, fits_precision, digits);
+    }
+    (void)snprintf(text, sizeof text, "%.*g", digits, json_real_value(value));
+    return strtod(text, NULL) == json_real_value(value);
 }
 
 static int append_piece(const char *piece, size_t len, void *text)
@@ -36,37 +51,26 @@ static int append_piece(const char *piece, size_t len, void *text)
     return 0;
 }
 
-/* What jansson can't allocate aborts, as everywhere. */
-static void append_json(const json_t *value, size_t flags, struct buffer *text)
+/* Compact, keys sorted, and floats with as few digits (the same for all of them) as give the same floats again. What jansson
+ * can't allocate aborts, as everywhere. */
+static void render_metadata(const json_t *value, struct buffer *text)
 {
-    CHECK(json_dump_callback(value, append_piece, text, flags | JSON_COMPACT | JSON_SORT_KEYS) == 0);
-}
-
-/* Compact, keys sorted, and floats with as few digits (the same for all of them) as give the same floats again. */
-static void render_metadata(const json_t *value, bool has_real, struct buffer *text)
-{
-    append_json(value, 0, text);
-    for (unsigned precision = 15; has_real && precision <= 17; precision++) {
-        buffer_clear(text);
-        append_json(value, JSON_REAL_PRECISION(precision), text);
-        json_t *again = json_loadb((const char *)text->base, text->len, 0, NULL);
-        bool equal = json_equal(again, value);
-        json_decref(again);
-        if (equal) {
-            return;
-        }
+    int digits = DBL_DIG;
+    while (digits < DBL_DECIMAL_DIG && !fits_precision(value, digits)) {
+        digits++;
     }
+    size_t flags = JSON_COMPACT | JSON_SORT_KEYS | JSON_REAL_PRECISION((size_t)digits);
+    CHECK(json_dump_callback(value, append_piece, text, flags) == 0);
 }
 
 bool take_metadata(const struct given *given)
 {
-    bool has_real = false;
-    if (!json_is_object(given->value) || !is_shallow(given->value, LIMIT_JSON_DEPTH, &has_real)) {
+    if (!json_is_object(given->value) || !is_shallow(given->value, LIMIT_JSON_DEPTH)) {
         return refuse_value(given, "be an object, nested at most %u deep", LIMIT_JSON_DEPTH);
     }
     struct buffer text;
     buffer_init(&text);
-    render_metadata(given->value, has_real, &text);
+    render_metadata(given->value, &text);
     bool taken = text.len <= given->row->max ? take_copy(given, buffer_slice(&text))
                                              : refuse_value(given, "not be longer than %llu bytes as compact JSON",
                                                             (unsigned long long)given->row->max);

@@ -93,10 +93,11 @@ static void render_value(struct slice value, struct buffer *line)
         uint8_t byte = value.base[i];
         control = control > 0 ? control : control_length(value, i);
         if (control > 0) {
-            buffer_printf(line, "\\x%02x", byte);
+            static const char digits[] = "0123456789abcdef";
+            buffer_append(line, (const char[]){'\\', 'x', digits[byte / 16], digits[byte % 16]}, 4);
             control--;
         } else if (byte == '"' || byte == '\\') {
-            buffer_printf(line, "\\%c", byte);
+            buffer_append(line, (const uint8_t[]){'\\', byte}, 2);
         } else {
             buffer_append(line, &byte, 1);
         }
