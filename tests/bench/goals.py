@@ -58,6 +58,10 @@ def of_timetables(results):
     yield Goal("… of CPU time", "≤", 10, results["timetables"]["longest_cpu_ms"], max)
 
 
+def of_worst_requests(results):
+    yield Goal("longest turn during a single request, CPU ms", "≤", 50, list(map(max, zip(*results.values()))), max)
+
+
 def of_storm(results):
     """These are ratios of medians."""
     title, ours = results["title"], results["systems"]["baton"]
@@ -93,5 +97,5 @@ def of_run_skips(results):
 def judge(results):
     parts = {"compare": of_comparison, "closed-loop": of_comparison, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips,
-             "stalls": of_stalls, "timetables": of_timetables, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
+             "stalls": of_stalls, "timetables": of_timetables, "worst-requests": of_worst_requests, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     return [goal for part, of in parts.items() if part in results for goal in of(results[part])]

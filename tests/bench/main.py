@@ -23,8 +23,9 @@ import stalls
 import storm
 import systems
 import timetables
+import worst_requests
 
-PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
+PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
          "run-skips", *storm.SCENES)
 
 
@@ -73,6 +74,7 @@ def main():
         "renewals": lambda: growth.renewals(options.rounds),
         "stalls": lambda: stalls.measure(options.rounds),
         "timetables": lambda: timetables.measure(options.rounds),
+        "worst-requests": lambda: worst_requests.measure(options.rounds),
         "profile": shares.measure,
         "agent-starts": lambda: agent.measure_starts(options.rounds, options.against_baton),
         "agent-skips": lambda: agent.measure_skips(options.rounds),

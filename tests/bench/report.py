@@ -80,6 +80,10 @@ def of_stalls(results):
                 ([SCENES[scene], *(spread(figures.get(name)) for name in TURNS)] for scene, figures in results.items()))  # fmt: skip
 
 
+def of_worst_requests(results):
+    yield table("Longest turn of any node's loop during one request; 5 is 5 or less", ["", "CPU ms"], ([case, spread(ms)] for case, ms in results.items()))
+
+
 def of_profile(results):
     for whose in ("machine", "leader"):
         yield table(f"Percent of the {whose}'s CPU time", ["", *next(iter(results.values()))[whose]],
@@ -112,7 +116,7 @@ def of_run_skips(results):
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips,
-             "agent-skips-10x": of_agent_skips,
+             "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
