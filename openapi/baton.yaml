@@ -1271,7 +1271,7 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Renew many locks at once
       description: >-
-        Renews each lock as `POST /locks/{schedule_id}/renew` does, all in one step. Items succeed or fail independently: the
+        Renews each lock as `POST /locks/{schedule_id}/renew` does. Items succeed or fail independently: the
         response is 200 whatever their results, with one result per item, in order. Listing the same grant (schedule and token)
         twice returns 400.
       requestBody:
@@ -1686,7 +1686,7 @@ paths:
         `reset` event: read the state again.
 
         **Slow readers**: a stream with 256 KiB of unread data is closed. A node serves at most 1,000 streams, fewer when
-        waiters use its connections; further requests get 503 `overloaded`.
+        waiters use its connections. Further requests, and those beyond the API token's `max_streams` quota, get 503 `overloaded`.
       parameters:
         - name: schedule
           in: query

@@ -219,6 +219,8 @@ size_t api_body_limit(struct slice method, struct slice path);
 
 /* The answer to a command that was applied. `request` is what api_parse made (with its key filled in). */
 void api_render_outcome(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
+/* Both are bodies of POST /renew, or `results` is empty. Moves the results of `more` to the end of `results`, and closes `more`. */
+void api_join_results(struct buffer *results, struct buffer *more);
 /* POST /acquisitions. Each result is the body of a response of the single route. */
 void api_render_acquisitions(const struct slice *results, size_t n, struct api_answer *answer);
 void api_render_status(struct slice schedule_id, const struct schedule_view *view, uint64_t waiting,

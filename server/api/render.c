@@ -26,6 +26,21 @@ static void render_results(const struct api_request *request, const struct outco
     json_end(json, ']');
 }
 
+void api_join_results(struct buffer *results, struct buffer *more)
+{
+    const size_t head = strlen("{\"results\":[");
+    const size_t tail = strlen("]}");
+    if (results->len == 0) {
+        *results = *more;
+    } else {
+        results->len -= tail;
+        buffer_append(results, ",", 1);
+        buffer_append(results, more->base + head, more->len - head);
+        buffer_close(more);
+    }
+    *more = (struct buffer){0};
+}
+
 static void render_done(const struct api_request *request, const struct outcome *outcome, uint64_t now_ms,
                         struct json_writer *json)
 {

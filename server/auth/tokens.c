@@ -13,7 +13,7 @@
 
 /* ---- one line ---- */
 
-enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 7 };
+enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 8 };
 
 static bool is_blank(uint8_t c)
 {
@@ -141,6 +141,7 @@ static const char *parse_quotas(struct token *token, const struct slice fields[F
 {
     token->max_schedules = TOKEN_NO_QUOTA;
     token->max_waiters = TOKEN_NO_QUOTA;
+    token->max_streams = TOKEN_NO_QUOTA;
     for (; *n > FIELDS_MIN && *n <= FIELDS_MAX; (*n)--) {
         struct slice field = fields[*n - 1];
         const uint8_t *equals = memchr(field.base, '=', field.len);
@@ -151,9 +152,11 @@ static const char *parse_quotas(struct token *token, const struct slice fields[F
         struct slice value = {.base = equals + 1, .len = field.len - name.len - 1};
         uint64_t *quota = slice_equal(name, slice_of("max_schedules")) ? &token->max_schedules
                           : slice_equal(name, slice_of("max_waiters")) ? &token->max_waiters
+                          : slice_equal(name, slice_of("max_streams")) ? &token->max_streams
                                                                        : NULL;
         if (quota == NULL || *quota != TOKEN_NO_QUOTA || !parse_count(value, quota)) {
-            return "a quota is max_schedules=N or max_waiters=N, each at most once, with N from 0 to 999999999";
+            return "a quota is max_schedules=N, max_waiters=N or max_streams=N, each at most once, with N from 0 to "
+                   "999999999";
         }
     }
     return NULL;
@@ -161,7 +164,8 @@ static const char *parse_quotas(struct token *token, const struct slice fields[F
 
 static bool holder_is_quota(struct slice holder)
 {
-    return slice_begins(holder, slice_of("max_schedules=")) || slice_begins(holder, slice_of("max_waiters="));
+    return slice_begins(holder, slice_of("max_schedules=")) || slice_begins(holder, slice_of("max_waiters=")) ||
+           slice_begins(holder, slice_of("max_streams="));
 }
 
 /* A field after the digest would be taken for the digest, and the digest for a holder. */
@@ -209,7 +213,7 @@ static const char *parse_token(struct token *token, struct slice line)
         return wrong;
     }
     if (n < FIELDS_MIN || n > FIELDS_WITH_HOLDER) {
-        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256 [max_schedules=N] [max_waiters=N], separated by spaces";
+        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA=N ...], separated by spaces";
     }
     permit->name = fields[0];
     permit->holder = n == FIELDS_WITH_HOLDER ? fields[3] : (struct slice){0};

@@ -119,6 +119,9 @@
 #define LIMIT_RENEWALS      1000u
 /* Acquires in one batch. Past it: 400 `invalid_field`. */
 #define LIMIT_ACQUISITIONS  1000u
+/* Cost of the items of one batch that are decided together, in bytes of the schedules that they touch. Past it: the rest follows
+ * when these are decided. */
+#define LIMIT_PORTION_COST  (32u * 1024u * 1024u)
 /* Groups. Past it: 507 `capacity` for a new one. */
 #define LIMIT_GROUPS        10000u
 /* Slots of a group. Past it: 400 `invalid_field`. */
@@ -133,41 +136,44 @@
 /* ---- Timetables and firings ---- */
 
 /* Timetables. Past it: 507 `capacity` for a new one. */
-#define LIMIT_TIMETABLES      100000u
+#define LIMIT_TIMETABLES       100000u
 /* Bytes of a cron expression. Past it: 400 `invalid_field`. */
-#define LIMIT_CRON_BYTES      512u
+#define LIMIT_CRON_BYTES       512u
 /* Bytes of the name of a time zone. Past it: 400 `invalid_field`. */
-#define LIMIT_TIMEZONE_BYTES  128u
+#define LIMIT_TIMEZONE_BYTES   128u
 /* Milliseconds of a timetable's period, window or retry delay, ten years. Past it: 400 `invalid_field`. */
-#define LIMIT_WINDOW_MS       (3660ull * 24u * 3600u * 1000u)
+#define LIMIT_WINDOW_MS        (3660ull * 24u * 3600u * 1000u)
 /* Timetables on one page of a list. Past it: the page ends early, and gives `next`. */
-#define LIMIT_LIST_TIMETABLES 200u
-/* Missed and failed firings and mismatches that a node logs in a minute. Past it: one line counts the rest. */
-#define LIMIT_FIRING_WARNINGS 100u
+#define LIMIT_LIST_TIMETABLES  200u
+/* Missed and failed firings and mismatches that a node logs in a minute, per prefix of the schedule id. Past it: one line counts
+ * the rest. */
+#define LIMIT_FIRING_WARNINGS  100u
+/* Prefixes with such an allowance of their own in one minute. Past it: further ones share one. */
+#define LIMIT_WARNING_PREFIXES 100u
 /* Declarers that a timetable remembers. Past it: a new one replaces one that was not seen for a day, or is not listed. */
-#define LIMIT_DECLARERS       16u
+#define LIMIT_DECLARERS        16u
 /* Records in a ledger. Past it: the oldest closed one is dropped. */
-#define LIMIT_FIRINGS         256u
+#define LIMIT_FIRINGS          256u
 /* Records that a ledger may grow to when the state has reached half its limit. Past it: the oldest closed one is dropped. */
-#define LIMIT_FIRINGS_ASSURED 16u
+#define LIMIT_FIRINGS_ASSURED  16u
 /* Records in a ledger, beyond those, that were granted ahead of time. Past it: the one granted first is dropped. */
-#define LIMIT_AHEAD_FIRINGS   64u
+#define LIMIT_AHEAD_FIRINGS    64u
 /* Milliseconds by which an occurrence may lie ahead of the service's clock. Past it: it is granted, and marked `ahead`. */
-#define LIMIT_AHEAD_MS        3600000u
+#define LIMIT_AHEAD_MS         3600000u
 /* Planned firings of a schedule that are open at once. Past it: the oldest is closed before its window ends. */
-#define LIMIT_OPEN_FIRINGS    64u
+#define LIMIT_OPEN_FIRINGS     64u
 /* Firings in a row that were missed for one reason and have a record each. Past it: they become one record with a count. */
-#define LIMIT_SINGLE_MISSES   16u
+#define LIMIT_SINGLE_MISSES    16u
 /* Triggers of a schedule that are open or running. Past it: 507 `capacity`. */
-#define LIMIT_TRIGGERS        8u
+#define LIMIT_TRIGGERS         8u
 /* Firings that one tick opens. Past it: the rest goes into the next tick, or into a gap. */
-#define LIMIT_TICK_INSTANTS   16u
+#define LIMIT_TICK_INSTANTS    16u
 /* Requests that stand by for one firing. Past it: another one is tried once, and refused with `"standby": false`. */
-#define LIMIT_STANDBYS        8u
+#define LIMIT_STANDBYS         8u
 /* Milliseconds in which a provisional grant must be confirmed. Past it: it ends as `abandoned`. */
-#define LIMIT_PROVISIONAL_MS  5000u
+#define LIMIT_PROVISIONAL_MS   5000u
 /* Outages that are remembered for cool-downs and `overdue`. Past it: the shortest is added to the one before it. */
-#define LIMIT_OUTAGES         16u
+#define LIMIT_OUTAGES          16u
 
 /* ---- Tokens ---- */
 

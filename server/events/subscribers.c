@@ -226,6 +226,9 @@ static void subscriber_closed(void *arg)
     struct subscribers *subscribers = subscriber->subscribers;
     subscriber_remove(subscriber);
     subscribers->n--;
+    if (subscriber->token != NULL) {
+        subscriber->token->n_streams--;
+    }
     token_let_go(subscriber->token);
     free(subscriber);
     if (subscribers->n == 0) {
@@ -271,6 +274,9 @@ void subscribers_add(struct subscribers *subscribers, const struct subscriber_be
     subscriber->subscribers = subscribers;
     subscriber->exchange = begin->exchange;
     subscriber->token = token_use(begin->token);
+    if (subscriber->token != NULL) {
+        subscriber->token->n_streams++;
+    }
     event_filter_set(&subscriber->filter, begin->wanted, token_permit(begin->token));
     bool is_known = subscriber_find_place(subscriber, begin->wanted);
     if (subscribers->n == 0) {

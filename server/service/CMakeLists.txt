@@ -9,7 +9,9 @@ baton_room(service
         firing_log.c
         health_routes.c
         orphan_release.c
+        portion.c
         read.c
+        renew_batch.c
         request.c
         response.c
         scrape.c

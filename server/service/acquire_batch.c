@@ -4,13 +4,17 @@
 
 #include "base/check.h"
 #include "service/authorize.h"
+#include "service/portion.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
 
 struct acquire_batch {
     struct request *whole;
-    size_t n_open; /* items without a result, plus one while items are being started */
+    size_t n_started;
+    size_t n_open; /* started items without a result, plus one while items are being started */
+    /* Not OPERATION_APPLIED: an item could not be decided, so the later portions get this instead of waiting as long. */
+    enum operation_status failure;
     bool is_age_checked;
     bool is_stale;
     struct arena bodies;
@@ -24,18 +28,15 @@ static struct acquire_batch *batch_open(struct request *whole)
     struct acquire_batch *batch = calloc(1, sizeof *batch + n * sizeof batch->items[0]);
     CHECK(batch != NULL);
     batch->whole = whole;
-    batch->n_open = 1;
+    batch->failure = OPERATION_APPLIED;
     arena_init(&batch->bodies, 0);
     batch->results = arena_alloc(&batch->bodies, n * sizeof *batch->results);
     whole->service->n_batch_items += n;
     return batch;
 }
 
-static void batch_respond_if_complete(struct acquire_batch *batch)
+static void batch_respond(struct acquire_batch *batch)
 {
-    if (--batch->n_open > 0) {
-        return;
-    }
     struct request *whole = batch->whole;
     struct api_answer answer;
     api_answer_init(&answer);
@@ -46,7 +47,7 @@ static void batch_respond_if_complete(struct acquire_batch *batch)
     request_answer(whole, &answer);
 }
 
-static void batch_start_item(struct acquire_batch *batch, size_t i)
+static void batch_start_item(struct acquire_batch *batch, size_t i, struct portion *portion)
 {
     const struct request *whole = batch->whole;
     const struct api_acquisition *acquisition = &whole->parsed.acquisitions[i];
@@ -62,9 +63,34 @@ static void batch_start_item(struct acquire_batch *batch, size_t i)
     item->parsed = acquisition->request;
     arena_init(&item->arena, LIMIT_REQUEST_BYTES);
     batch->n_open++;
-    if (request_check_permit(item)) {
-        request_propose(item);
+    if (!request_check_permit(item)) {
+        return;
     }
+    if (batch->failure != OPERATION_APPLIED) {
+        request_count_unproposed(item, batch->failure);
+        request_refuse_status(item, batch->failure);
+        return;
+    }
+    portion_add(portion, item->service, item->parsed.schedule_id);
+    if (item->parsed.timetable.is_given) {
+        portion_add_declaration(portion);
+    }
+    request_propose(item);
+}
+
+/* No item is open. Starts the next portion; after the last one it responds, frees the batch and returns false. */
+static bool batch_advance(struct acquire_batch *batch)
+{
+    size_t n = batch->whole->parsed.n_acquisitions;
+    batch->n_open = 1;
+    for (struct portion portion = {0}; batch->n_started < n && (!portion_is_full(&portion) || batch->n_open == 1);) {
+        batch_start_item(batch, batch->n_started++, &portion);
+    }
+    if (--batch->n_open > 0) {
+        return true;
+    }
+    batch_respond(batch);
+    return false;
 }
 
 void request_acquire_batch(struct request *request)
@@ -75,14 +101,14 @@ void request_acquire_batch(struct request *request)
         request_refuse_status(request, OPERATION_OVERLOADED);
         return;
     }
-    struct acquire_batch *batch = batch_open(request);
-    for (size_t i = 0; i < n; i++) {
-        batch_start_item(batch, i);
-    }
-    if (batch->n_open > 1) {
+    if (batch_advance(batch_open(request))) {
         exchange_expect_soon(request->exchange);
     }
-    batch_respond_if_complete(batch);
+}
+
+void acquire_batch_note_failure(const struct request *item, enum operation_status status)
+{
+    item->batch->failure = status == OPERATION_UNKNOWN ? OPERATION_NO_LEADER : status;
 }
 
 void acquire_batch_keep_result(struct request *item, struct slice body)
@@ -94,7 +120,9 @@ void acquire_batch_keep_result(struct request *item, struct slice body)
 void acquire_batch_end_item(struct request *item)
 {
     arena_close(&item->arena);
-    batch_respond_if_complete(item->batch);
+    if (--item->batch->n_open == 0) {
+        (void)batch_advance(item->batch);
+    }
 }
 
 bool acquire_batch_is_stale(const struct request *item)

@@ -251,20 +251,24 @@ static void holders_narrow(struct request *request, struct outcome *outcome)
     outcome->n_holders = n;
 }
 
-/* The batch as it was asked for, with a refusal for each renewal that wasn't proposed. */
+/* A portion of the batch as it was asked for, with a refusal for each renewal that wasn't proposed. */
 static struct outcome *results_widen(struct request *request, struct outcome *outcome)
 {
-    const struct renew_batch_command *asked = &request->asked_renewals;
+    struct renew_batch_command *asked = &request->asked_renewals;
     struct outcome *results = calloc(asked->n_renewals, sizeof *results);
     CHECK(results != NULL);
-    size_t taken = 0;
-    for (size_t i = 0; i < asked->n_renewals; i++) {
-        bool was_proposed = permit_covers(token_permit(request->token), asked->renewals[i].schedule_id);
-        CHECK(!was_proposed || taken < outcome->n_results);
-        results[i] = was_proposed ? outcome->results[taken++] : (struct outcome){.code = OUTCOME_FORBIDDEN};
+    size_t n = 0;
+    for (size_t taken = 0; n < asked->n_renewals; n++) {
+        bool is_covered = permit_covers(token_permit(request->token), asked->renewals[n].schedule_id);
+        if (is_covered && taken == outcome->n_results) {
+            break;
+        }
+        results[n] = is_covered ? outcome->results[taken++] : (struct outcome){.code = OUTCOME_FORBIDDEN};
     }
+    asked->renewals += n;
+    asked->n_renewals -= n;
     outcome->results = results;
-    outcome->n_results = asked->n_renewals;
+    outcome->n_results = n;
     return results;
 }
 

@@ -2,6 +2,9 @@
  *
  * A reader may come with the id of an event that isn't applied here yet: another node told of it. Behind a barrier
  * everything that was ever told is applied here, so that an id which is still to come then was never given. */
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "base/check.h"
 #include "service/response.h"
 #include "service/routes.h"
@@ -89,6 +92,16 @@ static bool has_room_for_background(const struct service *service)
     return subscribers_count(service->subscribers) * BACKGROUND_PART < slots;
 }
 
+static void request_refuse_quota(struct request *request)
+{
+    char detail[LIMIT_NAME_BYTES + 256];
+    (void)snprintf(detail, sizeof detail,
+                   "Token %.*s has reached its quota of event streams on this node (max_streams=%" PRIu64
+                   "). Close a stream, or raise the quota in the --tokens file.",
+                   SLICE_PRINT(request->token->permit.name), request->token->max_streams);
+    request_refuse(request, API_OVERLOADED, detail);
+}
+
 /* True: it is begun, or refused. False: the last id is one of this cluster's, and none that was applied here. */
 static bool request_try_listen(struct request *request, bool is_behind_barrier)
 {
@@ -105,6 +118,10 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
     }
     if (request->token != NULL && !request->token->is_current) { /* while it waited for the barrier */
         request_refuse(request, API_UNAUTHENTICATED, "The API token was removed from this node's --tokens file.");
+        return true;
+    }
+    if (request->token != NULL && request->token->n_streams >= request->token->max_streams) {
+        request_refuse_quota(request);
         return true;
     }
     if (wanted->is_background && !has_room_for_background(service)) {
@@ -149,7 +166,8 @@ void service_record_event(struct service *service, const struct event *event)
     if (service->reports_firings) {
         metrics_count_event(service->metrics, event);
         if (firing_log_wants(event)) {
-            firing_log_event(&service->firing_log, service->options.log, event, loop_mono_ms(service->options.loop));
+            firing_log_event(&service->firing_log, service->options.log, service->tokens, event,
+                             loop_mono_ms(service->options.loop));
         }
     }
 }

@@ -1,20 +1,67 @@
 #include "service/firing_log.h"
 
-#include "base/limits.h"
+#include <string.h>
 
 enum { MINUTE_MS = 60000 };
 
 void firing_log_flush(struct firing_log *state, const struct log *log, uint64_t now_ms)
 {
-    if (state->warnings == 0 || now_ms - state->began_ms < MINUTE_MS) {
+    if (state->n_prefixes == 0 || now_ms - state->began_ms < MINUTE_MS) {
         return;
     }
-    if (state->warnings > LIMIT_FIRING_WARNINGS) {
-        log_warning(log,
-                    "more warnings about firings were suppressed: GET /timetables shows each schedule's last problem",
-                    LOG_U64("count", state->warnings - LIMIT_FIRING_WARNINGS));
+    for (size_t i = 0; i < state->n_prefixes; i++) {
+        const struct firing_log_prefix *prefix = &state->prefixes[i];
+        if (prefix->warnings > LIMIT_FIRING_WARNINGS) {
+            log_warning(
+                log, "more warnings about firings were suppressed: GET /timetables shows each schedule's last problem",
+                LOG_U64("count", prefix->warnings - LIMIT_FIRING_WARNINGS),
+                LOG_SLICE("prefix", ((struct slice){.base = prefix->text, .len = prefix->len})));
+        }
     }
-    state->warnings = 0;
+    state->n_prefixes = 0;
+}
+
+/* The length of `id` up to and including the first of `separators`; 0: it has none. */
+static size_t length_through(struct slice id, const char *separators)
+{
+    for (size_t i = 0; i < id.len; i++) {
+        if (strchr(separators, id.base[i]) != NULL) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+/* The longest prefix of a token that covers `id`; without one, the first part of the id. */
+static struct slice team_prefix(const struct tokens *tokens, struct slice id)
+{
+    size_t len = 0;
+    for (size_t i = 0; tokens != NULL && i < tokens->n; i++) {
+        const struct permit *permit = &tokens->list[i]->permit;
+        for (size_t j = 0; j < permit->n_prefixes; j++) {
+            if (permit->prefixes[j].len > len && slice_begins(id, permit->prefixes[j])) {
+                len = permit->prefixes[j].len;
+            }
+        }
+    }
+    len = len > 0 ? len : length_through(id, ".:");
+    return (struct slice){.base = id.base, .len = len > 0 ? len : length_through(id, "-_")};
+}
+
+static struct firing_log_prefix *find_or_add_prefix(struct firing_log *state, struct slice text)
+{
+    for (size_t i = 0; i < state->n_prefixes; i++) {
+        struct firing_log_prefix *prefix = &state->prefixes[i];
+        if (i == LIMIT_WARNING_PREFIXES ||
+            slice_equal((struct slice){.base = prefix->text, .len = prefix->len}, text)) {
+            return prefix;
+        }
+    }
+    struct firing_log_prefix *prefix = &state->prefixes[state->n_prefixes];
+    *prefix = (struct firing_log_prefix){.len = state->n_prefixes < LIMIT_WARNING_PREFIXES ? text.len : 0};
+    memcpy(prefix->text, text.base, prefix->len);
+    state->n_prefixes++;
+    return prefix;
 }
 
 static void log_firing(const struct log *log, const struct firing_view *firing)
@@ -49,13 +96,15 @@ bool firing_log_wants(const struct event *event)
     return event->kind == EVENT_MISSED || event->kind == EVENT_FAILED || event->kind == EVENT_MISMATCH;
 }
 
-void firing_log_event(struct firing_log *state, const struct log *log, const struct event *event, uint64_t now_ms)
+void firing_log_event(struct firing_log *state, const struct log *log, const struct tokens *tokens,
+                      const struct event *event, uint64_t now_ms)
 {
     firing_log_flush(state, log, now_ms);
-    if (state->warnings++ == 0) {
+    if (state->n_prefixes == 0) {
         state->began_ms = now_ms;
     }
-    if (state->warnings > LIMIT_FIRING_WARNINGS) {
+    struct slice id = event->kind == EVENT_MISMATCH ? event->mismatch.schedule_id : event->firing.view.schedule_id;
+    if (++find_or_add_prefix(state, team_prefix(tokens, id))->warnings > LIMIT_FIRING_WARNINGS) {
         return;
     }
     if (event->kind == EVENT_MISMATCH) {

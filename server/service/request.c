@@ -39,6 +39,7 @@ void request_release(struct request *request)
     }
     struct service *service = request->service;
     arena_clear(&request->arena);
+    buffer_close(&request->renewal_results);
     token_let_go(request->token);
     request->token = NULL;
     request->exchange = NULL;

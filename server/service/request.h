@@ -30,8 +30,10 @@ struct request {
     uint64_t began_ns;         /* when the exchange was whole */
     struct api_request parsed;
     struct token *token; /* in use; NULL: none was needed */
-    /* What was asked for, when the token doesn't cover all of it; else empty. */
+    /* What was asked for and has no result yet, when the token doesn't cover all of it; else empty. */
     struct renew_batch_command asked_renewals;
+    size_t n_later_renewals;       /* after the command's, in the same array */
+    struct buffer renewal_results; /* of earlier portions */
     struct arena arena;
     struct operation operation;
     struct replica_read read;

@@ -7,6 +7,7 @@
 #include "service/authorize.h"
 #include "service/declare.h"
 #include "service/orphan_release.h"
+#include "service/renew_batch.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -206,6 +207,33 @@ static void revoked_waiter_done(struct request *request, enum operation_status s
     request_release(request);
 }
 
+static void request_fail(struct request *request, enum operation_status status)
+{
+    if (request->batch != NULL) {
+        acquire_batch_note_failure(request, status);
+    }
+    /* After a portion of renewals it is no longer true that nothing was changed. */
+    request_refuse_status(request, request->renewal_results.len > 0 ? OPERATION_UNKNOWN : status);
+}
+
+static void request_answer_outcome(struct request *request, const struct outcome *outcome)
+{
+    struct api_answer answer;
+    api_answer_init_for(&answer, exchange_path(request->exchange));
+    if (outcome->timetable != NULL) {
+        answer.now_ms = replica_now_estimate_ms(request->service->replica);
+    }
+    request_render_outcome(request, outcome, &answer);
+    if (request->parsed.route == API_RENEW_BATCH && outcome->code == OUTCOME_DONE &&
+        renew_batch_advance(request, &answer)) {
+        api_answer_close(&answer);
+        request->operation.command = request->parsed.command;
+        replica_submit(request->service->replica, &request->operation);
+        return;
+    }
+    request_answer(request, &answer);
+}
+
 static void operation_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
     struct request *request = operation->data;
@@ -229,7 +257,7 @@ static void operation_done(struct operation *operation, enum operation_status st
         return;
     }
     if (status != OPERATION_APPLIED) {
-        request_refuse_status(request, status);
+        request_fail(request, status);
         return;
     }
     log_outcome(request, outcome);
@@ -241,13 +269,7 @@ static void operation_done(struct operation *operation, enum operation_status st
         request_welcome(request, outcome);
         return;
     }
-    struct api_answer answer;
-    api_answer_init_for(&answer, exchange_path(request->exchange));
-    if (outcome->timetable != NULL) {
-        answer.now_ms = replica_now_estimate_ms(request->service->replica);
-    }
-    request_render_outcome(request, outcome, &answer);
-    request_answer(request, &answer);
+    request_answer_outcome(request, outcome);
 }
 
 static void request_make_key(struct request *request, struct slice *key)
@@ -336,6 +358,8 @@ static void request_submit(struct request *request, uint64_t wait_ms)
         request_expand_occurrence(request);
     } else if (request->parsed.command.kind == COMMAND_TRIGGER) {
         request_make_key(request, &request->parsed.command.trigger.idempotency_key);
+    } else if (request->parsed.command.kind == COMMAND_RENEW_BATCH) {
+        renew_batch_begin(request);
     }
     bool is_kept = request->batch == NULL && request_keep_text(request); /* a batch looks after its own exchange */
     if (is_kept && wait_ms > 0) {

@@ -31,7 +31,7 @@ def acquire_all(node, items, headers=None):
 def unchecked(node, path, items):
     """The results of a batch, without the harness's schema check, which takes seconds for a thousand."""
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.http_port, timeout=60)) as connection:
-        connection.request("POST", path, json.dumps({"locks": items}))
+        connection.request("POST", path, json.dumps({"locks": items}), bearer(node.secret) if node.secret else {})
         response = connection.getresponse()
         equal(response.status, 200, f"POST {path}")
         return json.load(response)["results"]

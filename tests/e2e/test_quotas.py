@@ -1,10 +1,10 @@
-"""A token's quotas of schedules and waiters: through every node, across a restart and a reload, and without harm to others."""
+"""A token's quotas of schedules, waiters and event streams: through every node, across a restart and a reload, and without harm to others."""
 
 import concurrent.futures
 
 import marks
-from clients import Waiter, wait_waiting
-from harness import Answer, Node, check, equal
+from clients import Reader, Waiter, wait_waiting
+from harness import Answer, Node, check, equal, wait_for
 from test_token_removal import reload_tokens
 from test_tokens import Guarded, TokenFile, bearer
 
@@ -82,3 +82,16 @@ def test_the_quota_of_waiters_holds_on_every_node():
         wait_waiting(leader, "a", 6)
         for waiter in waiters:
             waiter.hang_up()
+
+
+@marks.quick
+def test_the_quota_of_event_streams():
+    tokens = TokenFile()
+    limited, other = tokens.add("limited", "read"), tokens.add("other", "read")
+    set_quota(tokens, "limited", "max_schedules=1 max_waiters=1 max_streams=2")
+    with Guarded(tokens, size=1) as cluster:
+        node = cluster.start().leader()
+        with Reader(node, secret=limited), Reader(node, secret=limited):
+            check_refusal(node.request("GET", "/events", None, bearer(limited)), "overloaded", "max_streams=2")
+            equal(node.request("GET", "/events", None, bearer(other)).status, 200, "another token")
+        wait_for(lambda: node.request("GET", "/events", None, bearer(limited)).status == 200, "a closed stream frees its place")

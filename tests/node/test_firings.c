@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "auth/tokens.h"
 #include "base/limits.h"
 #include "service_rig.h"
 
@@ -108,10 +109,8 @@ static void without_tokens_a_host_is_no_admin(void **state)
     rig_close(&rig);
 }
 
-static void miss(struct rig *rig, uint64_t index)
+static void miss_of(struct rig *rig, const char *schedule, uint64_t index)
 {
-    char schedule[32];
-    (void)snprintf(schedule, sizeof schedule, "job-%u.", (unsigned)index);
     const struct event event = {
         .kind = EVENT_MISSED,
         .index = index,
@@ -119,6 +118,13 @@ static void miss(struct rig *rig, uint64_t index)
                         .record = {.count = 2, .state = FIRING_MISSED, .reason = FIRING_REASON_FROZEN}},
     };
     service_record_event(rig->service, &event);
+}
+
+static void miss(struct rig *rig, uint64_t index)
+{
+    char schedule[32];
+    (void)snprintf(schedule, sizeof schedule, "a.job-%u.", (unsigned)index);
+    miss_of(rig, schedule, index);
 }
 
 static void become(struct rig *rig, enum replica_role role, bool caught_up)
@@ -160,12 +166,55 @@ static void warnings_are_limited_and_the_rest_is_counted(void **state)
     }
     assert_true(fake_loop_logged(&rig.world, "job-100."));
     assert_false(fake_loop_logged(&rig.world, "job-101."));
+    miss_of(&rig, "b.backup", 1001);
+    assert_true(fake_loop_logged(&rig.world, "b.backup"));
     fake_loop_pass(&rig.world, 60000);
     service_note_turn(rig.service, 0);
-    assert_true(fake_loop_logged(&rig.world, "count=900"));
-    miss(&rig, 1001);
-    assert_true(fake_loop_logged(&rig.world, "job-1001."));
+    assert_true(fake_loop_logged(&rig.world, "count=900 prefix=a."));
+    miss(&rig, 1002);
+    assert_true(fake_loop_logged(&rig.world, "job-1002."));
     rig_close(&rig);
+}
+
+static void miss_under_many_prefixes(struct rig *rig)
+{
+    for (unsigned i = 1; i <= 1000; i++) {
+        char schedule[32];
+        (void)snprintf(schedule, sizeof schedule, "a%u.job", i);
+        miss_of(rig, schedule, i);
+    }
+}
+
+static void further_prefixes_share_one_allowance(void **state)
+{
+    (void)state;
+    _Static_assert(LIMIT_WARNING_PREFIXES == 100, "as written below");
+    struct rig rig;
+    rig_open(&rig, LIMIT_REQUESTS);
+    become(&rig, REPLICA_LEADER, true);
+    miss_under_many_prefixes(&rig);
+    assert_true(fake_loop_logged(&rig.world, "a200.job"));
+    assert_false(fake_loop_logged(&rig.world, "a201.job"));
+    rig_close(&rig);
+}
+
+static void a_token_prefix_is_one_team(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct tokens *tokens;
+    struct error_text error;
+    const char *line = "a lock a* 0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
+    assert_int_equal(tokens_parse(slice_of(line), &tokens, &error), ERROR_NONE);
+    rig_open(&rig, LIMIT_REQUESTS);
+    service_use_tokens(rig.service, tokens);
+    become(&rig, REPLICA_LEADER, true);
+    miss_under_many_prefixes(&rig);
+    miss_of(&rig, "backup", 1001);
+    assert_false(fake_loop_logged(&rig.world, "a101.job"));
+    assert_true(fake_loop_logged(&rig.world, "schedule=backup"));
+    rig_close(&rig);
+    tokens_close(tokens);
 }
 
 static void put_timetables_and_policies(struct rig *rig, size_t n)
@@ -218,6 +267,8 @@ int main(void)
         cmocka_unit_test(without_tokens_a_host_is_no_admin),
         cmocka_unit_test(only_a_leader_that_has_caught_up_counts_misses),
         cmocka_unit_test(warnings_are_limited_and_the_rest_is_counted),
+        cmocka_unit_test(further_prefixes_share_one_allowance),
+        cmocka_unit_test(a_token_prefix_is_one_team),
         cmocka_unit_test(a_page_with_many_timetables_ends_early),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

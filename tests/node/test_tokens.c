@@ -114,7 +114,7 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a lock * " A " max_waiters=-1", "line 1: a quota is"},
         {"a lock * " A " max_schedules=1000000000", "line 1: a quota is"},
         {"a lock * " A " max_waiters=1 max_waiters=1", "line 1: a quota is"},
-        {"a lock * h " A " max_waiters=1 max_schedules=1 max_waiters=1", "line 1: a line is NAME ROLE"},
+        {"a lock * h " A " max_waiters=1 max_schedules=1 max_streams=1 max_waiters=1", "line 1: a line is NAME ROLE"},
         {"a lock * max_waiters=1 " A, "line 1: quotas go at the end"},
         {"a read * g" B, "line 1: the last field is not a SHA-256"},
         {"a read * " A "\na read * " B, "line 2: the name duplicates an earlier line"},

@@ -1,0 +1,22 @@
+#include "service/portion.h"
+
+#include "base/limits.h"
+#include "service/service_private.h"
+
+#define DECLARATION_COST (LIMIT_PORTION_COST / 64) /* each may have to read a zone file */
+
+bool portion_is_full(const struct portion *portion)
+{
+    return portion->cost >= LIMIT_PORTION_COST;
+}
+
+void portion_add(struct portion *portion, const struct service *service, struct slice schedule_id)
+{
+    const struct lock_table *table = service->replica == NULL ? NULL : replica_table(service->replica);
+    portion->cost += table == NULL ? 0 : lock_table_schedule_cost(table, schedule_id);
+}
+
+void portion_add_declaration(struct portion *portion)
+{
+    portion->cost += DECLARATION_COST;
+}

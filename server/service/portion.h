@@ -1,0 +1,21 @@
+/* portion: how much of a batch is submitted at once.
+ *
+ * Every node decides the commands of a portion without a break, and a command takes time in proportion to its schedule's size.
+ * So a costly batch is submitted in portions, each when the one before is decided. A batch without declarations on ordinary
+ * schedules is one portion. */
+#ifndef BATON_SERVICE_PORTION_H
+#define BATON_SERVICE_PORTION_H
+
+#include "service/service.h"
+
+/* Zero-initialised it is empty. */
+struct portion {
+    uint64_t cost;
+};
+
+bool portion_is_full(const struct portion *portion);
+void portion_add(struct portion *portion, const struct service *service, struct slice schedule_id);
+/* For an acquire that declares a timetable, in addition. */
+void portion_add_declaration(struct portion *portion);
+
+#endif
