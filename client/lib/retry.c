@@ -153,12 +153,11 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     struct baton *client = plan->client;
     plan->is_answered = verdict == VERDICT_ANSWERED;
     plan->http_status = exchange->http_status != 0 ? exchange->http_status : plan->http_status;
-    for (size_t i = 0; i < client->n_endpoints; i++) {
-        if (i == at || plan->is_answered) { /* the service speaks for all of its nodes */
-            plan->retry_after_ns[i] = deadline_now_ns() + exchange->retry_after_ms * NS_PER_MS;
-        }
-    }
+    plan->retry_after_ns[at] = deadline_now_ns() + exchange->retry_after_ms * NS_PER_MS;
     if (plan->is_answered) {
+        for (size_t i = 0; i < client->n_endpoints; i++) { /* the service speaks for all of its nodes */
+            plan->retry_after_ns[i] = plan->retry_after_ns[at];
+        }
         client->endpoints[at].failed_ns = 0;
         client->current = at;
         client->has_reached_service = true;
