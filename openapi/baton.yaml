@@ -1685,7 +1685,8 @@ paths:
         large. If the id has been evicted, or belongs to another generation (the cluster was restored), the stream starts with a
         `reset` event: read the state again.
 
-        **Slow readers**: a stream with 256 KiB of unread data is closed. A node serves at most 1,000 streams, fewer when
+        **Slow readers**: a stream with 256 KiB of unread data is closed. During a burst, or while it resumes, it is served at
+        its own pace instead, and closed only when its next event is evicted. A node serves at most 1,000 streams, fewer when
         waiters use its connections. Further requests, and those beyond the API token's `max_streams` quota, get 503 `overloaded`.
       parameters:
         - name: schedule
