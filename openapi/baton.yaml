@@ -192,6 +192,10 @@ paths:
         a quarter of the preceding interval, up to 60 s. After its window the response is `outside_window`. A waiter keeps the
         occurrence that it was assigned on arrival.
 
+        **From cluster feature version 5 on**, an enforced timetable rejects an instant that is more than an hour ahead with
+        `outside_window`, or with 503 `not_ready` while there is no agreed time. If other rules of the time zone have moved a
+        firing that was already granted, the request is decided for the earlier grant's occurrence.
+
         **`timetable`, `provisional` and `standby`** are not compared in a retry. Until every member supports cluster feature
         version 4 they are ignored, and the response lacks the corresponding fields; `@firing` then returns 503.
 
@@ -3461,7 +3465,9 @@ components:
           maximum: 316224000000
           examples: [3600000]
         timezone: &timetable_request_timezone
-          description: An IANA time zone that the servers know. `UTC` if omitted, and always with `every_ms`.
+          description: >-
+            An IANA time zone that the servers know. `UTC` if omitted, and always with `every_ms`. From cluster feature version 5
+            on, a name that differs from the stored one only in letter case is that one.
           type: [string, "null"]
           minLength: 1
           maxLength: 128
@@ -5170,13 +5176,14 @@ components:
               directory;
             - `member_unreachable`: another member is unreachable from this node;
             - `member_clock`: a member's wall clock is more than 2 s off the time that a majority of the voters agree on;
+            - `member_timezone`: a member has other rules than this node for a time zone that a timetable uses;
             - `clock_disagreement`: no majority of the voters agrees on the time of day;
             - `timezone_missing`: this node is the leader, and lacks a time zone that a timetable uses.
           type: array
-          maxItems: 64
+          maxItems: 128
           items:
             type: string
-            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|tokens_not_reloaded|certificates_not_reloaded|member_rolled_back|member_unreachable|member_clock|clock_disagreement|timezone_missing): ."
+            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|tokens_not_reloaded|certificates_not_reloaded|member_rolled_back|member_unreachable|member_clock|member_timezone|clock_disagreement|timezone_missing): ."
     HealthUnavailable:
       description: The health of a node that can't serve.
       type: object
@@ -5517,7 +5524,9 @@ components:
         unplanned: *grant_unplanned
         timetable: *grant_timetable
     OutsideWindow:
-      description: The service was to assign the current firing, but none is due. Don't run the job.
+      description: >-
+        The service was to assign the current firing, but none is due; or the timetable is enforced, and the occurrence is more
+        than an hour ahead. Don't run the job.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, next_at]
@@ -5532,6 +5541,7 @@ components:
           type: [string, "null"]
           format: date-time
           pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+        ahead: *grant_ahead
         timetable: *grant_timetable
     ScheduleHeld:
       description: A schedule cannot be purged while its lock is held.

@@ -162,6 +162,15 @@ groups:
           summary: "The voters of cluster {{ $labels.cluster }} disagree on the time: firings are not named or recorded as missed"
           runbook_url: docs/operations/monitoring.md#batonnoagreedclock
 
+      - alert: BatonTimezonesDiffer
+        expr: max by (cluster) (baton_timezone_mismatches) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The nodes of cluster {{ $labels.cluster }} have different rules for a time zone in use"
+          runbook_url: docs/operations/monitoring.md#batontimezonesdiffer
+
       # The limits are 1 GiB of state, 1,000,000 schedules and 100,000 timetables: docs/reference/limits.md.
       - alert: BatonNearCapacity
         expr: |

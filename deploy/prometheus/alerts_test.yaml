@@ -641,6 +641,23 @@ tests:
               summary: "The voters of cluster c disagree on the time: firings are not named or recorded as missed"
               runbook_url: docs/operations/monitoring.md#batonnoagreedclock
 
+  - name: an update of tzdata leaves a node out
+    interval: 1m
+    input_series:
+      - series: baton_timezone_mismatches{cluster="c", instance="n1"}
+        values: "0x5 1x45"
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: BatonTimezonesDiffer
+        exp_alerts: []
+      - eval_time: 40m
+        alertname: BatonTimezonesDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: "The nodes of cluster c have different rules for a time zone in use"
+              runbook_url: docs/operations/monitoring.md#batontimezonesdiffer
+
   - name: timetables approach their limit
     interval: 1m
     input_series:

@@ -80,6 +80,11 @@ static const struct refusal_row *refusal_row(enum outcome_code code)
     check_failed("a refusal of the table", __FILE__, __LINE__);
 }
 
+static bool is_too_early(const struct outcome *outcome)
+{
+    return outcome->code == OUTCOME_OUTSIDE_WINDOW && outcome->notes.is_ahead;
+}
+
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence)
 {
     buffer_printf(sentence, "schedule %.*s skipped — ", SLICE_PRINT(schedule_id));
@@ -87,6 +92,8 @@ void api_render_skipped(struct slice schedule_id, const struct outcome *outcome,
         buffer_printf(sentence, "lock held by peer %.*s", SLICE_PRINT(outcome->holders[0].holder));
     } else if (outcome->code == OUTCOME_GROUP_FULL && outcome->has_group) {
         buffer_printf(sentence, "its group %.*s is full", SLICE_PRINT(outcome->group.name));
+    } else if (is_too_early(outcome)) {
+        buffer_printf(sentence, "this occurrence is more than an hour ahead, and the timetable is enforced");
     } else if (outcome->notes.is_below_floor) {
         buffer_printf(sentence, "this occurrence is older than the retained history");
     } else if (outcome->code == OUTCOME_FROZEN && outcome->has_freeze) {
@@ -182,6 +189,10 @@ static const char *firing_detail(const struct api_request *request, const struct
     }
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
         return "The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.";
+    }
+    if (is_too_early(outcome)) {
+        return "The timetable is enforced, and this occurrence is more than an hour ahead of the service's clock. "
+               "Check this host's clock, or omit occurrence to get the firing that is due.";
     }
     if (outcome->notes.is_below_floor) {
         return "This occurrence is no newer than one evicted from the schedule's history, so it is not known whether "

@@ -158,7 +158,8 @@
 #define LIMIT_FIRINGS_ASSURED  16u
 /* Records in a ledger, beyond those, that were granted ahead of time. Past it: the one granted first is dropped. */
 #define LIMIT_AHEAD_FIRINGS    64u
-/* Milliseconds by which an occurrence may lie ahead of the service's clock. Past it: it is granted, and marked `ahead`. */
+/* Milliseconds by which an occurrence may lie ahead of the service's clock. Past it: 409 `outside_window` under an enforced
+ * timetable; otherwise it is granted, and marked `ahead`. */
 #define LIMIT_AHEAD_MS         3600000u
 /* Planned firings of a schedule that are open at once. Past it: the oldest is closed before its window ends. */
 #define LIMIT_OPEN_FIRINGS     64u
@@ -235,6 +236,8 @@
 #define LIMIT_READ_COUNTS         1024u
 /* Waiting operations that one frame takes back. Past it: the sender begins another one. */
 #define LIMIT_CANCELS             4096u
+/* Time zones in use whose rules the members compare; tzdata has about 600. Past it: the others are not compared. */
+#define LIMIT_COMPARED_ZONES      1024u
 /* Entries in one message to a follower. Past it: the rest goes into the next message. */
 #define LIMIT_APPEND_ENTRIES      32u
 /* Members of a cluster. Past it: exit 64 at the start. */
@@ -289,6 +292,8 @@
 #define LIMIT_FRAME_READ_INDEX_BYTES      (LIMIT_FRAME_SMALL_BYTES + LIMIT_READ_COUNTS * (LIMIT_NAME_BYTES + 4u))
 /* Bytes of a frame that takes waiting operations back. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CANCEL_BYTES          (LIMIT_FRAME_SMALL_BYTES + LIMIT_CANCELS * 8u)
+/* Bytes of a frame with the digests of time zones. Past it: the connection is closed before anything is allocated. */
+#define LIMIT_FRAME_ZONES_BYTES           (LIMIT_FRAME_SMALL_BYTES + LIMIT_COMPARED_ZONES * 16u)
 /* Bytes of a frame with a chunk of a snapshot. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CHUNK_BYTES           (LIMIT_SNAPSHOT_CHUNK_BYTES + 1024u)
 /* Bytes of memory that one frame may take once it is decoded; nor more than 64 times its own, of outcomes 256 times. Past it:

@@ -292,6 +292,33 @@ static bool frame_decode_clock(struct slice body, struct arena *arena, struct fr
     return frame_clock_is_valid(&frame->clock);
 }
 
+/* ---- time zones ---- */
+
+static void frame_encode_zones(const struct frame *frame, struct buffer *body)
+{
+    CHECK(frame->zones.n_zones >= 1 && frame->zones.n_zones <= LIMIT_COMPARED_ZONES);
+    Wire__Zones wire;
+    wire__zones__init(&wire);
+    wire.from_s = frame->zones.from_s;
+    wire.n_keys = wire.n_digests = frame->zones.n_zones;
+    wire.keys = (uint64_t *)frame->zones.keys; /* only read */
+    wire.digests = (uint64_t *)frame->zones.digests;
+    wire_append(&wire.base, body);
+}
+
+static bool frame_decode_zones(struct slice body, struct arena *arena, struct frame *frame)
+{
+    ProtobufCAllocator allocator = wire_allocator(arena);
+    const Wire__Zones *wire = wire__zones__unpack(&allocator, body.len, body.base);
+    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_keys != wire->n_digests || wire->n_keys == 0 ||
+        wire->n_keys > LIMIT_COMPARED_ZONES) {
+        return false;
+    }
+    frame->zones = (struct frame_zones){
+        .from_s = wire->from_s, .keys = wire->keys, .digests = wire->digests, .n_zones = wire->n_keys};
+    return true;
+}
+
 /* ---- the table ---- */
 
 struct frame_rules {
@@ -323,6 +350,7 @@ static const struct frame_rules frame_rules[FRAME_KINDS] = {
     KIND(FRAME_WATERMARK, watermark, LIMIT_FRAME_SMALL_BYTES),
     KIND(FRAME_CLOCK, clock, LIMIT_FRAME_SMALL_BYTES),
     KIND(FRAME_CONFIRM, confirm, LIMIT_FRAME_SMALL_BYTES),
+    KIND(FRAME_ZONES, zones, LIMIT_FRAME_ZONES_BYTES),
 #undef KIND
 };
 

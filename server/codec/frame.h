@@ -39,6 +39,7 @@ enum frame_kind {
     FRAME_WATERMARK, /* only to a member whose hello says that it knows feature version 4 */
     FRAME_CLOCK,     /* likewise */
     FRAME_CONFIRM,   /* likewise */
+    FRAME_ZONES,     /* only to builds that know rules 5 */
     FRAME_KINDS,     /* one past the last */
 };
 
@@ -181,6 +182,14 @@ struct frame_clock {
 /* False for a time so far from the epoch that sums of such times could overflow. */
 bool frame_clock_is_valid(const struct frame_clock *clock);
 
+/* The sender's rules for the time zones in use (replica/timetables/zones.c). */
+struct frame_zones {
+    int64_t from_s;          /* the first instant that the digests cover */
+    const uint64_t *keys;    /* checksums of the zones' names */
+    const uint64_t *digests; /* of the rules of each; 0: the sender lacks the zone */
+    size_t n_zones;          /* 1 … LIMIT_COMPARED_ZONES */
+};
+
 /* A leader asks whether it still leads, or a member confirms it (replica/requests/confirm.h). */
 struct frame_confirm {
     uint64_t term; /* the leader's */
@@ -280,6 +289,7 @@ struct frame {
         struct frame_timeout_now timeout_now;
         struct frame_watermark watermark;
         struct frame_clock clock;
+        struct frame_zones zones;
         struct frame_confirm confirm;
         struct frame_operations operations;
         struct frame_outcomes outcomes;

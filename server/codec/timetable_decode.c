@@ -63,6 +63,7 @@ static struct firing_image firing_from_wire(struct wire_reader *reader, const Wi
         .first_s = wire->has_first_s ? wire->first_s : wire->planned_s,
         .count = wire->has_count ? wire->count : 1,
         .window_end_ms = wire->window_end_ms,
+        .local_s = wire->local_s,
         .trigger = wire->trigger,
         .trigger_key = wire->trigger_key,
         .state = (enum firing_state)wire->state,
@@ -112,6 +113,7 @@ void acquire_firing_from_wire(struct wire_reader *reader, const Wire__Declaratio
         acquire->facts.is_planned = facts->is_planned != 0;
         acquire->facts.previous_s = facts->previous_s;
         acquire->facts.next_s = facts->next_s;
+        acquire->facts.local_s = facts->local_s;
     }
 }
 
@@ -143,6 +145,8 @@ void delete_timetable_from_wire(struct wire_reader *reader, const Wire__DeleteTi
 void tick_from_wire(struct wire_reader *reader, const Wire__Tick *wire, struct tick_command *tick)
 {
     reader_expect_known(reader, &wire->base);
+    bool has_locals =
+        wire->n_locals_s != 0 && reader_expect(reader, wire->n_locals_s == wire->n_instants_s, ERROR_INVALID);
     *tick = (struct tick_command){
         .schedule_id = wire_slice(wire->schedule_id),
         .hash = wire->hash,
@@ -152,6 +156,7 @@ void tick_from_wire(struct wire_reader *reader, const Wire__Tick *wire, struct t
         .gap_first_s = wire->gap_first_s,
         .gap_last_s = wire->gap_last_s,
         .instants_s = wire->instants_s,
+        .locals_s = has_locals ? wire->locals_s : NULL,
         .n_instants = wire->n_instants_s,
         .outage_from_ms = wire->outage_from_ms,
         .outage_to_ms = wire->outage_to_ms,

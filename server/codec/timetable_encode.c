@@ -78,6 +78,7 @@ static Wire__Firing *firing_to_wire(const struct firing_image *record, struct ar
     wire->has_count = record->count != 1;
     wire->count = record->count;
     wire->window_end_ms = record->window_end_ms;
+    WIRE_SET(wire, local_s, record->local_s);
     WIRE_SET(wire, trigger, record->trigger);
     WIRE_SET(wire, trigger_key, record->trigger_key);
     wire->state = (Wire__FiringState)record->state;
@@ -125,6 +126,7 @@ Wire__FiringFacts *firing_facts_to_wire(const struct firing_facts *facts, Wire__
     wire->is_planned = facts->is_planned;
     wire->previous_s = facts->previous_s;
     wire->next_s = facts->next_s;
+    WIRE_SET(wire, local_s, facts->local_s);
     return wire;
 }
 
@@ -160,6 +162,8 @@ void tick_to_wire(const struct tick_command *tick, Wire__Tick *wire)
     WIRE_SET(wire, gap_last_s, tick->gap_last_s);
     wire->n_instants_s = tick->n_instants;
     wire->instants_s = (int64_t *)tick->instants_s; /* only read */
+    wire->n_locals_s = tick->locals_s != NULL ? tick->n_instants : 0;
+    wire->locals_s = (int64_t *)tick->locals_s;
     WIRE_SET(wire, outage_from_ms, tick->outage_from_ms);
     WIRE_SET(wire, outage_to_ms, tick->outage_to_ms);
 }

@@ -61,7 +61,7 @@ bool declaration_is_valid(const struct declaration *declaration, const struct fi
 bool firing_facts_are_valid(const struct firing_facts *facts)
 {
     return facts->hash == 0 || (seconds_are_valid(facts->instant_s) && seconds_are_valid(facts->previous_s) &&
-                                seconds_are_valid(facts->next_s));
+                                seconds_are_valid(facts->next_s) && seconds_are_valid(facts->local_s));
 }
 
 bool tick_is_valid(const struct tick_command *tick)
@@ -71,7 +71,8 @@ bool tick_is_valid(const struct tick_command *tick)
                  seconds_are_valid(tick->gap_first_s) && seconds_are_valid(tick->gap_last_s) &&
                  tick->gap_count <= (uint64_t)SECONDS_MAX;
     for (size_t i = 0; valid && i < tick->n_instants; i++) {
-        valid = seconds_are_valid(tick->instants_s[i]);
+        valid =
+            seconds_are_valid(tick->instants_s[i]) && (tick->locals_s == NULL || seconds_are_valid(tick->locals_s[i]));
     }
     return valid;
 }

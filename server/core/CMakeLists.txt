@@ -18,6 +18,7 @@ baton_room(core
         invariant.c
         ledger/cursor.c
         ledger/declare.c
+        ledger/local_time.c
         ledger/settle.c
         ledger/soundness.c
         ledger/view.c

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-enum { REASONS = 2 * LIMIT_MEMBERS + 14, REASON_BYTES = LIMIT_NAME_BYTES + 384 };
+enum { REASONS = 3 * LIMIT_MEMBERS + 14, REASON_BYTES = LIMIT_NAME_BYTES + 384 };
 
 struct reasons {
     struct arena *arena;
@@ -141,6 +141,12 @@ static void reasons_collect_clocks(const struct replica_status *status, struct r
             reason_add(reasons, "member_clock",
                        "%s has a clock that is %lld s %s the time that the voters agree on: synchronize it (NTP).",
                        status->members[i].name, (llabs(offset_ms) + 500) / 1000, offset_ms > 0 ? "ahead of" : "behind");
+        }
+        if (status->members[i].differing_zone != NULL) {
+            reason_add(reasons, "member_timezone",
+                       "%s has other rules for the time zone %s than this node, or one of them lacks it, so the times "
+                       "of firings depend on which node leads: install the same tzdata on all nodes.",
+                       status->members[i].name, status->members[i].differing_zone);
         }
     }
 }

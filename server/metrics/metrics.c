@@ -283,6 +283,16 @@ static void put_clock(struct buffer *text, const struct replica_status *status)
     }
 }
 
+static void put_zones(struct buffer *text, const struct replica_status *status)
+{
+    uint64_t n = 0;
+    for (size_t i = 0; i < status->n_members; i++) {
+        n += status->members[i].differing_zone != NULL;
+    }
+    put_gauge(text, "baton_timezone_mismatches", n,
+              "Members whose rules for a time zone in use differ from this node's.");
+}
+
 static void put_raft(struct buffer *text, const struct metrics_facts *facts)
 {
     const struct replica_status *status = facts->status;
@@ -295,6 +305,7 @@ static void put_raft(struct buffer *text, const struct metrics_facts *facts)
     put_counter(text, "baton_raft_leader_changes_total", status->leader_changes, "Leader changes seen by this node.");
     put_rolled_back(text, status);
     put_clock(text, status);
+    put_zones(text, status);
     put_gauge(text, "baton_rules_version", status->rules_version, "The cluster's feature version.");
     put_gauge(text, "baton_operations_queued", status->operations_queued,
               "Uncommitted operations submitted through this node.");

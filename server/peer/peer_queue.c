@@ -39,6 +39,7 @@ enum queue_class queue_class_of(enum frame_kind kind)
     case FRAME_WATERMARK: /* must not be overtaken by them */
     case FRAME_CLOCK:     /* a delay makes the sample less exact */
     case FRAME_CONFIRM:
+    case FRAME_ZONES:
         return QUEUE_RAFT;
     case FRAME_OPERATIONS:
     case FRAME_OUTCOMES:

@@ -46,6 +46,7 @@ baton_room(replica
         timetables/ticks.c
         timetables/timetables.c
         timetables/unchanged.c
+        timetables/zones.c
         wait/duplicates.c
         wait/queue.c
         wait/ready_list.c

@@ -18,6 +18,7 @@
 #include "replica/startup.h"
 #include "replica/state/address.h"
 #include "replica/state/state.h"
+#include "replica/timetables/zones.h"
 
 /* ---- frames ---- */
 
@@ -40,6 +41,12 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
     if (frame->kind == FRAME_CLOCK) { /* no sign that the member takes part in Raft, so it is no contact */
         if (!replica->dead) {
             wall_clock_take(replica, member, &frame->clock);
+        }
+        return;
+    }
+    if (frame->kind == FRAME_ZONES) { /* likewise */
+        if (!replica->dead) {
+            zones_take(replica, member, &frame->zones);
         }
         return;
     }

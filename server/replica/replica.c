@@ -30,6 +30,7 @@
 #include "replica/state/state.h"
 #include "replica/timetables/ticks.h"
 #include "replica/timetables/timetables.h"
+#include "replica/timetables/zones.h"
 #include "replica/wait/queue.h"
 
 /* ---- what libraft changed ---- */
@@ -353,6 +354,7 @@ static void replica_tick(void *arg)
         install_tick(replica);
         note_reserve(replica);
         full_disk_tick(replica);
+        zones_tick(replica);
         backup_view_tick(replica);
         unknown_peers_tick(replica);
         failover_tick(replica);

@@ -221,6 +221,8 @@ struct replica_member_status {
     uint32_t rules_newest;    /* that its build can apply, as its newest hello said; 0: not known yet */
     const char *version;      /* of its build; NULL: not known, or 0.1.0 */
     int64_t clock_offset_ms;  /* how far its wall clock is ahead of the agreed time; 0: not known */
+    const char
+        *differing_zone; /* a time zone in use for which it has other rules than this node; NULL: none is known */
 };
 
 struct replica_status {

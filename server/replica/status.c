@@ -106,6 +106,8 @@ static void fill_members(struct replica *replica, struct replica_status *status)
             .rolled_back = rollback_is_known(replica, member),
             .match_index = match,
             .clock_offset_ms = wall_clock_offset_ms(replica, member),
+            .differing_zone =
+                member->differing_zone[0] != 0 && member_reachable(member) ? member->differing_zone : NULL,
             .version = member->is_self           ? replica->options.version
                        : member->version[0] != 0 ? member->version
                                                  : NULL,

@@ -35,6 +35,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(first_s);
     SAME(count);
     SAME(window_end_ms);
+    SAME(local_s);
     SAME(trigger);
     SAME(trigger_key);
     SAME(state);
@@ -70,6 +71,7 @@ static void assert_facts_equal(const struct firing_facts *a, const struct firing
     SAME(is_planned);
     SAME(previous_s);
     SAME(next_s);
+    SAME(local_s);
 }
 
 void assert_acquire_firing_equal(const struct acquire_command *a, const struct acquire_command *b)
@@ -109,6 +111,10 @@ static void assert_tick_equal(const struct tick_command *a, const struct tick_co
     SAME(n_instants);
     for (size_t i = 0; i < a->n_instants; i++) {
         SAME(instants_s[i]);
+    }
+    assert_int_equal(a->locals_s != NULL, b->locals_s != NULL);
+    for (size_t i = 0; a->locals_s != NULL && b->locals_s != NULL && i < a->n_instants; i++) {
+        SAME(locals_s[i]);
     }
 }
 

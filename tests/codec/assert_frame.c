@@ -233,6 +233,12 @@ void assert_frame_equal(const struct frame *a, const struct frame *b)
     case FRAME_CLOCK:
         assert_memory_equal(&a->clock, &b->clock, sizeof a->clock);
         break;
+    case FRAME_ZONES:
+        assert_int_equal(a->zones.from_s, b->zones.from_s);
+        assert_int_equal(a->zones.n_zones, b->zones.n_zones);
+        assert_memory_equal(a->zones.keys, b->zones.keys, a->zones.n_zones * sizeof(uint64_t));
+        assert_memory_equal(a->zones.digests, b->zones.digests, a->zones.n_zones * sizeof(uint64_t));
+        break;
     case FRAME_CONFIRM:
         assert_int_equal(a->confirm.term, b->confirm.term);
         assert_int_equal(a->confirm.round, b->confirm.round);

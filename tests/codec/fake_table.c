@@ -464,6 +464,7 @@ static const struct firing_image *longest_firings(struct arena *arena)
             .is_unplanned = true,
             .is_claimed = true,
             .was_missed = true,
+            .local_s = FIRING_NEVER_S - 1,
             .has_exit_code = true,
             .exit_code = INT32_MIN,
             .token = UINT64_MAX,

@@ -228,6 +228,10 @@ void sample_newer_frames(struct arena *arena, struct sample_frame *samples, size
         (struct frame_watermark){.start = {1, 2}, .own = {3, 4}, .yours = {5, 6}, .your_run_id = {7, [15] = 8}};
     sample_add(samples, count, "clock", FRAME_CLOCK)->clock =
         (struct frame_clock){.request = 1, .response = 2, .wall_ms = 1767225600000};
+    static const uint64_t keys[] = {1, UINT64_MAX};
+    static const uint64_t digests[] = {3, 0};
+    sample_add(samples, count, "zones", FRAME_ZONES)->zones =
+        (struct frame_zones){.from_s = 1767225600, .keys = keys, .digests = digests, .n_zones = 2};
     sample_add(samples, count, "confirm", FRAME_CONFIRM)->confirm =
         (struct frame_confirm){.term = 7, .round = 300, .is_response = true};
     struct frame *question = sample_add(samples, count, "read_index_counts", FRAME_READ_INDEX);

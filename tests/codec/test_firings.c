@@ -80,6 +80,43 @@ static void a_tick_has_a_bounded_number_of_instants(void **state)
     assert_false(fixture_command_is_taken(f, command));
 }
 
+static void local_times_need_rules_5(void **state)
+{
+    struct fixture *f = *state;
+    static const int64_t locals_s[] = {1803873600, 1803873660};
+    struct command commands[] = {sample_of(f, COMMAND_TICK), sample_of(f, COMMAND_ACQUIRE)};
+    commands[0].tick.locals_s = locals_s;
+    commands[1].acquire.facts.local_s = locals_s[0];
+    for (size_t i = 0; i < 2; i++) {
+        struct entry entry;
+        buffer_clear(&f->body);
+        entry_encode(&(struct entry){.rules_version = 5, .commands = &commands[i], .n_commands = 1}, &f->body);
+        assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+        assert_command_equal(&entry.commands[0], &commands[i]);
+        bytes_put_u32(f->body.base + 12, 4);
+        assert_int_not_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    }
+}
+
+static void a_frame_has_a_bounded_number_of_zones(void **state)
+{
+    struct fixture *f = *state;
+    static const uint64_t numbers[LIMIT_COMPARED_ZONES];
+    const struct frame frame = {.kind = FRAME_ZONES,
+                                .zones = {.keys = numbers, .digests = numbers, .n_zones = LIMIT_COMPARED_ZONES}};
+    static const uint8_t one_more[2][9] = {{0x11}, {0x19}}; /* a key, and a digest */
+    struct buffer body;
+    buffer_init(&body);
+    frame_encode(&frame, &body);
+    assert_in_range(body.len, 16 * LIMIT_COMPARED_ZONES, LIMIT_FRAME_ZONES_BYTES);
+    assert_true(fixture_decode(f, FRAME_ZONES, buffer_slice(&body)));
+    for (size_t i = 0; i < 2; i++) {
+        buffer_append(&body, one_more[i], sizeof one_more[i]);
+        assert_false(fixture_decode(f, FRAME_ZONES, buffer_slice(&body)));
+    }
+    buffer_close(&body);
+}
+
 static void a_report_has_a_bounded_message_and_a_reason_of_failure(void **state)
 {
     struct fixture *f = *state;
@@ -220,6 +257,8 @@ int main(void)
         TEST(a_definition_out_of_range_does_not_stop_its_acquire),
         TEST(an_acquire_does_not_contradict_itself),
         TEST(a_tick_has_a_bounded_number_of_instants),
+        TEST(local_times_need_rules_5),
+        TEST(a_frame_has_a_bounded_number_of_zones),
         TEST(a_report_has_a_bounded_message_and_a_reason_of_failure),
         TEST(facts_without_a_hash_leave_no_bytes),
         TEST(an_agreed_wall_clock_needs_rules_4),

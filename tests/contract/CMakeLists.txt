@@ -12,11 +12,14 @@ target_link_libraries(contract_driver PUBLIC contract_model baton_core)
 add_executable(contract main.c)
 target_link_libraries(contract PRIVATE contract_driver)
 
-# Half a million steps in all, or 200,000 with sanitizers. tests/full.sh runs fresh seeds.
+# Half a million steps with the newest feature version, or 200,000 with sanitizers. tests/full.sh runs fresh seeds.
 baton_add_test(contract_short COMMAND contract --seed 1 --seeds 10 --steps 20000)
 if(NOT BATON_SANITIZE)
     baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 15 --steps 20000)
 endif()
+# Logs of earlier releases must replay as they were applied.
+baton_add_test(contract_rules_3 COMMAND contract --seed 1 --seeds 10 --steps 20000 --rules 3)
+baton_add_test(contract_rules_4 COMMAND contract --seed 1 --seeds 4 --steps 20000 --rules 4)
 
 baton_test(test_contract_shrink SOURCES test_contract_shrink.c LINK contract_driver PkgConfig::CMOCKA LABELS contract)
 target_link_options(test_contract_shrink PRIVATE -Wl,--wrap=lock_table_apply)

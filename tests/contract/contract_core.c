@@ -25,6 +25,7 @@ static void show_event_grant(const struct event *event, struct contract_text *te
     text_piece(text, "of", core_piece(event->grant.schedule_id));
     text_number(text, "token", event->grant.token);
     text_piece(text, "group", core_piece(event->group));
+    text_flag(text, "with its metadata", slice_is_present(event->grant.metadata));
 }
 
 static void show_event_firing(const struct firing_view *view, struct contract_text *text)
@@ -267,6 +268,7 @@ void contract_core_probe(struct contract_core *core, const struct contract_comma
     lock_table_probe(core->table, &made.acquire, &probe);
     text_add(answer, "probe ");
     text_add(answer, outcome_code_name(probe.code));
+    text_piece(answer, "group", core_piece(probe.group));
     if (probe.code == OUTCOME_COOLING_DOWN) {
         text_number(answer, "remaining_ms", probe.remaining_ms);
     }
@@ -278,7 +280,7 @@ void contract_core_probe(struct contract_core *core, const struct contract_comma
 
 /* ---- opening and images ---- */
 
-struct contract_core *contract_core_open(void)
+struct contract_core *contract_core_open(uint32_t rules)
 {
     struct contract_core *core = calloc(1, sizeof *core);
     struct outcome outcome;
@@ -286,8 +288,8 @@ struct contract_core *contract_core_open(void)
     core->table = lock_table_open();
     core->context.index = 1;
     lock_table_advance(core->table, &core->context);
-    lock_table_apply(core->table, &core->context,
-                     &(struct command){.kind = COMMAND_RULES, .rules = {.version = CONTRACT_RULES}}, &outcome);
+    lock_table_apply(core->table, &core->context, &(struct command){.kind = COMMAND_RULES, .rules = {.version = rules}},
+                     &outcome);
     lock_table_observe(core->table, core_hear_event, core);
     return core;
 }

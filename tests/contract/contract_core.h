@@ -6,7 +6,7 @@
 #include "contract_step.h"
 
 struct contract_core;
-struct contract_core *contract_core_open(void);
+struct contract_core *contract_core_open(uint32_t rules); /* the feature version */
 void contract_core_close(struct contract_core *core);
 
 /* What identifies the expression and zone of a definition, to the table. */

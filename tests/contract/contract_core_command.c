@@ -53,7 +53,8 @@ static struct firing_facts make_facts(const struct contract_facts *facts)
                                  .instant_s = facts->instant_s,
                                  .is_planned = facts->is_planned,
                                  .previous_s = facts->previous_s,
-                                 .next_s = facts->next_s};
+                                 .next_s = facts->next_s,
+                                 .local_s = facts->local_s};
 }
 
 static struct run_report make_report(const struct contract_report *from)
@@ -76,6 +77,7 @@ static struct command make_tick(const struct contract_command *from)
                                      .gap_first_s = tick->gap_first_s,
                                      .gap_last_s = tick->gap_last_s,
                                      .instants_s = tick->instants_s,
+                                     .locals_s = tick->locals_s[0] != 0 ? tick->locals_s : NULL,
                                      .n_instants = tick->n_instants,
                                      .outage_from_ms = tick->outage_from_ms,
                                      .outage_to_ms = tick->outage_to_ms}};
@@ -95,6 +97,7 @@ static struct command make_acquire(const struct contract_command *from, struct d
                                         .ttl_ms = body->ttl_ms,
                                         .has_estimate = body->has_estimate,
                                         .estimate_ms = body->estimate_ms,
+                                        .is_endless = body->is_endless,
                                         .wants_firing = body->wants_firing,
                                         .is_provisional = from->is_provisional,
                                         .is_standby = from->is_standby,
@@ -113,6 +116,8 @@ static struct command make_release(const struct contract_command *from)
                                         .token = from->token,
                                         .has_outcome = from->outcome != CONTRACT_NOTHING,
                                         .outcome = outcomes[from->outcome],
+                                        .bound_holder = slice(from->body.is_endless ? from->body.holder : ""),
+                                        .is_endless = from->body.is_endless,
                                         .report = make_report(&from->report)}};
 }
 

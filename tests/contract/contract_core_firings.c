@@ -24,6 +24,7 @@ struct contract_firing_answer core_firing(const struct firing_view *view)
                                                        .first_s = record->first_s,
                                                        .count = record->count,
                                                        .window_end_ms = record->window_end_ms,
+                                                       .local_s = record->local_s,
                                                        .trigger = record->trigger,
                                                        .state = firing_state_name(record->state),
                                                        .reason = core_reason_name(record->reason),
@@ -153,7 +154,8 @@ struct contract_facts core_facts(const struct firing_facts *facts)
                                    .instant_s = facts->instant_s,
                                    .is_planned = facts->is_planned,
                                    .previous_s = facts->previous_s,
-                                   .next_s = facts->next_s};
+                                   .next_s = facts->next_s,
+                                   .local_s = facts->local_s};
 }
 
 struct contract_command core_tick(const struct tick_command *tick)
@@ -171,6 +173,7 @@ struct contract_command core_tick(const struct tick_command *tick)
     take_text(command.name, tick->schedule_id);
     for (size_t i = 0; i < tick->n_instants; i++) {
         command.tick.instants_s[i] = tick->instants_s[i];
+        command.tick.locals_s[i] = tick->locals_s != NULL ? tick->locals_s[i] : 0;
     }
     return command;
 }

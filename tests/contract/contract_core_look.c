@@ -19,6 +19,7 @@ static void look_at_counts(struct contract_core *core, struct contract_text *tex
     text_number(text, "freezes", counts.freezes);
     text_number(text, "timetables", counts.timetables);
     text_number(text, "next_end_ms", lock_table_next_lock_deadline(core->table));
+    text_number(text, "next_change_ms", lock_table_next_deadline(core->table));
     text_add(text, "\n");
 }
 

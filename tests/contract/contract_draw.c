@@ -43,13 +43,14 @@ void copy_text(char to[CONTRACT_TEXT], const char *from)
     (void)snprintf(to, CONTRACT_TEXT, "%s", from);
 }
 
-void contract_draw_init(struct contract_draw *draw, uint64_t seed)
+void contract_draw_init(struct contract_draw *draw, uint64_t seed, uint32_t rules)
 {
-    *draw = (struct contract_draw){.random = seed, .entry = 1, .ends_entry = true, .now_ms = 1000};
-    draw->holders = percent(draw, 20) ? 12 : 6;
+    *draw = (struct contract_draw){.random = seed, .rules = rules, .entry = 1, .ends_entry = true, .now_ms = 1000};
+    draw->is_crowded = seed % 10 == 5;
+    draw->holders = draw->is_crowded ? 24 : percent(draw, 20) ? 12 : 6;
     draw->busy = (int)below(draw, CONTRACT_DRAW_SCHEDULES);
     draw->wall_offset_ms = (FIRST_HOUR_S + 30 * 86400) * (int64_t)1000;
-    draw->has_timetables = seed % 2 == 0;
+    draw->has_timetables = rules >= 4 && seed % 2 == 0;
 }
 
 static int draw_schedule(struct contract_draw *draw)
@@ -69,7 +70,7 @@ static uint64_t draw_pause_ms(struct contract_draw *draw)
     if (draw->idle_commands > 0) {
         return 15 * CONTRACT_DAY_MS + below(draw, 15 * CONTRACT_DAY_MS);
     }
-    uint64_t dice = below(draw, 10000);
+    uint64_t dice = below(draw, draw->is_crowded && percent(draw, 95) ? 8000 : 10000);
     if (dice < 3500) {
         return 0;
     }
@@ -114,6 +115,10 @@ static struct contract_entry draw_entry(struct contract_draw *draw, const struct
         now_ms -= now_ms > 5000 ? below(draw, 5000) : 0;
     }
     draw_wall_offset(draw);
+    if (percent(draw, 2)) { /* far more often than leaders change */
+        static const int64_t shifts_s[] = {0, 0, 20, -20, 90};
+        draw->zone_shift_s = PICK(draw, shifts_s);
+    }
     struct contract_entry entry = {.now_ms = now_ms,
                                    .wall_ms = draw->wall_offset_ms + (int64_t)now_ms - (int64_t)below(draw, 300)};
     entry.no_growth = percent(draw, 1);
@@ -143,7 +148,7 @@ void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEX
         {0, "%Y-%m-%dT%H:%M:%S", ".5Z"},
         {60, "%Y-%m-%dT%H:%M:%S", ".500000000+01:00"},
         {0, "%Y-%m-%dT%H:%M:%S", ".000000001Z"},
-        {0, "%Y-%m-%dT%H:%M:%S", ",0000000000Z"},
+        {0, "%Y-%m-%dT%H:%M:%S", ",0000000000Z"}, /* from here on: ISO 8601 only */
         {60, "%Y-%m-%dT%H:%M:%S", "+0100"},
         {60, "%Y-%m-%dT%H:%M", "+01[Europe/Berlin]"},
         {0, "%Y%m%dT%H%M%S", "Z"},
@@ -159,7 +164,9 @@ void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEX
         {0, "%Y-%m-00T%H:%M:%S", "Z"},
         {0, "2026-02-29T%H:%M:%S", "Z"},
     };
-    const struct form *form = &forms[below(draw, percent(draw, 90) ? 20 : COUNT(forms))];
+    enum { RFC_3339_FORMS = 13, INSTANT_FORMS = 20 };
+    const struct form *form = percent(draw, 97) ? &forms[below(draw, draw->rules >= 4 ? INSTANT_FORMS : RFC_3339_FORMS)]
+                                                : &forms[INSTANT_FORMS + below(draw, COUNT(forms) - INSTANT_FORMS)];
     time_t seconds = (time_t)(s + form->ahead_minutes * 60);
     struct tm tm;
     (void)gmtime_r(&seconds, &tm);
@@ -173,8 +180,8 @@ static void draw_occurrence(struct contract_draw *draw, int schedule, char text[
         text[0] = '\0';
         return;
     }
-    if (percent(draw, schedule % 3 == 0 ? 70 : 8)) {
-        write_text(text, "run-", below(draw, 150));
+    if (percent(draw, schedule % 3 == 0 ? 85 : 20)) {
+        write_text(text, "run-", below(draw, percent(draw, 50) ? 150 : 1500));
         return;
     }
     draw->hour[schedule] += percent(draw, 30) ? 1 : 0;
@@ -255,6 +262,52 @@ static void draw_takeover(const struct contract_model *model, struct contract_co
     }
 }
 
+/* Keys such as a node makes are stored as half as many bytes. Others only look like them. */
+static void write_key(char key[CONTRACT_TEXT], unsigned number)
+{
+    static const struct {
+        const char *before;
+        int digits;
+        const char *after;
+    } forms[] = {{"key-", 1, ""}, {"", 32, ""},  {"", 8, "0123456789abcdef01234567"},
+                 {"A", 31, ""},   {"", 31, "g"}, {":", 31, ""}};
+    size_t i = number % COUNT(forms);
+    (void)snprintf(key, CONTRACT_TEXT, "%s%0*x%s", forms[i].before, forms[i].digits, number, forms[i].after);
+}
+
+static void draw_new_acquire(struct contract_draw *draw, const struct contract_model *model, int schedule,
+                             struct contract_command *command)
+{
+    command->kind = CONTRACT_ACQUIRE;
+    copy_text(command->name, SCHEDULES[schedule]);
+    write_key(command->key, draw->keys++);
+    write_text(command->body.holder, "host-", below(draw, draw->holders));
+    if (percent(draw, 50)) {
+        write_text(command->body.metadata, "", below(draw, 3));
+    }
+    command->body.is_endless = percent(draw, draw->has_timetables ? 1 : 5);
+    if (command->body.is_endless) {
+        return;
+    }
+    if (draw->is_crowded && percent(draw, 50)) { /* which little but the slots can refuse */
+        command->body.has_ttl = true;
+        command->body.ttl_ms = 95000;
+        return;
+    }
+    draw_occurrence(draw, schedule, command->body.occurrence);
+    draw_durations(draw, &command->body);
+    command->is_provisional = draw->rules >= 4 && percent(draw, is_timetabled(draw, schedule) ? 50 : 10);
+    if (is_timetabled(draw, schedule)) {
+        draw_firing(draw, model, command);
+    }
+    if (draw->rules >= 4 && percent(draw, 5)) {
+        draw_takeover(model, command);
+    }
+    if (is_timetabled(draw, schedule)) {
+        draw_facts(draw, model, command);
+    }
+}
+
 static void draw_acquire(struct contract_draw *draw, const struct contract_model *model,
                          struct contract_command *command)
 {
@@ -262,30 +315,15 @@ static void draw_acquire(struct contract_draw *draw, const struct contract_model
     unsigned *n_asked = &draw->n_asked[schedule];
     if (*n_asked > 0 && percent(draw, 15)) { /* once more, or the same key for something else */
         *command = draw->asked[schedule][below(draw, *n_asked < CONTRACT_DRAW_ASKED ? *n_asked : CONTRACT_DRAW_ASKED)];
+        if (command->body.is_endless) {
+            return;
+        }
         change_a_bit(draw, &command->body);
         command->body.wants_firing = command->body.wants_firing && command->body.occurrence[0] == '\0';
         draw_facts(draw, model, command);
         return;
     }
-    command->kind = CONTRACT_ACQUIRE;
-    copy_text(command->name, SCHEDULES[schedule]);
-    write_text(command->key, "key-", draw->keys++);
-    write_text(command->body.holder, "host-", below(draw, draw->holders));
-    draw_occurrence(draw, schedule, command->body.occurrence);
-    if (percent(draw, 50)) {
-        write_text(command->body.metadata, "", below(draw, 3));
-    }
-    draw_durations(draw, &command->body);
-    command->is_provisional = percent(draw, is_timetabled(draw, schedule) ? 50 : 10);
-    if (is_timetabled(draw, schedule)) {
-        draw_firing(draw, model, command);
-    }
-    if (percent(draw, 5)) {
-        draw_takeover(model, command);
-    }
-    if (is_timetabled(draw, schedule)) {
-        draw_facts(draw, model, command);
-    }
+    draw_new_acquire(draw, model, schedule, command);
     draw->asked[schedule][(*n_asked)++ % CONTRACT_DRAW_ASKED] = *command;
 }
 
@@ -369,10 +407,22 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
     const struct contract_run *late = percent(draw, 60) ? run_being_taken_over(model, command->name) : NULL;
     command->token = late != NULL ? late->token : draw_token(draw, model, command->name);
     step->granted_by[0] = step_of(model, granted_by, command->token);
-    command->outcome = percent(draw, 92) ? PICK(draw, outcomes) : CONTRACT_NOTHING;
-    if (percent(draw, 40)) {
+    command->outcome =
+        percent(draw, 92) ? outcomes[below(draw, COUNT(outcomes) - (draw->rules < 4))] : CONTRACT_NOTHING;
+    if (draw->rules >= 4 && percent(draw, 40)) {
         draw_report(draw, command);
     }
+}
+
+/* Mostly by somebody who has such a grant. */
+static void draw_endless_release(struct contract_draw *draw, const struct contract_model *model,
+                                 struct contract_command *command)
+{
+    const struct contract_run *holders[CONTRACT_SLOTS];
+    copy_text(command->name, draw_held(draw, model));
+    size_t n = contract_model_holders(model, command->name, holders);
+    command->body.is_endless = true;
+    copy_text(command->body.holder, n > 0 && percent(draw, 90) ? holders[n - 1]->body.holder : "host-0");
 }
 
 static void draw_revoke(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
@@ -437,6 +487,10 @@ static void draw_put_schedule(struct contract_draw *draw, struct contract_comman
                                                .slots = PICK(draw, slots),
                                                .max_attempts = PICK(draw, attempts),
                                                .expected_every_ms = PICK(draw, expected)};
+    if (draw->is_crowded && percent(draw, 80)) {
+        command->policy.slots = percent(draw, 50) ? 20 : 256;
+        command->policy.min_hold_ms = 0;
+    }
     if (percent(draw, 50)) {
         copy_text(command->policy.group, PICK(draw, GROUPS));
     }
@@ -514,13 +568,17 @@ static void draw_command(struct contract_draw *draw, const struct contract_model
         draw_timetable_command(draw, model, command);
         return;
     }
-    command->kind = draw_kind(draw);
+    command->kind = draw->is_crowded && percent(draw, 50) ? CONTRACT_ACQUIRE : draw_kind(draw);
     switch (command->kind) {
     case CONTRACT_ACQUIRE:
         draw_acquire(draw, model, command);
         break;
     case CONTRACT_RELEASE:
-        draw_release(draw, model, granted_by, step);
+        if (percent(draw, 6)) {
+            draw_endless_release(draw, model, command);
+        } else {
+            draw_release(draw, model, granted_by, step);
+        }
         break;
     case CONTRACT_RENEW:
     case CONTRACT_RENEW_BATCH:
@@ -566,6 +624,7 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
         draw->entry++;
         draw->time = draw_entry(draw, model);
     }
+    step->rules = draw->rules;
     step->id = ++draw->n_steps;
     step->entry = draw->entry;
     step->time = draw->time;

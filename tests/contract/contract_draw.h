@@ -11,6 +11,7 @@ enum {
 
 struct contract_draw {
     uint64_t random;
+    uint32_t rules;
     uint32_t entry;
     bool ends_entry;  /* the last step did */
     uint32_t n_steps; /* drawn so far */
@@ -20,7 +21,9 @@ struct contract_draw {
     bool has_timetables;        /* in half of the runs, on the busy schedule and the one after it */
     unsigned idle_commands;     /* left of a period in which nobody asks for the busy schedule */
     struct contract_entry time; /* of the entry */
-    unsigned holders;           /* 6, in some runs 12 */
+    unsigned holders;           /* 6, in some runs 12 or 24 */
+    bool is_crowded;            /* with 24: time passes slowly, and most policies have many slots */
+    int64_t zone_shift_s;       /* by which the leader's tzdata moves the instants of a zone */
     unsigned keys;
     int busy; /* the schedule that is asked for most */
     int64_t hour[CONTRACT_DRAW_SCHEDULES];
@@ -28,7 +31,7 @@ struct contract_draw {
     unsigned n_asked[CONTRACT_DRAW_SCHEDULES];
 };
 
-void contract_draw_init(struct contract_draw *draw, uint64_t seed);
+void contract_draw_init(struct contract_draw *draw, uint64_t seed, uint32_t rules);
 /* `granted_by[t]` is the id of the step that got token t; it has room for the model's next token. */
 void contract_draw_step(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                         struct contract_step *step);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "contract_core.h"
 
@@ -17,10 +18,16 @@ static int64_t period_of(const struct contract_definition *definition)
 }
 
 /* The newest planned instant up to `s`. */
-static int64_t planned_until(const struct contract_definition *definition, int64_t s)
+static int64_t planned_until(const struct contract_draw *draw, const struct contract_definition *definition, int64_t s)
 {
-    int64_t offset_s = strcmp(definition->timezone, "UTC") == 0 ? 0 : 45;
+    int64_t offset_s = strcmp(definition->timezone, "UTC") == 0 ? 0 : 45 + draw->zone_shift_s;
     return s - (s - offset_s) % period_of(definition);
+}
+
+static int64_t local_of(const struct contract_draw *draw, const struct contract_definition *definition,
+                        int64_t planned_s)
+{
+    return draw->rules < 5 || strcmp(definition->timezone, "UTC") == 0 ? 0 : planned_s - draw->zone_shift_s + 20700;
 }
 
 static int64_t now_s(const struct contract_draw *draw)
@@ -41,9 +48,9 @@ static struct contract_definition draw_definition(struct contract_draw *draw)
     definition.retry_delay_ms = PICK(draw, delays_ms);
     definition.max_attempts = PICK(draw, attempts);
     copy_text(definition.timezone, "UTC");
-    if (percent(draw, 30)) {
+    if (percent(draw, 40)) {
         copy_text(definition.cron, PICK(draw, expressions));
-        copy_text(definition.timezone, percent(draw, 70) ? "UTC" : "Asia/Kathmandu");
+        copy_text(definition.timezone, percent(draw, 30) ? "UTC" : "Asia/Kathmandu");
     } else {
         definition.every_ms = PICK(draw, periods_ms);
     }
@@ -80,8 +87,13 @@ static void draw_declaration(struct contract_draw *draw, const struct contract_m
         declaration->definition.max_attempts = max_attempts;
         declaration->definition.is_enforced = false;
     }
-    if (declaration->definition.cron[0] != '\0' && !draw->time.no_growth && percent(draw, 30)) {
-        toggle_marker(&declaration->definition);
+    struct contract_definition *definition = &declaration->definition;
+    if (draw->rules >= 5 && definition->cron[0] != '\0' && !draw->time.no_growth && percent(draw, 30)) {
+        toggle_marker(definition);
+    }
+    if (strcmp(definition->timezone, "UTC") != 0 && !draw->time.no_growth && percent(draw, draw->rules >= 5 ? 20 : 1)) {
+        copy_text(definition->timezone, percent(draw, 50) ? "asia/kathmandu" : "Asia/Kathmandu");
+        definition->rule = contract_core_rule(definition);
     }
     declaration->keeps_existing = percent(draw, 40);
 }
@@ -90,7 +102,7 @@ static void draw_declaration(struct contract_draw *draw, const struct contract_m
 
 static int64_t draw_instant_s(struct contract_draw *draw, const struct contract_definition *definition)
 {
-    int64_t planned_s = planned_until(definition, now_s(draw));
+    int64_t planned_s = planned_until(draw, definition, now_s(draw));
     int64_t period_s = period_of(definition);
     uint64_t dice = below(draw, 100);
     if (dice < 55) {
@@ -105,7 +117,7 @@ static int64_t draw_instant_s(struct contract_draw *draw, const struct contract_
     if (dice < 93) {
         return now_s(draw) - (int64_t)below(draw, 5);
     }
-    return planned_until(definition, now_s(draw) + (percent(draw, 50) ? 4000 : 365 * 86400));
+    return planned_until(draw, definition, now_s(draw) + (percent(draw, 50) ? 4000 : 365 * 86400));
 }
 
 void draw_firing(struct contract_draw *draw, const struct contract_model *model, struct contract_command *acquire)
@@ -121,6 +133,10 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
         body->wants_firing = dice < 15;
     } else if (dice < 35 && has_timetable && timetable.n_triggers > 0) {
         contract_firing_name(&timetable.triggers[below(draw, timetable.n_triggers)].firing, body->occurrence);
+    } else if (dice < 38) { /* the name of a trigger that may come */
+        struct contract_counts counts;
+        contract_model_count(model, &counts);
+        write_text(body->occurrence, "trigger-", counts.next_token + 1 + below(draw, 8));
     } else if (percent(draw, 90)) {
         const struct contract_firing firing = {.planned_s = draw_instant_s(draw, &acquire->declaration.definition)};
         contract_firing_name(&firing, body->occurrence);
@@ -129,13 +145,15 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
     }
 }
 
-static void resolve(const struct contract_definition *definition, int64_t instant_s, struct contract_facts *facts)
+static void resolve(const struct contract_draw *draw, const struct contract_definition *definition, int64_t instant_s,
+                    struct contract_facts *facts)
 {
     facts->rule = definition->rule;
     facts->instant_s = instant_s;
-    facts->is_planned = planned_until(definition, instant_s) == instant_s;
-    facts->previous_s = planned_until(definition, instant_s - 1);
-    facts->next_s = planned_until(definition, instant_s) + period_of(definition);
+    facts->is_planned = planned_until(draw, definition, instant_s) == instant_s;
+    facts->previous_s = planned_until(draw, definition, instant_s - 1);
+    facts->next_s = planned_until(draw, definition, instant_s) + period_of(definition);
+    facts->local_s = facts->is_planned ? local_of(draw, definition, instant_s) : 0;
 }
 
 void draw_facts(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
@@ -148,20 +166,26 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
     if (declares && !percent(draw, 2)) {
         command->facts.declared_rule = declared->rule;
         command->facts.declared_next_s =
-            draw->time.wall_is_agreed ? planned_until(declared, now_s(draw)) + period_of(declared) : 0;
+            draw->time.wall_is_agreed ? planned_until(draw, declared, now_s(draw)) + period_of(declared) : 0;
     }
     if (command->kind != CONTRACT_ACQUIRE || (!has_timetable && !declares) || percent(draw, 3)) {
         return;
     }
     bool keeps =
         has_timetable && (!declares || command->declaration.keeps_existing || timetable.definition.is_enforced);
-    const struct contract_definition *definition = keeps ? &timetable.definition : declared;
+    struct contract_definition in_force = keeps ? timetable.definition : *declared;
+    if (draw->rules >= 5 && has_timetable && strcasecmp(in_force.timezone, timetable.definition.timezone) == 0) {
+        copy_text(in_force.timezone, timetable.definition.timezone);
+        in_force.rule = contract_core_rule(&in_force);
+    }
+    const struct contract_definition *definition = &in_force;
     struct contract_instant instant = contract_instant_read(command->body.occurrence);
     if (instant.is_valid) {
-        resolve(definition, instant.s, &command->facts);
+        resolve(draw, definition, instant.s, &command->facts);
     } else if (command->body.occurrence[0] == '\0' && draw->time.wall_is_agreed &&
                (command->body.wants_firing || definition->is_enforced)) {
-        resolve(definition, planned_until(definition, now_s(draw) + period_of(definition) / 4 % 61), &command->facts);
+        resolve(draw, definition, planned_until(draw, definition, now_s(draw) + period_of(definition) / 4 % 61),
+                &command->facts);
     }
 }
 
@@ -186,13 +210,13 @@ static void plan_tick(struct contract_draw *draw, const struct contract_timetabl
                       struct contract_tick *tick)
 {
     int64_t period_s = period_of(&timetable->definition);
-    int64_t last_s = planned_until(&timetable->definition, now_s(draw));
+    int64_t last_s = planned_until(draw, &timetable->definition, now_s(draw));
     *tick = (struct contract_tick){
         .rule = timetable->definition.rule, .expected_next_s = timetable->next_s, .next_s = last_s + period_s};
     if (timetable->next_s == 0 || timetable->next_s > last_s) {
         return;
     }
-    int64_t at_s = timetable->next_s;
+    int64_t at_s = planned_until(draw, &timetable->definition, timetable->next_s - 1) + period_s;
     int64_t due = (last_s - at_s) / period_s + 1;
     if (due > CONTRACT_TICK_INSTANTS && percent(draw, 80)) {
         int64_t count = due - (int64_t)below(draw, 3);
@@ -202,6 +226,7 @@ static void plan_tick(struct contract_draw *draw, const struct contract_timetabl
         at_s += count * period_s;
     }
     for (; at_s <= last_s && tick->n_instants < CONTRACT_TICK_INSTANTS; at_s += period_s) {
+        tick->locals_s[tick->n_instants] = local_of(draw, &timetable->definition, at_s);
         tick->instants_s[tick->n_instants++] = at_s;
     }
     tick->next_s = at_s;

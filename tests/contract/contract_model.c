@@ -10,12 +10,13 @@ _Noreturn void model_fail(const char *condition)
     abort();
 }
 
-struct contract_model *contract_model_open(void)
+struct contract_model *contract_model_open(uint64_t (*rule_of)(const struct contract_definition *))
 {
     struct contract_model *model = calloc(1, sizeof *model);
     REQUIRE(model != NULL);
     model->next_token = 1;
     model->rules = CONTRACT_RULES;
+    model->rule_of = rule_of;
     return model;
 }
 
@@ -78,6 +79,17 @@ struct contract_run *model_run(struct contract_schedule *schedule, uint64_t toke
     for (size_t i = 0; schedule != NULL && i < schedule->n_runs; i++) {
         if (schedule->runs[i].token == token) {
             return &schedule->runs[i];
+        }
+    }
+    return NULL;
+}
+
+struct contract_run *model_endless_run(struct contract_schedule *schedule, const char *holder)
+{
+    for (size_t i = 0; schedule != NULL && i < schedule->n_runs; i++) {
+        struct contract_run *run = &schedule->runs[i];
+        if (run->has_slot && run->body.is_endless && model_text_equal(run->body.holder, holder)) {
+            return run;
         }
     }
     return NULL;
@@ -483,12 +495,17 @@ static void thaw(struct contract_model *model)
     }
 }
 
+uint64_t model_forget_ms(const struct contract_schedule *schedule)
+{
+    bool stays = schedule->id[0] == '\0' || schedule->has_policy || schedule->has_timetable || model_live(schedule) > 0;
+    return stays ? UINT64_MAX : schedule->unused_since_ms + MODEL_FORGET_MS;
+}
+
 static void forget_schedules(struct contract_model *model)
 {
     for (int i = 0; i < CONTRACT_SCHEDULES; i++) {
         struct contract_schedule *schedule = &model->schedules[i];
-        if (schedule->id[0] != '\0' && !schedule->has_policy && !schedule->has_timetable && model_live(schedule) == 0 &&
-            model->now_ms >= schedule->unused_since_ms + MODEL_FORGET_MS) {
+        if (model->now_ms >= model_forget_ms(schedule)) {
             model->counts.forgotten++;
             memset(schedule, 0, sizeof *schedule);
         }

@@ -11,7 +11,7 @@
 
 enum {
     CONTRACT_SCHEDULES = 16, /* that a model can have at once */
-    CONTRACT_SLOTS = 16,     /* grants that a schedule can have at once in a test */
+    CONTRACT_SLOTS = 26,     /* grants that a schedule can have at once in a test */
     CONTRACT_KEPT_RUNS = 16,
     CONTRACT_RULES = 5, /* the newest feature version; a new model starts with it */
     CONTRACT_OCCURRENCES = 64,
@@ -69,6 +69,7 @@ struct contract_body {
     bool has_ttl;
     bool has_estimate;
     bool wants_firing; /* "@firing" */
+    bool is_endless;   /* also of a release, which then is of what the holder has without an end */
     uint64_t ttl_ms;
     uint64_t estimate_ms;
 };
@@ -130,13 +131,14 @@ struct contract_run {
     char schedule[CONTRACT_TEXT];
     char key[CONTRACT_TEXT];
     struct contract_body body;
+    char asked[CONTRACT_TEXT]; /* the occurrence as it was sent; the body has the one that was granted */
     char group[CONTRACT_TEXT];
     char actor[CONTRACT_TEXT];
     char reason[CONTRACT_TEXT];
     uint64_t token;
     uint64_t granted_ms;
     uint64_t ended_ms;
-    uint64_t deadline_ms;
+    uint64_t deadline_ms;    /* UINT64_MAX: never */
     uint64_t ttl_ms;         /* of the grant or its last renewal */
     uint64_t granted_ttl_ms; /* of the grant */
     uint64_t estimate_ms;
@@ -251,7 +253,8 @@ struct contract_event {
 
 /* ---- the model ---- */
 
-struct contract_model *contract_model_open(void); /* empty, time 0, next token 1 */
+/* Empty, time 0, next token 1. `rule_of` gives the `rule` of a definition, which is opaque to the model. */
+struct contract_model *contract_model_open(uint64_t (*rule_of)(const struct contract_definition *));
 struct contract_model *contract_model_copy(const struct contract_model *model);
 void contract_model_close(struct contract_model *model);
 
@@ -283,11 +286,12 @@ struct contract_counts {
     size_t groups;
     size_t freezes;
     size_t timetables;
-    uint64_t next_end_ms;   /* of a grant or a freeze; UINT64_MAX: none */
-    uint64_t expired;       /* grants, so far, and so on below */
-    uint64_t thawed;        /* freezes whose time was over */
-    uint64_t forgotten;     /* schedules */
-    uint64_t floors_raised; /* by a forgotten instant */
+    uint64_t next_end_ms;    /* of a grant or a freeze; UINT64_MAX: none */
+    uint64_t next_change_ms; /* the same, or when a schedule is forgotten */
+    uint64_t expired;        /* grants, so far, and so on below */
+    uint64_t thawed;         /* freezes whose time was over */
+    uint64_t forgotten;      /* schedules */
+    uint64_t floors_raised;  /* by a forgotten instant */
     uint64_t strings_forgotten;
     uint64_t given_back;    /* abandoned grants of an occurrence */
     uint64_t late_outcomes; /* reported of what had expired, or had been revoked */
@@ -304,7 +308,12 @@ struct contract_counts {
     uint64_t misses_collapsed;
     uint64_t gaps;
     uint64_t rewinds;
-    uint64_t lapsed; /* idle timetables */
+    uint64_t lapsed;           /* idle timetables */
+    uint64_t respelled;        /* declarations */
+    uint64_t ticks_superseded; /* instants that got no record */
+    uint64_t asked_elsewhere;  /* acquires for a firing that was granted as another instant */
+    uint64_t twins_moved;
+    uint64_t names_skipped; /* by triggers */
 };
 void contract_model_count(const struct contract_model *model, struct contract_counts *counts);
 struct contract_entry contract_model_time(const struct contract_model *model);

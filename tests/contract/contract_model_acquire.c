@@ -13,6 +13,7 @@ struct terms {
     uint64_t ttl_ms;
     char occurrence[CONTRACT_TEXT]; /* as it was sent, or as the service named it */
     bool is_named;
+    bool is_elsewhere; /* the firing has been granted as another instant */
 };
 
 static struct contract_policy policy_in_force(const struct contract_schedule *schedule)
@@ -27,8 +28,8 @@ static struct contract_policy policy_in_force(const struct contract_schedule *sc
 static bool is_same_body(const struct contract_run *run, const struct contract_body *b)
 {
     const struct contract_body *a = &run->body;
-    return model_text_equal(a->holder, b->holder) &&
-           model_text_equal(run->is_named ? "" : a->occurrence, b->occurrence) && a->wants_firing == b->wants_firing &&
+    return model_text_equal(a->holder, b->holder) && model_text_equal(run->asked, b->occurrence) &&
+           a->is_endless == b->is_endless && a->wants_firing == b->wants_firing &&
            model_text_equal(a->metadata, b->metadata) && a->has_ttl == b->has_ttl &&
            a->has_estimate == b->has_estimate && (!a->has_ttl || a->ttl_ms == b->ttl_ms) &&
            (!a->has_estimate || a->estimate_ms == b->estimate_ms);
@@ -63,9 +64,41 @@ static bool answer_repeat(struct contract_schedule *schedule, const struct contr
     return false;
 }
 
+static const char *refuse_frozen(const struct contract_model *model, const char *schedule,
+                                 struct contract_answer *answer)
+{
+    const struct contract_freeze *freeze = model_freeze_of(model, schedule);
+    answer->has_freeze = freeze != NULL;
+    if (freeze != NULL) {
+        answer->freeze = *freeze;
+    }
+    return freeze != NULL ? "frozen" : NULL;
+}
+
+/* Who has a grant without an end is given it again, whatever the key, unless there is a freeze. NULL: the holder has none. */
+static const char *answer_endless(const struct contract_model *model, struct contract_schedule *schedule,
+                                  const struct contract_command *command, struct contract_answer *answer)
+{
+    const struct contract_run *run =
+        command->body.is_endless ? model_endless_run(schedule, command->body.holder) : NULL;
+    if (run == NULL) {
+        return NULL;
+    }
+    if (refuse_frozen(model, command->name, answer) != NULL) {
+        return "frozen";
+    }
+    answer->repeated = true;
+    answer->has_grant = true;
+    answer->grant = *run;
+    return "done";
+}
+
 /* NULL: the TTL is right. */
 static const char *refuse_ttl(const struct contract_body *body, struct terms *terms, struct contract_answer *answer)
 {
+    if (body->is_endless) {
+        return NULL;
+    }
     terms->estimate_ms = terms->policy.estimate_ms;
     if (body->has_estimate && body->estimate_ms > terms->estimate_ms) {
         terms->estimate_ms = body->estimate_ms;
@@ -164,7 +197,9 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
         timetable->has_changed && facts->instant_s * 1000 < timetable->changed_wall_ms - MODEL_CHANGE_MS;
     const char *refusal = "outside_window";
     if (facts->is_planned && model->wall_ms < planned.window_end_ms && !is_before_change) {
-        contract_firing_name(&planned, terms->occurrence);
+        const struct contract_firing *granted = model_ledger_superseding(schedule, facts, true);
+        terms->is_elsewhere = granted != NULL;
+        contract_firing_name(granted != NULL ? granted : &planned, terms->occurrence);
         refusal = refuse_occurrence(model, schedule, terms->occurrence, answer);
     } else {
         answer->notes.next_s = facts->next_s;
@@ -231,10 +266,7 @@ static const char *refuse_slot(struct contract_model *model, struct contract_sch
                                const struct contract_command *command, const struct terms *terms,
                                struct contract_answer *answer)
 {
-    const struct contract_freeze *freeze = model_freeze_of(model, command->name);
-    if (freeze != NULL) {
-        answer->has_freeze = true;
-        answer->freeze = *freeze;
+    if (refuse_frozen(model, command->name, answer) != NULL) {
         return "frozen";
     }
     if (schedule != NULL &&
@@ -279,6 +311,21 @@ static bool is_resolved(const struct contract_schedule *schedule, const struct c
            instant.is_valid && instant.s == facts->instant_s;
 }
 
+/* NULL: there is none. */
+static struct contract_firing *twin_of(struct contract_schedule *schedule, const struct contract_facts *facts,
+                                       const char *text)
+{
+    return is_resolved(schedule, facts, text) && contract_instant_read(text).ns == 0
+               ? model_ledger_twin(schedule, facts)
+               : NULL;
+}
+
+static bool is_ahead(const struct contract_model *model, const char *text)
+{
+    struct contract_instant instant = contract_instant_read(text);
+    return instant.is_valid && instant.s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
+}
+
 static void note_occurrence(struct contract_model *model, const struct contract_command *command, const char *text,
                             const char *code, struct contract_notes *notes)
 {
@@ -287,7 +334,7 @@ static void note_occurrence(struct contract_model *model, const struct contract_
     if (model->rules < 4 || text[0] == '\0') {
         return;
     }
-    notes->is_ahead = instant.is_valid && instant.s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
+    notes->is_ahead = is_ahead(model, text);
     notes->is_unplanned =
         is_resolved(schedule, &command->facts, text) && (!command->facts.is_planned || instant.ns != 0);
     notes->has_attempts_left =
@@ -325,14 +372,19 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
         struct contract_firing firing = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
         struct contract_firing *range =
             notes->is_unplanned ? NULL : model_ledger_range_around(schedule, firing.planned_s);
+        struct contract_firing *twin = notes->is_unplanned ? NULL : twin_of(schedule, facts, text);
+        firing.local_s = facts->local_s;
         firing.is_ahead = notes->is_ahead;
         firing.is_unplanned = notes->is_unplanned;
         if (range != NULL) {
             firing.state = "missed";
             firing.reason = range->reason;
-        }
-        if (range != NULL) {
             take_from_range(schedule, range, facts);
+        } else if (twin != NULL && !model_firing_is_granted(twin)) {
+            firing.state = twin->state;
+            firing.reason = twin->reason;
+            model_ledger_remove(schedule, twin);
+            model->counts.twins_moved++;
         }
         (void)model_ledger_add(schedule, &firing);
     }
@@ -345,10 +397,12 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
                                               const struct contract_notes *notes)
 {
     struct contract_firing *known = model_ledger_find(schedule, text);
+    known = known != NULL ? known : twin_of(schedule, facts, text);
     if (known != NULL || !is_resolved(schedule, facts, text) || notes->is_unplanned || notes->is_ahead) {
         return known;
     }
     struct contract_firing firing = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
+    firing.local_s = facts->local_s;
     bool opens = model_ledger_range_around(schedule, firing.planned_s) == NULL &&
                  !model_ledger_is_over(model, schedule, &firing) &&
                  model_ledger_count_open(schedule) < MODEL_OPEN_FIRINGS;
@@ -404,7 +458,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
     *run = (struct contract_run){.body = command->body,
                                  .token = model->next_token++,
                                  .granted_ms = model->now_ms,
-                                 .deadline_ms = model->now_ms + terms->ttl_ms,
+                                 .deadline_ms = command->body.is_endless ? UINT64_MAX : model->now_ms + terms->ttl_ms,
                                  .ttl_ms = terms->ttl_ms,
                                  .granted_ttl_ms = terms->ttl_ms,
                                  .estimate_ms = terms->estimate_ms,
@@ -415,6 +469,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
                                  .has_slot = true};
     model_text(run->schedule, command->name);
     model_text(run->key, command->key);
+    model_text(run->asked, command->body.occurrence);
     model_text(run->group, terms->policy.group);
     model_text(run->body.occurrence, terms->occurrence);
     run->is_named = terms->is_named;
@@ -430,25 +485,53 @@ static void grant(struct contract_model *model, const struct contract_command *c
     answer->grant = *run;
 }
 
+static bool is_enforced(const struct contract_schedule *schedule)
+{
+    return schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced;
+}
+
+/* The client names the occurrence, or there is none. NULL: terms->occurrence may be tried. */
+static const char *refuse_asked(struct contract_model *model, struct contract_schedule *schedule,
+                                const struct contract_command *command, struct terms *terms,
+                                struct contract_answer *answer)
+{
+    const char *asked = command->body.occurrence;
+    if (model->rules >= 5 && is_enforced(schedule) && is_ahead(model, asked)) {
+        answer->notes.is_ahead = model->wall_is_agreed;
+        answer->notes.next_s = model->wall_is_agreed ? schedule->timetable.next_s : 0;
+        return model->wall_is_agreed ? "outside_window" : "not_ready";
+    }
+    const struct contract_firing *twin = twin_of(schedule, &command->facts, asked);
+    terms->is_elsewhere = twin != NULL && model_firing_is_granted(twin);
+    if (terms->is_elsewhere) {
+        contract_firing_name(twin, terms->occurrence);
+    } else {
+        model_text(terms->occurrence, asked);
+    }
+    return refuse_occurrence(model, schedule, terms->occurrence, answer);
+}
+
 /* Changes nothing. NULL: it is granted. */
 static const char *decide(struct contract_model *model, const struct contract_command *command, struct terms *terms,
                           struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    terms->policy = policy_in_force(schedule);
-    terms->is_named = false;
-    terms->occurrence[0] = '\0'; /* until it is looked at */
+    *terms = (struct terms){.policy = policy_in_force(schedule)}; /* no occurrence until it is looked at */
+    const char *again = answer_endless(model, schedule, command, answer);
+    if (again != NULL) {
+        return again;
+    }
     if (answer_repeat(schedule, command, answer)) {
         model_text(terms->occurrence, answer->has_grant ? answer->grant.body.occurrence : "");
         return answer->code;
     }
     const char *refusal = refuse_ttl(&command->body, terms, answer);
     if (refusal == NULL) {
-        model_text(terms->occurrence, command->body.occurrence);
-        bool is_enforced = schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced;
-        terms->is_named = command->body.wants_firing || (is_enforced && terms->occurrence[0] == '\0');
+        const struct contract_body *body = &command->body;
+        terms->is_named =
+            body->wants_firing || (is_enforced(schedule) && !body->is_endless && body->occurrence[0] == '\0');
         refusal = terms->is_named ? name_firing(model, schedule, &command->facts, terms, answer)
-                                  : refuse_occurrence(model, schedule, terms->occurrence, answer);
+                                  : refuse_asked(model, schedule, command, terms, answer);
     }
     if (refusal == NULL) {
         refusal = refuse_slot(model, schedule, command, terms, answer);
@@ -463,6 +546,7 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         (void)model_declare(model, command, &answer->notes);
     }
     const char *code = decide(model, command, &terms, answer);
+    model->counts.asked_elsewhere += terms.is_elsewhere;
     if (code == NULL) {
         grant(model, command, &terms, answer);
     } else {

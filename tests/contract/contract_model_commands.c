@@ -43,6 +43,11 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
         lose_lock(model, renewal->schedule, run, answer);
         return;
     }
+    if (run->body.is_endless) {
+        answer->has_grant = true;
+        answer->grant = *run;
+        return;
+    }
     uint64_t passed_ms = model->now_ms - run->granted_ms;
     uint64_t left_ms = passed_ms < run->estimate_ms ? run->estimate_ms - passed_ms : 0;
     uint64_t ttl_ms = renewal->has_ttl ? renewal->ttl_ms : run->granted_ttl_ms;
@@ -189,7 +194,12 @@ static void report_unkept(struct contract_model *model, struct contract_schedule
 void model_release(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    struct contract_run *run = model_run(schedule, command->token);
+    struct contract_run *run = command->body.is_endless ? model_endless_run(schedule, command->body.holder)
+                                                        : model_run(schedule, command->token);
+    if (run == NULL && command->body.is_endless) {
+        answer->repeated = true;
+        return;
+    }
     if (run == NULL) {
         if (model_closes(command->outcome)) {
             report_unkept(model, schedule, command);
@@ -231,12 +241,12 @@ void model_release(struct contract_model *model, const struct contract_command *
 
 /* ---- revoke ---- */
 
-/* Once more changes nothing, but that by force it frees the slot. */
+/* Once more changes nothing, but that by force it frees the slot. A grant without an end loses it at once. */
 static void revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
                        const struct contract_command *command, struct contract_answer *answer)
 {
     bool is_newly_revoked = run->outcome == CONTRACT_RUNNING;
-    bool is_newly_freed = run->has_slot && command->force;
+    bool is_newly_freed = run->has_slot && (command->force || run->body.is_endless);
     answer->is_newly_revoked[answer->n_revoked] = is_newly_revoked;
     answer->is_newly_freed[answer->n_revoked] = is_newly_freed;
     if (!is_newly_revoked && !is_newly_freed) {

@@ -44,6 +44,7 @@ struct contract_facts {
     bool is_planned;
     int64_t previous_s;
     int64_t next_s;
+    int64_t local_s; /* 0: none */
 };
 
 struct contract_tick {
@@ -54,6 +55,7 @@ struct contract_tick {
     int64_t gap_first_s;
     int64_t gap_last_s;
     int64_t instants_s[CONTRACT_TICK_INSTANTS];
+    int64_t locals_s[CONTRACT_TICK_INSTANTS]; /* all 0: none */
     size_t n_instants;
     int64_t outage_from_ms;
     int64_t outage_to_ms;
@@ -72,6 +74,7 @@ struct contract_firing {
     int64_t first_s;
     uint64_t count;
     int64_t window_end_ms;
+    int64_t local_s;  /* 0: none */
     uint64_t trigger; /* its number; 0: a planned instant */
     char key[CONTRACT_TEXT];
     const char *state;

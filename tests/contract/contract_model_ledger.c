@@ -2,6 +2,7 @@
 #include "contract_model_private.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -20,6 +21,12 @@ bool model_firing_is_closed(const struct contract_firing *firing)
 bool model_firing_is_range(const struct contract_firing *firing)
 {
     return firing->first_s != firing->planned_s;
+}
+
+bool model_firing_is_granted(const struct contract_firing *firing)
+{
+    return firing->attempts > 0 || firing->is_claimed ||
+           !(model_firing_is(firing, "open") || model_firing_is(firing, "missed"));
 }
 
 void contract_firing_name(const struct contract_firing *firing, char name[CONTRACT_TEXT])
@@ -93,6 +100,52 @@ struct contract_firing *model_ledger_find(struct contract_schedule *schedule, co
             if (model_text_equal(name, occurrence)) {
                 return &schedule->firings[i];
             }
+        }
+    }
+    return NULL;
+}
+
+/* The records with local times that an instant is compared with, newest first. Gives how many. */
+static size_t list_comparable(struct contract_schedule *schedule, const struct contract_facts *facts,
+                              struct contract_firing *list[MODEL_FIRINGS])
+{
+    size_t n = 0;
+    for (size_t i = 0; facts->local_s != 0 && i < schedule->n_firings; i++) {
+        struct contract_firing *firing = &schedule->firings[i];
+        if (firing->local_s != 0 && !firing->is_unplanned && firing->planned_s != facts->instant_s) {
+            if (firing->planned_s < facts->instant_s && firing->local_s < facts->local_s) {
+                break;
+            }
+            list[n++] = firing;
+        }
+    }
+    return n;
+}
+
+struct contract_firing *model_ledger_superseding(struct contract_schedule *schedule, const struct contract_facts *facts,
+                                                 bool must_be_granted)
+{
+    struct contract_firing *list[MODEL_FIRINGS];
+    size_t n = list_comparable(schedule, facts, list);
+    for (size_t i = 0; i < n; i++) {
+        bool has_overtaken = list[i]->local_s > facts->local_s && list[i]->planned_s < facts->next_s;
+        if ((list[i]->local_s == facts->local_s || has_overtaken) &&
+            (!must_be_granted || model_firing_is_granted(list[i]))) {
+            return list[i];
+        }
+    }
+    return NULL;
+}
+
+struct contract_firing *model_ledger_twin(struct contract_schedule *schedule, const struct contract_facts *facts)
+{
+    struct contract_firing *list[MODEL_FIRINGS];
+    size_t n = list_comparable(schedule, facts, list);
+    for (size_t i = 0; i < n; i++) {
+        int64_t shift_s = facts->instant_s - list[i]->planned_s;
+        int64_t interval_s = shift_s > 0 ? facts->next_s - facts->instant_s : facts->instant_s - facts->previous_s;
+        if (list[i]->local_s == facts->local_s && llabs(shift_s) < interval_s) {
+            return list[i];
         }
     }
     return NULL;

@@ -17,6 +17,7 @@ enum {
     MODEL_OUTAGES = 16,
     MODEL_SHORTEST_OUTAGE_MS = 100,
     MODEL_OCCURRENCES = 3 * CONTRACT_OCCURRENCES + CONTRACT_SLOTS + 1,
+    MODEL_FIRINGS = CONTRACT_FIRINGS + CONTRACT_AHEAD_FIRINGS + MODEL_OCCURRENCES,
 };
 
 struct contract_declarer {
@@ -78,7 +79,7 @@ struct contract_schedule {
     bool has_timetable;
     struct contract_timetable timetable;
     size_t n_firings;
-    struct contract_firing firings[CONTRACT_FIRINGS + CONTRACT_AHEAD_FIRINGS + MODEL_OCCURRENCES]; /* newest first */
+    struct contract_firing firings[MODEL_FIRINGS]; /* newest first */
 };
 
 struct contract_model {
@@ -87,6 +88,7 @@ struct contract_model {
     bool no_growth;
     bool wall_is_agreed;
     uint32_t rules;
+    uint64_t (*rule_of)(const struct contract_definition *);
     struct contract_downtime downtime;
     uint64_t next_token;
     struct contract_schedule schedules[CONTRACT_SCHEDULES];
@@ -104,6 +106,7 @@ bool model_text_equal(const char *a, const char *b);
 struct contract_schedule *model_schedule(struct contract_model *model, const char *id);
 struct contract_schedule *model_schedule_make(struct contract_model *model, const char *id);
 struct contract_run *model_run(struct contract_schedule *schedule, uint64_t token);
+struct contract_run *model_endless_run(struct contract_schedule *schedule, const char *holder); /* with its slot */
 bool model_is_same_occurrence(const char *a, const char *b);
 struct contract_occurrence *model_occurrence(struct contract_schedule *schedule, const char *text);
 struct contract_group *model_group(struct contract_model *model, const char *name);
@@ -133,6 +136,7 @@ bool model_floor_reaches(const struct contract_model *model, const struct contra
 /* … and it is not remembered. */
 bool model_is_below_floor(const struct contract_model *model, struct contract_schedule *schedule, const char *text);
 uint32_t model_attempts_allowed(const struct contract_schedule *schedule);
+uint64_t model_forget_ms(const struct contract_schedule *schedule); /* UINT64_MAX: it stays */
 void model_forget_if_empty(struct contract_schedule *schedule);
 void model_purge(struct contract_model *model, struct contract_schedule *schedule);
 
@@ -153,6 +157,11 @@ struct contract_firing_answer model_ledger_answer(const struct contract_schedule
 struct contract_firing *model_ledger_at(struct contract_schedule *schedule, int64_t planned_s);
 struct contract_firing *model_ledger_range_around(struct contract_schedule *schedule, int64_t planned_s);
 struct contract_firing *model_ledger_find(struct contract_schedule *schedule, const char *occurrence);
+/* Records of the instant's firing under other rules of the zone. */
+struct contract_firing *model_ledger_superseding(struct contract_schedule *schedule, const struct contract_facts *facts,
+                                                 bool must_be_granted);
+struct contract_firing *model_ledger_twin(struct contract_schedule *schedule, const struct contract_facts *facts);
+bool model_firing_is_granted(const struct contract_firing *firing);
 /* A new open record, not in the ledger yet. */
 struct contract_firing model_ledger_planned(const struct contract_schedule *schedule, int64_t planned_s,
                                             int64_t next_s);

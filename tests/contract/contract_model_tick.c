@@ -145,17 +145,23 @@ static void adopt(const struct contract_model *model, const struct contract_tick
 }
 
 static void open_instant(struct contract_model *model, struct contract_schedule *schedule,
-                         const struct contract_tick *tick, int64_t planned_s, int64_t next_s)
+                         const struct contract_tick *tick, struct contract_facts facts)
 {
-    struct contract_firing *known = model_ledger_at(schedule, planned_s);
+    struct contract_firing *known = model_ledger_at(schedule, facts.instant_s);
     if (known != NULL) {
+        known->local_s = known->local_s == 0 ? facts.local_s : known->local_s;
         adopt(model, tick, known);
         return;
     }
-    struct contract_firing firing = model_ledger_planned(schedule, planned_s, next_s);
+    struct contract_firing firing = model_ledger_planned(schedule, facts.instant_s, facts.next_s);
+    firing.local_s = facts.local_s;
     char name[CONTRACT_TEXT];
     contract_firing_name(&firing, name);
     if (model_is_below_floor(model, schedule, name)) {
+        return;
+    }
+    if (model_ledger_superseding(schedule, &facts, false) != NULL) {
+        model->counts.ticks_superseded++;
         return;
     }
     blame_outage(tick, &firing);
@@ -171,7 +177,7 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
         struct contract_instant at = schedule->occurrences[i].instant;
         if (at.is_valid && at.ns == 0 && at.s >= tick->gap_first_s && at.s <= tick->gap_last_s &&
             model_ledger_at(schedule, at.s) == NULL) {
-            open_instant(model, schedule, tick, at.s, at.s + 1);
+            open_instant(model, schedule, tick, (struct contract_facts){.instant_s = at.s, .next_s = at.s + 1});
         }
     }
     for (size_t i = 0; i < schedule->n_firings; i++) {
@@ -255,8 +261,10 @@ void model_tick(struct contract_model *model, const struct contract_command *com
     move_cursor(schedule, tick->next_s);
     bool is_idle = record_gap(model, schedule, tick);
     for (size_t i = 0; i < tick->n_instants; i++) {
-        open_instant(model, schedule, tick, tick->instants_s[i],
-                     i + 1 < tick->n_instants ? tick->instants_s[i + 1] : tick->next_s);
+        int64_t next_s = i + 1 < tick->n_instants ? tick->instants_s[i + 1] : tick->next_s;
+        open_instant(
+            model, schedule, tick,
+            (struct contract_facts){.instant_s = tick->instants_s[i], .next_s = next_s, .local_s = tick->locals_s[i]});
     }
     bool has_closed = false;
     is_idle = close_due(model, schedule, &has_closed) || is_idle;
@@ -275,7 +283,13 @@ static void open_trigger(struct contract_model *model, struct contract_schedule 
 {
     struct contract_firing firing = model_ledger_planned(schedule, 0, 0);
     plan_trigger_now(model, schedule, &firing);
-    firing.trigger = model->next_token++;
+    for (char name[CONTRACT_TEXT];; model->counts.names_skipped++) {
+        firing.trigger = model->next_token++;
+        contract_firing_name(&firing, name);
+        if (model->rules < 5 || model_occurrence(schedule, name) == NULL) {
+            break;
+        }
+    }
     model_text(firing.key, command->key);
     answer->has_firing = true;
     answer->firing = model_ledger_answer(schedule, model_ledger_add(schedule, &firing));

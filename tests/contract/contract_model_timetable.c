@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define LONGEST_WINDOW_MS (3660 * CONTRACT_DAY_MS)
 
@@ -178,6 +179,10 @@ static void install(struct contract_model *model, struct contract_schedule *sche
     struct contract_timetable *timetable = &schedule->timetable;
     const struct contract_definition *wanted = &command->declaration.definition;
     bool moves_cursor = !schedule->has_timetable || timetable->definition.rule != wanted->rule;
+    bool keeps_times = !moves_cursor || (schedule->has_timetable && is_same_but_marker(&timetable->definition, wanted));
+    for (size_t i = 0; !keeps_times && i < schedule->n_firings; i++) {
+        schedule->firings[i].local_s = 0;
+    }
     if (!schedule->has_timetable) {
         memset(timetable, 0, sizeof *timetable);
     } else if (is_same_but_marker(&timetable->definition, wanted)) {
@@ -211,8 +216,28 @@ void model_note_conflicts(const struct contract_schedule *schedule, struct contr
     }
 }
 
+/* The command as if it spelled the zone like the timetable in force. */
+static struct contract_command respell(struct contract_model *model, const struct contract_command *command)
+{
+    const struct contract_schedule *schedule = model_schedule(model, command->name);
+    struct contract_command spelled = *command;
+    struct contract_definition *definition = &spelled.declaration.definition;
+    const char *zone = schedule != NULL && schedule->has_timetable ? schedule->timetable.definition.timezone : "";
+    if (model->rules >= 5 && strcasecmp(zone, definition->timezone) == 0 &&
+        !model_text_equal(zone, definition->timezone)) {
+        bool is_resolved = spelled.facts.declared_rule == definition->rule;
+        model_text(definition->timezone, zone);
+        definition->rule = model->rule_of(definition);
+        spelled.facts.declared_rule = is_resolved ? definition->rule : 0;
+        model->counts.respelled++;
+    }
+    return spelled;
+}
+
 bool model_declare(struct contract_model *model, const struct contract_command *command, struct contract_notes *notes)
 {
+    const struct contract_command spelled = respell(model, command);
+    command = &spelled;
     struct contract_schedule *schedule = model_schedule(model, command->name);
     notes->declaration = judge(model, schedule, command);
     if (model_text_equal(notes->declaration, "invalid") || model_text_equal(notes->declaration, "capacity")) {
@@ -254,11 +279,12 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
         answer->code = "invalid_field";
         return;
     }
-    if (enforces_without_right(model_schedule(model, command->name), &command->declaration)) {
+    const struct contract_command spelled = respell(model, command);
+    if (enforces_without_right(model_schedule(model, command->name), &spelled.declaration)) {
         answer->code = "forbidden";
         return;
     }
-    bool has_changed = model_declare(model, command, &answer->notes);
+    bool has_changed = model_declare(model, &spelled, &answer->notes);
     const char *status = answer->notes.declaration;
     if (model_text_equal(status, "invalid")) {
         answer->code = "invalid_field";

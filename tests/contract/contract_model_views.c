@@ -16,12 +16,14 @@ void contract_model_count(const struct contract_model *model, struct contract_co
     counts->wall_ms = model->wall_ms;
     counts->next_token = model->next_token;
     counts->next_end_ms = UINT64_MAX;
+    uint64_t forget_ms = UINT64_MAX;
     for (int i = 0; i < CONTRACT_SCHEDULES; i++) {
         const struct contract_schedule *schedule = &model->schedules[i];
         counts->schedules += schedule->id[0] != '\0';
         counts->policies += schedule->has_policy;
         counts->timetables += schedule->has_timetable;
         counts->held += model_live(schedule);
+        forget_ms = model_forget_ms(schedule) < forget_ms ? model_forget_ms(schedule) : forget_ms;
         for (size_t j = 0; j < schedule->n_runs; j++) {
             const struct contract_run *run = &schedule->runs[j];
             if (run->has_slot && run->deadline_ms < counts->next_end_ms) {
@@ -39,6 +41,7 @@ void contract_model_count(const struct contract_model *model, struct contract_co
             counts->next_end_ms = freeze->deadline_ms;
         }
     }
+    counts->next_change_ms = forget_ms < counts->next_end_ms ? forget_ms : counts->next_end_ms;
 }
 
 struct contract_entry contract_model_time(const struct contract_model *model)

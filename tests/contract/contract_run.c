@@ -25,13 +25,14 @@ struct pair {
     struct contract_text events; /* that the table tells of, while it applies a command */
 };
 
-static struct pair *pair_open(size_t n_steps)
+static struct pair *pair_open(uint32_t rules, size_t n_steps)
 {
     struct pair *pair = calloc(1, sizeof *pair);
     pair->token_of_step = calloc(n_steps + 1, sizeof pair->token_of_step[0]);
-    pair->step_of_token = calloc(n_steps + 2, sizeof pair->step_of_token[0]);
-    pair->model = contract_model_open();
-    pair->core = contract_core_open();
+    pair->step_of_token = calloc(2 * n_steps + 2, sizeof pair->step_of_token[0]); /* triggers may skip tokens */
+    pair->model = contract_model_open(contract_core_rule);
+    contract_model_set_rules(pair->model, rules);
+    pair->core = contract_core_open(rules);
     return pair;
 }
 
@@ -204,12 +205,13 @@ static void add_tally(struct contract_tally *tally, const struct pair *pair)
     contract_tally_run(tally, pair->model);
 }
 
-bool contract_run_seed(uint64_t seed, size_t n_steps, struct contract_steps *steps, struct contract_tally *tally)
+bool contract_run_seed(uint64_t seed, uint32_t rules, size_t n_steps, struct contract_steps *steps,
+                       struct contract_tally *tally)
 {
-    struct pair *volatile pair = pair_open(n_steps);
+    struct pair *volatile pair = pair_open(rules, n_steps);
     struct contract_draw draw;
     volatile bool are_equal = true;
-    contract_draw_init(&draw, seed);
+    contract_draw_init(&draw, seed, rules);
     if (sigsetjmp(abort_context, 1) == 0) {
         catch_aborts(on_abort);
         for (size_t i = 0; i < n_steps && are_equal; i++) {
@@ -247,7 +249,7 @@ static void print_step(FILE *print, const struct contract_step *step, const stru
 
 size_t contract_run_play(const struct contract_step *steps, size_t n_steps, FILE *print, bool *are_equal)
 {
-    struct pair *volatile pair = pair_open(largest_id(steps, n_steps));
+    struct pair *volatile pair = pair_open(n_steps == 0 ? CONTRACT_RULES : steps[0].rules, largest_id(steps, n_steps));
     volatile size_t played = 0;
     *are_equal = true;
     if (sigsetjmp(abort_context, 1) == 0) {

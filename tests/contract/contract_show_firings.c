@@ -53,6 +53,9 @@ void show_firing(struct contract_text *text, const struct contract_firing_answer
         text_instant(text, "first_s", firing->first_s);
         text_number(text, "count", firing->count);
     }
+    if (firing->local_s != 0) {
+        text_instant(text, "local_s", firing->local_s);
+    }
     if (firing->trigger != 0) {
         text_number(text, "trigger", firing->trigger);
     }

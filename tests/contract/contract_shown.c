@@ -8,7 +8,7 @@ static void show_grant_of(const struct contract_model *model, const struct contr
                           bool with_metadata, struct contract_text *text)
 {
     struct contract_entry now = contract_model_time(model);
-    uint64_t remaining_ms = run->deadline_ms - now.now_ms;
+    uint64_t remaining_ms = run->body.is_endless ? UINT64_MAX / 2 : run->deadline_ms - now.now_ms;
     struct contract_shown_lock lock = {
         .schedule = piece_of(run->schedule),
         .holder = piece_of(run->body.holder),
@@ -18,7 +18,7 @@ static void show_grant_of(const struct contract_model *model, const struct contr
         .ttl_ms = run->ttl_ms,
         .remaining_ms = remaining_ms,
         .acquired_wall_ms = run->acquired_wall_ms,
-        .expires_wall_ms = now.wall_ms + (int64_t)remaining_ms,
+        .expires_wall_ms = run->body.is_endless ? 0 : now.wall_ms + (int64_t)remaining_ms,
         .attempt = run->attempt,
         .is_revoking = run->outcome == CONTRACT_REVOKED,
         .is_provisional = run->is_unconfirmed,
@@ -171,8 +171,11 @@ void contract_shown_probe(const struct contract_model *model, const struct contr
                           const struct contract_answer *answer, struct contract_text *text)
 {
     bool is_done = strcmp(answer->code, "done") == 0;
+    struct contract_policy_answer policy;
     text_add(text, "probe ");
     text_add(text, answer->code);
+    text_piece(text, "group",
+               piece_of(contract_model_policy(model, command->name, &policy) ? policy.policy.group : ""));
     if (strcmp(answer->code, "cooling_down") == 0) {
         text_number(text, "remaining_ms", answer->cool_ms);
     }
@@ -370,6 +373,7 @@ void contract_shown_look(const struct contract_model *model, const struct contra
     text_number(text, "freezes", counts.freezes);
     text_number(text, "timetables", counts.timetables);
     text_number(text, "next_end_ms", counts.next_end_ms);
+    text_number(text, "next_change_ms", counts.next_change_ms);
     text_add(text, "\n");
     show_schedule(model, look->name, text);
     show_lists(model, look, text);

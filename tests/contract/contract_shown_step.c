@@ -31,6 +31,7 @@ static void show_tick(const struct contract_tick *tick, struct contract_text *te
     }
     for (size_t i = 0; i < tick->n_instants; i++) {
         text_instant(text, "opens", tick->instants_s[i]);
+        text_instant(text, "local_s", tick->locals_s[i]);
     }
     text_instant(text, "down_from", tick->outage_from_ms);
     text_instant(text, "to", tick->outage_to_ms);
@@ -50,6 +51,7 @@ static void show_acquire(const struct contract_command *command, struct contract
     text_piece(text, "occurrence", piece_of(body->occurrence));
     text_piece(text, "metadata", piece_of(body->metadata));
     text_flag(text, "@firing", body->wants_firing);
+    text_flag(text, "without an end", body->is_endless);
     text_flag(text, "provisional", command->is_provisional);
     if (command->has_declaration) {
         show_declaration(command, text);
@@ -57,6 +59,7 @@ static void show_acquire(const struct contract_command *command, struct contract
     if (command->facts.rule != 0) {
         text_instant(text, command->facts.is_planned ? "planned_s" : "unplanned_s", command->facts.instant_s);
         text_instant(text, "next_s", command->facts.next_s);
+        text_instant(text, "local_s", command->facts.local_s);
     }
 }
 
@@ -109,6 +112,7 @@ static void show_command(const struct contract_step *step, struct contract_text 
         break;
     case CONTRACT_RELEASE:
         show_token(step, 0, command->token, text);
+        text_piece(text, "endless_of", piece_of(command->body.holder));
         text_piece(text, "outcome", piece_of(contract_result_name(command->outcome)));
         break;
     case CONTRACT_REVOKE:

@@ -17,6 +17,7 @@ enum contract_step_kind {
  * about. Time is absolute for the same reason. */
 struct contract_step {
     enum contract_step_kind kind;
+    uint32_t rules; /* the feature version, the same in all steps of a run */
     uint32_t id;    /* 1 … */
     uint32_t entry; /* steps of one entry stand together; each entry begins at its time */
     struct contract_entry time;

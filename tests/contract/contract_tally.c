@@ -14,7 +14,7 @@ static void add(struct contract_tally *tally, enum contract_tally_name name, uin
 static void count_refusal(struct contract_tally *tally, const char *code)
 {
     static const char *const names[] = {
-#define X(name, text, least) text,
+#define X(name, text, least, since) text,
         CONTRACT_TALLY_TABLE(X)
 #undef X
     };
@@ -49,12 +49,16 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
         count_refusal(tally, answer->code);
         add(tally, CONTRACT_TALLY_BELOW_FLOOR, answer->notes.is_below_floor);
         add(tally, CONTRACT_TALLY_RETRY_DELAYED, answer->notes.is_retry_delay);
+        add(tally, CONTRACT_TALLY_CROWDED, answer->n_holders > CONTRACT_KEPT_RUNS);
+        add(tally, CONTRACT_TALLY_TOO_EARLY, answer->notes.is_ahead && strcmp(answer->code, "outside_window") == 0);
         return;
     }
     switch (command->kind) {
     case CONTRACT_ACQUIRE:
         add(tally, answer->repeated ? CONTRACT_TALLY_REPEATED_KEY : CONTRACT_TALLY_GRANTED, 1);
         add(tally, CONTRACT_TALLY_NAMED, answer->grant.is_named);
+        add(tally, answer->repeated ? CONTRACT_TALLY_ENDLESS_REPEATED : CONTRACT_TALLY_ENDLESS,
+            command->body.is_endless);
         break;
     case CONTRACT_RENEW:
     case CONTRACT_RENEW_BATCH:
@@ -63,6 +67,7 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
         break;
     case CONTRACT_RELEASE:
         count_release(tally, answer);
+        add(tally, CONTRACT_TALLY_ENDLESS_RELEASED, command->body.is_endless && !answer->repeated);
         break;
     case CONTRACT_REVOKE:
         count_revocation(tally, command, answer);
@@ -114,21 +119,27 @@ void contract_tally_run(struct contract_tally *tally, const struct contract_mode
     add(tally, CONTRACT_TALLY_GAPS, counts.gaps);
     add(tally, CONTRACT_TALLY_REWINDS, counts.rewinds);
     add(tally, CONTRACT_TALLY_LAPSED, counts.lapsed);
+    add(tally, CONTRACT_TALLY_NAMES_SKIPPED, counts.names_skipped);
+    add(tally, CONTRACT_TALLY_RESPELLED, counts.respelled);
+    add(tally, CONTRACT_TALLY_TICKS_SUPERSEDED, counts.ticks_superseded);
+    add(tally, CONTRACT_TALLY_ASKED_ELSEWHERE, counts.asked_elsewhere);
+    add(tally, CONTRACT_TALLY_TWINS_MOVED, counts.twins_moved);
 }
 
-bool contract_tally_is_enough(const struct contract_tally *tally)
+bool contract_tally_is_enough(const struct contract_tally *tally, uint32_t rules)
 {
     static const struct expected {
         const char *text;
         uint64_t least;
+        uint32_t since;
     } expected[] = {
-#define X(name, text, least) {text, least},
+#define X(name, text, least, since) {text, least, since},
         CONTRACT_TALLY_TABLE(X)
 #undef X
     };
     bool is_enough = true;
     for (int i = 0; i < CONTRACT_TALLY_NAMES; i++) {
-        uint64_t least = tally->steps < COUNTED_STEPS ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
+        uint64_t least = rules < expected[i].since ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
         bool is_too_few = tally->counts[i] < least;
         (void)printf("%10" PRIu64 " %s", tally->counts[i], expected[i].text);
         (void)printf(is_too_few ? ", and at least %" PRIu64 " are expected\n" : "\n", least);

@@ -1,8 +1,8 @@
-add_library(core_fixture STATIC firings.c fixture.c model.c model_commands.c random_test.c specimen.c)
+add_library(core_fixture STATIC firings.c fixture.c specimen.c)
 target_link_libraries(core_fixture PUBLIC baton_core PkgConfig::CMOCKA)
 
 foreach(concern acquire batch capacity determinism digest durations endless event freeze freeze_groups group idempotency instant iso8601 list list_collisions list_costs list_names load load_groups load_slots names occurrences
-        order permit policy probe quota random release renew revoke room scope slots spellings terms time member memory revive
+        order permit policy probe quota release renew revoke room scope slots spellings terms time member memory revive
         attempts firings_bounds ledger ledger_eviction ledger_hostile ledger_ranges ledger_reasons ledger_rewind
         load_firings renew_repeats timetable)
     baton_test(test_core_${concern} SOURCES test_core_${concern}.c LINK core_fixture LABELS core)

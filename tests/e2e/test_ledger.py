@@ -186,6 +186,22 @@ def test_triggers_are_limited_and_can_be_missed():
     equal((event["occurrence"], event["reason"], event["trigger"]), (opened["occurrence"], "nobody_asked", True), "nobody ran it")
 
 
+def test_an_enforced_timetable_refuses_an_instant_far_ahead():
+    node, other = ways()[1]
+    schedule = unique("enforced")
+    current = declare_daily(node, schedule, enforced=True)
+    tomorrow = name(seconds(current) + DAY_S)
+    batch = {"locks": [{"schedule_id": schedule, "idempotency_key": "k", "holder": "h", "ttl_ms": 60000, "occurrence": tomorrow}]}
+    for refusal in (
+        node.acquire(schedule, occurrence=tomorrow).json,
+        other.acquire(schedule, occurrence=tomorrow, wait_ms=60000, standby=True).json,
+        other.request("POST", "/acquisitions", batch).json["results"][0],
+    ):
+        check("outside_window" in str(refusal) and "more than an hour ahead" in str(refusal), f"the refusal: {refusal}")
+    equal(firing(node, schedule, tomorrow), None, "no record")
+    granted(other.acquire(schedule, occurrence=current))
+
+
 def test_an_instant_far_ahead_is_granted_marked_and_blocks_nothing():
     node, other = ways()[1]
     schedule = unique("ahead")

@@ -19,6 +19,7 @@ LABEL = re.compile(r'([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)')
 # Of every node; "baton_tls_certificate_expiry_timestamp_seconds" as well where there is one: test_tls.
 FAMILIES = {
     "baton_disk_slow", "baton_raft_members_rolled_back", "baton_clock_agreed", "baton_clock_offset_seconds",
+    "baton_timezone_mismatches",
     "baton_build_info", "baton_raft_has_leader", "baton_raft_is_leader", "baton_raft_term", "baton_raft_commit_index",
     "baton_raft_applied_index", "baton_raft_leader_changes_total", "baton_raft_peer_last_contact_seconds",
     "baton_disk_write_duration_seconds", "baton_disk_io_info", "baton_disk_free_bytes", "baton_disk_low", "baton_disk_full", "baton_disk_log_bytes",

@@ -100,6 +100,7 @@ static void every_family_is_there_from_the_start(void **state)
         {"baton_raft_members_rolled_back", "gauge"},
         {"baton_clock_agreed", "gauge"},
         {"baton_clock_offset_seconds", "gauge"},
+        {"baton_timezone_mismatches", "gauge"},
         {"baton_raft_peer_last_contact_seconds", "gauge"},
         {"baton_disk_write_duration_seconds", "histogram"},
         {"baton_disk_io_info", "gauge"},

@@ -28,7 +28,7 @@ struct audit *audit_open(struct sim_world *world, struct counts *counts)
     CHECK(audit != NULL);
     audit->world = world;
     audit->counts = counts;
-    audit->model = contract_model_open();
+    audit->model = contract_model_open(contract_core_rule);
     audit->next_member_id = 1;
     audit->rules_version = rules_version_newest(); /* no node runs yet, so it is that of this program */
     contract_model_set_rules(audit->model, 1);     /* a new cluster raises them */

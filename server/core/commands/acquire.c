@@ -72,7 +72,7 @@ static struct acquire_notes notes_of(const struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
     enum outcome_code code = acquisition->code;
-    struct acquire_notes notes = {.next_s = code == OUTCOME_OUTSIDE_WINDOW ? acquisition->command->facts.next_s : 0};
+    struct acquire_notes notes = {.next_s = acquisition->next_s, .is_ahead = acquisition->is_too_early};
     struct occurrence_key key = acquisition->key;
     uint32_t attempts = acquisition->history.attempts + (code == OUTCOME_DONE ? 1 : 0);
     if (acquisition->repeated && slice_is_present(acquisition->run->occurrence)) {
@@ -291,7 +291,7 @@ static bool needs_entry(const struct acquisition *acquisition)
     const struct traces traces = leave_traces(acquisition);
     return traces.is_mismatch || traces.is_refusal ||
            (command->declaration != NULL &&
-            timetable_would_change(acquisition->draft, command->holder, command->declaration,
+            timetable_would_change(acquisition->table, command->holder, command->declaration,
                                    acquisition->table->numbers.wall_ms));
 }
 

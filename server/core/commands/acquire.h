@@ -20,6 +20,8 @@ struct acquisition {
     uint64_t remaining_ms;             /* COOLING_DOWN */
     bool is_retry_delay;               /* COOLING_DOWN */
     bool is_below_floor;               /* OCCURRENCE_DONE */
+    bool is_too_early;                 /* OUTSIDE_WINDOW: the client's instant is far ahead */
+    int64_t next_s;                    /* OUTSIDE_WINDOW */
 
     const struct policy *policy;     /* the schedule's own, or the one by default */
     const struct table_group *group; /* the policy's; NULL: none */

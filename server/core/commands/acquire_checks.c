@@ -219,13 +219,18 @@ static const struct run_image *run_of_success(struct acquisition *acquisition)
     return draft_find_runs(acquisition->draft, &acquisition->key).closing;
 }
 
-static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct slice occurrence)
+static struct occurrence_key key_of(const struct acquisition *acquisition, struct slice occurrence)
+{
+    return occurrence_key_of(occurrence, acquisition->table->numbers.rules_version);
+}
+
+static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct occurrence_key asked)
 {
     struct schedule_draft *draft = acquisition->draft;
     const struct table_image *numbers = &acquisition->table->numbers;
     const struct occurrence_key *key = &acquisition->key;
     const struct occurrence_history *history = &acquisition->history;
-    acquisition->key = occurrence_key_of(occurrence, numbers->rules_version);
+    acquisition->key = asked;
     acquisition->history = draft_find_history(draft, key, numbers->rules_version);
     if (history->success != NULL) {
         acquisition->run = run_of_success(acquisition);
@@ -250,10 +255,27 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct s
 
 /* ---- the service names the firing ---- */
 
+static bool is_enforced(const struct schedule_image *image)
+{
+    return image->has_timetable && image->timetable.definition.is_enforced;
+}
+
 static bool is_named_by_service(const struct acquire_command *command, const struct schedule_image *image)
 {
-    bool is_enforced = image->has_timetable && image->timetable.definition.is_enforced;
-    return command->wants_firing || (is_enforced && !command->is_endless && !slice_is_present(command->occurrence));
+    return command->wants_firing ||
+           (is_enforced(image) && !command->is_endless && !slice_is_present(command->occurrence));
+}
+
+/* Under other rules of the zone the firing may have been granted as another instant, which then stands for it. */
+static bool acquire_refuses_instant(struct acquisition *acquisition, const struct occurrence_key *key)
+{
+    const struct acquire_command *command = acquisition->command;
+    const struct firing_image *granted =
+        firing_granted_elsewhere(acquisition->draft, key, &command->facts, !slice_is_present(command->occurrence));
+    if (granted == NULL) {
+        return acquire_refuses_occurrence(acquisition, *key);
+    }
+    return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(granted, acquisition->name)));
 }
 
 static bool is_outside_window(const struct timetable_image *timetable, const struct firing_facts *facts,
@@ -268,10 +290,12 @@ static bool acquire_refuses_planned(struct acquisition *acquisition)
 {
     const struct firing_facts *facts = &acquisition->command->facts;
     if (is_outside_window(&acquisition->draft->image.timetable, facts, acquisition->table->numbers.wall_ms)) {
+        acquisition->next_s = facts->next_s;
         return refuse(acquisition, OUTCOME_OUTSIDE_WINDOW);
     }
     instant_render(facts->instant_s, acquisition->name);
-    return acquire_refuses_occurrence(acquisition, slice_of(acquisition->name));
+    const struct occurrence_key key = key_of(acquisition, slice_of(acquisition->name));
+    return acquire_refuses_instant(acquisition, &key);
 }
 
 static bool acquire_refuses_naming(struct acquisition *acquisition)
@@ -293,7 +317,27 @@ static bool acquire_refuses_naming(struct acquisition *acquisition)
     acquisition->code = OUTCOME_DONE;
     acquisition->run = NULL;
     acquisition->is_below_floor = false;
-    return acquire_refuses_occurrence(acquisition, firing_name(trigger, acquisition->name));
+    acquisition->next_s = 0;
+    return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(trigger, acquisition->name)));
+}
+
+/* ---- the client names the firing ---- */
+
+/* A leader's own clock may be behind, and the firing would then be skipped for good. So without an agreed one the client retries. */
+static bool acquire_refuses_future(struct acquisition *acquisition, const struct occurrence_key *key)
+{
+    const struct schedule_image *image = &acquisition->draft->image;
+    const struct table_image *numbers = &acquisition->table->numbers;
+    if (!is_enforced(image) || numbers->rules_version < RULES_VERSION_GUARDED_FUTURE ||
+        !firing_is_ahead(key, numbers->wall_ms)) {
+        return false;
+    }
+    if (!numbers->wall_is_agreed) {
+        return refuse(acquisition, OUTCOME_NOT_READY);
+    }
+    acquisition->is_too_early = true;
+    acquisition->next_s = image->timetable.next_s;
+    return refuse(acquisition, OUTCOME_OUTSIDE_WINDOW);
 }
 
 static bool acquire_refuses_firing(struct acquisition *acquisition)
@@ -302,7 +346,11 @@ static bool acquire_refuses_firing(struct acquisition *acquisition)
     if (is_named_by_service(command, &acquisition->draft->image)) {
         return acquire_refuses_naming(acquisition);
     }
-    return slice_is_present(command->occurrence) && acquire_refuses_occurrence(acquisition, command->occurrence);
+    if (!slice_is_present(command->occurrence)) {
+        return false;
+    }
+    const struct occurrence_key key = key_of(acquisition, command->occurrence);
+    return acquire_refuses_future(acquisition, &key) || acquire_refuses_instant(acquisition, &key);
 }
 
 /* ---- lock_held ---- */

@@ -1,6 +1,7 @@
 /* tick: the leader tells one timetable which of its instants have come. The rules are in firing.h. */
 #include "core/commands/apply.h"
 #include "core/ledger/cursor.h"
+#include "core/ledger/local_time.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
@@ -10,6 +11,11 @@
 #include "core/store/retention.h"
 
 #define DOWN_AT_LEAST_MS 1000 /* after an instant, for the outage to be the reason why it was missed */
+
+static int64_t local_of(const struct tick_command *command, size_t position)
+{
+    return command->locals_s != NULL ? command->locals_s[position] : 0;
+}
 
 static bool is_well_formed(const struct tick_command *command)
 {
@@ -26,7 +32,8 @@ static bool is_well_formed(const struct tick_command *command)
         earliest_s = command->gap_last_s + 1;
     }
     for (size_t i = 0; i < command->n_instants; i++) {
-        if (command->instants_s[i] < earliest_s || command->instants_s[i] >= command->next_s) {
+        if (command->instants_s[i] < earliest_s || command->instants_s[i] >= command->next_s ||
+            local_of(command, i) < 0 || local_of(command, i) >= FIRING_NEVER_S) {
             return false;
         }
         earliest_s = command->instants_s[i] + 1;
@@ -119,19 +126,25 @@ static void mark_due(const struct ticking *ticking, struct firing_image *record)
     record->is_ahead = record->is_ahead && firing_is_closed(record);
 }
 
-static void open_instant(const struct ticking *ticking, int64_t planned_s, int64_t next_s)
+/* Of `facts` only the instant, the next one and the local time are set. */
+static void open_instant(const struct ticking *ticking, const struct firing_facts *facts)
 {
     struct schedule_draft *draft = &ticking->table->draft;
+    int64_t planned_s = facts->instant_s;
     size_t position = ledger_find_instant(draft, planned_s);
     if (position != LEDGER_NONE) {
-        mark_due(ticking, &draft->firings[position]);
+        struct firing_image *known = &draft->firings[position];
+        known->local_s = known->local_s != 0 ? known->local_s : facts->local_s;
+        mark_due(ticking, known);
         return;
     }
-    if (may_have_run_unremembered(ticking->table, planned_s)) {
+    if (may_have_run_unremembered(ticking->table, planned_s) ||
+        local_time_find_superseding(draft, facts, false) != LEDGER_NONE) {
         return;
     }
     struct firing_image record =
-        firing_new(planned_s, firing_window_end_ms(&draft->image.timetable.definition, planned_s, next_s));
+        firing_new(planned_s, firing_window_end_ms(&draft->image.timetable.definition, planned_s, facts->next_s));
+    record.local_s = facts->local_s;
     note_outage(ticking->command, &record);
     firing_settle(ticking->table, ledger_insert(draft, &record));
 }
@@ -154,7 +167,7 @@ static uint64_t adopt_within_gap(const struct ticking *ticking)
         int64_t planned_s = key.instant.seconds;
         if (key.is_instant && key.instant.nanoseconds == 0 && planned_s >= command->gap_first_s &&
             planned_s <= command->gap_last_s && ledger_find_instant(draft, planned_s) == LEDGER_NONE) {
-            open_instant(ticking, planned_s, planned_s + 1);
+            open_instant(ticking, &(struct firing_facts){.instant_s = planned_s, .next_s = planned_s + 1});
             n++;
         }
     }
@@ -190,8 +203,12 @@ static void open_all(struct ticking *ticking)
         record_gap(ticking);
     }
     for (size_t i = 0; i < command->n_instants; i++) {
-        open_instant(ticking, command->instants_s[i],
-                     i + 1 < command->n_instants ? command->instants_s[i + 1] : command->next_s);
+        const struct firing_facts facts = {
+            .instant_s = command->instants_s[i],
+            .next_s = i + 1 < command->n_instants ? command->instants_s[i + 1] : command->next_s,
+            .local_s = local_of(command, i),
+        };
+        open_instant(ticking, &facts);
     }
 }
 

@@ -30,7 +30,7 @@ static bool put_is_forbidden(struct lock_table *table, const struct put_timetabl
     const struct declaration *declaration = &command->declaration;
     (void)table_open_draft(table, command->schedule_id);
     bool repeats_enforced = image->has_timetable && image->timetable.definition.is_enforced &&
-                            timetable_judge(image, command->holder, declaration) == DECLARATION_UNCHANGED;
+                            timetable_judge(table, command->holder, declaration) == DECLARATION_UNCHANGED;
     return (command->needs_policy && !image->has_policy) ||
            (declaration->definition.is_enforced && !declaration->is_admin && !repeats_enforced);
 }
@@ -80,20 +80,18 @@ bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_time
                                  struct outcome *outcome)
 {
     if (field_out_of_bounds(command) != NULL || !table_wall_is_sound(wall_ms) || put_is_forbidden(table, command) ||
-        timetable_would_change(&table->draft, command->holder, &command->declaration, wall_ms)) {
+        timetable_would_change(table, command->holder, &command->declaration, wall_ms)) {
         return false;
     }
-    answer_put(
-        table,
-        (struct declared){.status = timetable_judge(&table->draft.image, command->holder, &command->declaration)},
-        outcome);
+    answer_put(table, (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)},
+               outcome);
     return outcome->code == OUTCOME_DONE;
 }
 
 bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command)
 {
     (void)table_open_draft(table, command->schedule_id);
-    return timetable_judge(&table->draft.image, command->holder, command->declaration) == DECLARATION_DECLARED;
+    return timetable_judge(table, command->holder, command->declaration) == DECLARATION_DECLARED;
 }
 
 /* From a copy of its block, so that the answer may show what the table frees. */

@@ -2,6 +2,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -50,12 +51,23 @@ static void show_firing(struct lock_table *table, const struct firing_image *rec
     outcome->firing = &table->outcome_firing;
 }
 
+/* Tokens can be predicted, and a host may use any name as an occurrence. */
+static bool name_is_used(struct lock_table *table, const struct firing_image *trigger)
+{
+    char name[FIRING_NAME_BYTES];
+    const struct occurrence_key key = {.name = firing_name(trigger, name)};
+    return table->numbers.rules_version >= RULES_VERSION_GUARDED_FUTURE &&
+           draft_find_history(&table->draft, &key, table->numbers.rules_version).newest != NULL;
+}
+
 static struct firing_image new_trigger(struct lock_table *table, uint64_t key)
 {
     int64_t wall_ms = table->numbers.wall_ms;
     struct firing_image record =
         firing_new(wall_ms / 1000, firing_trigger_window_end_ms(&table->draft.image.timetable.definition, wall_ms));
-    record.trigger = table->numbers.next_token++;
+    do {
+        record.trigger = table->numbers.next_token++;
+    } while (record.trigger < LIMIT_NUMBER_MAX && name_is_used(table, &record));
     record.trigger_key = key;
     return record;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/ledger/cursor.h"
+#include "core/ledger/local_time.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
@@ -15,6 +16,13 @@
 #define SEEN_EVERY_MS (24 * 3600 * 1000LL)
 #define NO_DECLARER   SIZE_MAX
 
+/* What the declaration says about the schedule in the draft. */
+static struct timetable_definition definition_of(const struct lock_table *table, const struct declaration *declaration)
+{
+    return timetable_spelled_like(&declaration->definition, &table->draft.image.timetable.definition,
+                                  table->numbers.rules_version);
+}
+
 /* ---- declarers ---- */
 
 static struct slice declarer_name(struct slice holder)
@@ -22,11 +30,12 @@ static struct slice declarer_name(struct slice holder)
     return slice_is_present(holder) ? holder : slice_of("");
 }
 
-static struct declarer_image declarer_of(struct slice holder, const struct declaration *declaration, int64_t wall_ms)
+static struct declarer_image declarer_of(const struct lock_table *table, struct slice holder,
+                                         const struct declaration *declaration, int64_t wall_ms)
 {
-    return (struct declarer_image){.name = declarer_name(holder),
-                                   .hash = timetable_definition_hash(&declaration->definition),
-                                   .seen_wall_ms = wall_ms};
+    const struct timetable_definition definition = definition_of(table, declaration);
+    return (struct declarer_image){
+        .name = declarer_name(holder), .hash = timetable_definition_hash(&definition), .seen_wall_ms = wall_ms};
 }
 
 static size_t find_declarer(const struct timetable_image *timetable, struct slice name)
@@ -136,15 +145,17 @@ static enum declaration_status judge_marker(const struct timetable_image *timeta
     return stays ? DECLARATION_UNCHANGED : DECLARATION_DECLARED;
 }
 
-enum declaration_status timetable_judge(const struct schedule_image *image, struct slice holder,
+enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
                                         const struct declaration *declaration)
 {
+    const struct schedule_image *image = &table->draft.image;
     if (!image->has_timetable) {
         return DECLARATION_DECLARED;
     }
     const struct timetable_definition *in_force = &image->timetable.definition;
+    const struct timetable_definition definition = definition_of(table, declaration);
     uint64_t hash_in_force = timetable_definition_hash(in_force);
-    uint64_t hash = timetable_definition_hash(&declaration->definition);
+    uint64_t hash = timetable_definition_hash(&definition);
     if (hash == hash_in_force &&
         (!declaration->is_admin || in_force->is_enforced == declaration->definition.is_enforced)) {
         return DECLARATION_UNCHANGED;
@@ -158,15 +169,15 @@ enum declaration_status timetable_judge(const struct schedule_image *image, stru
     return declaration->keeps_existing ? DECLARATION_DIFFERS : DECLARATION_DECLARED;
 }
 
-bool timetable_would_change(const struct schedule_draft *draft, struct slice holder,
-                            const struct declaration *declaration, int64_t wall_ms)
+bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
+                            int64_t wall_ms)
 {
     if (timetable_field_out_of_range(&declaration->definition) != NULL) {
         return false;
     }
-    const struct declarer_image declarer = declarer_of(holder, declaration, wall_ms);
-    return timetable_judge(&draft->image, holder, declaration) == DECLARATION_DECLARED ||
-           place_of(&draft->image.timetable, &declarer) != NO_DECLARER;
+    const struct declarer_image declarer = declarer_of(table, holder, declaration, wall_ms);
+    return timetable_judge(table, holder, declaration) == DECLARATION_DECLARED ||
+           place_of(&table->draft.image.timetable, &declarer) != NO_DECLARER;
 }
 
 /* Hosts that have the new timetable, or none, will never ask for these. */
@@ -207,12 +218,13 @@ static bool install(struct lock_table *table, const struct table_node *node, boo
                     const struct put_timetable_command *command)
 {
     struct schedule_image *image = &table->draft.image;
+    const struct timetable_definition definition = definition_of(table, &command->declaration);
     bool is_first = !image->has_timetable;
     bool has_other_instants =
-        is_first || timetable_instants_hash(&image->timetable.definition) != command->facts.declared_hash;
-    bool is_change = !is_first && has_other_times(&image->timetable.definition, &command->declaration.definition);
+        is_first || timetable_instants_hash(&image->timetable.definition) != timetable_instants_hash(&definition);
+    bool is_change = !is_first && has_other_times(&image->timetable.definition, &definition);
     image->has_timetable = true;
-    image->timetable.definition = command->declaration.definition;
+    image->timetable.definition = definition;
     if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) || !table_draft_fits(table, node, no_growth)) {
         return false;
     }
@@ -220,6 +232,9 @@ static bool install(struct lock_table *table, const struct table_node *node, boo
         cursor_place(table, command->facts.declared_next_s);
     } else if (has_other_instants) {
         image->timetable.next_s = 0; /* the first tick places it */
+    }
+    if (is_first || is_change) {
+        local_time_forget_all(&table->draft);
     }
     if (is_change) {
         note_change_of_instants(table);
@@ -268,7 +283,7 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
     if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return (struct declared){.status = DECLARATION_CAPACITY, .field = "max_schedules", .is_rejected = true};
     }
-    return (struct declared){.status = timetable_judge(image, command->holder, &command->declaration)};
+    return (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)};
 }
 
 struct declared timetable_declare(struct lock_table *table, bool no_growth, const struct put_timetable_command *command)
@@ -285,7 +300,8 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
         (void)table_open_draft(table, command->schedule_id);
         return (struct declared){.status = DECLARATION_CAPACITY};
     }
-    const struct declarer_image declarer = declarer_of(command->holder, &command->declaration, table->numbers.wall_ms);
+    const struct declarer_image declarer =
+        declarer_of(table, command->holder, &command->declaration, table->numbers.wall_ms);
     enum recorded recorded = record_declarer(table, node, no_growth, &declarer);
     if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING) {
         return (struct declared){.status = status};

@@ -18,11 +18,11 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth,
 struct declared timetable_judge_command(struct lock_table *table, const struct table_node *node,
                                         const struct put_timetable_command *command);
 
-/* What a declaration within its ranges comes to, room aside; and whether it or its declarer would be stored. */
-enum declaration_status timetable_judge(const struct schedule_image *image, struct slice holder,
+/* What a declaration within its ranges comes to in the open draft, room aside; and whether it or its declarer would be stored. */
+enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
                                         const struct declaration *declaration);
-bool timetable_would_change(const struct schedule_draft *draft, struct slice holder,
-                            const struct declaration *declaration, int64_t wall_ms);
+bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
+                            int64_t wall_ms);
 
 /* These work on the table's draft, and leave it to the caller to keep it. */
 bool timetable_withdraw(struct lock_table *table, struct slice holder); /* false: it is no declarer */

@@ -2,6 +2,7 @@
  * results and ticks need no transitions of their own, and the order in which they come doesn't matter. */
 #include "core/ledger/settle.h"
 
+#include "core/ledger/local_time.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -212,7 +213,7 @@ bool firing_facts_hold(const struct schedule_image *image, const struct firing_f
 {
     return image->has_timetable && facts->hash == timetable_instants_hash(&image->timetable.definition) &&
            facts->previous_s >= 0 && facts->previous_s <= facts->instant_s && facts->instant_s < facts->next_s &&
-           facts->next_s <= FIRING_NEVER_S;
+           facts->next_s <= FIRING_NEVER_S && facts->local_s >= 0 && facts->local_s < FIRING_NEVER_S;
 }
 
 static bool facts_are_about(const struct schedule_image *image, const struct occurrence_key *key,
@@ -230,6 +231,22 @@ bool firing_is_unplanned(const struct schedule_image *image, const struct occurr
                          const struct firing_facts *facts)
 {
     return facts_are_about(image, key, facts) && (!facts->is_planned || key->instant.nanoseconds != 0);
+}
+
+static size_t find_twin(struct schedule_draft *draft, const struct occurrence_key *key,
+                        const struct firing_facts *facts)
+{
+    bool is_planned =
+        facts->local_s != 0 && facts_are_about(&draft->image, key, facts) && key->instant.nanoseconds == 0;
+    return is_planned ? local_time_find_twin(draft, facts) : LEDGER_NONE;
+}
+
+const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft, const struct occurrence_key *key,
+                                                    const struct firing_facts *facts, bool is_named_by_service)
+{
+    size_t position =
+        is_named_by_service ? local_time_find_superseding(draft, facts, true) : find_twin(draft, key, facts);
+    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : NULL;
 }
 
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table)
@@ -253,9 +270,26 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
     }
     *record = firing_new(facts->instant_s,
                          firing_window_end_ms(&image->timetable.definition, facts->instant_s, facts->next_s));
+    record->local_s = facts->local_s;
     record->is_unplanned = !facts->is_planned;
     record->is_ahead = firing_is_ahead(request->key, table->numbers.wall_ms);
     return true;
+}
+
+/* A new record continues the range or the twin that has stood for its firing so far. */
+static void take_over(struct schedule_draft *draft, const struct firing_request *request, struct firing_image *record)
+{
+    size_t range = ledger_find_range(draft, record->planned_s);
+    size_t twin = find_twin(draft, request->key, request->facts);
+    if (range != LEDGER_NONE) {
+        record->state = FIRING_MISSED;
+        record->reason = draft->firings[range].reason;
+        ledger_split(draft, range, request->facts);
+    } else if (twin != LEDGER_NONE && !firing_is_granted(&draft->firings[twin])) {
+        record->state = draft->firings[twin].state;
+        record->reason = draft->firings[twin].reason;
+        ledger_remove(draft, twin);
+    }
 }
 
 void firing_note_grant(struct lock_table *table, const struct firing_request *request)
@@ -268,11 +302,8 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
     size_t position = ledger_find(draft, request->key);
     struct firing_image record;
     if (position == LEDGER_NONE && record_of(table, request, &record)) {
-        size_t range = record.is_unplanned ? LEDGER_NONE : ledger_find_range(draft, record.planned_s);
-        if (range != LEDGER_NONE) {
-            record.state = FIRING_MISSED;
-            record.reason = draft->firings[range].reason;
-            ledger_split(draft, range, request->facts);
+        if (!record.is_unplanned) {
+            take_over(draft, request, &record);
         }
         position = ledger_insert(draft, &record);
     }
@@ -299,8 +330,10 @@ static bool open_for_refusal(struct lock_table *table, const struct firing_reque
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
-    bool has_changed = ledger_find(draft, request->key) == LEDGER_NONE && open_for_refusal(table, request);
     size_t position = ledger_find(draft, request->key);
+    position = position != LEDGER_NONE ? position : find_twin(draft, request->key, request->facts);
+    bool has_changed = position == LEDGER_NONE && open_for_refusal(table, request);
+    position = has_changed ? ledger_find(draft, request->key) : position;
     struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason &&
         !(keeps_reasons(table) && window_is_over(table, record))) {

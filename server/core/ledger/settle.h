@@ -31,6 +31,10 @@ bool firing_facts_hold(const struct schedule_image *image, const struct firing_f
 bool firing_is_ahead(const struct occurrence_key *key, int64_t wall_ms);
 bool firing_is_unplanned(const struct schedule_image *image, const struct occurrence_key *key,
                          const struct firing_facts *facts);
+/* The granted record for which an acquire asks in place of the instant `key`, because other zone rules have moved that firing;
+ * NULL: none. */
+const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft, const struct occurrence_key *key,
+                                                    const struct firing_facts *facts, bool is_named_by_service);
 /* The trigger that an acquire named by the service may take; NULL: none. */
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table);
 

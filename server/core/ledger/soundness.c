@@ -108,11 +108,18 @@ static bool subject_is_sound(const struct firing_image *record, const struct tab
            (record->trigger == 0 ? record->trigger_key == 0 : record->trigger < numbers->next_token && !is_marked);
 }
 
+static bool local_time_is_sound(const struct firing_image *record, const struct table_image *numbers)
+{
+    return record->local_s == 0 || (numbers->rules_version >= RULES_VERSION_LOCAL_TIMES &&
+                                    is_instant(record->local_s) && record->trigger == 0 && !firing_is_range(record));
+}
+
 static bool record_is_sound(const struct firing_image *record, const struct table_image *numbers)
 {
     return is_instant(record->first_s) && is_instant(record->planned_s) && record->first_s <= record->planned_s &&
            record->window_end_ms >= 0 && record->window_end_ms <= FIRING_NEVER_S * 1000 + (int64_t)LIMIT_WINDOW_MS &&
-           subject_is_sound(record, numbers) && reason_is_sound(record, numbers) && shown_run_is_sound(record, numbers);
+           subject_is_sound(record, numbers) && local_time_is_sound(record, numbers) &&
+           reason_is_sound(record, numbers) && shown_run_is_sound(record, numbers);
 }
 
 static bool is_in_order(const struct firing_image *newer, const struct firing_image *older)

@@ -90,7 +90,10 @@ struct acquire_command {
      * an end and without an occurrence. That is checked after the TTL: NO_TIMETABLE; NOT_READY unless the facts have the
      * timetable's hash; OUTSIDE_WINDOW when the wall has reached the window's end, or the instant lies more than FIRING_CHANGE_MS
      * before a change. Instead of OUTSIDE_WINDOW, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED it asks for the oldest open, unclaimed
-     * trigger whose window isn't over, if there is one. */
+     * trigger whose window isn't over, if there is one.
+     *
+     * Since rules 5 an enforced timetable also refuses, at the same point, an `occurrence` that lies more than LIMIT_AHEAD_MS after
+     * the wall: OUTSIDE_WINDOW, or NOT_READY if the wall is not agreed. */
     bool wants_firing;
     /* The grant ends as abandoned after LIMIT_PROVISIONAL_MS, or its TTL if that is shorter, unless a renewal confirms it. The key
      * of a run that ended unconfirmed makes no repeat of such a request. */
@@ -261,8 +264,9 @@ struct tick_command {
     int64_t gap_first_s;
     int64_t gap_last_s;
     const int64_t *instants_s;
-    size_t n_instants;      /* 0 … LIMIT_TICK_INSTANTS */
-    int64_t outage_from_ms; /* wall clock: when the service was last down; both 0: never */
+    const int64_t *locals_s; /* the local time of each instant; NULL: none has one. Since rules 5 */
+    size_t n_instants;       /* 0 … LIMIT_TICK_INSTANTS */
+    int64_t outage_from_ms;  /* wall clock: when the service was last down; both 0: never */
     int64_t outage_to_ms;
 };
 

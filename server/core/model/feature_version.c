@@ -11,7 +11,9 @@
  * ledger of firings, provisional grants, downtime, and late outcomes other than success.
  *
  * Rules 5 are not released yet, so they may still change. They add the DST marker in expressions. They keep the reason of a miss
- * when a grant is abandoned or a refusal comes after the window. */
+ * when a grant is abandoned or a refusal comes after the window. They refuse an instant that is far ahead under an enforced
+ * timetable, and give no trigger a name that has been used. They identify a firing by its local time across different rules of a
+ * time zone, and ignore the letter case of a zone's name. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -48,6 +50,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->facts.local_s != 0) {
+        return RULES_VERSION_LOCAL_TIMES;
+    }
     if (acquire->declaration != NULL) {
         return version_needed_by_declaration(acquire->declaration);
     }
@@ -101,8 +106,9 @@ uint32_t rules_version_needed(const struct command *command)
         return RULES_VERSION_GROUPS;
     case COMMAND_PUT_TIMETABLE:
         return version_needed_by_declaration(&command->put_timetable.declaration);
-    case COMMAND_DELETE_TIMETABLE:
     case COMMAND_TICK:
+        return command->tick.locals_s != NULL ? RULES_VERSION_LOCAL_TIMES : RULES_VERSION_FIRINGS;
+    case COMMAND_DELETE_TIMETABLE:
     case COMMAND_TRIGGER:
     case COMMAND_CLEAR_OCCURRENCES:
     case COMMAND_PURGE_SCHEDULE:

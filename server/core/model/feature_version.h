@@ -28,6 +28,10 @@
 #define RULES_VERSION_DST_MARKER         5u
 /* … and since when an abandoned grant or a late refusal keeps the reason why a firing was missed. */
 #define RULES_VERSION_KEPT_REASONS       5u
+/* … and since when no host can use up a firing of an enforced timetable, or a trigger, in advance. */
+#define RULES_VERSION_GUARDED_FUTURE     5u
+/* … and since when records have local times, and the letter case of a zone's name doesn't matter. */
+#define RULES_VERSION_LOCAL_TIMES        5u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -14,7 +14,8 @@
  *    LIMIT_AHEAD_MS after the wall. A planned instant within a range takes one off its count, and starts as missed;
  *  - by a recorded refusal (below) of a planned instant that is not ahead, lies in no range and whose window is not over, while
  *    fewer than LIMIT_OPEN_FIRINGS are open;
- *  - by a trigger. Its number is the table's next token, which is used up.
+ *  - by a trigger. Its number is the table's next token, which is used up. Since rules 5 so are the tokens before it whose
+ *    names, trigger-N, the occurrence memory has.
  *
  * A record is *settled* when it is created, and whenever a run of its occurrence is granted, confirmed, ends, loses its slot or
  * gets a late outcome. A succeeded record stays so. Otherwise, by the occurrence memory and the kept runs:
@@ -58,6 +59,19 @@
  * rest, those more than LIMIT_AHEAD_MS after the wall are marked `ahead`; such a trigger keeps its state, and its instant and
  * window start at the wall instead. *Placing* the cursor is a rewind that keeps single records up to FIRING_EARLY_MS after the
  * wall, and marks the remaining later ones, except triggers, `unplanned`.
+ *
+ * Since rules 5 the leader may give a planned instant its *local time*: the time of day and the date that the expression matched,
+ * counted like Unix time. It stays the same when other rules of the zone move the instant. A record gets it from the tick or the
+ * facts that create it, or from its tick if it has none, and loses it in a range or when a timetable with another expression or
+ * zone is installed. The following looks at the other records with a local time that are not `unplanned`, newest first, down to
+ * the first whose instant and local time are both earlier. Under one set of rules it finds none.
+ *  - A record *supersedes* an instant if it has the same local time, or a later one although it lies before the next instant. A
+ *    tick creates no record for such an instant. An acquire that the service names asks for the first superseding record that is
+ *    *granted*: it has attempts, is claimed, or is neither open nor missed.
+ *  - A record is the *twin* of an instant if it has the same local time, and the instant cannot be a firing by its rules too: the
+ *    shift between the two, applied once more, stays between the instant's neighbors. An acquire that names the instant asks for
+ *    the twin if that is granted. Otherwise, if the instant has no record, a refusal is recorded in the twin; and a grant, unless a
+ *    range covers the instant, moves the twin there.
  *
  * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it; since
  * rules 5 EVENT_MISSED only the first time. Then, and when a tick passes them,
@@ -150,6 +164,7 @@ struct firing_image {
     int64_t first_s;       /* planned_s unless it is a range */
     uint64_t count;        /* 1 unless it is a range */
     int64_t window_end_ms; /* wall clock */
+    int64_t local_s;       /* since rules 5; 0: none */
     uint64_t trigger;      /* its number; 0: it is about an instant */
     uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; else 0 */
     enum firing_state state;

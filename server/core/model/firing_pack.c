@@ -78,6 +78,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
 #define RECORD_IS_UNPLANNED  32u
 #define RECORD_IS_CLAIMED    64u
 #define RECORD_WAS_MISSED    128u
+#define RECORD_HAS_LOCAL     256u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -86,7 +87,8 @@ static unsigned record_flags(const struct firing_image *record)
     return (record->token != 0 ? RECORD_HAS_RUN : 0) | (record->has_exit_code ? RECORD_HAS_EXIT_CODE : 0) |
            (firing_is_range(record) ? RECORD_IS_RANGE : 0) | (record->trigger != 0 ? RECORD_IS_TRIGGER : 0) |
            (record->is_ahead ? RECORD_IS_AHEAD : 0) | (record->is_unplanned ? RECORD_IS_UNPLANNED : 0) |
-           (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0);
+           (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0) |
+           (record->local_s != 0 ? RECORD_HAS_LOCAL : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -98,6 +100,9 @@ static void pack_record(struct packing *out, struct firing_image *record)
     put_signed(out, record->planned_s);
     put_signed(out, record->window_end_ms - record->planned_s * 1000);
     put_number(out, record->attempts);
+    if ((flags & RECORD_HAS_LOCAL) != 0) {
+        put_signed(out, record->local_s - record->planned_s);
+    }
     if ((flags & RECORD_IS_RANGE) != 0) {
         put_signed(out, record->planned_s - record->first_s);
         put_number(out, record->count);
@@ -134,6 +139,9 @@ static void unpack_record(struct packed *in, struct firing_image *record)
     record->first_s = record->planned_s;
     record->window_end_ms = record->planned_s * 1000 + take_signed(in);
     record->attempts = (uint32_t)take_number(in);
+    if ((flags & RECORD_HAS_LOCAL) != 0) {
+        record->local_s = record->planned_s + take_signed(in);
+    }
     if ((flags & RECORD_IS_RANGE) != 0) {
         record->first_s -= take_signed(in);
         record->count = take_number(in);

@@ -148,6 +148,7 @@ void ledger_collapse(struct schedule_draft *draft, size_t position)
     }
     if (range.count > LIMIT_SINGLE_MISSES && firing_is_range(&range)) {
         range.count = range.count < FIRING_NEVER_S ? range.count : FIRING_NEVER_S;
+        range.local_s = 0;
         draft->firings[position] = range;
         remove_between(draft, position + 1, end);
     }

@@ -26,6 +26,13 @@ static inline bool firing_is_waiting(const struct firing_image *record)
     return record->state == FIRING_OPEN && !record->is_claimed;
 }
 
+/* It has been granted, and that was not taken back. */
+static inline bool firing_is_granted(const struct firing_image *record)
+{
+    return record->attempts > 0 || record->is_claimed ||
+           (record->state != FIRING_OPEN && record->state != FIRING_MISSED);
+}
+
 static inline bool firing_is_problem(const struct firing_image *record)
 {
     return (record->state == FIRING_MISSED || record->state == FIRING_FAILED) && !record->is_ahead;

@@ -136,7 +136,7 @@ struct acquire_notes {
     bool is_ahead;           /* the occurrence lies more than LIMIT_AHEAD_MS after the wall clock */
     bool is_unplanned;       /* it is an instant, and no firing of the timetable */
     bool is_surplus_standby; /* set by the leader, never by the table: it was not allowed to wait */
-    int64_t next_s;          /* OUTSIDE_WINDOW: the next firing; FIRING_NEVER_S: none */
+    int64_t next_s;          /* OUTSIDE_WINDOW: the next firing; 0 or FIRING_NEVER_S: none */
     enum declaration_status declaration; /* also of PUT_TIMETABLE */
     const struct slice *conflicts;       /* with a declaration: declarers, LIMIT_DECLARERS at most */
     size_t n_conflicts;

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
+#include "core/model/feature_version.h"
 
 #define MARKER_BYTES (sizeof TIMETABLE_DST_MARKER - 1)
 #define MARKER_BIT   UINT64_C(1) /* the only bit of a definition's hash that the marker changes */
@@ -41,6 +42,24 @@ struct timetable_definition timetable_without_marker(const struct timetable_defi
         plain.cron.len -= MARKER_BYTES;
     }
     return plain;
+}
+
+/* Unlike tolower, it depends on no locale. */
+static uint8_t lower_case(uint8_t byte)
+{
+    return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte - 'A' + 'a') : byte;
+}
+
+struct timetable_definition timetable_spelled_like(const struct timetable_definition *definition,
+                                                   const struct timetable_definition *in_force, uint32_t rules_version)
+{
+    struct timetable_definition spelled = *definition;
+    bool is_same = rules_version >= RULES_VERSION_LOCAL_TIMES && spelled.timezone.len == in_force->timezone.len;
+    for (size_t i = 0; is_same && i < spelled.timezone.len; i++) {
+        is_same = lower_case(spelled.timezone.base[i]) == lower_case(in_force->timezone.base[i]);
+    }
+    spelled.timezone = is_same ? in_force->timezone : spelled.timezone;
+    return spelled;
 }
 
 /* Both hashes are stored and replicated, so the bytes that are hashed never change. */

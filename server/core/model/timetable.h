@@ -29,6 +29,8 @@
  *  - In 6 they are no conflict.
  * In 4, an expression that only gains or loses the marker moves the cursor and nothing else.
  *
+ * Since rules 5, after 1, a zone that differs from the one in force only in letter case is replaced by that one.
+ *
  * In 2 and 4 the cursor is placed as firing.h describes; by the first tick if `declared_next_s` is 0.
  *
  * Withdrawing a declarer deletes the timetable if it is not enforced and all remaining declarers are stale. Deleting it drops
@@ -67,6 +69,10 @@ bool timetable_hashes_agree(uint64_t a, uint64_t b);
 bool timetable_has_marker(const struct timetable_definition *definition);
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition);
 
+/* The definition with the zone of `in_force`, if the two names differ at most in letter case and the rules allow it. */
+struct timetable_definition timetable_spelled_like(const struct timetable_definition *definition,
+                                                   const struct timetable_definition *in_force, uint32_t rules_version);
+
 struct declaration {
     struct timetable_definition definition;
     bool keeps_existing; /* "replace": false */
@@ -100,6 +106,7 @@ struct firing_facts {
     bool is_planned;    /* false with naming: no instant has come yet */
     int64_t previous_s; /* the planned instants before and after instant_s; 0 and FIRING_NEVER_S: none */
     int64_t next_s;
+    int64_t local_s; /* of a planned instant, as firing.h describes; 0: it has none. Since rules 5 */
 };
 
 /* What the leader needs of a timetable, for facts and ticks. Also the subject of EVENT_TIMETABLE. */

@@ -53,17 +53,21 @@ static bool copy_put_timetable(struct arena *arena, const struct put_timetable_c
            copy_slice(arena, from->quota_prefixes, &to->quota_prefixes);
 }
 
+static bool copy_seconds(struct arena *arena, const int64_t *from, size_t n, const int64_t **to)
+{
+    int64_t *seconds = arena_alloc(arena, n * sizeof *seconds);
+    for (size_t i = 0; seconds != NULL && i < n; i++) {
+        seconds[i] = from[i];
+    }
+    *to = seconds;
+    return seconds != NULL;
+}
+
 static bool copy_tick(struct arena *arena, const struct tick_command *from, struct tick_command *to)
 {
-    int64_t *instants_s = arena_alloc(arena, from->n_instants * sizeof *instants_s);
-    if (instants_s == NULL) {
-        return false;
-    }
-    for (size_t i = 0; i < from->n_instants; i++) {
-        instants_s[i] = from->instants_s[i];
-    }
-    to->instants_s = instants_s;
-    return copy_slice(arena, from->schedule_id, &to->schedule_id);
+    return copy_seconds(arena, from->instants_s, from->n_instants, &to->instants_s) &&
+           (from->locals_s == NULL || copy_seconds(arena, from->locals_s, from->n_instants, &to->locals_s)) &&
+           copy_slice(arena, from->schedule_id, &to->schedule_id);
 }
 
 /* False when the arena's bound is passed. */

@@ -67,6 +67,8 @@ struct member {
     uint64_t confirmed_round; /* the newest that it has responded to: requests/confirm.h */
     struct member_watermark watermark;
     struct member_clock clock;
+    char differing_zone[LIMIT_TIMEZONE_BYTES +
+                        1]; /* one for which it has other rules (timetables/zones.c); empty: none */
     struct member_pace pace;
     enum ballot ballot;
     struct outbox *outbox;

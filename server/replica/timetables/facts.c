@@ -2,6 +2,7 @@
 
 #include "core/model/feature_version.h"
 #include "core/model/instant.h"
+#include "replica/state/feature_version.h"
 #include "replica/timetables/timetables.h"
 #include "time/timetable.h"
 
@@ -50,10 +51,14 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
                                                             !lock_table_acquire_declares(replica->table, acquire)))) {
         return is_stored;
     }
+    const struct timetable_definition definition =
+        is_stored
+            ? timetable_spelled_like(&declaration->definition, &plan->definition, feature_version_in_force(replica))
+            : declaration->definition;
     *plan = (struct timetable_plan){
         .schedule_id = acquire->schedule_id,
-        .definition = declaration->definition,
-        .hash = acquire->facts.declared_hash,
+        .definition = definition,
+        .hash = timetable_instants_hash(&definition),
     };
     return true;
 }
@@ -80,6 +85,9 @@ static void resolve_instant(struct replica *replica, struct replica_wall_time no
     facts->hash = plan->hash;
     facts->previous_s = timetables_previous_s(&timetable, facts->instant_s);
     facts->next_s = timetables_next_s(&timetable, facts->instant_s);
+    if (facts->is_planned && timetables_have_local_times(replica)) {
+        facts->local_s = timetables_local_s(&timetable, facts->instant_s);
+    }
 }
 
 /* False for nearly every acquire of a cluster without timetables. */

@@ -32,13 +32,27 @@ static void fill_instants(const struct timetable *timetable, int64_t first_s, in
     }
 }
 
+int64_t tick_instants_moved_back_s(const struct timetable *timetable, int64_t cursor_s)
+{
+    int64_t previous_s = timetables_previous_s(timetable, cursor_s);
+    return cursor_s < FIRING_NEVER_S && cursor_s - previous_s < timetables_next_s(timetable, cursor_s - 1) - cursor_s
+               ? previous_s
+               : 0;
+}
+
 void tick_instants_fill(const struct timetable *timetable, const struct timetable_plan *plan, int64_t now_ms,
-                        int64_t instants_s[LIMIT_TICK_INSTANTS], struct tick_command *tick)
+                        struct tick_instants *room, struct tick_command *tick)
 {
     int64_t now_s = now_ms / 1000;
     /* After an update of tzdata the cursor may be no instant any more. */
     int64_t first_s = timetables_next_s(timetable, plan->next_s == 0 ? now_s : plan->next_s - 1);
-    fill_instants(timetable, first_s, now_s, instants_s, tick);
+    int64_t moved_s =
+        plan->next_s != 0 && first_s != plan->next_s ? tick_instants_moved_back_s(timetable, plan->next_s) : 0;
+    if (moved_s != 0) { /* a tick opens nothing before the old cursor, so this one only moves it */
+        tick->next_s = moved_s;
+        return;
+    }
+    fill_instants(timetable, first_s, now_s, room->instants_s, tick);
     if (tick->next_s > now_s) {
         return;
     }
@@ -48,6 +62,14 @@ void tick_instants_fill(const struct timetable *timetable, const struct timetabl
         tick->gap_count = count;
         tick->gap_first_s = first_s;
         tick->gap_last_s = last_s;
-        fill_instants(timetable, timetables_next_s(timetable, last_s), now_s, instants_s, tick);
+        fill_instants(timetable, timetables_next_s(timetable, last_s), now_s, room->instants_s, tick);
+    }
+}
+
+void tick_instants_add_locals(const struct timetable *timetable, struct tick_instants *room, struct tick_command *tick)
+{
+    for (size_t i = 0; i < tick->n_instants; i++) {
+        room->locals_s[i] = timetables_local_s(timetable, tick->instants_s[i]);
+        tick->locals_s = room->locals_s[i] != 0 ? room->locals_s : tick->locals_s;
     }
 }

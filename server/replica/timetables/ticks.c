@@ -8,7 +8,6 @@
 
 #include <stdlib.h>
 
-#include "replica/timetables/tick_instants.h"
 #include "replica/timetables/timetables.h"
 #include "time/timetable.h"
 
@@ -41,7 +40,7 @@ struct ticks {
 
     size_t n_commands;
     struct command commands[STEP_WORK];
-    int64_t instants_s[STEP_WORK][LIMIT_TICK_INSTANTS];
+    struct tick_instants instants[STEP_WORK];
 };
 
 void ticks_start(struct replica *replica)
@@ -138,8 +137,15 @@ static struct tick_command *step_add(struct step *step, const struct timetable_p
     return tick_init(&step->ticks->commands[step->ticks->n_commands++], plan);
 }
 
-static void tick_add_outage(struct tick_command *tick, const struct ticks *ticks)
+static void tick_fill(const struct replica *replica, const struct timetable *timetable,
+                      const struct timetable_plan *plan, int64_t now_ms, struct tick_instants *room,
+                      struct tick_command *tick)
 {
+    const struct ticks *ticks = replica->timetables->ticks;
+    tick_instants_fill(timetable, plan, now_ms, room, tick);
+    if (timetables_have_local_times(replica)) {
+        tick_instants_add_locals(timetable, room, tick);
+    }
     if (tick->gap_count > 0 || (tick->n_instants > 0 && tick->instants_s[0] * 1000 < ticks->outage_to_ms)) {
         tick->outage_from_ms = ticks->outage_from_ms;
         tick->outage_to_ms = ticks->outage_to_ms;
@@ -153,10 +159,9 @@ static void tick_due(struct step *step, const struct timetable_plan *plan)
     if (!step_load(step, plan, &timetable)) {
         return;
     }
-    int64_t *instants_s = ticks->instants_s[ticks->n_commands];
+    struct tick_instants *room = &ticks->instants[ticks->n_commands];
     struct tick_command *tick = step_add(step, plan);
-    tick_instants_fill(&timetable, plan, step->now_ms, instants_s, tick);
-    tick_add_outage(tick, ticks);
+    tick_fill(step->replica, &timetable, plan, step->now_ms, room, tick);
     step->work += tick->gap_count > 0 || tick->n_instants > 1 ? CATCH_UP_WORK : 0;
     ticks->is_behind |= tick->next_s <= step->now_ms / 1000;
 }
@@ -181,8 +186,11 @@ static void check_cursor(struct step *step, const struct timetable_plan *plan)
     if (!step_load(step, plan, &timetable) || plan->next_s <= now_s) {
         return;
     }
-    if (timetables_next_s(&timetable, now_s + SLACK_S) < plan->next_s ||
-        timetables_next_s(&timetable, plan->next_s - 1) != plan->next_s) {
+    bool is_instant = timetables_next_s(&timetable, plan->next_s - 1) == plan->next_s;
+    int64_t moved_s = is_instant ? 0 : tick_instants_moved_back_s(&timetable, plan->next_s);
+    if (moved_s != 0 && moved_s <= now_s) { /* due already, and not opened yet */
+        step_add(step, plan)->next_s = moved_s;
+    } else if (!is_instant || timetables_next_s(&timetable, now_s + SLACK_S) < plan->next_s) {
         step_add(step, plan)->next_s = timetables_next_s(&timetable, now_s);
     }
 }
@@ -306,8 +314,7 @@ size_t ticks_before(struct replica *replica, struct replica_wall_time now, const
     size_t n = 0;
     for (; n < CATCH_UP_TICKS && plan.next_s != 0 && plan.next_s <= now.ms / 1000; n++) {
         struct tick_command *tick = tick_init(&catch_up->commands[n], &plan);
-        tick_instants_fill(&timetable, &plan, now.ms, catch_up->instants_s[n], tick);
-        tick_add_outage(tick, replica->timetables->ticks);
+        tick_fill(replica, &timetable, &plan, now.ms, &catch_up->instants[n], tick);
         plan.next_s = tick->next_s;
     }
     return n;

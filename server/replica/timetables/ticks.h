@@ -3,6 +3,7 @@
 #define BATON_REPLICA_TIMETABLES_TICKS_H
 
 #include "replica/state/state.h"
+#include "replica/timetables/tick_instants.h"
 
 void ticks_start(struct replica *replica); /* this node has become the leader */
 void ticks_stop(struct replica *replica);  /* allowed at any time */
@@ -16,7 +17,7 @@ size_t ticks_collect(struct replica *replica, struct replica_wall_time now, cons
 
 struct catch_up {
     struct command commands[CATCH_UP_TICKS];
-    int64_t instants_s[CATCH_UP_TICKS][LIMIT_TICK_INSTANTS];
+    struct tick_instants instants[CATCH_UP_TICKS];
 };
 
 /* The ticks that must precede a command that replaces or deletes a timetable, so that the firings that no pass has reached yet

@@ -1,7 +1,11 @@
 #include "replica/timetables/timetables.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "core/model/feature_version.h"
+#include "cron/zone_rules.h"
+#include "replica/state/feature_version.h"
 #include "time/timetable.h"
 
 void schedule_name_set(struct schedule_name *name, struct slice id)
@@ -23,6 +27,7 @@ struct cron_cache *timetables_cache(struct replica *replica)
 void timetables_close(struct replica *replica)
 {
     cron_cache_close(replica->timetables->cache);
+    free(replica->timetables->zones);
 }
 
 static bool load(struct replica *replica, const struct timetable_definition *definition, int64_t now_ms,
@@ -80,4 +85,15 @@ int64_t timetables_previous_s(const struct timetable *timetable, int64_t before_
 {
     int64_t previous_s;
     return timetable_previous(timetable, before_s - 1, &previous_s) && previous_s > 0 ? previous_s : 0;
+}
+
+int64_t timetables_local_s(const struct timetable *timetable, int64_t instant_s)
+{
+    int64_t local_s = zone_rules_local_s(timetable, instant_s);
+    return local_s > 0 && local_s < FIRING_NEVER_S ? local_s : 0;
+}
+
+bool timetables_have_local_times(const struct replica *replica)
+{
+    return feature_version_in_force(replica) >= RULES_VERSION_LOCAL_TIMES;
 }

@@ -1,0 +1,17 @@
+/* zone_rules: what is needed to recognize different rules for one time zone, and one firing under them. Pure. */
+#ifndef BATON_CRON_ZONE_RULES_H
+#define BATON_CRON_ZONE_RULES_H
+
+#include <stdint.h>
+
+struct timetable; /* time/timetable.h */
+struct zone;      /* time/zone.h */
+
+/* Of the offsets in the 367 days from `from_s`. 0 only for NULL, a zone that this node lacks. */
+uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s);
+
+/* The local time that the expression matched for a firing, counted like Unix time. 0: no rules can move the timetable's firings,
+ * because it follows the clock or is in UTC. */
+int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s);
+
+#endif

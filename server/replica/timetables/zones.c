@@ -1,0 +1,174 @@
+/* Every node walks through its timetables, a few at a time, and collects their zones with a digest of its own rules for each. After
+ * each walk it sends the digests to all members, which compare them with those of their own last walk.
+ *
+ * A digest covers the offsets from yesterday until a year from now. So releases of tzdata that differ only in other zones, or in
+ * history, count as equal, and nothing depends on how a distribution names or compiles a release. */
+#include "replica/timetables/zones.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/checksum.h"
+#include "core/model/feature_version.h"
+#include "cron/zone_rules.h"
+#include "replica/timetables/timetables.h"
+
+#define WALK_EVERY_NS (1000u * NS_PER_MS) /* at most */
+#define STEP_WORK     32u                 /* of one tick. A look at a timetable is one unit */
+#define NEW_ZONE_WORK 8u                  /* its file may have to be read */
+#define DAY_S         86400
+
+struct zone_list {
+    int64_t from_s; /* the first instant that the digests cover */
+    size_t n;
+    uint64_t keys[LIMIT_COMPARED_ZONES]; /* checksums of the names */
+    uint64_t digests[LIMIT_COMPARED_ZONES];
+    char names[LIMIT_COMPARED_ZONES][LIMIT_TIMEZONE_BYTES + 1];
+};
+
+struct zones {
+    bool is_walking;
+    uint64_t began_ns;
+    struct schedule_name walked; /* the last one */
+    struct zone_list *found;     /* by the walk in progress */
+    struct zone_list *complete;  /* by the last one */
+    struct zone_list lists[2];
+};
+
+/* list->n: it isn't there. */
+static size_t list_find(const struct zone_list *list, uint64_t key)
+{
+    size_t i = 0;
+    while (i < list->n && list->keys[i] != key) {
+        i++;
+    }
+    return i;
+}
+
+/* ---- comparing ---- */
+
+/* `zone` is "" if there is no difference. */
+static void note_difference(const struct replica *replica, struct member *member, const char *zone)
+{
+    if (zone[0] != 0 && strcmp(zone, member->differing_zone) != 0) {
+        log_warning(replica->options.log,
+                    "a member has other rules for a time zone: install the same tzdata on all nodes",
+                    LOG_TEXT("member", member->address.name), LOG_TEXT("timezone", zone));
+    } else if (zone[0] == 0 && member->differing_zone[0] != 0) {
+        log_info(replica->options.log, "a member no longer differs in a time zone in use",
+                 LOG_TEXT("member", member->address.name));
+    }
+    memcpy(member->differing_zone, zone, strlen(zone) + 1);
+}
+
+void zones_take(struct replica *replica, struct member *member, const struct frame_zones *frame)
+{
+    const struct zones *zones = replica->timetables->zones;
+    if (zones == NULL || zones->complete->from_s != frame->from_s) {
+        return; /* around midnight, or one of the clocks is wrong */
+    }
+    const struct zone_list *own = zones->complete;
+    const char *differing = "";
+    for (size_t i = 0; i < frame->n_zones && differing[0] == 0; i++) {
+        size_t position = list_find(own, frame->keys[i]);
+        if (position < own->n && own->digests[position] != frame->digests[i]) {
+            differing = own->names[position];
+        }
+    }
+    note_difference(replica, member, differing);
+}
+
+/* ---- walking ---- */
+
+/* Returns the work that it took. */
+static unsigned collect(struct replica *replica, struct slice name, int64_t now_s)
+{
+    struct zone_list *list = replica->timetables->zones->found;
+    uint64_t key = checksum_64(name.base, name.len);
+    if (slice_equal(name, slice_of("UTC")) || list->n == LIMIT_COMPARED_ZONES || list_find(list, key) < list->n) {
+        return 1;
+    }
+    char why[CRON_WHY_BYTES];
+    list->keys[list->n] = key;
+    list->digests[list->n] =
+        zone_rules_digest(cron_cache_zone(timetables_cache(replica), name, now_s, why, sizeof why), list->from_s);
+    memcpy(list->names[list->n], name.base, name.len);
+    list->names[list->n++][name.len] = 0;
+    return NEW_ZONE_WORK;
+}
+
+static void send_list(const struct member *member, const struct zone_list *list)
+{
+    const struct frame frame = {
+        .kind = FRAME_ZONES,
+        .zones = {.from_s = list->from_s, .keys = list->keys, .digests = list->digests, .n_zones = list->n}};
+    if (member->peer != NULL && member->rules_newest >= RULES_VERSION_LOCAL_TIMES && !peer_send(member->peer, &frame)) {
+        return; /* the next walk sends it again */
+    }
+}
+
+static void end_walk(struct replica *replica)
+{
+    struct zones *zones = replica->timetables->zones;
+    struct zone_list *list = zones->found;
+    zones->found = zones->complete;
+    zones->complete = list;
+    for (size_t i = 0; i < replica->members.n; i++) {
+        struct member *member = replica->members.list[i];
+        if (list->n > 0) {
+            send_list(member, list);
+        } else {
+            note_difference(replica, member, "");
+        }
+    }
+}
+
+/* False: there is nothing to do yet. */
+static bool begin_walk(struct replica *replica)
+{
+    struct zones *zones = replica->timetables->zones;
+    uint64_t now_ns = replica_now_ns(replica);
+    if (now_ns - zones->began_ns < WALK_EVERY_NS) {
+        return false;
+    }
+    zones->is_walking = true;
+    zones->began_ns = now_ns;
+    zones->walked.len = 0;
+    zones->found->n = 0;
+    zones->found->from_s = (replica_wall_time(replica).ms / 1000 / DAY_S - 1) * DAY_S;
+    return true;
+}
+
+/* NULL until there is a timetable, and another member to compare with. */
+static struct zones *zones_of(struct replica *replica)
+{
+    struct timetables *timetables = replica->timetables;
+    struct timetable_plan plan;
+    if (timetables->zones == NULL && replica->members.n > 1 && rules_version_newest() >= RULES_VERSION_LOCAL_TIMES &&
+        lock_table_plan_after(replica->table, (struct slice){0}, &plan)) {
+        timetables->zones = calloc(1, sizeof *timetables->zones);
+        CHECK(timetables->zones != NULL);
+        timetables->zones->found = &timetables->zones->lists[0];
+        timetables->zones->complete = &timetables->zones->lists[1];
+    }
+    return timetables->zones;
+}
+
+void zones_tick(struct replica *replica)
+{
+    struct zones *zones = zones_of(replica);
+    if (zones == NULL || (!zones->is_walking && !begin_walk(replica))) {
+        return;
+    }
+    int64_t now_s = replica_wall_time(replica).ms / 1000;
+    struct timetable_plan plan;
+    for (unsigned work = 0; zones->is_walking && work < STEP_WORK;) {
+        zones->is_walking = lock_table_plan_after(replica->table, schedule_name_slice(&zones->walked), &plan);
+        if (zones->is_walking) {
+            schedule_name_set(&zones->walked, plan.schedule_id);
+            work += collect(replica, plan.definition.timezone, now_s);
+        } else {
+            end_walk(replica);
+        }
+    }
+}
