@@ -8,12 +8,13 @@
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
+#include "service/stale_write.h"
 
 struct acquire_batch {
     struct request *whole;
     size_t n_started;
     size_t n_open; /* started items without a result, plus one while items are being started */
-    /* Not OPERATION_APPLIED: an item could not be decided, so the later portions get this instead of waiting as long. */
+    /* Not OPERATION_APPLIED: an item could not be decided, or the client has gone. The later portions get this untried. */
     enum operation_status failure;
     bool is_age_checked;
     bool is_stale;
@@ -120,9 +121,14 @@ void acquire_batch_keep_result(struct request *item, struct slice body)
 void acquire_batch_end_item(struct request *item)
 {
     arena_close(&item->arena);
-    if (--item->batch->n_open == 0) {
-        (void)batch_advance(item->batch);
+    struct acquire_batch *batch = item->batch;
+    if (--batch->n_open > 0) {
+        return;
     }
+    if (batch->n_started < batch->whole->parsed.n_acquisitions && stale_write_is_abandoned(item->exchange)) {
+        batch->failure = OPERATION_CANCELLED; /* further grants would be held by nobody */
+    }
+    (void)batch_advance(batch);
 }
 
 bool acquire_batch_is_stale(const struct request *item)
