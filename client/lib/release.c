@@ -42,15 +42,19 @@ static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, con
 }
 
 /* Each round is a call of its own, so that the pauses between attempts stay short however long the outage is. */
-static enum baton_status send_until(struct baton *client, const char *path, const struct baton_ending *ending,
+static enum baton_status send_until(const struct baton_lock *lock, const char *path, const struct baton_ending *ending,
                                     uint64_t until_ns, struct baton_result *result)
 {
+    struct baton *client = lock->client;
     enum baton_status status = BATON_UNAVAILABLE;
     for (uint64_t ready_ns = 0;;) {
         if (deadline_now_ns() >= ready_ns) {
             struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
             status = baton_call(client, &call, NULL, result);
-            ready_ns = deadline_now_ns() + result->remaining_ms * NS_PER_MS;
+            /* A Retry-After that outlasts the lock would let another host repeat the job. */
+            uint64_t left_ms = baton_lock_left_ms(lock);
+            bool outlasts_lock = left_ms > 0 && result->remaining_ms >= left_ms;
+            ready_ns = outlasts_lock ? 0 : deadline_now_ns() + result->remaining_ms * NS_PER_MS;
         }
         uint64_t now_ns = deadline_now_ns();
         if (status != BATON_UNAVAILABLE || now_ns >= until_ns ||
@@ -73,11 +77,10 @@ static enum baton_status send_ending(const struct baton_lock *lock, const struct
     const struct baton_ending plain = {.outcome = ending->outcome == BATON_ENDED ? BATON_SUCCEEDED : ending->outcome};
     write_path(path, lock, ending);
     write_path(plain_path, lock, &plain);
-    enum baton_status status = send_until(lock->client, path, ending, until_ns, result);
+    enum baton_status status = send_until(lock, path, ending, until_ns, result);
     bool is_refused_form = status == BATON_REFUSED && (result->http_status == 400 || result->http_status == 414);
-    return is_refused_form && strcmp(path, plain_path) != 0
-               ? send_until(lock->client, plain_path, ending, until_ns, result)
-               : status;
+    return is_refused_form && strcmp(path, plain_path) != 0 ? send_until(lock, plain_path, ending, until_ns, result)
+                                                            : status;
 }
 
 static enum baton_status release(struct baton_lock *lock, const struct baton_ending *ending, bool persists,

@@ -125,18 +125,26 @@ static bool is_third_time(const void *context)
     return ++*(int *)context == 3;
 }
 
-static void test_a_report_is_not_repeated_before_retry_after(void **state)
+/* The requests of three rounds of a report, under a lock of 60 s. */
+static size_t count_reports(const char *retry_after)
 {
-    (void)state;
-    struct reply replies[] = {{201, "", LOCK}, {429, "Retry-After: Fri, 01 Jan 2038 00:00:00 GMT\r\n", ""}, {0}};
+    struct reply replies[] = {{201, "", LOCK}, {429, retry_after, ""}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
     struct baton *client = open_at(server_url(server), NULL, NULL);
     int rounds = 0;
     const struct baton_ending ending = {.gives_up = is_third_time, .context = &rounds};
     assert_int_equal(baton_report(acquire(client), &ending, NULL), BATON_UNAVAILABLE);
-    assert_int_equal(server_count(server), 2);
+    size_t reports = (size_t)server_count(server) - 1;
     baton_close(client);
     server_close(server);
+    return reports;
+}
+
+static void test_a_report_waits_for_retry_after_unless_that_outlasts_the_lock(void **state)
+{
+    (void)state;
+    assert_int_equal(count_reports("Retry-After: 30\r\n"), 1);
+    assert_int_equal(count_reports("Retry-After: Fri, 01 Jan 2038 00:00:00 GMT\r\n"), 3);
 }
 
 static void test_what_may_not_be_repeated_is_sent_once(void **state)
@@ -444,7 +452,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_may_have_taken_effect_is_repeated_with_its_key),
         cmocka_unit_test(test_retry_after_is_waited_out),
-        cmocka_unit_test(test_a_report_is_not_repeated_before_retry_after),
+        cmocka_unit_test(test_a_report_waits_for_retry_after_unless_that_outlasts_the_lock),
         cmocka_unit_test(test_what_may_not_be_repeated_is_sent_once),
         cmocka_unit_test(test_it_stays_with_the_endpoint_that_answers),
         cmocka_unit_test(test_the_leader_is_followed_only_to_an_endpoint),
