@@ -7,7 +7,7 @@ import secrets
 import time
 from collections.abc import Iterator
 
-from ._errors import BatonError, EndpointError, InvalidArgument, Skip, Skipped, Unavailable
+from ._errors import BatonError, InvalidArgument, Skip, Skipped, Unavailable
 from ._exchange import Json, Message, Response, now
 from ._lease import Lease
 from ._request import FIRING, Request, end_before, instant
@@ -81,13 +81,13 @@ class Acquisition:
                 if lease := self._try(secrets.token_hex(16)):
                     return lease
             raise Unavailable("lock service unavailable: each grant ended before it could be confirmed", "grant_ended")
-        except EndpointError as error:
-            if not self.session.stopped:
-                log.error("schedule %s cannot run: %s", self.request.schedule, error)
-            raise
         except Unavailable as error:
-            if not self.session.stopped:
+            if self.session.stopped:
+                raise
+            if error.endpoint_error is None:
                 log.warning("schedule %s skipped — %s", self.request.schedule, error)
+            else:
+                log.error("schedule %s cannot run: %s", self.request.schedule, error)
             raise
         finally:
             self.session.close()

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 
 class BatonError(Exception):
-    """Base class of all errors. `code` is the service's error code, if it sent one. Only an EndpointError has an `endpoint_error`."""
+    """Base class of all errors. `code` is the service's error code, if it sent one. `endpoint_error` names the cause of a wrong endpoint."""
 
     endpoint_error: str | None = None
 
@@ -37,11 +37,10 @@ class EndpointError(InvalidArgument, Unavailable):
         self.endpoint_error = endpoint_error
 
 
-class UntrustedCertificate(EndpointError):
+class UntrustedCertificate(Unavailable):
     """The server's TLS certificate could not be verified."""
 
-    def __init__(self, message: str, code: str | None = None) -> None:
-        super().__init__(message, code, endpoint_error="certificate")
+    endpoint_error = "certificate"
 
 
 class LockLost(BatonError):

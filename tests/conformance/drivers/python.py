@@ -11,6 +11,7 @@ import baton
 RESULTS = {
     baton.LockLost: "lost",
     baton.InvalidArgument: "invalid",
+    baton.UntrustedCertificate: "invalid",
     baton.AccessDenied: "denied",
     baton.Unavailable: "unavailable",
 }
