@@ -25,8 +25,7 @@ bool model_firing_is_range(const struct contract_firing *firing)
 
 bool model_firing_is_granted(const struct contract_firing *firing)
 {
-    return firing->attempts > 0 || firing->is_claimed ||
-           !(model_firing_is(firing, "open") || model_firing_is(firing, "missed"));
+    return firing->attempts > 0 || firing->is_claimed;
 }
 
 void contract_firing_name(const struct contract_firing *firing, char name[CONTRACT_TEXT])

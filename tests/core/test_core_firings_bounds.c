@@ -428,6 +428,26 @@ static void the_service_names_no_instant_that_is_not_a_firing(void **state)
     fixture_close(&f);
 }
 
+static void a_local_time_out_of_range_is_not_recorded(void **state)
+{
+    (void)state;
+    static const int64_t locals_s[] = {-1, FIRING_NEVER_S};
+    struct fixture f;
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    firings_open_with(&f, MINUTELY);
+    firings_at(&f, 0);
+    for (size_t i = 0; i < 2; i++) {
+        struct command command = firings_acquire_command(&f, (struct firing_ask){.wants_firing = true});
+        command.acquire.facts.local_s = locals_s[i];
+        expect_code(fixture_apply(&f, &command), OUTCOME_NOT_READY);
+        command = firings_tick_command(&f, instants_s);
+        command.tick.locals_s = &locals_s[i];
+        assert_true(fixture_apply(&f, &command)->repeated);
+    }
+    expect_ledger(&f, "");
+    fixture_close(&f);
+}
+
 /* The leader counted `count` firings from 0 to 120 s, and they are run late, the middle one first. */
 static void run_a_range_of(uint64_t count)
 {
@@ -516,6 +536,7 @@ int main(void)
         cmocka_unit_test(an_outcome_of_another_schedule_is_no_answer),
         cmocka_unit_test(a_refused_acquire_declares_nothing_that_it_may_not),
         cmocka_unit_test(a_token_that_needs_a_policy_learns_nothing_of_a_timetable),
+        cmocka_unit_test(a_local_time_out_of_range_is_not_recorded),
         cmocka_unit_test(the_service_names_no_instant_that_is_not_a_firing),
         cmocka_unit_test(a_range_is_gone_when_all_its_firings_have_run),
         cmocka_unit_test(an_enforced_timetable_names_no_grant_without_a_deadline),

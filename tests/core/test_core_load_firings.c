@@ -58,6 +58,45 @@ static void no_more_timetables_are_loaded_than_the_limit(void **state)
     specimen_close(&specimen);
 }
 
+static void only_a_single_instant_has_a_local_time(void **state)
+{
+    (void)state;
+    struct digest128 digest;
+    firings_open_with(&specimen.f, (struct timetable_definition){.window_ms = 1000});
+    firings_tick_at(&specimen.f, 0);
+    firings_tick_at(&specimen.f, 3);
+    specimen_take(&specimen);
+    struct firing_image sound = specimen.image.firings[0];
+    sound.local_s = T0_S + 3600;
+    specimen.numbers.next_token = 2;
+    struct firing_image records[] = {sound, sound, sound};
+    records[0].local_s = -1;
+    records[1].trigger = 1;
+    records[2].first_s -= 60;
+    for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+        specimen.image.firings = &records[i];
+        assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    }
+    specimen.image.firings = &sound;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
+    specimen.numbers.rules_version = 4;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    specimen_close(&specimen);
+}
+
+static void a_trigger_skips_no_name_beyond_the_last_token(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&specimen.f, MINUTELY);
+    (void)firings_grant(&specimen.f, (struct firing_ask){.occurrence = "trigger-9007199254740991"});
+    specimen_take(&specimen);
+    specimen.numbers.next_token = LIMIT_NUMBER_MAX;
+    continue_from_specimen(&f);
+    assert_int_equal(firings_trigger(&f, "k")->firing->record.trigger, LIMIT_NUMBER_MAX);
+    fixture_close(&f);
+}
+
 static void misses_of_one_instant_do_not_become_a_range(void **state)
 {
     (void)state;
@@ -120,6 +159,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_declarer_without_a_name_has_the_empty_one),
         cmocka_unit_test(no_more_timetables_are_loaded_than_the_limit),
+        cmocka_unit_test(only_a_single_instant_has_a_local_time),
+        cmocka_unit_test(a_trigger_skips_no_name_beyond_the_last_token),
         cmocka_unit_test(misses_of_one_instant_do_not_become_a_range),
         cmocka_unit_test(an_attempt_is_given_back_when_the_newest_run_is_not_kept),
         cmocka_unit_test(a_late_success_counts_no_more_attempts_than_tokens),

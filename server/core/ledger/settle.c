@@ -285,7 +285,7 @@ static void take_over(struct schedule_draft *draft, const struct firing_request 
         record->state = FIRING_MISSED;
         record->reason = draft->firings[range].reason;
         ledger_split(draft, range, request->facts);
-    } else if (twin != LEDGER_NONE && !firing_is_granted(&draft->firings[twin])) {
+    } else if (twin != LEDGER_NONE) { /* a granted one would have been asked for instead */
         record->state = draft->firings[twin].state;
         record->reason = draft->firings[twin].reason;
         ledger_remove(draft, twin);

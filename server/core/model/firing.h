@@ -67,7 +67,7 @@
  * the first whose instant and local time are both earlier. Under one set of rules it finds none.
  *  - A record *supersedes* an instant if it has the same local time, or a later one although it lies before the next instant. A
  *    tick creates no record for such an instant. An acquire that the service names asks for the first superseding record that is
- *    *granted*: it has attempts, is claimed, or is neither open nor missed.
+ *    *granted*: it has attempts or is claimed.
  *  - A record is the *twin* of an instant if it has the same local time, and the instant cannot be a firing by its rules too: the
  *    shift between the two, applied once more, stays between the instant's neighbors. An acquire that names the instant asks for
  *    the twin if that is granted. Otherwise, if the instant has no record, a refusal is recorded in the twin; and a grant, unless a

@@ -29,8 +29,7 @@ static inline bool firing_is_waiting(const struct firing_image *record)
 /* It has been granted, and that was not taken back. */
 static inline bool firing_is_granted(const struct firing_image *record)
 {
-    return record->attempts > 0 || record->is_claimed ||
-           (record->state != FIRING_OPEN && record->state != FIRING_MISSED);
+    return record->attempts > 0 || record->is_claimed;
 }
 
 static inline bool firing_is_problem(const struct firing_image *record)
