@@ -78,14 +78,27 @@ static void expect_kind(const struct contract_step *step, enum contract_kind kin
     assert_int_equal(step->command.kind, kind);
 }
 
-/* A second attempt needs a policy that allows one, a first attempt, and that this is over: it expires by itself. */
+static size_t count_kind(const struct contract_steps *steps, enum contract_kind kind)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < steps->n; i++) {
+        n += steps->steps[i].kind == CONTRACT_STEP_COMMAND && steps->steps[i].command.kind == kind;
+    }
+    return n;
+}
+
+/* A second attempt needs a policy that allows one, and a first attempt that is over. That makes four steps, with one more if
+ * the first attempt does not expire by itself, and one more if the policy that was drawn names a group. */
 static void a_lie_is_shown_in_four_steps(void **state)
 {
     (void)state;
     struct contract_steps steps = {.steps = NULL};
     fault = FAULT_LIE;
     find_shortest(&steps);
-    assert_in_range(steps.n, 4, 5);
+    size_t releases = count_kind(&steps, CONTRACT_RELEASE);
+    size_t groups = count_kind(&steps, CONTRACT_PUT_GROUP);
+    assert_true(releases <= 1 && groups <= 1);
+    assert_int_equal(steps.n, 4 + releases + groups);
     expect_kind(&steps.steps[steps.n - 1], CONTRACT_RENEW);
     expect_kind(&steps.steps[steps.n - 2], CONTRACT_ACQUIRE);
     bool are_equal;
