@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: baton
-  version: 0.4.0
+  version: 0.5.0
   summary: A small, durable, replicated lock service for scheduled jobs.
   license:
     name: Apache-2.0
@@ -13,7 +13,8 @@ info:
     **Any node accepts any request**; no API call is redirected. Every response names the node that sent it
     (`Baton-Node`) and, when it is known, the leader's address (`Baton-Leader`).
 
-    **Requests.** A body is JSON in UTF-8, whatever its `Content-Type` says, of at most 64 KiB (batches: 512 KiB). Anything
+    **Requests.** A body is JSON in UTF-8, whatever its `Content-Type` says, of at most 64 KiB (batches, heartbeats
+    and notifiers: 512 KiB). Anything
     not described here is rejected: an unknown field or query parameter, one that is given twice, a wrong type and trailing
     bytes are 400. A leading byte order mark is skipped. An integer in a body may be written `600000.0` or `6e5`, if it is
     exactly whole. `null` for an optional field is the same as leaving it out.
@@ -29,7 +30,8 @@ info:
     **Writes** return 2xx when a quorum of the cluster has them on disk. While no leader is known, a request waits
     for up to two election timeouts, then it is 503. A write that isn't committed after 5 s (`--commit-timeout`) is 504. To retry
     an acquire or a trigger safely, send an `Idempotency-Key`. To retry a revocation, send a `token`; without one it would revoke
-    whichever client holds the lock by then. Every other request may be retried as it is. Keep the connection open until the
+    whichever client holds the lock by then. Check a job's status before you repeat a stop or the deletion of a halt.
+    Every other request may be retried as it is. Keep the connection open until the
     response arrives: a write that has waited in a paused or leaderless node, and whose client has disconnected, may be dropped with 503.
 
     **Reads** are linearizable: they see every write that was acknowledged before. `consistency=stale` responds immediately
@@ -80,14 +82,24 @@ tags:
     description: >-
       A timetable defines when a schedule fires. Every planned firing then either succeeds once, or has a ledger record with the
       reason why it did not.
+  - name: status
+    description: The state of every job, derived from its firings, runs, locks, hosts and freezes. Needs cluster feature version 5.
   - name: groups
     description: >-
-      A group is a concurrency limit shared by all schedules whose policies name it, for example jobs that load the same
-      database.
+      A group is a concurrency limit shared by all schedules whose policies or constraints name it, for example jobs that
+      load the same database.
   - name: freezes
     description: >-
       A freeze blocks new grants in its scope, for example during maintenance. Locks that are already held stay valid and may be
       renewed. A freeze expires automatically.
+  - name: hosts
+    description: >-
+      Agents send heartbeats, so the service knows which hosts are alive and which jobs they have. Presence never grants or ends
+      a lock. These endpoints return 404 until every member supports cluster feature version 5.
+  - name: notifiers
+    description: >-
+      Instances of `baton notify` elect one by an ordinary lock, and keep their progress with it. No freeze or drain blocks that
+      lock, and it is no job. These endpoints return 404 until every member supports cluster feature version 5.
   - name: events
     description: A live stream of state changes (server-sent events).
   - name: cluster
@@ -199,6 +211,10 @@ paths:
         **`timetable`, `provisional` and `standby`** are not compared in a retry. Until every member supports cluster feature
         version 4 they are ignored, and the response lacks the corresponding fields; `@firing` then returns 503.
 
+        **`constraints`, `decline` and `reruns`** are not compared in a retry either, but are never ignored. Until every member
+        supports cluster feature version 5 they return 503 `not_ready`, as does a timetable with `@manual` or `@at`. Only
+        `"constraints": {}` is accepted then. A rejection that they cause has `blocked_by`.
+
         **A holder has at most one slot** of a schedule: its second request is rejected with `lock_held`.
 
         **Waiting**: with `wait_ms`, a request is queued instead of failing with `lock_held`, `group_full` or `cooling_down`.
@@ -210,7 +226,9 @@ paths:
 
         **Order of checks**: request validation, `idempotency_conflict`, `grant_ended`, `ttl_too_short`, `ttl_too_long`,
         `no_timetable`, `outside_window`, `occurrence_done`, the same occurrence is running (`lock_held`), `attempts_exhausted`,
-        `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`.
+        `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`. Within `frozen`: `rerun`, freezes, the drain, a decline
+        as `skipped`, `halt` and `host_down`, the parents, any other decline. After the schedule's own `cooling_down`: the job's
+        slots and pauses, then the group's. Constraints that cannot be stored are `capacity` before any of these.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -416,10 +434,12 @@ paths:
           example: done
         - name: reason
           in: query
-          description: Only with `outcome=failed`. The reason in the ledger, `exit_code` if omitted.
+          description: >-
+            The reason in the ledger. The first four values require `outcome=failed`, whose default is `exit_code`. The others
+            require `outcome=abandoned`, and are ignored below cluster feature version 5.
           schema:
             type: string
-            enum: [exit_code, interrupted, max_runtime, holder_lost]
+            enum: [exit_code, interrupted, max_runtime, holder_lost, declined, skipped, hosts_busy]
           example: max_runtime
       responses:
         "200":
@@ -917,6 +937,12 @@ paths:
           description: The declarer to withdraw. A token that is bound to a holder always withdraws that one.
           schema: {$ref: "#/components/schemas/Holder"}
           example: host-a
+        - name: agent
+          in: query
+          description: >-
+            The agent of `holder` that withdraws. The declaration stays while another agent of that host is up and has the job.
+          schema: {$ref: "#/components/schemas/AgentName"}
+          example: main
       responses:
         "200":
           description: The current timetable, or its last state if it was deleted.
@@ -1073,7 +1099,8 @@ paths:
       description: >-
         The firing is named `trigger-N`. Its window is the timetable's `window_ms`, or an hour if that is not set. One of the
         schedule's agents runs it. An acquire whose occurrence the service assigns also gets it, if the planned firing is done
-        or outside its window. A schedule can have at most 8 open or running triggers (507).
+        or outside its window. A schedule can have at most 8 open or running triggers (507). For a rolling job, the same firing
+        opens on every member. `force` and `rerun_of` return 503 below cluster feature version 5.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -1121,6 +1148,16 @@ paths:
         "400": {$ref: "#/components/responses/BadRequestWithBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "409":
+          description: The firing that `rerun_of` names has not ended.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/problem+json:
+              schema: {$ref: "#/components/schemas/FiringOpen"}
+              examples:
+                firing_open: {$ref: "#/components/examples/firing_open"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422":
           description: The schedule has no timetable.
@@ -1146,6 +1183,83 @@ paths:
               examples:
                 outcome_unknown_with_key: {$ref: "#/components/examples/outcome_unknown_with_key"}
         "507": {$ref: "#/components/responses/Capacity"}
+
+  /schedules/{schedule_id}/stop:
+    parameters:
+      - $ref: "#/components/parameters/ScheduleId"
+    post:
+      operationId: stopJob
+      tags: [firings]
+      security: [{token: [admin]}, {}]
+      summary: Stop a job's current firing
+      description: >-
+        Revokes the job's grants, and no host can start their firings again (`attempts_exhausted`). If nothing runs, it ends the
+        open firings instead. The ledger records `stopped`, or `cancelled` if there was no attempt. The id of a rolling job covers
+        all its members. A repeated request also stops whatever has started since.
+      requestBody:
+        description: May be omitted.
+        required: false
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/StopRequest"}
+            examples:
+              explained:
+                summary: With an explanation
+                value: {actor: alice, reason: it slows down the database}
+      responses:
+        "200":
+          description: Stopped. Each holder finds out at its next renewal.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Stopped"}
+              examples:
+                cancelled:
+                  summary: The firing had not started yet
+                  value: {runs: [], stopped: 1}
+        "400": {$ref: "#/components/responses/BadRequestWithBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoStatus"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+
+  /schedules/{schedule_id}/halt:
+    parameters:
+      - $ref: "#/components/parameters/ScheduleId"
+    delete:
+      operationId: deleteHalt
+      tags: [firings]
+      security: [{token: [admin]}, {}]
+      summary: Resume a halted rolling job
+      description: >-
+        Ends the halts that failures of this job, or of the member `JOB@HOST`, have caused. It does not end those of other jobs
+        in its group, nor that of a host that is down. A repeated request also ends halts that have begun since.
+      responses:
+        "200":
+          description: The job has no halts of its own now.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Resumed"}
+              examples:
+                resumed:
+                  summary: One host had failed
+                  value: {resumed: 1}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoStatus"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
 
   /schedules/{schedule_id}/occurrences:
     parameters:
@@ -1623,6 +1737,557 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
 
+  /heartbeats:
+    post:
+      operationId: sendHeartbeat
+      tags: [hosts]
+      security: [{token: [lock]}, {}]
+      summary: Report that an agent is alive
+      description: |
+        An agent sends one every `interval_ms`. After 30 s without one it is `down`. A heartbeat that changes nothing writes
+        nothing to the log.
+
+        The **full form** has `jobs`. The **short form** has the `revision` of the last response instead, and says that nothing
+        has changed. After 409 `unknown_revision`, send the full form.
+
+        Send a heartbeat with a new job list before declaring its timetables. When `declare_epoch` changes, declare all of them
+        again with `replace: false`.
+
+        A token that is bound to a holder may report only that host. Jobs outside the token's prefixes are left out. The request is
+        403 if the agent exists and has only such jobs.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/HeartbeatRequest"}
+            examples:
+              full:
+                summary: The full form
+                value: {host: host-a, agent: main, version: 0.5.0, jobs: [nightly-backup]}
+              short:
+                summary: Nothing has changed
+                value: {host: host-a, agent: main, revision: 5f3a9c0e7b1d2468}
+      responses:
+        "200":
+          description: The heartbeat was accepted.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Heartbeat"}
+              examples:
+                idle:
+                  summary: No trigger is open
+                  value: {revision: 5f3a9c0e7b1d2468, interval_ms: 10000, declare_epoch: 1042, drained: false, ignored: 0, triggers: []}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoFleet"}
+        "409": {$ref: "#/components/responses/UnknownRevision"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        "507": {$ref: "#/components/responses/Capacity"}
+
+  /hosts:
+    get:
+      operationId: listHosts
+      tags: [hosts]
+      security: [{token: [read]}, {}]
+      summary: List the hosts
+      description: >-
+        Hosts with an agent, and drained holders, ordered by name (bytewise). A token with prefixes sees only the agents that have
+        a job within them, and only those jobs. A page may have fewer than `limit` hosts although `next` is set.
+      parameters:
+        - name: state
+          in: query
+          description: >-
+            Only hosts in one of these states, separated by commas. `drained` selects drained hosts, and `agent_down` those with
+            an agent that is down, whatever their state.
+          schema:
+            type: string
+            pattern: "^(up|stopped|down|unknown|drained|agent_down)(,(up|stopped|down|unknown|drained|agent_down))*$"
+          example: down,drained
+        - name: prefix
+          in: query
+          description: Only agents with a job whose id starts with this prefix, and only those jobs; empty for all.
+          schema:
+            type: string
+            maxLength: 256
+            pattern: "^[A-Za-z0-9._:@~-]*$"
+          example: nightly-
+        - name: changed_since
+          in: query
+          description: Only hosts whose `last_down_at` is later than this instant.
+          schema: {$ref: "#/components/schemas/QueryInstant"}
+          example: "2026-03-01T02:00:00Z"
+        - $ref: "#/components/parameters/Limit"
+        - name: after
+          in: query
+          description: "Pagination cursor: `next` of the previous page."
+          schema: {$ref: "#/components/schemas/Holder"}
+          example: host-a
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: A page of hosts.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/HostList"}
+              examples:
+                page:
+                  summary: The only page
+                  value:
+                    counts: {up: 1, stopped: 0, down: 0, drained: 0}
+                    hosts:
+                      - &host
+                        name: host-a
+                        state: up
+                        since: "2026-02-27T09:12:00.312Z"
+                        last_seen_at: "2026-03-01T02:00:10.020Z"
+                        last_down_at: null
+                        version: 0.5.0
+                        drained: false
+                        drain: null
+                        job_count: 1
+                        jobs: [nightly-backup]
+                        running: [{schedule_id: nightly-backup, token: 7, acquired_at: "2026-03-01T02:00:00.312Z"}]
+                        cannot_start: []
+                        agents:
+                          - name: main
+                            state: up
+                            since: "2026-02-27T09:12:00.312Z"
+                            last_seen_at: "2026-03-01T02:00:10.020Z"
+                            last_down_at: null
+                            version: 0.5.0
+                            job_count: 1
+                    next: null
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoFleet"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /hosts/{host}:
+    parameters:
+      - $ref: "#/components/parameters/Host"
+    get:
+      operationId: getHost
+      tags: [hosts]
+      security: [{token: [read]}, {}]
+      summary: Get a host
+      description: As in the list, but with up to 10,000 jobs and 1,000 running ones.
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: The host.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Host"}
+              examples:
+                up:
+                  summary: It runs a job
+                  value: *host
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoHost"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: deleteHost
+      tags: [hosts]
+      security: [{token: [admin]}, {}]
+      summary: Forget a host
+      description: >-
+        Forgets the host's agents that are not up, with their declarations, and its drain if no agent remains. It ends no grant and
+        deletes no timetable.
+      responses:
+        "200":
+          description: The agents were forgotten.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ForgottenHost"}
+              examples:
+                one:
+                  summary: It had one agent
+                  value: {host: host-a, forgotten: 1}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoHost"}
+        "409": {$ref: "#/components/responses/HostIsUp"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+
+  /hosts/{host}/drain:
+    parameters:
+      - $ref: "#/components/parameters/Host"
+    put:
+      operationId: putDrain
+      tags: [hosts]
+      security: [{token: [admin]}, {}]
+      summary: Drain a host
+      description: >-
+        Rejects new grants to this holder with `frozen`, whether or not it has an agent. Locks that it holds stay valid and may be
+        renewed. It replaces an earlier drain of the host.
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/DrainRequest"}
+            examples:
+              hour:
+                summary: For an hour
+                value: {actor: ops, reason: kernel upgrade, ttl_ms: 3600000}
+      responses:
+        "200":
+          description: The drain.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/HostDrain"}
+              examples:
+                hour:
+                  summary: For an hour
+                  value:
+                    host: host-a
+                    drained: true
+                    drain: &drain
+                      actor: ops
+                      reason: kernel upgrade
+                      created_at: "2026-03-01T01:30:00.312Z"
+                      expires_at: "2026-03-01T02:30:00.312Z"
+        "400": {$ref: "#/components/responses/BadRequestWithBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoFleet"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        "507": {$ref: "#/components/responses/Capacity"}
+    delete:
+      operationId: deleteDrain
+      tags: [hosts]
+      security: [{token: [admin]}, {}]
+      summary: End a drain
+      description: The holder may be granted locks again.
+      responses:
+        "200":
+          description: The drain that was ended.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/HostDrain"}
+              examples:
+                ended:
+                  summary: Ended
+                  value: {host: host-a, drained: false, drain: *drain}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoHost"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+
+  /notifiers/{schedule_id}:
+    parameters:
+      - $ref: "#/components/parameters/NotifierId"
+    put:
+      operationId: putNotifier
+      tags: [notifiers]
+      security: [{token: [lock]}, {}]
+      summary: Register a notifier, or store its state
+      description: >-
+        Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated. With
+        `token` and `state`, stores the state if the token is that of a live grant of the lock. Purging the schedule deletes both.
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NotifierRequest"}
+            examples:
+              register:
+                summary: Register
+                value: {}
+              store:
+                summary: Store a state
+                value: {token: 7, state: "2026-03-01T02:00:00.312Z"}
+      responses:
+        "200":
+          description: The notifier is registered, or its state is stored.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NotifierId"}
+              examples:
+                done:
+                  summary: Done
+                  value: {schedule_id: baton.notify}
+        "400": {$ref: "#/components/responses/BadRequestWithBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoFleet"}
+        "409": {$ref: "#/components/responses/NotifierConflict"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        "507": {$ref: "#/components/responses/Capacity"}
+    get:
+      operationId: getNotifier
+      tags: [notifiers]
+      security: [{token: [lock]}, {}]
+      summary: Get a notifier's state
+      description: Returns the state that was stored last.
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: The notifier.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Notifier"}
+              examples:
+                new:
+                  summary: Nothing is stored yet
+                  value: {schedule_id: baton.notify, state: null}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoNotifier"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /status:
+    get:
+      operationId: listJobs
+      tags: [status]
+      security: [{token: [read]}, {}]
+      summary: List the jobs with their states
+      description: >-
+        Ordered by id (bytewise). Pass `next` as `after` for the next page; a page ends early at 2 MiB. A job is a schedule with a
+        timetable, a policy, a lock or runs. A rolling job is listed once, without its members.
+      parameters:
+        - name: state
+          in: query
+          description: Only jobs in one of these states, separated by commas.
+          schema:
+            type: string
+            pattern: "^(paused|no_host|stuck|failing|new|ok)(,(paused|no_host|stuck|failing|new|ok))*$"
+          example: no_host,stuck,failing
+        - $ref: "#/components/parameters/Prefix"
+        - name: search
+          in: query
+          description: Only jobs whose id contains this text, in any letter case.
+          schema: {type: string, maxLength: 256}
+          example: backup
+        - name: changed_since
+          in: query
+          description: Only jobs whose `last_problem.at` is later.
+          schema: {$ref: "#/components/schemas/QueryInstant"}
+          example: "2026-03-01T00:00:00Z"
+        - name: detail
+          in: query
+          description: Adds `recent`, `upcoming` and `hosts` to each job. A page then has at most 100.
+          schema: {type: boolean, default: false}
+          example: false
+        - $ref: "#/components/parameters/Limit"
+        - name: after
+          in: query
+          description: The page starts after this schedule id.
+          schema: {$ref: "#/components/schemas/ScheduleId"}
+          example: archive
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: The counts, and a page of jobs.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/JobList"}
+              examples:
+                page:
+                  summary: One job has a problem
+                  value:
+                    jobs:
+                      - &failing_job
+                        id: nightly-backup
+                        state: failing
+                        since: "2026-03-01T02:04:10.000Z"
+                        cause: {code: exit_code, holder: db-1, text: The last firing failed on db-1 with exit code 1.}
+                        running: false
+                        holders: []
+                        consecutive_problems: 1
+                        last_success_at: "2026-02-28T02:20:00.000Z"
+                        last_problem:
+                          at: "2026-03-01T02:04:10.000Z"
+                          state: failed
+                          reason: exit_code
+                          occurrence: "2026-03-01T02:00:00Z"
+                          planned_at: "2026-03-01T02:00:00.000Z"
+                          holder: db-1
+                          exit_code: 1
+                          message: No space left on device
+                          round: null
+                        next_at: "2026-03-02T02:00:00.000Z"
+                        cron: 0 2 * * *
+                        every_ms: null
+                        timezone: UTC
+                        conflicts: 0
+                        group: null
+                        estimated_duration_ms: 1800000
+                        usual_duration_ms: 1200000
+                        description: null
+                        source: /etc/baton/agent.yaml:12
+                        freeze: null
+                        constraints: null
+                        halt: null
+                        round: null
+                    next: null
+                    counts: {paused: 0, no_host: 0, stuck: 0, failing: 1, new: 0, ok: 24}
+                    restored: false
+                    now: "2026-03-01T07:30:00.000Z"
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoStatus"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /status/{schedule_id}:
+    parameters:
+      - $ref: "#/components/parameters/ScheduleId"
+    get:
+      operationId: getJob
+      tags: [status]
+      security: [{token: [read]}, {}]
+      summary: Show the state of one job
+      description: The job as in the list, with `recent`, `upcoming` and `hosts`.
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: The job.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Job"}
+              examples:
+                failing:
+                  summary: A failing job, without its detail
+                  value: *failing_job
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoStatus"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /schedules/{schedule_id}/rounds:
+    parameters:
+      - $ref: "#/components/parameters/ScheduleId"
+    get:
+      operationId: listRounds
+      tags: [status]
+      security: [{token: [read]}, {}]
+      summary: List the rounds of a rolling job
+      description: >-
+        Each firing with its result on every host, newest first. The list ends early after the round that takes it beyond 1 MiB.
+        It is empty for a job that is not rolling.
+      parameters:
+        - name: occurrence
+          in: query
+          description: Only the round of this planned instant, or of `trigger-N`.
+          schema: {type: string, minLength: 1, maxLength: 128, pattern: "^[!-~]+$"}
+          example: "2026-03-01T01:00:00Z"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: The rounds.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RoundList"}
+              examples:
+                missed:
+                  summary: The only host did not get its turn
+                  value:
+                    rounds:
+                      - occurrence: "2026-03-01T01:00:00Z"
+                        planned_at: "2026-03-01T01:00:00.000Z"
+                        rerun_of: null
+                        state: missed
+                        total: 1
+                        succeeded: 0
+                        skipped: 0
+                        waiting: 0
+                        running: 0
+                        missed: 1
+                        failed: 0
+                        text: "0 of 1; db-1 missed: window closed"
+                        hosts:
+                          - host: db-1
+                            planned_at: "2026-03-01T01:00:00.000Z"
+                            occurrence: "2026-03-01T01:00:00Z"
+                            state: missed
+                            reason: group_full
+                            attempts: 0
+                            holder: null
+                            token: null
+                            started_at: null
+                            ended_at: null
+                            exit_code: null
+                            message: null
+                            count: 1
+                    more: false
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoFleet"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /cluster/backup:
     get:
       operationId: getBackup
@@ -1679,8 +2344,9 @@ paths:
         replicated log, `id:`. A line that starts with a colon is a comment; one is sent at least every 15 s.
 
         **Event types**: `granted`, `renewed` (only with `renewals=true`), `released`, `expired`, `revoked`, `policy`, `group`,
-        `freeze`, `member`, `missed`, `failed`, `triggered`, `timetable` and `mismatch` have an id and are identical on every
-        node. The others have no id: `refused` is sent by the node that rejected an acquire, `admin` by the node that handled an
+        `freeze`, `member`, `missed`, `failed`, `triggered`, `timetable`, `mismatch`, `host`, `drain` and `halt` have an id and are
+        identical on every node.
+        The others have no id: `refused` is sent by the node that rejected an acquire, `admin` by the node that handled an
         admin request (when tokens are enabled), and `leader` by each node that observes a leader change. The response schema
         describes the data of each type.
 
@@ -1695,13 +2361,14 @@ paths:
       parameters:
         - name: schedule
           in: query
-          description: Only events that name this schedule, which excludes freezes of `*` or of a prefix.
+          description: Only events that name this schedule or its members, which excludes freezes of `*` or of a prefix.
           schema: {$ref: "#/components/schemas/ScheduleId"}
           example: nightly-backup
         - name: prefix
           in: query
           description: >-
-            Only events of schedules, groups and freezes whose names start with this prefix (bytewise); empty for all.
+            Only events of schedules, groups and freezes whose names start with this prefix (bytewise); empty for all. Here and for
+            a token's prefixes, a `host` or `drain` event has the name of the agent's first job.
           schema:
             type: string
             maxLength: 256
@@ -1731,7 +2398,7 @@ paths:
             sent.
           schema:
             type: string
-            pattern: "^(granted|renewed|released|expired|revoked|policy|group|freeze|member|missed|failed|triggered|timetable|mismatch|refused|admin|leader)(,(granted|renewed|released|expired|revoked|policy|group|freeze|member|missed|failed|triggered|timetable|mismatch|refused|admin|leader))*$"
+            pattern: "^(granted|renewed|released|expired|revoked|policy|group|freeze|member|missed|failed|triggered|timetable|mismatch|host|drain|halt|refused|admin|leader)(,(granted|renewed|released|expired|revoked|policy|group|freeze|member|missed|failed|triggered|timetable|mismatch|host|drain|halt|refused|admin|leader))*$"
           example: missed,failed
         - name: background
           in: query
@@ -1790,6 +2457,9 @@ paths:
                     triggered: {$ref: "#/components/schemas/TriggeredEvent"}
                     timetable: {$ref: "#/components/schemas/TimetableEvent"}
                     mismatch: {$ref: "#/components/schemas/MismatchEvent"}
+                    host: {$ref: "#/components/schemas/HostEvent"}
+                    drain: {$ref: "#/components/schemas/DrainEvent"}
+                    halt: {$ref: "#/components/schemas/HaltEvent"}
                     refused: {$ref: "#/components/schemas/RefusedEvent"}
                     admin: {$ref: "#/components/schemas/AdminEvent"}
                     leader: {$ref: "#/components/schemas/LeaderEvent"}
@@ -1859,14 +2529,14 @@ paths:
                         raft: "n1.example.org:7421"
                         reachable: true
                         match_index: 4711
-                        version: 0.4.0
+                        version: 0.5.0
                       - name: n4
                         role: standby
                         http: "n4.example.org:7420"
                         raft: "n4.example.org:7421"
                         reachable: true
                         match_index: 2048
-                        version: 0.4.0
+                        version: 0.5.0
                     change: {name: n4, state: joining}
         "400": {$ref: "#/components/responses/BadQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
@@ -2345,6 +3015,13 @@ components:
       description: The schedule id. May be percent-encoded.
       schema: {$ref: "#/components/schemas/ScheduleId"}
       example: nightly-backup
+    NotifierId:
+      name: schedule_id
+      in: path
+      required: true
+      description: The schedule id of the notifier's lock. May be percent-encoded.
+      schema: {$ref: "#/components/schemas/ScheduleId"}
+      example: baton.notify
     GroupName:
       name: name
       in: path
@@ -2359,6 +3036,13 @@ components:
       description: The scope of the freeze. May be percent-encoded.
       schema: {$ref: "#/components/schemas/FreezeScope"}
       example: nightly-*
+    Host:
+      name: host
+      in: path
+      required: true
+      description: The holder name, percent-encoded.
+      schema: {$ref: "#/components/schemas/Holder"}
+      example: host-a
     Prefix:
       name: prefix
       in: query
@@ -2525,7 +3209,7 @@ components:
                 commit_index: 1042
                 applied_index: 1042
                 members: [n1, n2, n3]
-                version: 0.4.0
+                version: 0.5.0
                 uptime_ms: 86400000
                 reasons: ["member_unreachable: n3 can't be reached from this node: check that it is running."]
     HealthUnavailable:
@@ -2550,7 +3234,7 @@ components:
                 commit_index: 1042
                 applied_index: 1042
                 members: [n1, n2, n3]
-                version: 0.4.0
+                version: 0.5.0
                 uptime_ms: 86400000
                 reasons: ["no_leader: No leader is known. Start the other nodes, or look why they can't be reached."]
         application/problem+json:
@@ -2703,6 +3387,87 @@ components:
           schema: {$ref: "#/components/schemas/NotFound"}
           examples:
             no_freeze: {$ref: "#/components/examples/no_freeze"}
+    NoStatus:
+      description: There is no such job, or the cluster's feature version is below 5.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            not_found:
+              summary: An unknown job
+              value:
+                type: "urn:baton:problem:not_found"
+                title: Not found
+                status: 404
+                code: not_found
+                detail: There is no job with this id. GET /status lists the jobs.
+    NoFleet:
+      description: A member does not support cluster feature version 5 yet.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_fleet: {$ref: "#/components/examples/no_fleet"}
+    NoHost:
+      description: There is no such host or drain, or a member does not support cluster feature version 5 yet.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_host: {$ref: "#/components/examples/no_host"}
+    NoNotifier:
+      description: There is no such notifier, or a member does not support cluster feature version 5 yet.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            no_notifier: {$ref: "#/components/examples/no_notifier"}
+    UnknownRevision:
+      description: The service does not have this revision of the agent. Send the full form.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/UnknownRevision"}
+          examples:
+            unknown_revision: {$ref: "#/components/examples/unknown_revision"}
+    HostIsUp:
+      description: All agents of the host are up. Nothing was changed.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/HostIsUp"}
+          examples:
+            host_is_up: {$ref: "#/components/examples/host_is_up"}
+    NotifierConflict:
+      description: The schedule is a job, or the token is not that of a live grant. Nothing was changed.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema:
+            oneOf:
+              - $ref: "#/components/schemas/NameInUse"
+              - $ref: "#/components/schemas/LockLost"
+          examples:
+            notifier_name_in_use: {$ref: "#/components/examples/notifier_name_in_use"}
+            lock_lost: {$ref: "#/components/examples/lock_lost"}
     GroupInUse:
       description: A policy references the group, or a grant occupies one of its slots. Nothing was changed.
       headers:
@@ -2780,7 +3545,7 @@ components:
             lock_lost: {$ref: "#/components/examples/lock_lost"}
     BodyTooLarge:
       description: >-
-        The body is larger than 64 KiB (`POST /renew` and `POST /acquisitions`: 512 KiB). The connection is closed.
+        The body is larger than 64 KiB (batches, heartbeats and notifiers: 512 KiB). The connection is closed.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -2846,8 +3611,9 @@ components:
     Capacity:
       description: >-
         A cluster limit is reached (1,000,000 schedules, 100,000 timetables, 8 open triggers of a schedule, 10,000 groups, 1,000
-        freezes, 1 GiB of state), the API token's `max_schedules` quota is reached, or the disk reserve is exhausted. Nothing
-        was changed. Releasing, renewing, revoking and deleting always work.
+        freezes, 20,000 agents, 64 agents of a host, 10,000 drains, 1 GiB of state), the API token's `max_schedules` or
+        `max_agents` quota is reached, or the disk reserve is exhausted. Nothing was changed.
+        Releasing, renewing, revoking and deleting always work.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -2878,6 +3644,69 @@ components:
         code: invalid_field
         detail: The field ttl_ms must be an integer from 1 to 9007199254740991.
         field: ttl_ms
+    no_fleet:
+      summary: An upgrade is not finished
+      value:
+        type: urn:baton:problem:not_found
+        title: Not found
+        status: 404
+        code: not_found
+        detail: >-
+          This endpoint requires cluster feature version 5: n3 only supports feature version 4; upgrade its batond to one that
+          supports version 5.
+    no_host:
+      summary: An unknown host
+      value:
+        type: urn:baton:problem:not_found
+        title: Not found
+        status: 404
+        code: not_found
+        detail: >-
+          There is no host host-a. GET /hosts lists the hosts.
+    no_notifier:
+      summary: An unknown notifier
+      value:
+        type: urn:baton:problem:not_found
+        title: Not found
+        status: 404
+        code: not_found
+        detail: >-
+          There is no notifier baton.notify. Register it with PUT /notifiers/baton.notify.
+    unknown_revision:
+      summary: The host was forgotten
+      value:
+        type: urn:baton:problem:unknown_revision
+        title: The revision is unknown
+        status: 409
+        code: unknown_revision
+        detail: >-
+          The service does not have this revision of the agent. Send the heartbeat again, with jobs instead of revision.
+    firing_open:
+      summary: The firing can still run
+      value:
+        type: urn:baton:problem:firing_open
+        title: The firing is still open
+        status: 409
+        code: firing_open
+        detail: This firing, or a rerun of it, is still open or running, so nothing was changed.
+    host_is_up:
+      summary: The agent still runs
+      value:
+        type: urn:baton:problem:host_is_up
+        title: The host is up
+        status: 409
+        code: host_is_up
+        detail: >-
+          All agents of this host are up, so it would be listed again at once. Stop them first.
+    notifier_name_in_use:
+      summary: The name is that of a job
+      value:
+        type: urn:baton:problem:name_in_use
+        title: The name is in use
+        status: 409
+        code: name_in_use
+        detail: >-
+          This schedule is a job: it has a timetable or has run. Give the notifier another name.
     unwanted_body:
       summary: An unexpected body
       value:
@@ -3182,7 +4011,7 @@ components:
       summary: The name is in use
       value:
         type: urn:baton:problem:name_in_use
-        title: A live member has this name
+        title: The name is in use
         status: 409
         code: name_in_use
         detail: A reachable member with a different data directory has this name. Give the new node another name, or stop the old
@@ -3435,6 +4264,19 @@ components:
       format: date-time
       pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
       examples: ["2026-03-01T02:00:00.312Z"]
+    QueryInstant:
+      description: An RFC 3339 timestamp. Write a `+` as `%2B`.
+      type: string
+      format: date-time
+      maxLength: 64
+      examples: ["2026-03-01T02:00:00Z"]
+    AgentName:
+      description: Identifies an agent on its host, also after a restart. It has the form of a schedule id.
+      type: string
+      minLength: 1
+      maxLength: 256
+      pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
+      examples: [main]
     Index:
       description: An index in the replicated log.
       type: integer
@@ -3452,7 +4294,8 @@ components:
             A cron expression of five fields, or six with seconds first, or a macro such as `@daily` or `@every 5m`. It may begin
             with `CRON_TZ=ZONE`, and then with `DST=cron` for the rule of Debian's cron when the clocks change. The timetable has
             that marker while any host declares it, from cluster feature version 5; hosts that differ only in it are not in
-            conflict. The expression must fire at some time, and have at most 256 bytes once blanks are collapsed.
+            conflict. From that version, `@manual` never fires and `@at 2027-01-08 02:00` fires once.
+            Any other expression must fire at some time, and have at most 256 bytes once blanks are collapsed.
           type: [string, "null"]
           minLength: 1
           maxLength: 512
@@ -3494,6 +4337,30 @@ components:
           format: int64
           minimum: 0
           maximum: 316224000000
+        estimated_duration_ms: &timetable_request_estimate
+          description: >-
+            How long the job is expected to run, for its status. Like `description` and `source` it never causes a conflict, is kept
+            if omitted, and is ignored below cluster feature version 5. 0 clears it.
+          examples: [600000]
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 604800000
+        description: &timetable_request_description
+          description: What the job does, in at most 1024 bytes of UTF-8. An empty string clears it.
+          examples: [Dumps the database]
+          type: [string, "null"]
+          maxLength: 1024
+        source: &timetable_request_source
+          description: Where the job is defined, as `FILE:LINE`, in at most 256 bytes of UTF-8. An empty string clears it.
+          examples: ["/etc/baton/agent.yaml:12"]
+          type: [string, "null"]
+          maxLength: 256
+        replace: &timetable_request_replace
+          description: >-
+            False keeps an existing timetable, and only records the declarer. An agent replaces it all the same if no remaining
+            declarer has that timetable. Default: true.
+          type: [boolean, "null"]
         enforced:
           description: >-
             The service assigns the current firing to every acquire without an occurrence. Admins only. Default: false.
@@ -3505,6 +4372,56 @@ components:
           maxLength: 256
           pattern: "^[!-~]+$"
           examples: [host-a]
+        constraints: &request_constraints
+          description: >-
+            Restricts when the lock is granted. They are stored with the schedule and bind every later acquire. If omitted, the
+            stored ones stay. `{}` clears `group` and `after` once no other active declarer has them. Job, group and parents must
+            lie within the token's prefixes. Needs cluster feature version 5.
+          type: [object, "null"]
+          additionalProperties: false
+          properties: &constraints_properties
+            job:
+              description: >-
+                Makes the schedule a member of this rolling job, which runs once on each host. The schedule id must be
+                `JOB@HOLDER`. If members declare different values, the most restrictive ones apply.
+              type: [string, "null"]
+              minLength: 1
+              maxLength: 256
+              pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
+            parallel:
+              description: Requires `job`. How many hosts may run at a time, or `all`. 1 if omitted.
+              type: [integer, string, "null"]
+              minimum: 1
+              maximum: 10000
+              pattern: "^all$"
+            pause_ms:
+              description: "Requires `job`. How long a slot stays unused after a run. Default: 0."
+              type: [integer, "null"]
+              minimum: 0
+              maximum: 604800000
+            on_error:
+              description: >-
+                Requires `job`. With `stop`, an attempt that doesn't succeed or a host that is down halts the other hosts of job
+                and group. If omitted, it is `stop`, or `continue` when `parallel` is `all`.
+              type: [string, "null"]
+              enum: [stop, continue, null]
+            group:
+              description: >-
+                Jobs of one group share its slots, pause and halt. A missing group is created with one slot, and is deleted when
+                unused. If the policy names another group, acquires return 400.
+              type: [string, "null"]
+              minLength: 1
+              maxLength: 256
+              pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
+            after:
+              description: >-
+                The parents: distinct ids of other jobs. The last planned firing of each, up to this firing's instant, must have
+                succeeded.
+              type: [array, "null"]
+              minItems: 0
+              maxItems: 8
+              items: {$ref: "#/components/schemas/ScheduleId"}
+          examples: [{after: [nightly-dump]}]
     AcquireRequest:
       type: object
       additionalProperties: false
@@ -3556,10 +4473,10 @@ components:
             window_ms: *timetable_request_window_ms
             max_attempts: *timetable_request_max_attempts
             retry_delay_ms: *timetable_request_retry_delay_ms
-            replace:
-              description: >-
-                False keeps an existing timetable, and only records the declarer. Default: true.
-              type: [boolean, "null"]
+            estimated_duration_ms: *timetable_request_estimate
+            description: *timetable_request_description
+            source: *timetable_request_source
+            replace: *timetable_request_replace
           examples: [{cron: "0 3 * * *", timezone: Europe/Berlin}]
         provisional: &acquire_provisional
           description: >-
@@ -3571,6 +4488,27 @@ components:
             With `wait_ms`: waits only if this firing has fewer than 8 standbys. Otherwise the request is tried once.
             With `provisional`, the wait may end with 503 `not_ready` when the leader checks which standbys are still reachable.
             Send the request again; it joins the end of the queue. Default: false.
+          type: [boolean, "null"]
+        constraints: *request_constraints
+        decline: &acquire_decline
+          description: >-
+            Records why this host does not run the firing. The request is never granted and never waits. It returns `frozen` with
+            `blocked_by: declined`, unless an earlier check rejects it.
+          type: [string, "null"]
+          enum: [declined, skipped, hosts_busy, null]
+          examples: [declined]
+        message: &acquire_message
+          description: Requires `decline`. Up to 1024 bytes of UTF-8, shown with the firing.
+          type: [string, "null"]
+          maxLength: 1024
+          examples: [this host is the primary]
+        overlap: &acquire_overlap
+          description: >-
+            The grant may live beside others that were acquired with `overlap`, also of the same holder: up to 256, or the
+            `slots` of a policy. Not compared in a retry. Before cluster feature version 5 it is an `unknown_field`. Default: false.
+          type: [boolean, "null"]
+        reruns: &acquire_reruns
+          description: "The client runs the job for the grant's `rerun_of`. Only such a client is granted a rerun. Default: false."
           type: [boolean, "null"]
     AcquireBatchRequest:
       type: object
@@ -3596,6 +4534,11 @@ components:
               metadata: *acquire_metadata
               timetable: *acquire_timetable
               provisional: *acquire_provisional
+              constraints: *request_constraints
+              decline: *acquire_decline
+              message: *acquire_message
+              overlap: *acquire_overlap
+              reruns: *acquire_reruns
     RenewRequest:
       type: object
       additionalProperties: false
@@ -3667,6 +4610,87 @@ components:
           minimum: 1
           maximum: 31536000000
           examples: [3600000]
+    HeartbeatRequest:
+      description: A heartbeat. It has either `jobs` and optionally the three fields after it, or `revision`.
+      type: object
+      additionalProperties: false
+      required: [host, agent]
+      properties:
+        host: {$ref: "#/components/schemas/Holder"}
+        agent: {$ref: "#/components/schemas/AgentName"}
+        jobs:
+          description: The ids of the agent's jobs, in any order. At most 400 KiB, counting one more byte for each id.
+          type: [array, "null"]
+          minItems: 0
+          maxItems: 10000
+          items: {$ref: "#/components/schemas/ScheduleId"}
+        cannot_start:
+          description: Those of `jobs` that cannot start on this host.
+          type: [array, "null"]
+          minItems: 0
+          maxItems: 16
+          items: {$ref: "#/components/schemas/CannotStart"}
+          examples: [[{id: nightly-backup, message: "/usr/local/bin/backup: No such file or directory"}]]
+        version:
+          description: The agent's version.
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 64
+          pattern: "^[!-~]+$"
+        forget_after_ms:
+          description: How long the agent is remembered once it is not up; 7 days if omitted.
+          examples: [600000]
+          type: [integer, "null"]
+          format: int64
+          minimum: 1000
+          maximum: 31536000000
+        revision:
+          description: The `revision` of the last response.
+          examples: [5f3a9c0e7b1d2468]
+          type: [string, "null"]
+          minLength: 16
+          maxLength: 16
+          pattern: "^[0-9a-f]{16}$"
+        stopping:
+          description: "The agent exits cleanly, and becomes `stopped`. Default: false."
+          type: [boolean, "null"]
+    DrainRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        actor:
+          description: Who drains the host. If omitted, the name of the API token, or `anonymous`.
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 256
+          pattern: "^[!-~]+$"
+        reason:
+          description: Why, in at most 1024 bytes of UTF-8. Shown to rejected clients.
+          type: [string, "null"]
+          maxLength: 1024
+        ttl_ms:
+          description: "The duration from now, at most 365 days. Null means until the drain is deleted. Default: null."
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 31536000000
+    NotifierRequest:
+      description: Both fields, or neither.
+      type: object
+      additionalProperties: false
+      properties:
+        token:
+          description: The fencing token of the notifier's lock.
+          examples: [7]
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 9007199254740991
+        state:
+          description: At most 128 KiB of UTF-8, which the service does not interpret.
+          examples: ["2026-03-01T02:00:00.312Z"]
+          type: [string, "null"]
+          maxLength: 131072
     RevokeRequest:
       type: object
       additionalProperties: false
@@ -3771,18 +4795,35 @@ components:
       type: object
       additionalProperties: false
       properties:
-        actor:
+        actor: &trigger_actor
           description: Printable ASCII without spaces. If omitted, it is the name of the API token.
           type: [string, "null"]
           minLength: 1
           maxLength: 256
           pattern: "^[!-~]+$"
           examples: [alice]
-        reason:
+        reason: &trigger_reason
           description: Up to 1024 bytes of UTF-8.
           type: [string, "null"]
           maxLength: 1024
           examples: [the disk has been enlarged]
+        force:
+          description: "The firing passes freezes, but no halt, drain, slot limit or freeze of a restore. Default: false."
+          type: [boolean, "null"]
+        rerun_of:
+          description: The planned instant of a past firing to run again, in whole seconds. That firing's record stays.
+          type: [string, "null"]
+          format: date-time
+          minLength: 1
+          maxLength: 128
+          examples: ["2026-03-01T02:00:00Z"]
+    StopRequest:
+      description: Who stops a job and why, for its runs and the log.
+      type: object
+      additionalProperties: false
+      properties:
+        actor: *trigger_actor
+        reason: *trigger_reason
 
     # ---- answers ----
     Lock:
@@ -3838,7 +4879,8 @@ components:
           examples: [{pid: 4711}]
     Grant:
       description: >-
-        The response to an acquire. The optional fields require a request with `timetable`, `provisional` or `standby`.
+        The response to an acquire. The optional fields other than `planned_at` and `rerun_of` require a request with
+        `timetable`, `constraints`, `provisional` or `standby`.
       type: object
       additionalProperties: false
       required: [schedule_id, holder, token, ttl_ms, remaining_ms, acquired_at, expires_at, occurrence, attempt, metadata]
@@ -3872,6 +4914,10 @@ components:
         timetable: &grant_timetable
           description: Only if the request had a timetable, and the cluster supports timetables.
           $ref: "#/components/schemas/Declaration"
+        planned_at:
+          description: Only for a trigger, from cluster feature version 5. Its `rerun_of`, or else when it was triggered.
+          $ref: "#/components/schemas/Instant"
+        rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
     ListedLock:
       description: A grant as shown to other clients.
       type: object
@@ -4034,6 +5080,29 @@ components:
           type: array
           maxItems: 256
           items: {$ref: "#/components/schemas/Run"}
+    Stopped:
+      type: object
+      additionalProperties: false
+      required: [runs, stopped]
+      properties:
+        runs:
+          description: The runs that were revoked, or the first 256 of them.
+          type: array
+          maxItems: 256
+          items: {$ref: "#/components/schemas/Run"}
+        stopped:
+          description: The number of firings that were stopped or cancelled, counted per host.
+          type: integer
+          minimum: 0
+    Resumed:
+      type: object
+      additionalProperties: false
+      required: [resumed]
+      properties:
+        resumed:
+          description: The number of halts that have ended.
+          type: integer
+          minimum: 0
     Schedule:
       description: A policy.
       type: object
@@ -4378,7 +5447,9 @@ components:
           maxItems: 16
           items: {$ref: "#/components/schemas/Declarer"}
         conflicts:
-          description: The declarers whose last declaration differs from this timetable.
+          description: >-
+            The declarers whose last declaration differs from this timetable. Since feature version 5, an agent counts only while it
+            is up, and any other declarer only if it has declared since a host last changed its definition.
           type: array
           maxItems: 16
           items: {$ref: "#/components/schemas/Declarer"}
@@ -4402,6 +5473,26 @@ components:
           type: array
           maxItems: 8
           items: {$ref: "#/components/schemas/Firing"}
+        estimated_duration_ms:
+          description: Only if it was declared. How long the job is expected to run.
+          $ref: "#/components/schemas/Milliseconds"
+        description: &timetable_description
+          description: Only if it was declared. What the job does.
+          type: string
+          maxLength: 1024
+        source:
+          description: Only if it was declared. Where the job is defined.
+          type: string
+          maxLength: 256
+        constraints:
+          description: Only if the schedule has any. As it declared them, with defaults filled in.
+          $ref: "#/components/schemas/Constraints"
+    Constraints:
+      description: The restrictions that are stored with a schedule.
+      type: object
+      additionalProperties: false
+      required: [group, after]
+      properties: *constraints_properties
     Unplanned:
       description: A request for an instant that is not in the timetable.
       type: object
@@ -4439,9 +5530,15 @@ components:
         last_firing: {$ref: "#/components/schemas/Timetable/properties/last_firing"}
         last_problem: {$ref: "#/components/schemas/Timetable/properties/last_problem"}
         triggers: {$ref: "#/components/schemas/Timetable/properties/triggers"}
+        estimated_duration_ms: {$ref: "#/components/schemas/Timetable/properties/estimated_duration_ms"}
+        description: *timetable_description
+        source: {$ref: "#/components/schemas/Timetable/properties/source"}
         deleted:
           description: Whether the timetable was deleted. The other fields then show its last state.
           type: boolean
+        constraints:
+          description: Only if the schedule has any. As it declared them, with defaults filled in.
+          $ref: "#/components/schemas/Constraints"
     TimetableList:
       description: A page of timetables.
       type: object
@@ -4482,11 +5579,12 @@ components:
           type: string
           enum: [open, running, succeeded, failed, missed]
         reason:
-          description: Why it failed (the first five values) or was missed (the others); otherwise null.
+          description: Why it failed (the first six values) or was missed (the others); otherwise null.
           type: [string, "null"]
           enum:
-            [exit_code, holder_lost, revoked, interrupted, max_runtime,
-             nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, null]
+            [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped,
+             nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
+             halted, declined, skipped, hosts_busy, dependency, cancelled, null]
         attempts:
           description: The number of attempts started.
           type: integer
@@ -4519,7 +5617,7 @@ components:
           minimum: -2147483648
           maximum: 2147483647
         message: &firing_message
-          description: The message that the release reported, while the run is retained; otherwise null.
+          description: The message that the release reported, while the run is retained, or that of the newest refusal; or null.
           type: [string, "null"]
           minLength: 1
           maxLength: 1024
@@ -4535,8 +5633,9 @@ components:
           description: Only while it is open. The `reason` that it gets if its window ends now.
           type: string
           enum:
-            [exit_code, holder_lost, revoked, interrupted, max_runtime,
-             nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down]
+            [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped,
+             nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
+             halted, declined, skipped, hosts_busy, dependency, cancelled]
         trigger:
           description: Only for a firing that an admin triggered.
           type: boolean
@@ -4553,6 +5652,17 @@ components:
             have the mark.
           type: boolean
           const: true
+        forced:
+          description: Only for a trigger that passes freezes.
+          type: boolean
+          const: true
+        rerun_of:
+          description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
+          $ref: "#/components/schemas/Instant"
+        hosts:
+          description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened.
+          type: integer
+          minimum: 1
     FiringList:
       description: A ledger.
       type: object
@@ -4564,6 +5674,421 @@ components:
           type: array
           maxItems: 320
           items: {$ref: "#/components/schemas/Firing"}
+    Job:
+      description: The state of one job. `recent`, `upcoming` and `hosts` come only with the detail.
+      type: object
+      additionalProperties: false
+      required:
+        [id, state, since, cause, running, holders, consecutive_problems, last_success_at, last_problem, next_at, cron,
+         every_ms, timezone, conflicts, group, estimated_duration_ms, usual_duration_ms, description, source, freeze,
+         constraints, halt, round]
+      properties:
+        id:
+          description: The schedule id.
+          $ref: "#/components/schemas/ScheduleId"
+        state:
+          description: The first of these states that applies.
+          type: string
+          enum: [paused, no_host, stuck, failing, new, ok]
+        since:
+          description: When the state began, as far as the retained history shows; null if unknown.
+          type: [string, "null"]
+          format: date-time
+          pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+        cause:
+          description: Why the job has its state. Null for `new` and `ok`, unless no available agent can start the job.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [code, holder, text]
+          properties:
+            code:
+              description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue` or `expired`.
+              type: string
+              maxLength: 32
+            holder:
+              description: The host concerned, if there is one.
+              type: [string, "null"]
+              maxLength: 256
+            text:
+              description: One sentence for people, without job output.
+              type: string
+              maxLength: 1024
+        running:
+          description: Whether a confirmed lock is held.
+          type: boolean
+        holders:
+          description: The confirmed locks.
+          type: array
+          maxItems: 256
+          items:
+            type: object
+            additionalProperties: false
+            required: [holder, token, occurrence, started_at]
+            properties:
+              holder:
+                description: Who holds it.
+                $ref: "#/components/schemas/Holder"
+              token:
+                description: The fencing token.
+                $ref: "#/components/schemas/Token"
+              occurrence:
+                description: The occurrence, if it has one.
+                type: [string, "null"]
+                maxLength: 128
+              started_at:
+                description: When it was granted.
+                $ref: "#/components/schemas/Instant"
+        consecutive_problems:
+          description: Retained firings, or runs, that failed or were missed since the last success.
+          type: integer
+          minimum: 0
+        last_success_at:
+          description: When the last successful run ended.
+          $ref: "#/components/schemas/Job/properties/since"
+        last_problem:
+          description: The newest retained problem, also after a recovery.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [at, state, reason, occurrence, planned_at, holder, exit_code, message, round]
+          properties:
+            at:
+              description: When it became a problem.
+              $ref: "#/components/schemas/Instant"
+            state:
+              description: "`open` is a firing that could not start anywhere so far."
+              type: string
+              enum: [failed, missed, open]
+            reason:
+              description: A reason of the ledger, or `expired` for a run.
+              type: string
+              maxLength: 1024
+            occurrence:
+              description: The occurrence, if it has one.
+              type: [string, "null"]
+              maxLength: 128
+            planned_at:
+              description: When the firing was due; null for a run.
+              $ref: "#/components/schemas/Job/properties/since"
+            holder:
+              description: The host that ran it or tried to.
+              type: [string, "null"]
+              maxLength: 256
+            exit_code:
+              description: The reported exit code.
+              type: [integer, "null"]
+              minimum: -2147483648
+            message:
+              description: The reported output.
+              type: [string, "null"]
+              maxLength: 1024
+            round:
+              description: The `text` of its round; null unless the job is rolling.
+              type: [string, "null"]
+              maxLength: 1024
+        next_at:
+          description: The next planned firing.
+          $ref: "#/components/schemas/Job/properties/since"
+        cron:
+          description: The timetable's expression.
+          type: [string, "null"]
+          maxLength: 512
+        every_ms:
+          description: The timetable's period.
+          type: [integer, "null"]
+          minimum: 0
+        timezone:
+          description: The timetable's time zone.
+          type: [string, "null"]
+          maxLength: 128
+        conflicts:
+          description: How many hosts declare another timetable or other constraints than those in force.
+          type: integer
+          minimum: 0
+        group:
+          description: The group of the policy, or else of the constraints.
+          type: [string, "null"]
+          maxLength: 256
+        estimated_duration_ms:
+          description: The estimate of the lock, else of the timetable, else of the policy.
+          type: [integer, "null"]
+          minimum: 0
+        usual_duration_ms:
+          description: The median of the retained successful runs.
+          type: [integer, "null"]
+          minimum: 0
+        description:
+          description: From the timetable, else from the policy.
+          type: [string, "null"]
+          maxLength: 1024
+        source:
+          description: The file and line that declare the job.
+          type: [string, "null"]
+          maxLength: 256
+        freeze:
+          description: The freeze that pauses the job; of several, the one that ends last.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [scope, actor, reason, expires_at]
+          properties:
+            scope:
+              description: What it covers.
+              $ref: "#/components/schemas/FreezeScope"
+            actor:
+              description: Who set it.
+              type: string
+              maxLength: 256
+            reason:
+              description: Why.
+              type: string
+              maxLength: 1024
+            expires_at:
+              description: When it ends.
+              $ref: "#/components/schemas/Instant"
+        constraints:
+          description: The constraints in force; null if there are none.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [hosts, parallel, pause_ms, on_error, group, after]
+          properties:
+            hosts:
+              description: With `each` the job is rolling. Otherwise the next three are null.
+              type: string
+              enum: [one, each]
+            parallel:
+              description: Hosts at a time, or `all`.
+              type: [integer, string, "null"]
+              minimum: 1
+              maxLength: 3
+            pause_ms:
+              description: The time before a slot goes to the next host.
+              type: [integer, "null"]
+              minimum: 0
+            on_error:
+              description: With `stop`, a failure halts the other hosts.
+              type: [string, "null"]
+              enum: [stop, continue, null]
+            group:
+              description: The group that the hosts declare.
+              type: [string, "null"]
+              maxLength: 256
+            after:
+              description: The jobs that must have succeeded first.
+              type: array
+              maxItems: 8
+              items: {$ref: "#/components/schemas/ScheduleId"}
+        halt:
+          description: The halt that keeps this job's hosts out; null if there is none.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [host, job, group, reason, since]
+          properties:
+            host:
+              description: The host that caused it; `another-host` if the API token does not cover its job.
+              $ref: "#/components/schemas/Holder"
+            job:
+              description: This job or another of its group; `*` if the API token does not cover it.
+              type: string
+              maxLength: 256
+            group:
+              description: The group that it halts too.
+              type: [string, "null"]
+              maxLength: 256
+            reason:
+              description: Why the run failed, as in the ledger, or `host_down`.
+              type: string
+              maxLength: 32
+            since:
+              description: When it began.
+              $ref: "#/components/schemas/Instant"
+        round:
+          description: The newest round that is running, or else the newest; null if there is none.
+          oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
+        recent:
+          description: The newest 20 firings, or the runs if the job has no ledger. Of a rolling job, up to 100 of its `hosts`.
+          type: array
+          maxItems: 100
+          items: {$ref: "#/components/schemas/RecentFiring"}
+        upcoming:
+          description: The next planned firings.
+          type: array
+          maxItems: 20
+          items: {$ref: "#/components/schemas/Instant"}
+        hosts:
+          description: The first hosts, by name, whose agents list the job. Of a rolling job, preferably those with a problem.
+          type: array
+          maxItems: 20
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, state, drained, cannot_start]
+            properties:
+              name:
+                description: The host.
+                $ref: "#/components/schemas/Holder"
+              state:
+                description: The state of its agents that list the job; null for a member without an agent.
+                type: [string, "null"]
+                enum: [up, stopped, down, null]
+              drained:
+                description: Whether it is drained.
+                type: boolean
+              cannot_start:
+                description: Why it cannot start the job; null if it can.
+                type: [string, "null"]
+                maxLength: 256
+    RecentFiring:
+      description: A record of the ledger, or a run in the same shape.
+      type: object
+      additionalProperties: false
+      required:
+        [planned_at, occurrence, state, reason, attempts, holder, token, started_at, ended_at, exit_code, message, count]
+      properties:
+        planned_at:
+          description: When the firing was due; of a run, the same as `started_at`.
+          $ref: "#/components/schemas/Instant"
+        occurrence:
+          description: The occurrence, if it has one.
+          type: [string, "null"]
+          maxLength: 128
+        state: {$ref: "#/components/schemas/Firing/properties/state"}
+        reason: {$ref: "#/components/schemas/Firing/properties/reason"}
+        attempts: {$ref: "#/components/schemas/Firing/properties/attempts"}
+        holder: {$ref: "#/components/schemas/Firing/properties/holder"}
+        token: {$ref: "#/components/schemas/Firing/properties/token"}
+        started_at: {$ref: "#/components/schemas/Firing/properties/started_at"}
+        ended_at: *firing_ended_at
+        exit_code: {$ref: "#/components/schemas/Firing/properties/exit_code"}
+        message: {$ref: "#/components/schemas/Firing/properties/message"}
+        count: {$ref: "#/components/schemas/Firing/properties/count"}
+        first_planned_at: {$ref: "#/components/schemas/Firing/properties/first_planned_at"}
+        pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
+        trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
+        ahead: {$ref: "#/components/schemas/Firing/properties/ahead"}
+        unplanned: {$ref: "#/components/schemas/Firing/properties/unplanned"}
+        forced: {$ref: "#/components/schemas/Firing/properties/forced"}
+        rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        host:
+          description: Only for a rolling job. The host whose record it is.
+          $ref: "#/components/schemas/Holder"
+    Round:
+      description: One firing of a rolling job on all of its hosts.
+      type: object
+      additionalProperties: false
+      required: [occurrence, planned_at, rerun_of, state, total, succeeded, skipped, waiting, running, missed, failed, text]
+      properties:
+        occurrence: *firing_occurrence
+        planned_at:
+          description: When the firing was due.
+          $ref: "#/components/schemas/Instant"
+        rerun_of:
+          description: The firing that this trigger repeats, or null.
+          $ref: "#/components/schemas/Job/properties/since"
+        state:
+          description: The first that a host has of `running`, `open`, `failed`, `missed` and `succeeded`; `missed` if all skipped it.
+          type: string
+          enum: [open, running, succeeded, failed, missed]
+        total:
+          description: Its hosts, which is the sum of the next six.
+          type: integer
+          minimum: 0
+        succeeded:
+          description: Hosts that have succeeded.
+          type: integer
+          minimum: 0
+        skipped:
+          description: Hosts that skipped it, or were drained or paused.
+          type: integer
+          minimum: 0
+        waiting:
+          description: Hosts that can still start.
+          type: integer
+          minimum: 0
+        running:
+          description: Hosts that are running.
+          type: integer
+          minimum: 0
+        missed:
+          description: Hosts that never started, for any other reason.
+          type: integer
+          minimum: 0
+        failed:
+          description: Hosts that failed and will not try again.
+          type: integer
+          minimum: 0
+        text:
+          description: A summary for people, which names up to 3 hosts.
+          type: string
+          maxLength: 1024
+        hosts:
+          description: Only in the list of rounds. Each host's record. Those beyond 2 MiB of the response have no `message`.
+          type: array
+          maxItems: 1010000 # one for each schedule at most, since former members count
+          items: {$ref: "#/components/schemas/RecentFiring"}
+    RoundList:
+      description: The rounds of a job.
+      type: object
+      additionalProperties: false
+      required: [rounds, more]
+      properties:
+        rounds:
+          description: Newest first.
+          type: array
+          maxItems: 1000
+          items: {$ref: "#/components/schemas/Round"}
+        more:
+          description: Whether older rounds were left out.
+          type: boolean
+    JobList:
+      description: A page of jobs.
+      type: object
+      additionalProperties: false
+      required: [jobs, next, counts, restored, now]
+      properties:
+        jobs:
+          description: The jobs, ordered by id.
+          type: array
+          maxItems: 1000
+          items: {$ref: "#/components/schemas/Job"}
+        next:
+          description: Pass it as `after` for the next page; null on the last one.
+          type: [string, "null"]
+          maxLength: 256
+        counts:
+          description: Jobs by state, within the token, `prefix` and `search`. The other parameters do not affect it.
+          type: object
+          additionalProperties: false
+          required: [paused, no_host, stuck, failing, new, ok]
+          properties:
+            paused:
+              description: Jobs in the state `paused`.
+              type: integer
+              minimum: 0
+            no_host:
+              description: Jobs in the state `no_host`.
+              type: integer
+              minimum: 0
+            stuck:
+              description: Jobs in the state `stuck`.
+              type: integer
+              minimum: 0
+            failing:
+              description: Jobs in the state `failing`.
+              type: integer
+              minimum: 0
+            new:
+              description: Jobs in the state `new`.
+              type: integer
+              minimum: 0
+            ok:
+              description: Jobs in the state `ok`.
+              type: integer
+              minimum: 0
+        restored:
+          description: Whether the freeze after a restore is in force.
+          type: boolean
+        now:
+          description: The cluster's time when the list was begun.
+          $ref: "#/components/schemas/Instant"
     Declaration:
       description: The result of declaring the `timetable` of an acquire.
       type: object
@@ -4583,6 +6108,262 @@ components:
           minLength: 1
           maxLength: 1024
         conflicts: {$ref: "#/components/schemas/Timetable/properties/conflicts"}
+    Heartbeat:
+      description: The response to a heartbeat.
+      type: object
+      additionalProperties: false
+      required: [revision, interval_ms, declare_epoch, drained, ignored, triggers]
+      properties:
+        revision:
+          description: Stands for the agent's report in the short form.
+          type: string
+          pattern: "^[0-9a-f]{16}$"
+        interval_ms:
+          description: The time until the next heartbeat.
+          $ref: "#/components/schemas/Milliseconds"
+        declare_epoch:
+          description: When it changes, declare the timetables again with `replace` set to false.
+          $ref: "#/components/schemas/Index"
+        drained: &host_drained
+          description: Whether the host is drained.
+          type: boolean
+        ignored:
+          description: The number of this request's `jobs` that are outside the token's prefixes.
+          type: integer
+          minimum: 0
+        triggers:
+          description: The open and running triggers of up to 200 of the agent's jobs.
+          type: array
+          maxItems: 1600
+          items: {$ref: "#/components/schemas/JobTrigger"}
+        more_triggers:
+          description: Only if more jobs have triggers. `GET /timetables?triggered=true` lists them all.
+          type: boolean
+          const: true
+    JobTrigger:
+      description: A triggered firing, with its schedule.
+      type: object
+      additionalProperties: false
+      required:
+        [schedule_id, planned_at, occurrence, state, reason, attempts, holder, token, started_at, ended_at, exit_code, message,
+         count, trigger]
+      properties:
+        schedule_id: {$ref: "#/components/schemas/ScheduleId"}
+        planned_at: {$ref: "#/components/schemas/Firing/properties/planned_at"}
+        occurrence: *firing_occurrence
+        state: {$ref: "#/components/schemas/Firing/properties/state"}
+        reason: {type: "null"}
+        attempts: {$ref: "#/components/schemas/Firing/properties/attempts"}
+        holder: {$ref: "#/components/schemas/Firing/properties/holder"}
+        token: {$ref: "#/components/schemas/Firing/properties/token"}
+        started_at: {$ref: "#/components/schemas/Firing/properties/started_at"}
+        ended_at: *firing_ended_at
+        exit_code: {$ref: "#/components/schemas/Firing/properties/exit_code"}
+        message: {$ref: "#/components/schemas/Firing/properties/message"}
+        count: {$ref: "#/components/schemas/Firing/properties/count"}
+        pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
+        trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
+        forced: {$ref: "#/components/schemas/Firing/properties/forced"}
+        rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+    CannotStart:
+      description: A job that cannot start on a host.
+      type: object
+      additionalProperties: false
+      required: [id, message]
+      properties:
+        id: {$ref: "#/components/schemas/ScheduleId"}
+        message:
+          description: Why, in at most 256 bytes of UTF-8. Control characters become spaces.
+          type: string
+          minLength: 1
+          maxLength: 256
+    Host:
+      description: A holder name with its agents and its drain.
+      type: object
+      additionalProperties: false
+      required:
+        [name, state, since, last_seen_at, last_down_at, version, drained, drain, job_count, jobs, running, cannot_start, agents]
+      properties:
+        name: {$ref: "#/components/schemas/Holder"}
+        state:
+          description: >-
+            `up` if an agent is up, otherwise the state of the agent that left last. `unknown` for a drained holder without an
+            agent.
+          type: string
+          enum: [up, stopped, down, unknown]
+        since:
+          description: When it entered this state; null without an agent.
+          type: [string, "null"]
+          format: date-time
+          pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+        last_seen_at:
+          description: The last heartbeat that this node knows of; null without an agent.
+          type: [string, "null"]
+          format: date-time
+          pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+        last_down_at: &host_last_down_at
+          description: When an agent was last marked down; null if none ever was.
+          type: [string, "null"]
+          format: date-time
+          pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+        version: &host_version
+          description: The version of the agent that decides the state; null if it is not known.
+          type: [string, "null"]
+          maxLength: 64
+        drained: *host_drained
+        drain:
+          description: Null unless the host is drained.
+          oneOf:
+            - $ref: "#/components/schemas/Drain"
+            - type: "null"
+        job_count:
+          description: The number of jobs of its agents.
+          type: integer
+          minimum: 0
+        jobs:
+          description: Their ids in ascending order. A list shows the first 100.
+          type: array
+          maxItems: 10000
+          items: {$ref: "#/components/schemas/ScheduleId"}
+        running:
+          description: The locks that this holder has, except those of notifiers. A list shows the first 100.
+          type: array
+          maxItems: 1000
+          items: {$ref: "#/components/schemas/HostLock"}
+        cannot_start:
+          description: The jobs that its agents report as unable to start.
+          type: array
+          maxItems: 1024
+          items: {$ref: "#/components/schemas/CannotStart"}
+        agents:
+          description: Ordered by name.
+          type: array
+          maxItems: 64
+          items: {$ref: "#/components/schemas/Agent"}
+    HostLock:
+      description: A lock that a host holds.
+      type: object
+      additionalProperties: false
+      required: [schedule_id, token, acquired_at]
+      properties:
+        schedule_id: {$ref: "#/components/schemas/ScheduleId"}
+        token: {$ref: "#/components/schemas/Token"}
+        acquired_at: {$ref: "#/components/schemas/Instant"}
+    Agent:
+      description: One agent of a host.
+      type: object
+      additionalProperties: false
+      required: [name, state, since, last_seen_at, last_down_at, version, job_count]
+      properties:
+        name: {$ref: "#/components/schemas/AgentName"}
+        state:
+          description: "`stopped` after a clean exit, and `down` after 30 s without a heartbeat."
+          type: string
+          enum: [up, stopped, down]
+        since:
+          description: When it entered this state.
+          $ref: "#/components/schemas/Instant"
+        last_seen_at:
+          description: The last heartbeat that this node knows of.
+          $ref: "#/components/schemas/Instant"
+        last_down_at: *host_last_down_at
+        version: *host_version
+        job_count:
+          description: The number of its jobs.
+          type: integer
+          minimum: 0
+    HostList:
+      description: A page of hosts.
+      type: object
+      additionalProperties: false
+      required: [counts, hosts, next]
+      properties:
+        counts: {$ref: "#/components/schemas/HostCounts"}
+        hosts:
+          description: At most `limit` hosts.
+          type: array
+          maxItems: 1000
+          items: {$ref: "#/components/schemas/Host"}
+        next:
+          description: The cursor to pass as `after` for the next page; null on the last page.
+          type: [string, "null"]
+          maxLength: 256
+    HostCounts:
+      description: All hosts that the token and `prefix` select, whatever the other parameters say.
+      type: object
+      additionalProperties: false
+      required: [up, stopped, down, drained]
+      properties:
+        up:
+          description: Hosts that are up.
+          type: integer
+          minimum: 0
+        stopped:
+          description: Hosts that have stopped.
+          type: integer
+          minimum: 0
+        down:
+          description: Hosts that are down.
+          type: integer
+          minimum: 0
+        drained:
+          description: Hosts that are drained, in any state.
+          type: integer
+          minimum: 0
+    Drain:
+      description: A drain.
+      type: object
+      additionalProperties: false
+      required: [actor, reason, created_at, expires_at]
+      properties:
+        actor: *freeze_actor
+        reason: *freeze_reason
+        created_at:
+          description: When the host was drained.
+          $ref: "#/components/schemas/Instant"
+        expires_at: &drain_expires_at
+          description: When the drain ends; null if it lasts until it is deleted.
+          type: [string, "null"]
+          format: date-time
+          pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
+    HostDrain:
+      description: A drain that was set or ended.
+      type: object
+      additionalProperties: false
+      required: [host, drained, drain]
+      properties:
+        host: {$ref: "#/components/schemas/Holder"}
+        drained: *host_drained
+        drain: {$ref: "#/components/schemas/Drain"}
+    ForgottenHost:
+      description: A host whose agents were forgotten.
+      type: object
+      additionalProperties: false
+      required: [host, forgotten]
+      properties:
+        host: {$ref: "#/components/schemas/Holder"}
+        forgotten:
+          description: The number of these agents.
+          type: integer
+          minimum: 0
+    NotifierId:
+      description: The name of a notifier.
+      type: object
+      additionalProperties: false
+      required: [schedule_id]
+      properties:
+        schedule_id: {$ref: "#/components/schemas/ScheduleId"}
+    Notifier:
+      description: A notifier with its state.
+      type: object
+      additionalProperties: false
+      required: [schedule_id, state]
+      properties:
+        schedule_id: {$ref: "#/components/schemas/ScheduleId"}
+        state:
+          description: Null if none was stored.
+          type: [string, "null"]
+          maxLength: 131072
     Cleared:
       description: The occurrence history was cleared.
       type: object
@@ -4627,6 +6408,9 @@ components:
           maxLength: 256
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        job: &event_job
+          description: Only if the schedule belongs to a rolling job. That job's id.
+          $ref: "#/components/schemas/ScheduleId"
     RunEvent:
       description: A lock was released or has expired. Also sent when a holder reports its job's outcome late (`late_outcome`).
       type: object
@@ -4658,6 +6442,7 @@ components:
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
         exit_code: *run_exit_code
         message: *run_message
+        job: *event_job
     RevokedEvent:
       description: A lock was revoked.
       type: object
@@ -4693,6 +6478,7 @@ components:
           description: >-
             Whether the slot was freed. Otherwise it stays occupied until its holder releases it or its deadline passes.
           type: boolean
+        job: *event_job
     PolicyEvent:
       description: A policy was set or deleted.
       type: object
@@ -4802,6 +6588,9 @@ components:
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
         ahead: *firing_ahead
         unplanned: *firing_unplanned
+        forced: {$ref: "#/components/schemas/Firing/properties/forced"}
+        rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        job: *event_job
     TriggeredEvent:
       description: An admin triggered an extra firing. The fields are those of an open record that has not run yet.
       type: object
@@ -4839,6 +6628,9 @@ components:
           type: [string, "null"]
           minLength: 1
           maxLength: 1024
+        forced: {$ref: "#/components/schemas/Firing/properties/forced"}
+        rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        job: *event_job
     TimetableEvent:
       description: A timetable was set, changed or deleted.
       type: object
@@ -4859,6 +6651,11 @@ components:
         enforced: {$ref: "#/components/schemas/Timetable/properties/enforced"}
         next_at: {$ref: "#/components/schemas/Timetable/properties/next_at"}
         deleted: {$ref: "#/components/schemas/WithdrawnTimetable/properties/deleted"}
+        unused:
+          description: Only if the service deleted it, because no host had asked for a firing for 40 days.
+          type: boolean
+          const: true
+        job: *event_job
     MismatchEvent:
       description: A host disagrees with a timetable. It is sent once per change, not per request.
       type: object
@@ -4882,6 +6679,61 @@ components:
           minLength: 1
           maxLength: 128
           pattern: "^[!-~]+$"
+    HostEvent:
+      description: An agent is new, has changed its state, or was forgotten.
+      type: object
+      additionalProperties: false
+      required: [at, host, agent, state]
+      properties:
+        at:
+          description: The time of the event.
+          $ref: "#/components/schemas/Instant"
+        host: {$ref: "#/components/schemas/Holder"}
+        agent: {$ref: "#/components/schemas/AgentName"}
+        state:
+          description: The agent's new state.
+          type: string
+          enum: [up, stopped, down, forgotten]
+    DrainEvent:
+      description: A drain was set or has ended.
+      type: object
+      additionalProperties: false
+      required: [at, host, drained, actor, reason, created_at, expires_at]
+      properties:
+        at:
+          description: The time of the event.
+          $ref: "#/components/schemas/Instant"
+        host: {$ref: "#/components/schemas/Holder"}
+        drained: *host_drained
+        actor: *freeze_actor
+        reason: *freeze_reason
+        created_at: {$ref: "#/components/schemas/Drain/properties/created_at"}
+        expires_at: *drain_expires_at
+    HaltEvent:
+      description: An attempt that didn't succeed has halted a rolling job and its group, or that halt has ended.
+      type: object
+      additionalProperties: false
+      required: [at, schedule_id, job, holder, group, reason, ended]
+      properties:
+        at:
+          description: The time of the event.
+          $ref: "#/components/schemas/Instant"
+        schedule_id: {$ref: "#/components/schemas/ScheduleId"}
+        job:
+          description: The rolling job.
+          $ref: "#/components/schemas/ScheduleId"
+        holder: {$ref: "#/components/schemas/Holder"}
+        group:
+          description: The group that is halted too; null if there is none.
+          type: [string, "null"]
+          maxLength: 256
+        reason:
+          description: Why the attempt didn't succeed.
+          type: string
+          enum: [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped]
+        ended:
+          description: Whether the halt has ended.
+          type: boolean
     RefusedEvent:
       description: This node rejected an acquire.
       type: object
@@ -4904,6 +6756,10 @@ components:
           description: A log line of the form `schedule ID skipped — WHY`.
           type: string
           maxLength: 1024
+        blocked_by:
+          description: Only if the response has it.
+          type: string
+          enum: [parallel, pause, halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun]
     AdminEvent:
       description: An admin token was used for an admin-only operation.
       type: object
@@ -5154,6 +7010,9 @@ components:
         uptime_ms:
           description: The uptime of the process, in milliseconds.
           $ref: "#/components/schemas/Milliseconds"
+        certificate_expires_at:
+          description: When the node's TLS certificate expires; null without TLS.
+          $ref: "#/components/schemas/Job/properties/since"
         reasons:
           description: |
             Why the node is unavailable, and any other problems, each as `CODE: SENTENCE`. Reasons that make it unavailable:
@@ -5204,6 +7063,7 @@ components:
         members: {$ref: "#/components/schemas/HealthServing/properties/members"}
         version: {$ref: "#/components/schemas/HealthServing/properties/version"}
         uptime_ms: {$ref: "#/components/schemas/HealthServing/properties/uptime_ms"}
+        certificate_expires_at: {$ref: "#/components/schemas/HealthServing/properties/certificate_expires_at"}
         reasons: {$ref: "#/components/schemas/HealthServing/properties/reasons"}
     Live:
       type: object
@@ -5405,7 +7265,7 @@ components:
     Frozen:
       description: >-
         A freeze covers this schedule; if several do, this is the one that expires last. Don't run the job: retry after
-        `remaining_ms`, or have the freeze lifted.
+        `remaining_ms`, or have the freeze lifted. A drain of the holder is reported as a freeze of `*`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, scope, reason, actor, remaining_ms]
@@ -5419,9 +7279,21 @@ components:
         reason: *freeze_reason
         actor: *freeze_actor
         remaining_ms: *freeze_remaining
+        drained:
+          description: Only if the holder is drained. A drain without an end has a `remaining_ms` of 365 days.
+          type: boolean
+          const: true
         ahead: *grant_ahead
         unplanned: *grant_unplanned
         timetable: *grant_timetable
+        blocked_by:
+          description: >-
+            Only if the cause is no freeze or drain; `remaining_ms` then means nothing, so poll until the window ends. For `halt`
+            and `host_down`, `actor` is the host that caused it and `scope` its job, or `another-host` and `*` if the token doesn't
+            cover that job. For `dependency`, `parent_skipped` and `parent_frozen`, `scope` is the parent. `declined` is the
+            response to `decline`, and `rerun` asks for `reruns`.
+          type: string
+          enum: [halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun]
     LockHeld:
       description: >-
         Every slot is occupied, or this holder or occurrence already has one. Don't run the job: the current holder runs it. To
@@ -5498,6 +7370,10 @@ components:
         ahead: *grant_ahead
         unplanned: *grant_unplanned
         timetable: *grant_timetable
+        blocked_by:
+          description: Only if the cause is the `pause_ms` of the job or its group.
+          type: string
+          enum: [pause]
     GroupFull:
       description: >-
         The schedule's group has no free slot. Don't run the job: retry when one of `holders` has finished, or send `wait_ms`.
@@ -5523,6 +7399,10 @@ components:
         ahead: *grant_ahead
         unplanned: *grant_unplanned
         timetable: *grant_timetable
+        blocked_by:
+          description: Only if the cause is the job's `parallel`. `group` is then the job's id.
+          type: string
+          enum: [parallel]
     OutsideWindow:
       description: >-
         The service was to assign the current firing, but none is due; or the timetable is enforced, and the occurrence is more
@@ -5607,7 +7487,7 @@ components:
     NameInUse:
       description: >-
         A reachable member already has this name, with a different data directory. Give the new node another name, or stop the
-        old one first.
+        old one first. For a notifier: the schedule is a job.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -5616,6 +7496,39 @@ components:
         title: {$ref: "#/components/schemas/ProblemTitle"}
         status: {const: 409}
         code: {const: name_in_use}
+        detail: {$ref: "#/components/schemas/ProblemDetail"}
+    UnknownRevision:
+      description: The agent was forgotten, has stopped, or has another revision. Send the full form.
+      type: object
+      additionalProperties: false
+      required: [type, title, status, code, detail]
+      properties:
+        type: {const: "urn:baton:problem:unknown_revision"}
+        title: {$ref: "#/components/schemas/ProblemTitle"}
+        status: {const: 409}
+        code: {const: unknown_revision}
+        detail: {$ref: "#/components/schemas/ProblemDetail"}
+    HostIsUp:
+      description: All agents of the host are up. Stop them first.
+      type: object
+      additionalProperties: false
+      required: [type, title, status, code, detail]
+      properties:
+        type: {const: "urn:baton:problem:host_is_up"}
+        title: {$ref: "#/components/schemas/ProblemTitle"}
+        status: {const: 409}
+        code: {const: host_is_up}
+        detail: {$ref: "#/components/schemas/ProblemDetail"}
+    FiringOpen:
+      description: The firing, or a rerun of it, is open or running. Wait until it has ended, or stop it.
+      type: object
+      additionalProperties: false
+      required: [type, title, status, code, detail]
+      properties:
+        type: {const: "urn:baton:problem:firing_open"}
+        title: {$ref: "#/components/schemas/ProblemTitle"}
+        status: {const: 409}
+        code: {const: firing_open}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     LastVoter:
       description: >-

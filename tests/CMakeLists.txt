@@ -8,6 +8,7 @@ set(SLOW_TESTS contract_fixed contract_rules_3 replica_snapshot sim_fixed sim_fi
 function(baton_add_test name)
     cmake_parse_arguments(TEST "" "" "COMMAND;LABELS" ${ARGN})
     add_test(NAME ${name} COMMAND ${TEST_COMMAND})
+    set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT BATON_CLIENT_CONFIG=/dev/null)
     if(name IN_LIST SLOW_TESTS)
         list(APPEND TEST_LABELS slow)
         set_tests_properties(${name} PROPERTIES COST 100)
@@ -28,6 +29,13 @@ function(baton_test name)
     endif()
     baton_add_test(${name} COMMAND ${name} LABELS ${TEST_LABELS})
 endfunction()
+
+# In the coverage build, the model and the simulator are optimized and not instrumented: only the product is measured.
+macro(baton_skip_coverage)
+    if(CMAKE_C_FLAGS MATCHES "--coverage")
+        add_compile_options(-O2 -fprofile-exclude-files=.)
+    endif()
+endmacro()
 
 function(label_tests_below folder label)
     set_property(DIRECTORY ${folder} APPEND PROPERTY LABELS ${label})

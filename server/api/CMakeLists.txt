@@ -1,5 +1,32 @@
 baton_room(api
-    SOURCES access.c acquisitions.c body.c code.c event.c fields.c firings.c fleetlock.c json.c load.c log_json.c metadata.c
-            names.c objects.c occurrence.c query.c refusal.c cluster.c renewals.c render.c report.c route.c suggest.c
-            value.c whole_numbers.c
+    SOURCES
+        access.c
+        acquisitions.c
+        body.c
+        cluster.c
+        code.c
+        constraints.c
+        event.c
+        fields.c
+        firings.c
+        fleetlock.c
+        heartbeat.c
+        hosts.c
+        json.c
+        load.c
+        log_json.c
+        metadata.c
+        objects.c
+        occurrence.c
+        query.c
+        refusal.c
+        render.c
+        renewals.c
+        route.c
+        status/jobs.c
+        status/rounds.c
+        text/names.c
+        text/suggest.c
+        text/whole_numbers.c
+        value.c
     LINK baton_base baton_core PkgConfig::JANSSON)

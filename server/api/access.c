@@ -26,6 +26,11 @@ enum api_access api_route_access(enum api_route route)
     case API_GROUP_LIST:
     case API_FREEZE_GET:
     case API_FREEZE_LIST:
+    case API_HOST_LIST:
+    case API_HOST_GET:
+    case API_JOB_LIST:
+    case API_JOB_GET:
+    case API_ROUNDS:
     case API_EVENTS:
     case API_METRICS:
     case API_CLUSTER:
@@ -37,16 +42,24 @@ enum api_access api_route_access(enum api_route route)
     case API_RENEW_BATCH:
     case API_TIMETABLE_PUT: /* only admins touch an enforced timetable, which the state checks */
     case API_TIMETABLE_DELETE:
+    case API_HEARTBEAT:
+    case API_NOTIFIER_PUT:
+    case API_NOTIFIER_GET:
         return API_ACCESS_LOCK;
     case API_REVOKE:
     case API_SCHEDULE_PUT:
     case API_SCHEDULE_DELETE:
     case API_TRIGGER:
+    case API_STOP:
+    case API_HALT_DELETE:
     case API_OCCURRENCES_CLEAR:
     case API_GROUP_PUT:
     case API_GROUP_DELETE:
     case API_FREEZE_PUT:
     case API_FREEZE_DELETE:
+    case API_HOST_DELETE:
+    case API_DRAIN_PUT:
+    case API_DRAIN_DELETE:
     case API_MEMBER_ADD:
     case API_MEMBER_REMOVE:
     case API_TRANSFER:
@@ -56,4 +69,26 @@ enum api_access api_route_access(enum api_route route)
         break;
     }
     return API_ACCESS_ADMIN;
+}
+
+bool api_route_is_of_fleet(enum api_route route)
+{
+    switch (route) {
+    case API_HEARTBEAT:
+    case API_HOST_LIST:
+    case API_HOST_GET:
+    case API_JOB_LIST:
+    case API_JOB_GET:
+    case API_ROUNDS:
+    case API_HOST_DELETE:
+    case API_DRAIN_PUT:
+    case API_DRAIN_DELETE:
+    case API_NOTIFIER_PUT:
+    case API_NOTIFIER_GET:
+    case API_STOP:
+    case API_HALT_DELETE:
+        return true;
+    default:
+        return false;
+    }
 }

@@ -83,6 +83,19 @@ enum api_route {
     API_TRIGGER,
     API_OCCURRENCES_CLEAR,
     API_ACQUIRE_BATCH,
+    API_HEARTBEAT,
+    API_HOST_LIST,
+    API_HOST_GET,
+    API_HOST_DELETE,
+    API_DRAIN_PUT,
+    API_DRAIN_DELETE,
+    API_NOTIFIER_PUT,
+    API_NOTIFIER_GET,
+    API_JOB_LIST,
+    API_JOB_GET,
+    API_ROUNDS,
+    API_STOP,
+    API_HALT_DELETE,
     API_ROUTES, /* one past the last */
 };
 
@@ -104,6 +117,8 @@ enum api_access {
     API_ACCESS_ADMIN,
 };
 enum api_access api_route_access(enum api_route route);
+/* Whether the route exists only since RULES_VERSION_FLEET. */
+bool api_route_is_of_fleet(enum api_route route);
 
 /* The types by which events are filtered: the values of enum event_kind, and these, which are not in the log. */
 enum api_event_type {
@@ -134,7 +149,7 @@ struct api_events {
     struct api_event_id last_id;
 };
 
-/* The timetable in the body of an acquire. It is as the client wrote it, and not yet part of the command. */
+/* The timetable in the body of an acquire. It is as the client wrote it, and not yet part of the command. A PUT uses `replace`. */
 struct api_inline_timetable {
     bool is_given;
     bool has_replace;
@@ -143,18 +158,31 @@ struct api_inline_timetable {
     struct slice problem; /* why this node left it out of the command; absent: it didn't */
 };
 
+/* Which items of a list are wanted, besides its prefix. */
+struct api_filter {
+    uint32_t states; /* a bit for each of the route's states; 0: any */
+    bool has_changed_since;
+    int64_t changed_since_wall_ms;
+    struct slice search; /* these two of jobs only */
+    bool wants_detail;
+    struct slice occurrence; /* of rounds only */
+};
+
 struct api_request {
     enum api_route route;
     bool stale;               /* ?consistency=stale */
     struct slice schedule_id; /* absent on routes without one */
     struct slice name;        /* of a group, a member or a file, or the scope of a freeze; else absent */
+    struct slice host;        /* in the path; else absent */
     struct command command;   /* API_KIND_WRITE; an acquire's key is absent when the client sent none */
     uint64_t wait_ms;         /* of an acquire */
     struct list_query list;   /* the lists; `limit` alone counts for the runs */
-    bool only_overdue;        /* of the schedules */
-    bool only_triggered;      /* of the timetables */
-    bool purges;              /* API_SCHEDULE_DELETE */
-    bool has_enforced;        /* API_TIMETABLE_PUT: the body names the field */
+    struct api_filter filter;
+    uint64_t n_ignored_jobs; /* of a heartbeat: outside its token's prefixes */
+    bool only_overdue;       /* of the schedules */
+    bool only_triggered;     /* of the timetables */
+    bool purges;             /* API_SCHEDULE_DELETE */
+    bool has_enforced;       /* API_TIMETABLE_PUT: the body names the field */
     bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such members */
     struct api_inline_timetable timetable;
     struct api_events events;                   /* API_EVENTS */
@@ -291,6 +319,7 @@ struct api_health {
     size_t n_members;
     const char *version;
     uint64_t uptime_ms;
+    int64_t certificate_expiry_s; /* 0: null */
     const struct api_reason *reasons;
     size_t n_reasons;
 };
@@ -361,7 +390,7 @@ const struct api_route_row *api_route_rows(size_t *n);
 /* A field of a route's body. */
 struct api_field {
     const char *name;
-    const char *type; /* of JSON: "string", "integer", "boolean", "object" or "array" */
+    const char *type; /* of JSON: "string", "integer", "boolean", "object" or "array"; or two, with a space between */
     bool required;
     bool nullable;
     uint64_t min; /* bytes of a string, value of an integer, items of an array */

@@ -3,7 +3,7 @@
 
 #include "api/field.h"
 #include "api/json.h"
-#include "api/suggest.h"
+#include "api/text/suggest.h"
 #include "base/limits.h"
 
 enum { FIELDS_MAX = 16 };
@@ -83,14 +83,55 @@ static bool check_policy(const struct policy *policy, struct api_answer *answer)
                   LIMIT_TTL_MS);
 }
 
+static bool check_notifier(const struct put_notifier_command *notifier, struct api_answer *answer)
+{
+    return (notifier->token != 0) == slice_is_present(notifier->state) ||
+           refuse(answer, API_INVALID_FIELD, slice_of(notifier->token != 0 ? "state" : "token"),
+                  "Send token and state to store a state, or neither to register the notifier.");
+}
+
+static bool complete_acquire(struct api_request *request, struct api_answer *answer)
+{
+    struct acquire_command *acquire = &request->command.acquire;
+    if (acquire->decline != FIRING_REASON_NONE) {
+        request->wait_ms = 0;
+        acquire->is_standby = false;
+    } else if (slice_is_present(acquire->decline_message)) {
+        return refuse(answer, API_INVALID_FIELD, slice_of("message"),
+                      "The field message requires decline. To describe a lock, send metadata.");
+    }
+    request->wants_notes |= acquire->has_constraints;
+    return check_constraints(&acquire->constraints, acquire->schedule_id, acquire->holder, answer);
+}
+
 bool complete_command(struct api_request *request, struct api_answer *answer)
 {
     struct api_inline_timetable *timetable = &request->timetable;
+    struct command *command = &request->command;
+    bool keeps_existing = timetable->has_replace && !timetable->replace;
     if (timetable->is_given) {
         request->wants_notes = true;
-        timetable->declaration.keeps_existing = timetable->has_replace && !timetable->replace;
+        timetable->declaration.keeps_existing = keeps_existing;
     }
-    return request->command.kind != COMMAND_PUT_SCHEDULE || check_policy(&request->command.put_schedule.policy, answer);
+    switch (command->kind) {
+    case COMMAND_PUT_TIMETABLE:
+        command->put_timetable.declaration.keeps_existing = keeps_existing;
+        return check_constraints(&command->put_timetable.constraints, request->schedule_id,
+                                 command->put_timetable.holder, answer);
+    case COMMAND_ACQUIRE:
+        return complete_acquire(request, answer);
+    case COMMAND_REVOKE:
+        command->revoke.is_stop = request->route == API_STOP;
+        return true;
+    case COMMAND_PUT_SCHEDULE:
+        return check_policy(&command->put_schedule.policy, answer);
+    case COMMAND_HEARTBEAT:
+        return complete_heartbeat(&command->heartbeat, answer);
+    case COMMAND_PUT_NOTIFIER:
+        return check_notifier(&command->put_notifier, answer);
+    default:
+        return true;
+    }
 }
 
 /* The field of a body that has fields of its own, or whose items have; NULL: none does. */
@@ -98,18 +139,27 @@ static const char *nested_field(const struct field_list *fields)
 {
     for (size_t i = 0; i < fields->n; i++) {
         enum field_kind kind = fields->rows[i].kind;
-        if (kind == FIELD_RENEWALS || kind == FIELD_ACQUISITIONS || kind == FIELD_TIMETABLE) {
+        if (kind == FIELD_RENEWALS || kind == FIELD_ACQUISITIONS || kind == FIELD_TIMETABLE ||
+            kind == FIELD_CANNOT_START) {
             return fields->rows[i].name;
         }
     }
     return NULL;
 }
 
+static bool body_is_optional(enum api_route route)
+{
+    return route == API_TRANSFER || route == API_TRIGGER || route == API_STOP || route == API_DRAIN_PUT ||
+           route == API_NOTIFIER_PUT;
+}
+
 bool body_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
 {
     const struct body_row *row = body_row(request->route);
     if (row != NULL) {
-        const struct slice *subject = slice_is_present(request->name) ? &request->name : &request->schedule_id;
+        const struct slice *subject = slice_is_present(request->name)   ? &request->name
+                                      : slice_is_present(request->host) ? &request->host
+                                                                        : &request->schedule_id;
         request->command.kind = request->purges ? COMMAND_PURGE_SCHEDULE : row->kind;
         request_set(request, row->subject_at, subject, sizeof *subject);
     }
@@ -117,18 +167,33 @@ bool body_parse(struct slice body, struct arena *arena, struct api_request *requ
         return body.len == 0 || refuse(answer, API_INVALID_FIELD, slice_of("body"),
                                        "Send this request without a body: its parameters go in the path and query.");
     }
-    if (body.len == 0 && (row->kind == COMMAND_TRANSFER || row->kind == COMMAND_TRIGGER)) {
-        return true; /* their bodies are optional */
+    if (body.len == 0 && body_is_optional(row->route)) {
+        return complete_command(request, answer);
     }
     if (row->kind == COMMAND_RENEW_BATCH && renewals_scan(body, arena, &request->command.renew_batch)) {
         return true;
     }
     struct arena tree;
     arena_init(&tree, 0);
-    unsigned max_values = request->route == API_ACQUIRE_BATCH ? LIMIT_BATCH_JSON_VALUES : LIMIT_JSON_VALUES;
+    bool is_large = request->route == API_ACQUIRE_BATCH || request->route == API_HEARTBEAT;
+    unsigned max_values = is_large ? LIMIT_BATCH_JSON_VALUES : LIMIT_JSON_VALUES;
     json_t *root = body_load(body, nested_field(&row->fields), max_values, &tree, answer);
     const struct given given = {.arena = arena, .request = request, .answer = answer};
     bool parsed = root != NULL && take_object_fields(&row->fields, root, given);
     arena_close(&tree);
     return parsed && complete_command(request, answer);
+}
+
+bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *members,
+                      struct api_request *one)
+{
+    struct given item = *given;
+    item.request = one;
+    item.place = (struct field_place){.field = given->row->name, .item = i};
+    json_t *object = json_array_get(given->value, i);
+    if (!json_is_object(object)) {
+        return refuse_member(&item, API_INVALID_FIELD, NULL, "Each item of %s must be an object with %s.",
+                             given->row->name, members);
+    }
+    return take_object_fields(fields, object, item);
 }

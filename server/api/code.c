@@ -41,11 +41,14 @@ static const struct api_code_row rows[] = {
     {"unknown_group", 422, "The group doesn't exist"},
     {"group_in_use", 409, "The group is in use"},
     {"change_in_progress", 409, "Another membership change is in progress"},
-    {"name_in_use", 409, "A live member has this name"},
+    {"name_in_use", 409, "The name is in use"},
     {"last_voter", 409, "This is the last voter"},
     {"would_lose_quorum", 409, "Too few voters would be left"},
     {"no_timetable", 422, "The schedule has no timetable"},
     {"outside_window", 409, "No firing is due"},
+    {"unknown_revision", 409, "The revision is unknown"},
+    {"host_is_up", 409, "The host is up"},
+    {"firing_open", 409, "The firing is still open"},
 };
 #define N_ROWS (sizeof rows / sizeof rows[0])
 
@@ -124,6 +127,10 @@ static const char *unknown_detail(const struct api_request *request, bool has_ke
     if (request->route == API_REVOKE && request->command.revoke.token == 0) {
         return "The request may or may not take effect. Check the schedule's runs before you retry: without a token, "
                "it revokes whichever client holds the lock by then.";
+    }
+    if (request->route == API_STOP || request->route == API_HALT_DELETE) {
+        return "The request may or may not take effect. Check the job's status before you retry: a repeat also applies "
+               "to runs and halts that have begun since.";
     }
     return "The request may or may not take effect. Sending it again is safe.";
 }

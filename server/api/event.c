@@ -44,69 +44,24 @@ void parse_last_event_id(struct slice header, struct api_events *events)
 
 /* ---- types ---- */
 
-static const char *const type_names[API_EVENT_TYPES] = {
+const char *const event_type_names[API_EVENT_TYPES] = {
     [EVENT_GRANTED] = "granted",     [EVENT_RENEWED] = "renewed",   [EVENT_RELEASED] = "released",
     [EVENT_EXPIRED] = "expired",     [EVENT_REVOKED] = "revoked",   [EVENT_POLICY] = "policy",
     [EVENT_GROUP] = "group",         [EVENT_FREEZE] = "freeze",     [EVENT_MEMBER] = "member",
     [EVENT_MISSED] = "missed",       [EVENT_FAILED] = "failed",     [EVENT_TRIGGERED] = "triggered",
-    [EVENT_TIMETABLE] = "timetable", [EVENT_MISMATCH] = "mismatch", [API_EVENT_REFUSED] = "refused",
+    [EVENT_TIMETABLE] = "timetable", [EVENT_MISMATCH] = "mismatch", [EVENT_HOST] = "host",
+    [EVENT_DRAIN] = "drain",         [EVENT_HALT] = "halt",         [API_EVENT_REFUSED] = "refused",
     [API_EVENT_ADMIN] = "admin",     [API_EVENT_LEADER] = "leader",
 };
 
 const char *api_event_type_name(unsigned type)
 {
-    return type < API_EVENT_TYPES ? type_names[type] : NULL;
+    return type < API_EVENT_TYPES ? event_type_names[type] : NULL;
 }
 
 const char *api_mismatch_name(enum mismatch_kind kind)
 {
     return kind == MISMATCH_CONFLICT ? "conflict" : "unplanned";
-}
-
-static uint32_t type_bit(struct slice name)
-{
-    for (unsigned type = 0; type < API_EVENT_TYPES; type++) {
-        if (type_names[type] != NULL && slice_equal(name, slice_of(type_names[type]))) {
-            return API_EVENT_BIT(type);
-        }
-    }
-    return 0;
-}
-
-static bool refuse_types(struct api_answer *answer)
-{
-    struct buffer names;
-    buffer_init(&names);
-    for (unsigned type = 0; type < API_EVENT_TYPES; type++) {
-        if (type_names[type] != NULL) {
-            buffer_printf(&names, "%s%s", names.len == 0 ? "" : ", ", type_names[type]);
-        }
-    }
-    (void)refuse(answer, API_INVALID_FIELD, slice_of("types"),
-                 "The query parameter types must be a comma-separated list, without spaces, of: %.*s.",
-                 SLICE_PRINT(buffer_slice(&names)));
-    buffer_close(&names);
-    return false;
-}
-
-bool parse_event_types(struct slice list, struct api_events *events, struct api_answer *answer)
-{
-    if (list.len == 0) {
-        return refuse_types(answer);
-    }
-    size_t begin = 0;
-    for (size_t i = 0; i <= list.len; i++) {
-        if (i < list.len && list.base[i] != ',') {
-            continue;
-        }
-        uint32_t bit = type_bit((struct slice){.base = list.base + begin, .len = i - begin});
-        if (bit == 0) {
-            return refuse_types(answer);
-        }
-        events->types |= bit;
-        begin = i + 1;
-    }
-    return true;
 }
 
 /* ---- events ---- */
@@ -144,6 +99,26 @@ static void put_mismatch(struct json_writer *json, const struct mismatch_event *
     json_put_text_or_null(json, "occurrence", mismatch->occurrence);
 }
 
+static void put_host_event(struct json_writer *json, const struct event *event)
+{
+    json_put_text(json, "host", event->host.host);
+    json_put_text(json, "agent", event->host.agent);
+    json_put_word(json, "state", event->is_gone ? "forgotten" : agent_state_name(event->host.state));
+}
+
+static void put_halt_event(struct json_writer *json, const struct event *event)
+{
+    const struct halt_event *halt = &event->halt;
+    json_put_text(json, "schedule_id", halt->schedule_id);
+    json_put_text(json, "holder", halt->image.holder);
+    json_put_text_or_null(json, "group", halt->image.group);
+    json_put_word(json, "reason", firing_reason_name(halt->image.reason));
+    json_put_flag(json, "ended", event->is_gone);
+    if (!slice_is_present(event->job)) { /* a host that runs a rolling job under its plain id */
+        json_put_text(json, "job", halt->schedule_id);
+    }
+}
+
 static void put_event_members(struct json_writer *json, const struct event *event)
 {
     switch (event->kind) {
@@ -174,6 +149,17 @@ static void put_event_members(struct json_writer *json, const struct event *even
         render_freeze_members(json, &event->freeze);
         json_put_flag(json, "ended", event->is_gone);
         return;
+    case EVENT_HOST:
+        put_host_event(json, event);
+        return;
+    case EVENT_HALT:
+        put_halt_event(json, event);
+        return;
+    case EVENT_DRAIN:
+        json_put_text(json, "host", event->drain.host);
+        json_put_flag(json, "drained", !event->is_gone);
+        render_drain_members(json, &event->drain.view);
+        return;
     case EVENT_MEMBER:
         json_put_text(json, "name", event->member.name);
         json_put_number(json, "id", event->member.id);
@@ -187,6 +173,7 @@ static void put_event_members(struct json_writer *json, const struct event *even
     case EVENT_TIMETABLE:
         render_definition_members(json, &event->timetable);
         json_put_flag(json, "deleted", event->is_gone);
+        json_put_flag_if_set(json, "unused", event->is_unused);
         return;
     case EVENT_MISMATCH:
         put_mismatch(json, &event->mismatch);
@@ -197,8 +184,11 @@ static void put_event_members(struct json_writer *json, const struct event *even
 void api_render_event(uint64_t generation, const struct event *event, struct buffer *text)
 {
     buffer_printf(text, "id: %" PRIu64 "-%" PRIu64 "-%" PRIu32 "\n", generation, event->index, event->number);
-    struct json_writer json = event_begin(text, type_names[event->kind], event->wall_ms);
+    struct json_writer json = event_begin(text, event_type_names[event->kind], event->wall_ms);
     put_event_members(&json, event);
+    if (slice_is_present(event->job)) {
+        json_put_text(&json, "job", event->job);
+    }
     event_end(&json);
 }
 
@@ -209,11 +199,14 @@ void api_render_event_refused(const struct api_request *request, const struct ou
     struct buffer sentence;
     buffer_init(&sentence);
     api_render_skipped(acquire->schedule_id, outcome, &sentence);
-    struct json_writer json = event_begin(text, type_names[API_EVENT_REFUSED], wall_ms);
+    struct json_writer json = event_begin(text, event_type_names[API_EVENT_REFUSED], wall_ms);
     json_put_text(&json, "schedule_id", acquire->schedule_id);
     json_put_text(&json, "holder", acquire->holder);
     json_put_text_or_null(&json, "occurrence", acquire->occurrence);
     json_put_word(&json, "code", outcome_code_name(outcome->code));
+    if (outcome->notes.obstacle != OBSTACLE_NONE) {
+        json_put_word(&json, "blocked_by", obstacle_name(outcome->notes.obstacle));
+    }
     json_put_text(&json, "detail", buffer_slice(&sentence));
     event_end(&json);
     buffer_close(&sentence);
@@ -221,7 +214,7 @@ void api_render_event_refused(const struct api_request *request, const struct ou
 
 void api_render_event_leader(const char *leader, uint64_t term, int64_t wall_ms, struct buffer *text)
 {
-    struct json_writer json = event_begin(text, type_names[API_EVENT_LEADER], wall_ms);
+    struct json_writer json = event_begin(text, event_type_names[API_EVENT_LEADER], wall_ms);
     json_put_text_or_null(&json, "leader", slice_of(leader));
     json_put_number(&json, "term", term);
     event_end(&json);
@@ -229,7 +222,7 @@ void api_render_event_leader(const char *leader, uint64_t term, int64_t wall_ms,
 
 void api_render_event_admin(const struct api_admin_call *call, int64_t wall_ms, struct buffer *text)
 {
-    struct json_writer json = event_begin(text, type_names[API_EVENT_ADMIN], wall_ms);
+    struct json_writer json = event_begin(text, event_type_names[API_EVENT_ADMIN], wall_ms);
     json_put_text(&json, "token_name", call->token_name);
     json_put_text(&json, "method", call->method);
     json_put_text(&json, "path", call->path);

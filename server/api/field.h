@@ -10,6 +10,7 @@ enum field_kind {
     FIELD_OCCURRENCE, /* the same, or an instant with spaces */
     FIELD_NAME,       /* string formed like a schedule id */
     FIELD_TEXT,       /* string of UTF-8; when it may be empty, "" means none */
+    FIELD_KEPT_TEXT,  /* the same, but "" differs from none */
     FIELD_NUMBER,
     FIELD_COUNT, /* a number that is an uint32_t in its command */
     FIELD_FLAG,
@@ -19,6 +20,15 @@ enum field_kind {
     FIELD_RENEWALS,     /* array of objects, whose own fields are a table beside the others */
     FIELD_ACQUISITIONS, /* likewise */
     FIELD_TIMETABLE,    /* object, likewise */
+    FIELD_CANNOT_START, /* array of objects, likewise; lines in its command */
+    FIELD_JOBS,         /* array of schedule ids; lines in its command */
+    FIELD_REVISION,     /* string of 16 hexadecimal digits, a number in its command */
+    FIELD_CONSTRAINTS,  /* object with a table of its own */
+    FIELD_PARALLEL,     /* a count, or "all" */
+    FIELD_ON_ERROR,     /* "stop" or "continue"; a flag in its command */
+    FIELD_PARENTS,      /* array of distinct job ids; lines in its command */
+    FIELD_DECLINE,      /* string; an enum firing_reason in its command */
+    FIELD_INSTANT,      /* string; Unix seconds in its command */
 };
 
 struct field_row {
@@ -69,15 +79,32 @@ const struct body_row *body_row(enum api_route route); /* NULL: a route without 
 const struct field_list *renewal_fields(void);
 const struct field_list *acquisition_fields(void);
 const struct field_list *inline_timetable_fields(void);
+const struct field_list *constraint_fields(void);   /* they go into command.acquire */
+const struct field_list *cannot_start_fields(void); /* the id goes into schedule_id, the message into name */
 
 /* ---- body.c ---- */
 
 /* Takes every member of `object` as the field that it is; `given` is all but its row and value. */
 bool take_object_fields(const struct field_list *fields, json_t *object, struct given given) MUST_CHECK;
+/* Takes item `i` of an array of objects into `one`. `members` names the fields, for the refusal of an item that is no object. */
+bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *members,
+                      struct api_request *one);
 /* Derives and checks what depends on several fields. */
 bool complete_command(struct api_request *request, struct api_answer *answer) MUST_CHECK;
 
-/* ---- value.c, metadata.c, occurrence.c, renewals.c, acquisitions.c ---- */
+/* ---- constraints.c ---- */
+
+bool parse_constraints(const struct given *given) MUST_CHECK;
+bool parse_parallel(const struct given *given) MUST_CHECK;
+bool parse_on_error(const struct given *given) MUST_CHECK;
+bool parse_parents(const struct given *given) MUST_CHECK;
+/* Checks them against the rest of the request. */
+bool check_constraints(const struct constraints *constraints, struct slice schedule_id, struct slice holder,
+                       struct api_answer *answer) MUST_CHECK;
+
+/* ---- value.c, metadata.c, occurrence.c, renewals.c, acquisitions.c, heartbeat.c ---- */
+
+struct slice string_of(const json_t *value); /* absent for what is no string */
 
 /* Copies `value` to `at` in the request; 0 is nowhere. */
 void request_set(struct api_request *request, size_t at, const void *value, size_t size);
@@ -89,6 +116,11 @@ bool take_metadata(const struct given *given) MUST_CHECK;
 bool take_occurrence(const struct given *given, struct slice text) MUST_CHECK;
 bool take_renewals(const struct given *given) MUST_CHECK;
 bool take_acquisitions(const struct given *given) MUST_CHECK;
+bool take_jobs(const struct given *given) MUST_CHECK;
+bool take_cannot_start(const struct given *given) MUST_CHECK;
+bool take_revision(const struct given *given) MUST_CHECK;
+/* Checks that the fields are of one form, and gives a full report its defaults. */
+bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *answer) MUST_CHECK;
 bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* of a text that was found right */
 
 /* Refused, and false: "The field PLACE must be …", with `must` as the rest. */

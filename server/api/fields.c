@@ -5,34 +5,58 @@
 /* Offset 0 of a request is its route, which no field sets: it means nowhere. */
 #define AT(member) offsetof(struct api_request, member)
 
-/* The fields of a struct timetable_definition that lies at `base` in the request. */
-#define IN_DEFINITION(base, member) ((base) + offsetof(struct timetable_definition, member))
+/* The fields of a struct declaration that lies at `base` in the request. */
+#define IN_DECLARATION(base, member) ((base) + offsetof(struct declaration, member))
+#define IN_DEFINITION(base, member)  IN_DECLARATION(base, definition.member)
 /* clang-format off */
-#define DEFINITION_FIELDS(base)                                                                                        \
+#define DECLARATION_FIELDS(base)                                                                                       \
     {"cron", FIELD_TEXT, .min = 1, .max = LIMIT_CRON_BYTES, .at = IN_DEFINITION(base, cron)},                          \
     {"every_ms", FIELD_NUMBER, .min = 1000, .max = LIMIT_WINDOW_MS, .at = IN_DEFINITION(base, every_ms)},              \
     {"timezone", FIELD_VISIBLE, .min = 1, .max = LIMIT_TIMEZONE_BYTES, .at = IN_DEFINITION(base, timezone)},           \
     {"window_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_WINDOW_MS, .at = IN_DEFINITION(base, window_ms)},               \
     {"max_attempts", FIELD_COUNT, .min = 1, .max = LIMIT_ATTEMPTS, .otherwise = 1,                                     \
      .at = IN_DEFINITION(base, max_attempts)},                                                                         \
-    {"retry_delay_ms", FIELD_NUMBER, .max = LIMIT_WINDOW_MS, .at = IN_DEFINITION(base, retry_delay_ms)}
+    {"retry_delay_ms", FIELD_NUMBER, .max = LIMIT_WINDOW_MS, .at = IN_DEFINITION(base, retry_delay_ms)},               \
+    {"estimated_duration_ms", FIELD_NUMBER, .max = LIMIT_TTL_MS, .at = IN_DECLARATION(base, info.estimate_ms),         \
+     .given_at = IN_DECLARATION(base, has_estimate)},                                                                  \
+    {"description", FIELD_KEPT_TEXT, .max = LIMIT_REASON_BYTES, .at = IN_DECLARATION(base, info.description)},         \
+    {"source", FIELD_KEPT_TEXT, .max = LIMIT_NAME_BYTES, .at = IN_DECLARATION(base, info.source)},                     \
+    {"replace", FIELD_FLAG, .at = AT(timetable.replace), .given_at = AT(timetable.has_replace)}
 /* clang-format on */
 
 static const struct field_row timetable_fields[] = {
-    DEFINITION_FIELDS(AT(command.put_timetable.declaration.definition)),
+    DECLARATION_FIELDS(AT(command.put_timetable.declaration)),
     {"enforced", FIELD_FLAG, .at = AT(command.put_timetable.declaration.definition.is_enforced),
      .given_at = AT(has_enforced)},
     {"holder", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.put_timetable.holder)},
+    {"constraints", FIELD_CONSTRAINTS, .at = AT(command.put_timetable.constraints),
+     .given_at = AT(command.put_timetable.has_constraints)},
+};
+
+#define CONSTRAINT(member) AT(command.acquire.constraints.member)
+static const struct field_row constraints_object_fields[] = {
+    {"job", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = CONSTRAINT(job)},
+    {"parallel", FIELD_PARALLEL, .min = 1, .max = LIMIT_JOB_HOSTS, .at = CONSTRAINT(parallel)},
+    {"pause_ms", FIELD_NUMBER, .max = LIMIT_TTL_MS, .at = CONSTRAINT(pause_ms)},
+    {"on_error", FIELD_ON_ERROR, .at = CONSTRAINT(halts)},
+    {"group", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = CONSTRAINT(group)},
+    {"after", FIELD_PARENTS, .max = LIMIT_PARENTS, .at = CONSTRAINT(after)},
 };
 
 static const struct field_row acquire_timetable_fields[] = {
-    DEFINITION_FIELDS(AT(timetable.declaration.definition)),
-    {"replace", FIELD_FLAG, .at = AT(timetable.replace), .given_at = AT(timetable.has_replace)},
+    DECLARATION_FIELDS(AT(timetable.declaration)),
 };
 
 static const struct field_row trigger_fields[] = {
     {"actor", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.trigger.actor)},
     {"reason", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.trigger.reason)},
+    {"force", FIELD_FLAG, .at = AT(command.trigger.is_forced)},
+    {"rerun_of", FIELD_INSTANT, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.trigger.rerun_of_s)},
+};
+
+static const struct field_row stop_fields[] = {
+    {"actor", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.revoke.actor)},
+    {"reason", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.revoke.reason)},
 };
 
 /* The fields that the single route and the items of a batch share. */
@@ -46,6 +70,12 @@ static const struct field_row trigger_fields[] = {
     {"occurrence", FIELD_OCCURRENCE, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.acquire.occurrence)},   \
     {"metadata", FIELD_OBJECT, .max = LIMIT_METADATA_BYTES, .at = AT(command.acquire.metadata)},                       \
     {"timetable", FIELD_TIMETABLE, .given_at = AT(timetable.is_given)},                                                \
+    {"constraints", FIELD_CONSTRAINTS, .at = AT(command.acquire.constraints),                                          \
+     .given_at = AT(command.acquire.has_constraints)},                                                                 \
+    {"decline", FIELD_DECLINE, .at = AT(command.acquire.decline)},                                                     \
+    {"message", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.acquire.decline_message)},                     \
+    {"reruns", FIELD_FLAG, .at = AT(command.acquire.knows_reruns)},                                                    \
+    {"overlap", FIELD_FLAG, .at = AT(command.acquire.may_overlap)},                                                    \
     {"provisional", FIELD_FLAG, .at = AT(command.acquire.is_provisional), .given_at = AT(wants_notes)}
 /* clang-format on */
 
@@ -118,6 +148,33 @@ static const struct field_row freeze_fields[] = {
     {"ttl_ms", FIELD_NUMBER, .required = true, .min = 1, .max = LIMIT_FREEZE_MS, .at = AT(command.put_freeze.ttl_ms)},
 };
 
+#define REPORT(member) AT(command.heartbeat.report.member)
+static const struct field_row heartbeat_fields[] = {
+    {"host", FIELD_VISIBLE, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.heartbeat.host)},
+    {"agent", FIELD_NAME, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.heartbeat.agent)},
+    {"revision", FIELD_REVISION, .min = 16, .max = 16, .at = AT(command.heartbeat.revision)},
+    {"jobs", FIELD_JOBS, .max = LIMIT_AGENT_JOBS, .at = REPORT(jobs)},
+    {"cannot_start", FIELD_CANNOT_START, .max = LIMIT_CANNOT_START, .at = REPORT(cannot_start)},
+    {"version", FIELD_VISIBLE, .min = 1, .max = LIMIT_AGENT_VERSION_BYTES, .at = REPORT(version)},
+    {"forget_after_ms", FIELD_NUMBER, .min = 1000, .max = LIMIT_AGENT_FORGET_MS, .at = REPORT(forget_after_ms)},
+    {"stopping", FIELD_FLAG, .at = AT(command.heartbeat.is_stopping)},
+};
+static const struct field_row cannot_start_item_fields[] = {
+    {"id", FIELD_NAME, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(schedule_id)},
+    {"message", FIELD_TEXT, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(name)},
+};
+
+static const struct field_row drain_fields[] = {
+    {"actor", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.put_drain.actor)},
+    {"reason", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.put_drain.reason)},
+    {"ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_FREEZE_MS, .at = AT(command.put_drain.ttl_ms)},
+};
+
+static const struct field_row notifier_fields[] = {
+    {"token", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.put_notifier.token)},
+    {"state", FIELD_KEPT_TEXT, .max = LIMIT_NOTIFIER_BYTES, .at = AT(command.put_notifier.state)},
+};
+
 #define MEMBER_ADDRESS_MAX (LIMIT_NAME_BYTES + 8u)
 static const struct field_row member_fields[] = {
     {"name", FIELD_NAME, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.add_member.name)},
@@ -147,12 +204,19 @@ static const struct body_row bodies[] = {
     {API_TIMETABLE_PUT, COMMAND_PUT_TIMETABLE, AT(command.put_timetable.schedule_id), FIELDS(timetable_fields)},
     {API_TIMETABLE_DELETE, COMMAND_DELETE_TIMETABLE, AT(command.delete_timetable.schedule_id), NO_FIELDS},
     {API_TRIGGER, COMMAND_TRIGGER, AT(command.trigger.schedule_id), FIELDS(trigger_fields)},
+    {API_STOP, COMMAND_REVOKE, AT(command.revoke.schedule_id), FIELDS(stop_fields)},
+    {API_HALT_DELETE, COMMAND_RESUME, AT(command.resume.schedule_id), NO_FIELDS},
     {API_OCCURRENCES_CLEAR, COMMAND_CLEAR_OCCURRENCES, AT(command.clear_occurrences.schedule_id), NO_FIELDS},
     {API_RENEW_BATCH, COMMAND_RENEW_BATCH, 0, FIELDS(renew_batch_fields)},
     {API_GROUP_PUT, COMMAND_PUT_GROUP, AT(command.put_group.name), FIELDS(group_fields)},
     {API_GROUP_DELETE, COMMAND_DELETE_GROUP, AT(command.delete_group.name), NO_FIELDS},
     {API_FREEZE_PUT, COMMAND_PUT_FREEZE, AT(command.put_freeze.scope), FIELDS(freeze_fields)},
     {API_FREEZE_DELETE, COMMAND_DELETE_FREEZE, AT(command.delete_freeze.scope), NO_FIELDS},
+    {API_HEARTBEAT, COMMAND_HEARTBEAT, 0, FIELDS(heartbeat_fields)},
+    {API_HOST_DELETE, COMMAND_FORGET_HOST, AT(command.forget_host.host), NO_FIELDS},
+    {API_DRAIN_PUT, COMMAND_PUT_DRAIN, AT(command.put_drain.host), FIELDS(drain_fields)},
+    {API_DRAIN_DELETE, COMMAND_DELETE_DRAIN, AT(command.delete_drain.host), NO_FIELDS},
+    {API_NOTIFIER_PUT, COMMAND_PUT_NOTIFIER, AT(command.put_notifier.schedule_id), FIELDS(notifier_fields)},
     {API_MEMBER_ADD, COMMAND_ADD_MEMBER, 0, FIELDS(member_fields)},
     {API_MEMBER_REMOVE, COMMAND_REMOVE_MEMBER, AT(command.remove_member.name), NO_FIELDS},
     {API_TRANSFER, COMMAND_TRANSFER, 0, FIELDS(transfer_fields)},
@@ -186,6 +250,18 @@ const struct field_list *inline_timetable_fields(void)
     return &fields;
 }
 
+const struct field_list *constraint_fields(void)
+{
+    static const struct field_list fields = FIELDS(constraints_object_fields);
+    return &fields;
+}
+
+const struct field_list *cannot_start_fields(void)
+{
+    static const struct field_list fields = FIELDS(cannot_start_item_fields);
+    return &fields;
+}
+
 /* ---- for tests of the contract ---- */
 
 static const char *json_type_name(enum field_kind kind)
@@ -195,19 +271,30 @@ static const char *json_type_name(enum field_kind kind)
     case FIELD_OCCURRENCE:
     case FIELD_NAME:
     case FIELD_TEXT:
+    case FIELD_KEPT_TEXT:
+    case FIELD_REVISION:
     case FIELD_ADDRESS:
     case FIELD_INCARNATION:
+    case FIELD_ON_ERROR:
+    case FIELD_DECLINE:
+    case FIELD_INSTANT:
         return "string";
     case FIELD_NUMBER:
     case FIELD_COUNT:
         return "integer";
+    case FIELD_PARALLEL:
+        return "integer string";
     case FIELD_FLAG:
         return "boolean";
     case FIELD_OBJECT:
     case FIELD_TIMETABLE:
+    case FIELD_CONSTRAINTS:
         return "object";
     case FIELD_RENEWALS:
     case FIELD_ACQUISITIONS:
+    case FIELD_CANNOT_START:
+    case FIELD_JOBS:
+    case FIELD_PARENTS:
         return "array";
     }
     return "unknown";
@@ -241,5 +328,7 @@ bool api_item_field(enum api_route route, size_t i, struct api_field *field)
 {
     return (route == API_RENEW_BATCH && show_field(renewal_fields(), i, field)) ||
            (route == API_ACQUIRE_BATCH && show_field(acquisition_fields(), i, field)) ||
+           (route == API_HEARTBEAT && show_field(cannot_start_fields(), i, field)) ||
+           (route == API_TIMETABLE_PUT && show_field(constraint_fields(), i, field)) ||
            (route == API_ACQUIRE && show_field(inline_timetable_fields(), i, field));
 }

@@ -38,6 +38,10 @@ void render_firing_members(struct json_writer *json, const struct firing_view *f
         json_put_text(json, "pending_reason", reason);
     }
     json_put_flag_if_set(json, "trigger", record->trigger != 0);
+    json_put_flag_if_set(json, "forced", record->is_forced);
+    if (record->rerun_of_s != 0) {
+        json_put_instant(json, "rerun_of", record->rerun_of_s * 1000);
+    }
     json_put_flag_if_set(json, "ahead", record->is_ahead);
     json_put_flag_if_set(json, "unplanned", record->is_unplanned);
 }
@@ -115,6 +119,19 @@ static void put_last_unplanned(struct json_writer *json, const struct timetable_
     json_end(json, '}');
 }
 
+static void put_info(struct json_writer *json, const struct job_info *info)
+{
+    if (info->estimate_ms != 0) {
+        json_put_number(json, "estimated_duration_ms", info->estimate_ms);
+    }
+    if (info->description.len > 0) {
+        json_put_text(json, "description", info->description);
+    }
+    if (info->source.len > 0) {
+        json_put_text(json, "source", info->source);
+    }
+}
+
 void render_timetable_members(struct json_writer *json, const struct timetable_view *view, uint64_t now_ms)
 {
     int64_t age_ms = (int64_t)now_ms - view->changed_ms; /* a follower's estimate of now may lag */
@@ -126,6 +143,8 @@ void render_timetable_members(struct json_writer *json, const struct timetable_v
     put_firing(json, "last_firing", view->has_last_firing ? &view->last_firing : NULL);
     put_firing(json, "last_problem", view->has_last_problem ? &view->last_problem : NULL);
     put_firings(json, "triggers", view->triggers, view->n_triggers);
+    put_info(json, &view->info);
+    render_constraints(json, &view->constraints);
 }
 
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view, uint64_t now_ms)
@@ -206,6 +225,15 @@ void render_acquire_notes(struct json_writer *json, const struct api_request *re
         put_next_at(json, notes->next_s);
     }
     json_put_flag_if_set(json, "below_floor", notes->is_below_floor);
+    if (notes->obstacle != OBSTACLE_NONE) {
+        json_put_word(json, "blocked_by", obstacle_name(notes->obstacle));
+    }
+    if (outcome->code == OUTCOME_DONE && notes->planned_s != 0) {
+        json_put_instant(json, "planned_at", notes->planned_s * 1000);
+        if (notes->is_rerun) {
+            json_put_instant(json, "rerun_of", notes->planned_s * 1000);
+        }
+    }
     if (!request->wants_notes) {
         return;
     }

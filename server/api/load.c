@@ -5,6 +5,7 @@
 
 #include "api/json.h"
 #include "api/request.h"
+#include "api/text/whole_numbers.h"
 #include "base/limits.h"
 #include "base/text.h"
 

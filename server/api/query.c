@@ -2,10 +2,13 @@
  * same wherever it is taken. */
 #include <string.h>
 
+#include "api/hosts.h"
 #include "api/json.h"
 #include "api/request.h"
-#include "api/suggest.h"
+#include "api/text/suggest.h"
 #include "base/limits.h"
+#include "core/model/instant.h"
+#include "core/status.h"
 
 struct parameter {
     const char *name;
@@ -13,12 +16,76 @@ struct parameter {
     bool (*parse)(const struct api_pair *pair, struct api_request *request, struct api_answer *answer);
 };
 
+/* ---- of a release ---- */
+
+static bool parse_outcome(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    struct release_command *release = &request->command.release;
+    release->has_outcome = true;
+    return (run_outcome_parse(pair->value, &release->outcome) &&
+            (release->outcome == RUN_SUCCEEDED || release->outcome == RUN_FAILED || release->outcome == RUN_ABANDONED ||
+             release->outcome == RUN_ENDED)) ||
+           refuse(answer, API_INVALID_FIELD, pair->name,
+                  "The query parameter outcome must be succeeded, failed, abandoned or ended.");
+}
+
+/* It may be negative: Python, for one, reports death by a signal that way. */
+static bool parse_exit_code(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    struct run_report *report = &request->command.release.report;
+    bool is_negative = slice_begins(pair->value, slice_of("-"));
+    struct slice digits =
+        is_negative ? (struct slice){.base = pair->value.base + 1, .len = pair->value.len - 1} : pair->value;
+    uint64_t magnitude = 0;
+    if (!slice_equal(pair->value, slice_of("0")) &&
+        !number_parse(digits, (uint64_t)INT32_MAX + is_negative, &magnitude)) {
+        return refuse(answer, API_INVALID_FIELD, pair->name,
+                      "The query parameter exit_code must be an integer from %d to %d.", INT32_MIN, INT32_MAX);
+    }
+    report->has_exit_code = true;
+    report->exit_code = (int32_t)(is_negative ? -(int64_t)magnitude : (int64_t)magnitude);
+    return true;
+}
+
+static bool parse_message(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    if (pair->value.len > 0) {
+        request->command.release.report.message = pair->value;
+    }
+    return (pair->value.len <= LIMIT_REASON_BYTES && json_text_is_valid(pair->value)) ||
+           refuse(answer, API_INVALID_FIELD, pair->name,
+                  "The query parameter message must be at most %u bytes of UTF-8 without NUL, percent-encoded.",
+                  LIMIT_REASON_BYTES);
+}
+
+static bool parse_reason(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    enum firing_reason *reason = &request->command.release.report.failure;
+    return (firing_reason_parse(pair->value, reason) &&
+            (firing_reason_is_failure(*reason) || firing_reason_is_decline(*reason)) &&
+            *reason != FIRING_REASON_REVOKED && *reason != FIRING_REASON_STOPPED) ||
+           refuse(answer, API_INVALID_FIELD, pair->name,
+                  "The query parameter reason must be exit_code, interrupted, max_runtime or holder_lost. With "
+                  "outcome=abandoned, it must be declined, skipped or hosts_busy.");
+}
+
+static bool check_report(const struct release_command *release, struct api_answer *answer)
+{
+    enum run_outcome needed = firing_reason_is_decline(release->report.failure) ? RUN_ABANDONED : RUN_FAILED;
+    return release->report.failure == FIRING_REASON_NONE || (release->has_outcome && release->outcome == needed) ||
+           refuse(answer, API_INVALID_FIELD, slice_of("reason"),
+                  "The query parameter reason requires outcome=%s. Send free text as message.",
+                  run_outcome_name(needed));
+}
+
 static bool parse_token(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     return number_parse(pair->value, LIMIT_NUMBER_MAX, &request->command.release.token) ||
            refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter token must be an integer from 1 to %llu.",
                   LIMIT_NUMBER_MAX);
 }
+
+/* ---- of the other routes ---- */
 
 static bool parse_consistency(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
@@ -61,9 +128,112 @@ static bool parse_renewals(const struct api_pair *pair, struct api_request *requ
     return parse_flag(pair, &request->events.renewals, answer);
 }
 
+/* The values that a comma-separated list may have, by the number of their bit. A name may be NULL. */
+struct name_set {
+    const char *const *names;
+    unsigned n;
+};
+
+static uint32_t name_bit(struct name_set set, struct slice name)
+{
+    for (unsigned i = 0; i < set.n; i++) {
+        if (set.names[i] != NULL && slice_equal(name, slice_of(set.names[i]))) {
+            return UINT32_C(1) << i;
+        }
+    }
+    return 0;
+}
+
+static bool refuse_set(const struct api_pair *pair, struct name_set set, struct api_answer *answer)
+{
+    struct buffer names;
+    buffer_init(&names);
+    for (unsigned i = 0; i < set.n; i++) {
+        if (set.names[i] != NULL) {
+            buffer_printf(&names, "%s%s", names.len == 0 ? "" : ", ", set.names[i]);
+        }
+    }
+    (void)refuse(answer, API_INVALID_FIELD, pair->name,
+                 "The query parameter %.*s must be a comma-separated list, without spaces, of: %.*s.",
+                 SLICE_PRINT(pair->name), SLICE_PRINT(buffer_slice(&names)));
+    buffer_close(&names);
+    return false;
+}
+
+static bool parse_set(const struct api_pair *pair, struct name_set set, uint32_t *bits, struct api_answer *answer)
+{
+    struct slice list = pair->value;
+    if (list.len == 0) {
+        return refuse_set(pair, set, answer);
+    }
+    size_t begin = 0;
+    for (size_t i = 0; i <= list.len; i++) {
+        if (i < list.len && list.base[i] != ',') {
+            continue;
+        }
+        uint32_t bit = name_bit(set, (struct slice){.base = list.base + begin, .len = i - begin});
+        if (bit == 0) {
+            return refuse_set(pair, set, answer);
+        }
+        *bits |= bit;
+        begin = i + 1;
+    }
+    return true;
+}
+
 static bool parse_types(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
-    return parse_event_types(pair->value, &request->events, answer);
+    return parse_set(pair, (struct name_set){event_type_names, API_EVENT_TYPES}, &request->events.types, answer);
+}
+
+static bool parse_state(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    if (request->route == API_JOB_LIST) {
+        return parse_set(pair, (struct name_set){job_state_names, JOB_STATES}, &request->filter.states, answer);
+    }
+    return parse_set(pair, (struct name_set){api_host_state_names, API_HOST_STATES}, &request->filter.states, answer);
+}
+
+static bool parse_search(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    request->filter.search = pair->value;
+    return pair->value.len <= LIMIT_NAME_BYTES ||
+           refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter search must be at most %u bytes.",
+                  LIMIT_NAME_BYTES);
+}
+
+static bool parse_detail(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return parse_flag(pair, &request->filter.wants_detail, answer);
+}
+
+static bool parse_occurrence(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    request->filter.occurrence = pair->value;
+    return text_is_visible(pair->value, LIMIT_OCCURRENCE_BYTES) ||
+           refuse(answer, API_INVALID_FIELD, pair->name,
+                  "The query parameter occurrence must name a firing, such as 2026-03-01T02:00:00Z or trigger-7. "
+                  "Write a + as %%2B.");
+}
+
+static bool parse_changed_since(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    struct instant instant;
+    if (!instant_parse_rfc3339(pair->value, &instant)) {
+        return refuse(answer, API_INVALID_FIELD, pair->name,
+                      "The query parameter changed_since must be an RFC 3339 instant, such as 2026-03-01T02:00:00Z. "
+                      "Write a + as %%2B.");
+    }
+    request->filter.has_changed_since = true;
+    request->filter.changed_since_wall_ms = instant.seconds * 1000 + instant.nanoseconds / 1000000;
+    return true;
+}
+
+static bool parse_agent(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    request->command.delete_timetable.agent = pair->value;
+    return schedule_id_is_valid(pair->value) ||
+           refuse(answer, API_INVALID_FIELD, pair->name, "The query parameter agent is " NAME_FORM);
 }
 
 static bool parse_background(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
@@ -129,8 +299,10 @@ static bool parse_after(const struct api_pair *pair, struct api_request *request
         struct slice token = {.base = mark + 1, .len = pair->value.len - list->after_id.len - 1};
         valid = number_parse(token, LIMIT_NUMBER_MAX, &list->after_token);
     }
-    bool is_freeze = request->route == API_FREEZE_LIST;
-    return (valid && (is_freeze ? scope_is_valid(list->after_id) : schedule_id_is_valid(list->after_id))) ||
+    bool (*is_valid)(struct slice) = request->route == API_FREEZE_LIST ? scope_is_valid
+                                     : request->route == API_HOST_LIST ? host_is_valid
+                                                                       : schedule_id_is_valid;
+    return (valid && is_valid(list->after_id)) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
                   "The query parameter after must be the previous page's next value; omit it for the first page.");
 }
@@ -150,10 +322,16 @@ static const struct parameter parameters[] = {
     {"types", false, parse_types},
     {"background", false, parse_background},
     {"triggered", false, parse_triggered},
+    {"search", false, parse_search},
+    {"detail", false, parse_detail},
     {"purge", false, parse_purge},
     {"exit_code", false, parse_exit_code},
     {"message", false, parse_message},
     {"reason", false, parse_reason},
+    {"agent", false, parse_agent},
+    {"state", false, parse_state},
+    {"occurrence", false, parse_occurrence},
+    {"changed_since", false, parse_changed_since},
 };
 #define N_PARAMETERS (sizeof parameters / sizeof parameters[0])
 
@@ -194,6 +372,16 @@ static bool refuse_unknown(const struct api_route_row *row, struct slice name, s
     return refuse(answer, API_UNKNOWN_FIELD, name, "The query parameter is unknown. %s", suggestion);
 }
 
+static bool check_combination(const struct api_request *request, struct api_answer *answer)
+{
+    const struct delete_timetable_command *withdrawal = &request->command.delete_timetable;
+    if (request->route == API_TIMETABLE_DELETE && slice_is_present(withdrawal->agent) &&
+        !slice_is_present(withdrawal->holder)) {
+        return refuse(answer, API_INVALID_FIELD, slice_of("agent"), "The query parameter agent requires holder.");
+    }
+    return request->route != API_RELEASE || check_report(&request->command.release, answer);
+}
+
 bool query_parse(const struct api_input *input, const struct api_route_row *row, struct api_request *request,
                  struct api_answer *answer)
 {
@@ -219,5 +407,5 @@ bool query_parse(const struct api_input *input, const struct api_route_row *row,
                           "The required query parameter %s is missing.", parameters[i].name);
         }
     }
-    return row->route != API_RELEASE || check_report(&request->command.release, answer);
+    return check_combination(request, answer);
 }

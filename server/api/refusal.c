@@ -68,6 +68,34 @@ static const struct refusal_row refusals[] = {
     {OUTCOME_NOT_READY, "its firing cannot be named yet",
      "The service cannot name the firing yet, so nothing was changed: the nodes do not agree on the time, or the "
      "timetable has just changed. Retry. If this persists, check GET /health, and that the leader has the time zone."},
+    {OUTCOME_UNKNOWN_REVISION, "the agent's revision is unknown",
+     "The service has no running agent with this name and revision. Send the full heartbeat, with jobs."},
+    {OUTCOME_HOST_IS_UP, "the host is up",
+     "All agents of this host are up, so it was not removed. Stop them first, or drain the host to keep jobs off it."},
+    {OUTCOME_FIRING_OPEN, "the firing is still open",
+     "This firing, or a rerun of it, is still open or running, so nothing was changed. Wait until it has ended, or "
+     "stop it with POST /schedules/ID/stop."},
+};
+
+/* A reason names no job or host: the `refused` event shows it to readers who may not see the other jobs of a group. */
+static const struct {
+    const char *reason;
+    const char *advice;
+} obstacles[OBSTACLES] = {
+    [OBSTACLE_PARALLEL] = {"other hosts have all slots of the job",
+                           "Try again when one of holders releases its lock, or send wait_ms."},
+    [OBSTACLE_PAUSE] = {"the pause after the previous run has not elapsed",
+                        "Try again after remaining_ms, or send wait_ms."},
+    [OBSTACLE_HALT] = {"a failed run has halted the job",
+                       "The halt ends when that host succeeds, or when an admin runs `baton resume JOB --halt`."},
+    [OBSTACLE_HOST_DOWN] = {"a host that is down halts the job",
+                            "Start that host's agent, or continue without it: `baton drain HOST`."},
+    [OBSTACLE_DEPENDENCY] = {"a job that it runs after has not succeeded", "Try again when it has."},
+    [OBSTACLE_PARENT_SKIPPED] = {"a job that it runs after was skipped", "It can start if that job still succeeds."},
+    [OBSTACLE_PARENT_FROZEN] = {"a job that it runs after was paused", "It can start if that job still succeeds."},
+    [OBSTACLE_DECLINED] = {"the host declined to run it", "To run it, send the request without decline."},
+    [OBSTACLE_RERUN] = {"this trigger reruns an earlier firing",
+                        "Send \"reruns\": true, and run the job for the grant's rerun_of."},
 };
 
 static const struct refusal_row *refusal_row(enum outcome_code code)
@@ -85,17 +113,26 @@ static bool is_too_early(const struct outcome *outcome)
     return outcome->code == OUTCOME_OUTSIDE_WINDOW && outcome->notes.is_ahead;
 }
 
+static bool is_drained(const struct outcome *outcome)
+{
+    return outcome->code == OUTCOME_FROZEN && outcome->has_freeze && outcome->freeze.is_drain;
+}
+
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence)
 {
     buffer_printf(sentence, "schedule %.*s skipped — ", SLICE_PRINT(schedule_id));
     if (outcome->code == OUTCOME_LOCK_HELD && outcome->n_holders > 0) {
         buffer_printf(sentence, "lock held by peer %.*s", SLICE_PRINT(outcome->holders[0].holder));
+    } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
+        buffer_printf(sentence, "%s", obstacles[outcome->notes.obstacle].reason);
     } else if (outcome->code == OUTCOME_GROUP_FULL && outcome->has_group) {
         buffer_printf(sentence, "its group %.*s is full", SLICE_PRINT(outcome->group.name));
     } else if (is_too_early(outcome)) {
         buffer_printf(sentence, "this occurrence is more than an hour ahead, and the timetable is enforced");
     } else if (outcome->notes.is_below_floor) {
         buffer_printf(sentence, "this occurrence is older than the retained history");
+    } else if (is_drained(outcome)) {
+        buffer_printf(sentence, "this host was drained by %.*s", SLICE_PRINT(outcome->freeze.actor));
     } else if (outcome->code == OUTCOME_FROZEN && outcome->has_freeze) {
         buffer_printf(sentence, "frozen by %.*s (scope %.*s)", SLICE_PRINT(outcome->freeze.actor),
                       SLICE_PRINT(outcome->freeze.scope));
@@ -111,16 +148,37 @@ static bool no_ttl_will_do(const struct outcome *outcome)
            outcome->minimum_ms > outcome->maximum_ms;
 }
 
-/* What can be wrong with a field is told when it is parsed, but for these, which may be left out as long as the schedule
- * or the grant doesn't need them. */
-static const char *field_detail(const char *field)
+static bool field_is(const char *field, const char *name)
 {
-    if (field != NULL && strcmp(field, "ttl_ms") == 0) {
+    return field != NULL && strcmp(field, name) == 0;
+}
+
+/* What can be wrong with a field is told when it is parsed, but for these, which depend on the state. */
+static const char *field_detail(enum api_route route, const char *field)
+{
+    if (field_is(field, "ttl_ms")) {
         return "Send ttl_ms, or an estimated_duration_ms above 0: the schedule has no estimate to derive a TTL from.";
     }
-    if (field != NULL && strcmp(field, "outcome") == 0) {
+    if (field_is(field, "outcome")) {
         return "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or "
                "outcome=abandoned.";
+    }
+    if (field_is(field, "group") && route != API_SCHEDULE_PUT) {
+        return "The job's policy and its constraints name different groups, and a job has only one. Name the same "
+               "group in both, or remove it from one.";
+    }
+    if (field_is(field, "job")) {
+        return "The schedule's stored constraints have another job, or none. Send the same constraints.job as before, "
+               "or have an admin purge the schedule.";
+    }
+    if (field_is(field, "holder")) {
+        return "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder.";
+    }
+    if (field_is(field, "rerun_of")) {
+        return "The field rerun_of lies in the future. Send the planned_at of a past firing.";
+    }
+    if (route == API_TIMETABLE_PUT || route == API_TIMETABLE_DELETE) {
+        return "The leader cannot evaluate this timetable. Install the same batond and tzdata on all nodes.";
     }
     return refusal_row(OUTCOME_INVALID_FIELD)->detail;
 }
@@ -148,23 +206,75 @@ static void write_group_in_use(const struct group_view *group, struct buffer *de
     }
 }
 
+/* False: no limit of agents is the cause. */
+static bool write_agent_capacity(const struct heartbeat_command *heartbeat, const char *field, struct buffer *detail)
+{
+    static const char advice[] =
+        "Forget hosts that are gone with `baton host rm`, or give them a shorter forget_after.";
+    if (field_is(field, "agents")) {
+        buffer_printf(detail, "The cluster has its maximum of %u agents, so this one is not listed. %s", LIMIT_AGENTS,
+                      advice);
+    } else if (field_is(field, "host_agents")) {
+        buffer_printf(detail,
+                      "This host has its maximum of %u agents, so this one is not listed. Give each agent a name "
+                      "that stays the same, and forget old ones with `baton host rm`.",
+                      LIMIT_HOST_AGENTS);
+    } else if (field_is(field, "max_agents")) {
+        buffer_printf(detail,
+                      "The API token has reached its quota of agents (max_agents=%llu), so this report was not stored. "
+                      "Raise the quota in the --tokens file. %s",
+                      (unsigned long long)heartbeat->max_agents, advice);
+    } else if (field_is(field, "jobs")) {
+        buffer_printf(detail,
+                      "The job lists of all agents have their maximum of %u jobs, so this list was not stored. "
+                      "Agents with the same jobs share one list. %s",
+                      LIMIT_LISTED_JOBS, advice);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+static uint64_t schedule_quota(const struct command *command)
+{
+    return command->kind == COMMAND_PUT_TIMETABLE  ? command->put_timetable.max_schedules
+           : command->kind == COMMAND_PUT_NOTIFIER ? command->put_notifier.max_schedules
+                                                   : command->acquire.max_schedules;
+}
+
 static void write_capacity(const struct api_request *request, const char *field, struct buffer *detail)
 {
     const struct command *command = &request->command;
-    bool is_timetable = command->kind == COMMAND_PUT_TIMETABLE;
-    if (field != NULL && strcmp(field, "triggers") == 0) {
+    if (command->kind == COMMAND_HEARTBEAT && write_agent_capacity(&command->heartbeat, field, detail)) {
+        return;
+    }
+    if (field_is(field, "triggers")) {
         buffer_printf(
             detail,
             "The schedule has %u triggers that are open or running, so nothing was changed. Wait until one has "
             "run, and check that an agent serves this schedule.",
             LIMIT_TRIGGERS);
-    } else if (field != NULL && strcmp(field, "max_schedules") == 0) {
-        buffer_printf(
-            detail,
-            "The API token has reached its quota of schedules (max_schedules=%llu), so nothing was changed. "
-            "Use an existing schedule id, or raise the quota in the --tokens file.",
-            (unsigned long long)(is_timetable ? command->put_timetable.max_schedules : command->acquire.max_schedules));
-    } else if (is_timetable) {
+    } else if (field_is(field, "hosts")) {
+        buffer_printf(detail,
+                      "The job has its maximum of %u hosts, so nothing was changed. Forget hosts that are gone with "
+                      "`baton host rm`.",
+                      LIMIT_JOB_HOSTS);
+    } else if (field_is(field, "groups")) {
+        buffer_printf(detail,
+                      "The cluster has its maximum of %u groups, so nothing was changed. Use an existing group, or "
+                      "delete unused ones.",
+                      LIMIT_GROUPS);
+    } else if (field_is(field, "max_schedules")) {
+        buffer_printf(detail,
+                      "The API token has reached its quota of schedules (max_schedules=%llu), so nothing was changed. "
+                      "Use an existing schedule id, or raise the quota in the --tokens file.",
+                      (unsigned long long)schedule_quota(command));
+    } else if (command->kind == COMMAND_PUT_DRAIN) {
+        buffer_printf(detail,
+                      "The cluster has its maximum of %u drains, or no room for more state, so nothing was changed. "
+                      "End unused drains (GET /hosts?state=drained lists them), or free space on the disk.",
+                      LIMIT_DRAINS);
+    } else if (command->kind == COMMAND_PUT_TIMETABLE) {
         buffer_printf(
             detail,
             "The cluster has its maximum of %u timetables, or no room for more state, so nothing was changed. "
@@ -184,9 +294,6 @@ static const char *firing_detail(const struct api_request *request, const struct
                "send "
                "no holder.";
     }
-    if (outcome->code == OUTCOME_INVALID_FIELD && is_timetable) {
-        return "The leader cannot evaluate this timetable. Install the same batond and tzdata on all nodes.";
-    }
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
         return "The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.";
     }
@@ -204,12 +311,53 @@ static const char *firing_detail(const struct api_request *request, const struct
                : NULL;
 }
 
+/* The same for the routes of hosts and notifiers. */
+static const char *fleet_detail(const struct api_request *request, enum outcome_code code)
+{
+    if (request->route == API_HEARTBEAT && code == OUTCOME_FORBIDDEN) {
+        return "An agent with this name on this host has jobs outside the token's prefixes. Give this agent "
+               "another name, or forget the old one with `baton host rm` once it is stopped or down.";
+    }
+    if (request->route == API_NOTIFIER_PUT && code == OUTCOME_NAME_IN_USE) {
+        return "This schedule is a job: it has a timetable or has run. Give the notifier another name.";
+    }
+    if (request->route == API_NOTIFIER_PUT && code == OUTCOME_LOCK_LOST) {
+        return "The schedule is no notifier's, or its lock is not held with this token, so the state was not stored. "
+               "Register the notifier, and acquire its lock again.";
+    }
+    return NULL;
+}
+
+static void write_obstacle(const struct outcome *outcome, struct buffer *detail)
+{
+    enum obstacle obstacle = outcome->notes.obstacle;
+    const struct freeze_view *cause = &outcome->freeze;
+    buffer_printf(detail, "The lock was not granted: %s", obstacles[obstacle].reason);
+    if (slice_equal(cause->scope, slice_of("*"))) {
+        buffer_printf(detail, " (on a host of a job outside the token's prefixes)");
+    } else if (obstacle == OBSTACLE_HALT || obstacle == OBSTACLE_HOST_DOWN) {
+        buffer_printf(detail, " (host %.*s of job %.*s)", SLICE_PRINT(cause->actor), SLICE_PRINT(cause->scope));
+    } else if (obstacle >= OBSTACLE_DEPENDENCY && obstacle <= OBSTACLE_PARENT_FROZEN) {
+        buffer_printf(detail, " (%.*s)", SLICE_PRINT(cause->scope));
+    }
+    buffer_printf(detail, ". %s", obstacles[obstacle].advice);
+}
+
 /* Appends the detail, terminated. */
 static void write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
 {
-    const char *of_firing = firing_detail(request, outcome);
-    if (of_firing != NULL) {
-        buffer_printf(detail, "%s", of_firing);
+    const char *special = firing_detail(request, outcome);
+    special = special != NULL ? special : fleet_detail(request, outcome->code);
+    if (special != NULL) {
+        buffer_printf(detail, "%s", special);
+    } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
+        write_obstacle(outcome, detail);
+    } else if (is_drained(outcome)) {
+        struct slice host = request->command.acquire.holder;
+        buffer_printf(
+            detail,
+            "Host %.*s was drained by %.*s, and is granted no lock. To end the drain, run `baton undrain %.*s`.",
+            SLICE_PRINT(host), SLICE_PRINT(outcome->freeze.actor), SLICE_PRINT(host));
     } else if (outcome->code == OUTCOME_LOCK_HELD) { /* the contract fixes it */
         api_render_skipped(request->schedule_id, outcome, detail);
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && slice_is_present(request->timetable.problem)) {
@@ -217,7 +365,7 @@ static void write_detail(const struct api_request *request, const struct outcome
     } else if (no_ttl_will_do(outcome)) {
         write_no_ttl_will_do(outcome, detail);
     } else if (outcome->code == OUTCOME_INVALID_FIELD) {
-        buffer_printf(detail, "%s", field_detail(outcome->field));
+        buffer_printf(detail, "%s", field_detail(request->route, outcome->field));
     } else if (outcome->code == OUTCOME_CAPACITY) {
         write_capacity(request, outcome->field, detail);
     } else if (outcome->code == OUTCOME_FORBIDDEN && request->route == API_FLEETLOCK_LOCK) {
@@ -280,6 +428,7 @@ static void put_freeze(struct json_writer *json, const struct outcome *outcome)
     json_put_text_or_null(json, "reason", freeze->reason);
     json_put_text_or_null(json, "actor", freeze->actor);
     json_put_number(json, "remaining_ms", freeze->remaining_ms);
+    json_put_flag_if_set(json, "drained", freeze->is_drain);
 }
 
 /* The members that the contract names for this code. */
@@ -393,6 +542,8 @@ void render_refusal(const struct api_request *request, const struct outcome *out
     }
     if (outcome->code == OUTCOME_COOLING_DOWN) {
         answer->retry_after_s = seconds_rounded_up(outcome->remaining_ms);
+    } else if (outcome->code == OUTCOME_FROZEN && outcome->notes.obstacle != OBSTACLE_NONE) {
+        answer->retry_after_s = 1; /* it can end at any time */
     } else if (outcome->code == OUTCOME_FROZEN) {
         answer->retry_after_s = seconds_rounded_up(outcome->has_freeze ? outcome->freeze.remaining_ms : 0);
     }
@@ -435,6 +586,26 @@ void api_render_missing(const struct api_request *request, struct api_answer *an
             answer, API_NOT_FOUND, (struct slice){0},
             "There is no freeze with exactly the scope %.*s, or it has expired. GET /freezes lists the active ones.",
             SLICE_PRINT(name));
+        return;
+    case API_STOP:
+    case API_HALT_DELETE:
+        (void)refuse(answer, API_NOT_FOUND, (struct slice){0}, "There is no job %.*s. GET /status lists the jobs.",
+                     SLICE_PRINT(id));
+        return;
+    case API_HOST_GET:
+    case API_HOST_DELETE:
+        (void)refuse(answer, API_NOT_FOUND, (struct slice){0}, "There is no host %.*s. GET /hosts lists the hosts.",
+                     SLICE_PRINT(request->host));
+        return;
+    case API_DRAIN_DELETE:
+        (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
+                     "Host %.*s is not drained. GET /hosts?state=drained lists those that are.",
+                     SLICE_PRINT(request->host));
+        return;
+    case API_NOTIFIER_GET:
+        (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
+                     "There is no notifier %.*s. Register it with PUT /notifiers/%.*s.", SLICE_PRINT(id),
+                     SLICE_PRINT(id));
         return;
     case API_MEMBER_REMOVE:
     case API_TRANSFER:

@@ -61,7 +61,10 @@ static void render_done(const struct api_request *request, const struct outcome 
         render_schedule_members(json, &outcome->policy);
         return;
     case COMMAND_REVOKE:
-        render_runs(json, "revoked", outcome->runs, outcome->n_runs);
+        render_runs(json, request->route == API_STOP ? "runs" : "revoked", outcome->runs, outcome->n_runs);
+        if (request->route == API_STOP) {
+            json_put_number(json, "stopped", outcome->n_affected);
+        }
         return;
     case COMMAND_RENEW_BATCH:
         render_results(request, outcome, json);
@@ -93,17 +96,38 @@ static void render_done(const struct api_request *request, const struct outcome 
         return;
     case COMMAND_TRIGGER:
         render_firing_members(json, outcome->firing);
+        if (outcome->n_affected > 0) {
+            json_put_number(json, "hosts", outcome->n_affected);
+        }
         return;
     case COMMAND_CLEAR_OCCURRENCES:
     case COMMAND_PURGE_SCHEDULE:
         json_put_text(json, "schedule_id", request->schedule_id);
         json_put_flag(json, request->purges ? "purged" : "cleared", true);
         return;
+    case COMMAND_PUT_DRAIN:
+    case COMMAND_DELETE_DRAIN:
+        json_put_text(json, "host", request->host);
+        json_put_flag(json, "drained", request->command.kind == COMMAND_PUT_DRAIN);
+        render_drain(json, &outcome->freeze);
+        return;
+    case COMMAND_FORGET_HOST:
+        json_put_text(json, "host", request->host);
+        json_put_number(json, "forgotten", outcome->fleet.n_forgotten);
+        return;
+    case COMMAND_RESUME:
+        json_put_number(json, "resumed", outcome->n_affected);
+        return;
+    case COMMAND_PUT_NOTIFIER:
+        json_put_text(json, "schedule_id", request->schedule_id);
+        return;
     case COMMAND_NOOP:
     case COMMAND_LEADER:
     case COMMAND_RULES:
     case COMMAND_ADD_MEMBER: /* api_render_joining */
     case COMMAND_END_CHANGE:
+    case COMMAND_HEARTBEAT: /* api_render_heartbeat */
+    case COMMAND_AGENT_TIMEOUT:
     case COMMAND_TICK:
         break;
     }
@@ -313,6 +337,8 @@ void api_render_health(const struct api_health *health, struct api_answer *answe
     json_end(&json, ']');
     json_put_word(&json, "version", health->version);
     json_put_number(&json, "uptime_ms", health->uptime_ms);
+    json_put_instant_or_null(&json, "certificate_expires_at", health->certificate_expiry_s > 0,
+                             health->certificate_expiry_s * 1000);
     put_reasons(&json, health->reasons, health->n_reasons);
     answer_end(&json);
     answer->retry_after_s = health->serving ? 0 : 1;

@@ -33,6 +33,15 @@ void render_timetable(struct json_writer *json, const char *key, const struct ti
 /* What the response to an acquire says about its firing, granted or not. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 
+/* ---- constraints.c ---- */
+
+void render_constraints(struct json_writer *json, const struct constraints *constraints); /* nothing for empty ones */
+
+/* ---- hosts.c ---- */
+
+void render_drain_members(struct json_writer *json, const struct freeze_view *drain);
+void render_drain(struct json_writer *json, const struct freeze_view *drain); /* the member `drain`; NULL is null */
+
 /* ---- refusal.c ---- */
 
 /* The problem that a refusal of core is; and its members alone, for a problem inside of an answer. */

@@ -9,16 +9,7 @@
 static bool take_renewal(const struct given *given, size_t i, struct renew_command *renewal)
 {
     struct api_request one = {.route = API_ROUTE_NONE};
-    struct given item = *given;
-    item.request = &one;
-    item.place = (struct field_place){.field = given->row->name, .item = i};
-    json_t *object = json_array_get(given->value, i);
-    if (!json_is_object(object)) {
-        return refuse_member(&item, API_INVALID_FIELD, NULL,
-                             "Each item of %s must be an object with schedule_id, token and, optionally, ttl_ms.",
-                             given->row->name);
-    }
-    if (!take_object_fields(renewal_fields(), object, item)) {
+    if (!take_item_fields(given, i, renewal_fields(), "schedule_id, token and, optionally, ttl_ms", &one)) {
         return false;
     }
     *renewal = one.command.renew;

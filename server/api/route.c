@@ -8,14 +8,17 @@
 #include "api/request.h"
 #include "base/limits.h"
 
-#define LOCK_PATH      "/locks/{schedule_id}"
-#define SCHEDULE_PATH  "/schedules/{schedule_id}"
-#define TIMETABLE_PATH SCHEDULE_PATH "/timetable"
-#define GROUP_PATH     "/groups/{name}"
-#define FREEZE_PATH    "/freezes/{scope}"
-#define RENEWALS_PATH  "/renew"
-#define ACQUIRES_PATH  "/acquisitions"
-#define MEMBERS_PATH   "/cluster/members"
+#define LOCK_PATH       "/locks/{schedule_id}"
+#define SCHEDULE_PATH   "/schedules/{schedule_id}"
+#define TIMETABLE_PATH  SCHEDULE_PATH "/timetable"
+#define GROUP_PATH      "/groups/{name}"
+#define FREEZE_PATH     "/freezes/{scope}"
+#define RENEWALS_PATH   "/renew"
+#define ACQUIRES_PATH   "/acquisitions"
+#define HEARTBEATS_PATH "/heartbeats"
+#define HOST_PATH       "/hosts/{host}"
+#define NOTIFIER_PATH   "/notifiers/{schedule_id}"
+#define MEMBERS_PATH    "/cluster/members"
 
 /* `Allow` names the methods of a path in the order of these rows. */
 static const struct api_route_row rows[] = {
@@ -32,10 +35,13 @@ static const struct api_route_row rows[] = {
     {"GET", "/schedules", API_SCHEDULE_LIST, API_KIND_READ, "prefix overdue limit after consistency"},
     {"PUT", TIMETABLE_PATH, API_TIMETABLE_PUT, API_KIND_WRITE, ""},
     {"GET", TIMETABLE_PATH, API_TIMETABLE_GET, API_KIND_READ, "consistency"},
-    {"DELETE", TIMETABLE_PATH, API_TIMETABLE_DELETE, API_KIND_WRITE, "holder"},
+    {"DELETE", TIMETABLE_PATH, API_TIMETABLE_DELETE, API_KIND_WRITE, "holder agent"},
     {"GET", "/timetables", API_TIMETABLE_LIST, API_KIND_READ, "prefix triggered limit after consistency"},
     {"GET", SCHEDULE_PATH "/firings", API_FIRINGS, API_KIND_READ, "limit consistency"},
+    {"GET", SCHEDULE_PATH "/rounds", API_ROUNDS, API_KIND_READ, "occurrence limit consistency"},
     {"POST", SCHEDULE_PATH "/trigger", API_TRIGGER, API_KIND_WRITE, ""},
+    {"POST", SCHEDULE_PATH "/stop", API_STOP, API_KIND_WRITE, ""},
+    {"DELETE", SCHEDULE_PATH "/halt", API_HALT_DELETE, API_KIND_WRITE, ""},
     {"DELETE", SCHEDULE_PATH "/occurrences", API_OCCURRENCES_CLEAR, API_KIND_WRITE, ""},
     {"POST", ACQUIRES_PATH, API_ACQUIRE_BATCH, API_KIND_WRITE, ""},
     {"POST", RENEWALS_PATH, API_RENEW_BATCH, API_KIND_WRITE, ""},
@@ -47,6 +53,16 @@ static const struct api_route_row rows[] = {
     {"GET", FREEZE_PATH, API_FREEZE_GET, API_KIND_READ, "consistency"},
     {"DELETE", FREEZE_PATH, API_FREEZE_DELETE, API_KIND_WRITE, ""},
     {"GET", "/freezes", API_FREEZE_LIST, API_KIND_READ, "prefix limit after consistency"},
+    {"POST", HEARTBEATS_PATH, API_HEARTBEAT, API_KIND_WRITE, ""},
+    {"GET", "/hosts", API_HOST_LIST, API_KIND_READ, "state prefix changed_since limit after consistency"},
+    {"GET", HOST_PATH, API_HOST_GET, API_KIND_READ, "consistency"},
+    {"DELETE", HOST_PATH, API_HOST_DELETE, API_KIND_WRITE, ""},
+    {"PUT", HOST_PATH "/drain", API_DRAIN_PUT, API_KIND_WRITE, ""},
+    {"DELETE", HOST_PATH "/drain", API_DRAIN_DELETE, API_KIND_WRITE, ""},
+    {"PUT", NOTIFIER_PATH, API_NOTIFIER_PUT, API_KIND_WRITE, ""},
+    {"GET", NOTIFIER_PATH, API_NOTIFIER_GET, API_KIND_READ, "consistency"},
+    {"GET", "/status", API_JOB_LIST, API_KIND_READ, "state prefix search changed_since detail limit after consistency"},
+    {"GET", "/status/{schedule_id}", API_JOB_GET, API_KIND_READ, "consistency"},
     {"GET", "/events", API_EVENTS, API_KIND_STREAM, "schedule prefix renewals recent types background"},
     {"GET", "/cluster", API_CLUSTER, API_KIND_LOCAL, ""},
     {"POST", MEMBERS_PATH, API_MEMBER_ADD, API_KIND_WRITE, ""},
@@ -82,13 +98,6 @@ enum api_kind api_route_kind(enum api_route route)
     return API_KIND_LOCAL;
 }
 
-size_t api_body_limit(struct slice method, struct slice path)
-{
-    bool is_batch = slice_equal(method, slice_of("POST")) &&
-                    (slice_equal(path, slice_of(RENEWALS_PATH)) || slice_equal(path, slice_of(ACQUIRES_PATH)));
-    return is_batch ? LIMIT_BATCH_BODY_BYTES : LIMIT_BODY_BYTES;
-}
-
 /* ---- matching ---- */
 
 /* True when `path` has the form of `pattern`. `*name` is what stands for the placeholder, a whole segment, still encoded. */
@@ -107,6 +116,16 @@ static bool path_matches(struct slice path, const char *pattern, struct slice *n
         }
     }
     return *pattern == 0 && i == path.len;
+}
+
+size_t api_body_limit(struct slice method, struct slice path)
+{
+    struct slice name;
+    bool is_large = slice_equal(method, slice_of("POST"))
+                        ? slice_equal(path, slice_of(RENEWALS_PATH)) || slice_equal(path, slice_of(ACQUIRES_PATH)) ||
+                              slice_equal(path, slice_of(HEARTBEATS_PATH))
+                        : slice_equal(method, slice_of("PUT")) && path_matches(path, NOTIFIER_PATH, &name);
+    return is_large ? LIMIT_BATCH_BODY_BYTES : LIMIT_BODY_BYTES;
 }
 
 const char *api_route_path(struct slice path)
@@ -183,14 +202,14 @@ struct subject {
     const char *form;
 };
 
-#define NAME_FORM "1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit."
-_Static_assert(LIMIT_NAME_BYTES == 256, "as it is said there");
 static const struct subject subjects[] = {
     {"{schedule_id}", "schedule_id", offsetof(struct api_request, schedule_id), schedule_id_is_valid,
      "A schedule id is " NAME_FORM},
     {"{name}", "name", offsetof(struct api_request, name), schedule_id_is_valid, "A group's name is " NAME_FORM},
     {"{member}", "member", offsetof(struct api_request, name), schedule_id_is_valid, "A member's name is " NAME_FORM},
     {"{asset}", "asset", offsetof(struct api_request, name), schedule_id_is_valid, "A file's name is " NAME_FORM},
+    {"{host}", "host", offsetof(struct api_request, host), host_is_valid,
+     "A host's name is 1 to 256 bytes of printable ASCII without spaces, percent-encoded."},
     {"{scope}", "scope", offsetof(struct api_request, name), scope_is_valid,
      "The scope of a freeze is *, a schedule id, or a prefix of one followed by *. A schedule id is " NAME_FORM},
 };

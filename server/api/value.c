@@ -6,6 +6,7 @@
 #include "api/field.h"
 #include "api/json.h"
 #include "base/limits.h"
+#include "core/model/instant.h"
 
 #define PLACE_BYTES 128u /* what is shown of a name that the client made up is less (code.c) */
 #define MUST_BYTES  256u
@@ -79,7 +80,7 @@ bool take_copy(const struct given *given, struct slice text)
 
 /* ---- by kind ---- */
 
-static struct slice string_of(const json_t *value)
+struct slice string_of(const json_t *value)
 {
     return (struct slice){.base = (const uint8_t *)json_string_value(value), .len = json_string_length(value)};
 }
@@ -110,7 +111,7 @@ static bool take_text(const struct given *given)
 {
     const struct field_row *row = given->row;
     struct slice text = string_of(given->value);
-    if (row->min == 0 && text.len == 0 && json_is_string(given->value)) {
+    if (row->kind == FIELD_TEXT && row->min == 0 && text.len == 0 && json_is_string(given->value)) {
         return true;
     }
     if (!slice_is_present(text) || text.len < row->min || text.len > row->max) {
@@ -181,6 +182,29 @@ static bool take_timetable(const struct given *given)
     return take_object_fields(inline_timetable_fields(), given->value, member);
 }
 
+static bool parse_decline(const struct given *given)
+{
+    enum firing_reason reason;
+    if (!firing_reason_parse(string_of(given->value), &reason) || !firing_reason_is_decline(reason)) {
+        return refuse_value(given, "be \"declined\", \"skipped\" or \"hosts_busy\"");
+    }
+    request_set(given->request, given->row->at, &reason, sizeof reason);
+    return true;
+}
+
+static bool parse_instant(const struct given *given)
+{
+    struct instant instant;
+    struct slice text = string_of(given->value);
+    if (!text_is_visible(text, given->row->max) || !instant_parse(text, &instant) || instant.nanoseconds != 0 ||
+        instant.seconds <= 0 || instant.seconds >= FIRING_NEVER_S) {
+        return refuse_value(
+            given, "be the instant of a firing, in whole seconds and with an offset, such as 2027-01-05T02:00:00Z");
+    }
+    request_set(given->request, given->row->at, &instant.seconds, sizeof instant.seconds);
+    return true;
+}
+
 bool take_value(const struct given *given)
 {
     const bool is_given = true;
@@ -193,6 +217,7 @@ bool take_value(const struct given *given)
     case FIELD_NAME:
         return take_name(given);
     case FIELD_TEXT:
+    case FIELD_KEPT_TEXT:
         return take_text(given);
     case FIELD_NUMBER:
     case FIELD_COUNT:
@@ -211,6 +236,24 @@ bool take_value(const struct given *given)
         return take_acquisitions(given);
     case FIELD_TIMETABLE:
         return take_timetable(given);
+    case FIELD_CANNOT_START:
+        return take_cannot_start(given);
+    case FIELD_JOBS:
+        return take_jobs(given);
+    case FIELD_REVISION:
+        return take_revision(given);
+    case FIELD_CONSTRAINTS:
+        return parse_constraints(given);
+    case FIELD_PARALLEL:
+        return parse_parallel(given);
+    case FIELD_ON_ERROR:
+        return parse_on_error(given);
+    case FIELD_PARENTS:
+        return parse_parents(given);
+    case FIELD_DECLINE:
+        return parse_decline(given);
+    case FIELD_INSTANT:
+        return parse_instant(given);
     }
     return false;
 }

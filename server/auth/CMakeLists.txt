@@ -2,6 +2,7 @@ baton_room(auth
     SOURCES
         csrf.c
         rate_limit.c
+        scoped_jobs.c
         scoped_list.c
         tokens.c
         tokens_tls.c

@@ -4,8 +4,7 @@
 
 /* ---- ranges ---- */
 
-/* What begins with both; false: nothing does. */
-static bool prefixes_meet(struct slice a, struct slice b, struct slice *both)
+bool prefixes_meet(struct slice a, struct slice b, struct slice *both)
 {
     *both = a.len >= b.len ? a : b;
     return slice_begins(*both, a.len >= b.len ? b : a);

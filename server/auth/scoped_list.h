@@ -6,6 +6,9 @@
 #include "core/lock_table.h"
 #include "core/model/permit.h"
 
+/* The prefix of what begins with both; false: nothing does. */
+bool prefixes_meet(struct slice a, struct slice b, struct slice *both);
+
 /* As the functions of lock_table, and with `permit` NULL the same. */
 size_t scoped_list_locks(struct lock_table *table, const struct permit *permit, const struct list_query *query,
                          struct grant_view *views, enum list_rest *rest);

@@ -10,10 +10,11 @@
 #include "base/limits.h"
 #include "base/names.h"
 #include "base/text.h"
+#include "core/model/instant.h"
 
 /* ---- one line ---- */
 
-enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 8 };
+enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 10 };
 
 static bool is_blank(uint8_t c)
 {
@@ -136,10 +137,24 @@ static bool parse_count(struct slice text, uint64_t *count)
     return text.len > 0;
 }
 
-/* Takes NAME=N fields off the end of the line. A holder may contain '=', too, but the SHA-256 follows it. */
-static const char *parse_quotas(struct token *token, const struct slice fields[FIELDS_MAX], size_t *n)
+static bool parse_expiry(struct token *token, struct slice text)
 {
+    static const int64_t year_10000_s = 253402300800;
+    struct instant instant;
+    if (token->expires_ms != TOKEN_NO_EXPIRY || !instant_parse_rfc3339(text, &instant) || instant.seconds < 0 ||
+        instant.seconds >= year_10000_s) {
+        return false;
+    }
+    token->expires_ms = instant.seconds * 1000 + instant.nanoseconds / 1000000;
+    return true;
+}
+
+/* Takes NAME=VALUE fields off the end of the line. A holder may contain '=', too, but the SHA-256 follows it. */
+static const char *parse_options(struct token *token, const struct slice fields[FIELDS_MAX], size_t *n)
+{
+    token->expires_ms = TOKEN_NO_EXPIRY;
     token->max_schedules = TOKEN_NO_QUOTA;
+    token->max_agents = TOKEN_NO_QUOTA;
     token->max_waiters = TOKEN_NO_QUOTA;
     token->max_streams = TOKEN_NO_QUOTA;
     for (; *n > FIELDS_MIN && *n <= FIELDS_MAX; (*n)--) {
@@ -150,13 +165,20 @@ static const char *parse_quotas(struct token *token, const struct slice fields[F
         }
         struct slice name = {.base = field.base, .len = (size_t)(equals - field.base)};
         struct slice value = {.base = equals + 1, .len = field.len - name.len - 1};
+        if (slice_equal(name, slice_of("expires"))) {
+            if (!parse_expiry(token, value)) {
+                return "expires= takes one RFC 3339 time with a zone, as in expires=2027-03-01T12:00:00Z";
+            }
+            continue;
+        }
         uint64_t *quota = slice_equal(name, slice_of("max_schedules")) ? &token->max_schedules
+                          : slice_equal(name, slice_of("max_agents"))  ? &token->max_agents
                           : slice_equal(name, slice_of("max_waiters")) ? &token->max_waiters
                           : slice_equal(name, slice_of("max_streams")) ? &token->max_streams
                                                                        : NULL;
         if (quota == NULL || *quota != TOKEN_NO_QUOTA || !parse_count(value, quota)) {
-            return "a quota is max_schedules=N, max_waiters=N or max_streams=N, each at most once, with N from 0 to "
-                   "999999999";
+            return "a quota is max_schedules=N, max_agents=N, max_waiters=N or max_streams=N, each at most once, with "
+                   "N from 0 to 999999999; an expiry is expires=TIME";
         }
     }
     return NULL;
@@ -165,7 +187,7 @@ static const char *parse_quotas(struct token *token, const struct slice fields[F
 static bool holder_is_quota(struct slice holder)
 {
     return slice_begins(holder, slice_of("max_schedules=")) || slice_begins(holder, slice_of("max_waiters=")) ||
-           slice_begins(holder, slice_of("max_streams="));
+           slice_begins(holder, slice_of("max_streams=")) || slice_begins(holder, slice_of("max_agents="));
 }
 
 /* A field after the digest would be taken for the digest, and the digest for a holder. */
@@ -179,7 +201,8 @@ static const char *check_after_digest(const struct slice fields[FIELDS_MAX], siz
         return "remove the \"-\" that sha256sum prints after the SHA-256";
     }
     return n == FIELDS_WITH_HOLDER && fields[n - 1].len != 2 * sizeof digest
-               ? "only quotas may follow the SHA-256; a comment needs a line of its own"
+               ? "only quotas may follow the SHA-256, and expires=TIME without spaces; a comment needs a line of its "
+                 "own"
                : NULL;
 }
 
@@ -192,6 +215,9 @@ static const char *check_holder(const struct permit *permit)
     if (holder.base[holder.len - 1] == '*') {
         return "the holder ends in *: separate prefixes by commas without blanks, as in web.*,cache.*; a holder is an "
                "exact name";
+    }
+    if (slice_begins(holder, slice_of("expires="))) {
+        return "expires= goes at the end of the line, after the SHA-256";
     }
     if (permit->role != PERMIT_LOCK) {
         return "only a token with the role lock can be bound to a holder";
@@ -207,13 +233,13 @@ static const char *parse_token(struct token *token, struct slice line)
     struct slice fields[FIELDS_MAX];
     size_t n = split_fields(line, fields);
     struct permit *permit = &token->permit;
-    const char *wrong = parse_quotas(token, fields, &n);
+    const char *wrong = parse_options(token, fields, &n);
     wrong = wrong != NULL ? wrong : check_after_digest(fields, n);
     if (wrong != NULL) {
         return wrong;
     }
     if (n < FIELDS_MIN || n > FIELDS_WITH_HOLDER) {
-        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA=N ...], separated by spaces";
+        return "a line is NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA=N ...] [expires=TIME], separated by spaces";
     }
     permit->name = fields[0];
     permit->holder = n == FIELDS_WITH_HOLDER ? fields[3] : (struct slice){0};
@@ -378,6 +404,17 @@ void tokens_replace(struct tokens **tokens, struct tokens *newer)
     }
     tokens_close(older);
     *tokens = newer;
+}
+
+bool tokens_expire(struct tokens *tokens, int64_t wall_ms)
+{
+    bool has_expired = false;
+    for (size_t i = 0; i < tokens->n; i++) {
+        struct token *token = tokens->list[i];
+        has_expired = has_expired || (token->is_current && wall_ms >= token->expires_ms);
+        token->is_current = wall_ms < token->expires_ms;
+    }
+    return has_expired;
 }
 
 struct token *tokens_find(const struct tokens *tokens, struct slice secret)

@@ -1,8 +1,9 @@
 /* tokens: who may use this node, from the file of --tokens.
  *
- * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...]. ROLE is read, lock or admin, PREFIXES
+ * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...] [expires=RFC3339].
+ * ROLE is read, lock or admin, PREFIXES
  * are beginnings of schedule ids with a '*' behind each and commas between ("*" is all), SHA-256 is that of the secret in
- * hexadecimal, and a QUOTA is max_schedules=N, max_waiters=N or max_streams=N. Empty lines and those that begin with '#' are comments. The
+ * hexadecimal, and a QUOTA is max_schedules=N, max_agents=N, max_waiters=N or max_streams=N. Empty lines and those that begin with '#' are comments. The
  * secrets themselves are only with the clients, and no error message repeats a line: it may be a secret.
  *
  * A token outlives its file: whoever was let in by it keeps it until it is let go of, and is told whether it still counts. */
@@ -20,18 +21,21 @@
 
 #define TOKEN_DIGEST_BYTES 32u
 #define TOKEN_NO_QUOTA     UINT64_MAX
+#define TOKEN_NO_EXPIRY    INT64_MAX
 
 struct token {
     struct permit permit; /* its slices are in `text` */
     struct slice prefixes[LIMIT_TOKEN_PREFIXES];
     uint8_t digest[TOKEN_DIGEST_BYTES];
+    int64_t expires_ms;     /* Unix time, or TOKEN_NO_EXPIRY */
     uint64_t max_schedules; /* under its prefixes, in the cluster; TOKEN_NO_QUOTA: any number */
+    uint64_t max_agents;    /* likewise */
     uint64_t max_waiters;   /* on one node; likewise */
     uint64_t max_streams;   /* event streams on one node; likewise */
     uint64_t n_streams;     /* counted by events */
     uint64_t n_waiters;     /* counted by the service */
     size_t uses;            /* the set's own, and one of each token_use */
-    bool is_current;        /* it is in the newest file */
+    bool is_current;        /* it is in the newest file, and has not expired */
     char text[];            /* its line */
 };
 
@@ -50,6 +54,8 @@ enum error tokens_parse_file(const char *path, struct slice text, struct tokens 
 void tokens_close(struct tokens *tokens); /* NULL is allowed */
 /* Takes the place of `*tokens` with what `newer` has. A token whose line is the same stays the same. */
 void tokens_replace(struct tokens **tokens, struct tokens *newer);
+/* Sets `is_current` by the time. True: a token has expired since the last call. */
+bool tokens_expire(struct tokens *tokens, int64_t wall_ms);
 
 /* The token with this secret; NULL: none. Takes as long for every secret of this length. */
 struct token *tokens_find(const struct tokens *tokens, struct slice secret);

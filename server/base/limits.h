@@ -145,6 +145,10 @@
 #define LIMIT_WINDOW_MS        (3660ull * 24u * 3600u * 1000u)
 /* Timetables on one page of a list. Past it: the page ends early, and gives `next`. */
 #define LIMIT_LIST_TIMETABLES  200u
+/* Jobs with their detail on one page. Past it: the page ends early, and gives `next`. */
+#define LIMIT_LIST_JOB_DETAILS 100u
+/* Bytes of a page of jobs. Past it: the page ends early, and gives `next`. */
+#define LIMIT_JOB_PAGE_BYTES   (2u * 1024u * 1024u)
 /* Missed and failed firings and mismatches that a node logs in a minute, per prefix of the schedule id. Past it: one line counts
  * the rest. */
 #define LIMIT_FIRING_WARNINGS  100u
@@ -152,6 +156,8 @@
 #define LIMIT_WARNING_PREFIXES 100u
 /* Declarers that a timetable remembers. Past it: a new one replaces one that was not seen for a day, or is not listed. */
 #define LIMIT_DECLARERS        16u
+/* Declarers without heartbeats beyond those, of which it remembers a hash. Past it: the timetable stays until they are stale. */
+#define LIMIT_UNLISTED         256u
 /* Records in a ledger. Past it: the oldest closed one is dropped. */
 #define LIMIT_FIRINGS          256u
 /* Records that a ledger may grow to when the state has reached half its limit. Past it: the oldest closed one is dropped. */
@@ -176,6 +182,43 @@
 /* Outages that are remembered for cool-downs and `overdue`. Past it: the shortest is added to the one before it. */
 #define LIMIT_OUTAGES          16u
 
+/* ---- Hosts ---- */
+
+/* Agents, of all hosts. Past it: 507 `capacity` for a new one. */
+#define LIMIT_AGENTS              20000u
+/* Agents of one host. Past it: 507 `capacity` for a new one. */
+#define LIMIT_HOST_AGENTS         64u
+/* Jobs in one heartbeat. Past it: 400 `invalid_field`. */
+#define LIMIT_AGENT_JOBS          10000u
+/* Bytes of their ids, and one more for each. Past it: 400 `invalid_field`. */
+#define LIMIT_AGENT_JOBS_BYTES    (400u * 1024u)
+/* Jobs in all job lists; agents with the same jobs share one. Past it: 507 `capacity` for a new list. */
+#define LIMIT_LISTED_JOBS         1000000u
+/* Bytes of an agent's version. Past it: 400 `invalid_field`. */
+#define LIMIT_AGENT_VERSION_BYTES 64u
+/* Jobs that one heartbeat reports as unable to start. Past it: 400 `invalid_field`. */
+#define LIMIT_CANNOT_START        16u
+/* Milliseconds of an agent's forget_after, a year. Past it: 400 `invalid_field`. */
+#define LIMIT_AGENT_FORGET_MS     (365ull * 24u * 3600u * 1000u)
+/* Milliseconds without a heartbeat. Past it: the agent is down. */
+#define LIMIT_HEARTBEAT_MS        30000u
+/* Drained hosts. Past it: 507 `capacity` for a new one. */
+#define LIMIT_DRAINS              10000u
+/* Members of one rolling job. Past it: 507 `capacity` for a new one. */
+#define LIMIT_JOB_HOSTS           10000u
+/* Parents of a job. Past it: 400 `invalid_field`. */
+#define LIMIT_PARENTS             8u
+/* Bytes of a notifier's state. Past it: 400 `invalid_field`. */
+#define LIMIT_NOTIFIER_BYTES      (128u * 1024u)
+/* Jobs, and locks, that a list shows of each host. Past it: they are left out; GET /hosts/{host} shows more. */
+#define LIMIT_LIST_HOST_JOBS      100u
+/* Bytes of a page of hosts. Past it: the page ends early, with `next`. */
+#define LIMIT_LIST_HOSTS_BYTES    (2u * 1024u * 1024u)
+/* Steps to merge the job lists of one host. Past it: no more ids are shown, and a job of several agents counts for each. */
+#define LIMIT_MERGE_STEPS         200000u
+/* Changes of agents that the leader logs in a minute, per state. Past it: one line counts the rest. */
+#define LIMIT_AGENT_LOG_LINES     100u
+
 /* ---- Tokens ---- */
 
 /* Tokens in one file. Past it: the file is refused, exit 64 at the start. */
@@ -186,7 +229,8 @@
 #define LIMIT_TOKEN_PREFIXES    16u
 /* Unknown tokens from one address in a minute. Past it: 429 `too_many_failures` for more of them; known ones work. */
 #define LIMIT_TOKEN_FAILURES    10u
-/* Addresses with such failures that are remembered. Past it: the one whose minute ends first is forgotten. */
+/* Addresses with such failures that are remembered. Past it: the one whose minute ends first is forgotten.
+ * Also the users of expiring tokens that are logged in an hour. Past it: the others are not logged. */
 #define LIMIT_TOKEN_ADDRESSES   1024u
 
 /* ---- Waiting ---- */
@@ -294,6 +338,8 @@
 #define LIMIT_FRAME_CANCEL_BYTES          (LIMIT_FRAME_SMALL_BYTES + LIMIT_CANCELS * 8u)
 /* Bytes of a frame with the digests of time zones. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_ZONES_BYTES           (LIMIT_FRAME_SMALL_BYTES + LIMIT_COMPARED_ZONES * 16u)
+/* Bytes of a frame with the agents that the leader has heard. Past it: the connection is closed before anything is allocated. */
+#define LIMIT_FRAME_SEEN_BYTES            (LIMIT_FRAME_SMALL_BYTES + LIMIT_AGENTS * 8u)
 /* Bytes of a frame with a chunk of a snapshot. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CHUNK_BYTES           (LIMIT_SNAPSHOT_CHUNK_BYTES + 1024u)
 /* Bytes of memory that one frame may take once it is decoded; nor more than 64 times its own, of outcomes 256 times. Past it:

@@ -37,7 +37,7 @@ struct work {
 struct loop {
     void *impl;
     uint64_t (*mono_ns)(void *impl); /* monotonic nanoseconds; the origin means nothing */
-    int64_t (*wall_ms)(void *impl);  /* Unix milliseconds; for people only, no decision is made from it */
+    int64_t (*wall_ms)(void *impl);  /* Unix milliseconds; no lock expires by it */
     void (*random)(void *impl, void *bytes, size_t len);
     struct timer *(*timer_open)(void *impl, void (*fired)(void *arg), void *arg); /* never NULL */
     void (*timer_start)(struct timer *timer, uint64_t delay_ms);                  /* once; starting again replaces */

@@ -109,6 +109,7 @@ static enum error replace_tokens(struct node *node, struct contents *contents)
         tokens_parse_file(node->options->tokens_file, buffer_slice(&contents->files[0]), &newer, &contents->error);
     if (failed == ERROR_NONE) {
         tokens_replace(&node->tokens, newer);
+        (void)tokens_expire(node->tokens, loop_wall_ms(&node->loop));
     }
     return failed;
 }
@@ -238,6 +239,10 @@ static void poll_done(struct work *work)
 static void poll_due(void *arg)
 {
     struct reload *reload = arg;
+    struct node *node = reload->node;
+    if (node->tokens != NULL && tokens_expire(node->tokens, loop_wall_ms(&node->loop))) {
+        service_use_tokens(node->service, node->tokens);
+    }
     reload->is_reading = true;
     reload->is_outdated = false;
     loop_work(&reload->node->loop, &reload->work);

@@ -2,7 +2,7 @@
 set(WIRE_DIR ${CMAKE_CURRENT_BINARY_DIR}/wire)
 set(WIRE_SOURCES)
 set(WIRE_HEADERS)
-foreach(name command entry frame snapshot timetable)
+foreach(name command entry fleet frame snapshot timetable)
     list(APPEND WIRE_SOURCES ${WIRE_DIR}/codec/${name}.pb-c.c)
     list(APPEND WIRE_HEADERS ${WIRE_DIR}/codec/${name}.pb-c.h)
 endforeach()
@@ -10,13 +10,14 @@ add_custom_command(
     OUTPUT ${WIRE_SOURCES} ${WIRE_HEADERS}
     COMMAND ${CMAKE_COMMAND} -E make_directory ${WIRE_DIR}
     COMMAND ${PROTOC_C} --proto_path=${PROJECT_SOURCE_DIR}/server --c_out=${WIRE_DIR} codec/command.proto codec/entry.proto
-            codec/frame.proto codec/snapshot.proto codec/timetable.proto
-    DEPENDS command.proto entry.proto frame.proto snapshot.proto timetable.proto
+            codec/fleet.proto codec/frame.proto codec/snapshot.proto codec/timetable.proto
+    DEPENDS command.proto entry.proto fleet.proto frame.proto snapshot.proto timetable.proto
     COMMENT "Compiling the .proto files"
     VERBATIM)
 
 baton_room(codec
-    SOURCES backup.c command.c command_rules.c entry.c frame.c frame_operations.c frame_raft.c outcome_decode.c
+    SOURCES backup.c command.c command_rules.c constraints_wire.c entry.c fleet_decode.c fleet_encode.c
+            frame.c frame_operations.c frame_raft.c outcome_decode.c
             outcome_encode.c outcome_rules.c snapshot_decoder.c snapshot_encoder.c timetable_decode.c
             timetable_encode.c timetable_rules.c wire.c ${WIRE_SOURCES} ${WIRE_HEADERS}
     LINK baton_core baton_base PkgConfig::PROTOBUF_C)

@@ -51,6 +51,13 @@ static void acquire_to_wire(const struct acquire_command *acquire, struct comman
     WIRE_SET(wire, is_standby, acquire->is_standby);
     wire->declaration = declaration_to_wire(acquire->declaration, &acquire->facts, &command->declaration);
     wire->facts = firing_facts_to_wire(&acquire->facts, &command->firing_facts);
+    wire->constraints =
+        constraints_to_wire(&acquire->constraints, acquire->has_constraints, &command->declaration.constraints);
+    wire->parents = parent_facts_to_wire(&acquire->parents, &command->parent_facts);
+    WIRE_SET(wire, knows_reruns, acquire->knows_reruns);
+    WIRE_SET(wire, may_overlap, acquire->may_overlap);
+    WIRE_SET(wire, decline, (Wire__FiringReason)acquire->decline);
+    WIRE_SET_BYTES(wire, decline_message, acquire->decline_message);
 }
 
 static void renew_to_wire(const struct renew_command *renew, Wire__Renew *wire)
@@ -118,6 +125,7 @@ static void revoke_to_wire(const struct revoke_command *revoke, Wire__Revoke *wi
     wire->reason = wire_bytes(revoke->reason);
     wire->token = revoke->token;
     wire->force = revoke->force;
+    WIRE_SET(wire, is_stop, revoke->is_stop);
 }
 
 static void renew_batch_to_wire(const struct renew_batch_command *batch, struct command_wire *wire)
@@ -306,16 +314,28 @@ void command_to_wire(const struct command *command, struct command_wire *wire)
         wire->command.kind_case = WIRE__COMMAND__KIND_CLEAR_OCCURRENCES;
         wire->command.clear_occurrences = delete_schedule_to_wire(&command->clear_occurrences, &wire->delete_schedule);
         break;
+    case COMMAND_RESUME:
+        wire->command.kind_case = WIRE__COMMAND__KIND_RESUME;
+        wire->command.resume = delete_schedule_to_wire(&command->resume, &wire->delete_schedule);
+        break;
     case COMMAND_PURGE_SCHEDULE:
         wire->command.kind_case = WIRE__COMMAND__KIND_PURGE_SCHEDULE;
         wire->command.purge_schedule = delete_schedule_to_wire(&command->purge_schedule, &wire->delete_schedule);
+        break;
+    case COMMAND_HEARTBEAT:
+    case COMMAND_AGENT_TIMEOUT:
+    case COMMAND_FORGET_HOST:
+    case COMMAND_PUT_DRAIN:
+    case COMMAND_DELETE_DRAIN:
+    case COMMAND_PUT_NOTIFIER:
+        fleet_command_to_wire(command, &wire->fleet, &wire->command);
         break;
     }
 }
 
 /* ---- decoding: each returns false for what isn't known, a field or rules ---- */
 
-static bool acquire_from_wire(const Wire__Acquire *wire, struct acquire_command *acquire)
+static bool acquire_from_wire(struct wire_reader *reader, const Wire__Acquire *wire, struct acquire_command *acquire)
 {
     *acquire = (struct acquire_command){
         .schedule_id = wire_slice(wire->schedule_id),
@@ -335,6 +355,13 @@ static bool acquire_from_wire(const Wire__Acquire *wire, struct acquire_command 
         .wants_firing = wire->wants_firing != 0,
         .is_provisional = wire->is_provisional != 0,
         .is_standby = wire->is_standby != 0,
+        .has_constraints = wire->constraints != NULL,
+        .constraints = constraints_from_wire(reader, wire->constraints),
+        .parents = parent_facts_from_wire(reader, wire->parents),
+        .knows_reruns = wire->knows_reruns != 0,
+        .may_overlap = wire->may_overlap != 0,
+        .decline = (enum firing_reason)wire->decline,
+        .decline_message = wire_optional(wire->has_decline_message, wire->decline_message),
     };
     return wire_is_known(&wire->base);
 }
@@ -406,6 +433,7 @@ static bool revoke_from_wire(const Wire__Revoke *wire, struct revoke_command *re
         .reason = wire_slice(wire->reason),
         .token = wire->token,
         .force = wire->force != 0,
+        .is_stop = wire->is_stop != 0,
     };
     return wire_is_known(&wire->base);
 }
@@ -503,7 +531,7 @@ enum error command_from_wire(const Wire__Command *wire, struct arena *arena, str
         break;
     case WIRE__COMMAND__KIND_ACQUIRE:
         command->kind = COMMAND_ACQUIRE;
-        known = acquire_from_wire(wire->acquire, &command->acquire) && known;
+        known = acquire_from_wire(&reader, wire->acquire, &command->acquire) && known;
         acquire_firing_from_wire(&reader, wire->acquire->declaration, wire->acquire->facts, &command->acquire);
         break;
     case WIRE__COMMAND__KIND_RENEW:
@@ -598,12 +626,18 @@ enum error command_from_wire(const Wire__Command *wire, struct arena *arena, str
         command->kind = COMMAND_CLEAR_OCCURRENCES;
         known = delete_schedule_from_wire(wire->clear_occurrences, &command->clear_occurrences) && known;
         break;
+    case WIRE__COMMAND__KIND_RESUME:
+        command->kind = COMMAND_RESUME;
+        known = delete_schedule_from_wire(wire->resume, &command->resume) && known;
+        break;
     case WIRE__COMMAND__KIND_PURGE_SCHEDULE:
         command->kind = COMMAND_PURGE_SCHEDULE;
         known = delete_schedule_from_wire(wire->purge_schedule, &command->purge_schedule) && known;
         break;
     default:
-        return known ? ERROR_INVALID : ERROR_VERSION;
+        if (!fleet_command_from_wire(&reader, wire, command)) {
+            return known ? ERROR_INVALID : ERROR_VERSION;
+        }
     }
     if (!known || reader.error != ERROR_NONE) {
         return known ? reader.error : ERROR_VERSION;

@@ -14,10 +14,10 @@ static bool endless_acquire_is_valid(const struct acquire_command *acquire)
            !acquire->wants_firing && !acquire->is_provisional && !acquire->is_standby && acquire->declaration == NULL;
 }
 
-static bool quota_is_valid(struct slice prefixes, uint64_t max_schedules)
+bool quota_is_valid(struct slice prefixes, uint64_t most)
 {
     if (!slice_is_present(prefixes)) {
-        return max_schedules == 0;
+        return most == 0;
     }
     return printable_is_valid(prefixes, (size_t)LIMIT_TOKEN_PREFIXES * (LIMIT_NAME_BYTES + 1)) &&
            prefixes.base[prefixes.len - 1] == '*';
@@ -31,6 +31,18 @@ static bool acquire_firing_is_valid(const struct acquire_command *acquire)
            (declaration == NULL || (!declaration->is_admin && declaration_is_valid(declaration, &acquire->facts)));
 }
 
+static bool acquire_conditions_are_valid(const struct acquire_command *acquire)
+{
+    if (!constraints_are_valid(&acquire->constraints) || !parent_facts_are_valid(&acquire->parents)) {
+        return false;
+    }
+    if (acquire->decline == FIRING_REASON_NONE) {
+        return !slice_is_present(acquire->decline_message);
+    }
+    return firing_reason_is_decline(acquire->decline) &&
+           optional_sentence_is_valid(acquire->decline_message, LIMIT_REASON_BYTES);
+}
+
 static bool acquire_is_valid(const struct acquire_command *acquire)
 {
     return name_is_valid(acquire->schedule_id) && printable_is_valid(acquire->holder, LIMIT_NAME_BYTES) &&
@@ -42,7 +54,8 @@ static bool acquire_is_valid(const struct acquire_command *acquire)
            ttl_is_valid(acquire->has_ttl, acquire->ttl_ms) &&
            (!acquire->has_estimate || acquire->estimate_ms <= LIMIT_NUMBER_MAX) &&
            (!acquire->is_endless || endless_acquire_is_valid(acquire)) &&
-           quota_is_valid(acquire->quota_prefixes, acquire->max_schedules) && acquire_firing_is_valid(acquire);
+           quota_is_valid(acquire->quota_prefixes, acquire->max_schedules) && acquire_firing_is_valid(acquire) &&
+           acquire_conditions_are_valid(acquire);
 }
 
 static bool release_is_valid(const struct release_command *release)
@@ -116,7 +129,7 @@ static bool facts_are_valid(const struct member_facts *facts)
 static bool put_timetable_is_valid(const struct put_timetable_command *put)
 {
     return name_is_valid(put->schedule_id) && optional_printable_is_valid(put->holder, LIMIT_NAME_BYTES) &&
-           declaration_is_valid(&put->declaration, &put->facts) &&
+           declaration_is_valid(&put->declaration, &put->facts) && constraints_are_valid(&put->constraints) &&
            quota_is_valid(put->quota_prefixes, put->max_schedules);
 }
 
@@ -164,15 +177,25 @@ bool command_is_valid(const struct command *command)
         return put_timetable_is_valid(&command->put_timetable);
     case COMMAND_DELETE_TIMETABLE:
         return name_is_valid(command->delete_timetable.schedule_id) &&
-               optional_printable_is_valid(command->delete_timetable.holder, LIMIT_NAME_BYTES);
+               optional_printable_is_valid(command->delete_timetable.holder, LIMIT_NAME_BYTES) &&
+               optional_printable_is_valid(command->delete_timetable.agent, LIMIT_NAME_BYTES);
     case COMMAND_TICK:
         return tick_is_valid(&command->tick);
     case COMMAND_TRIGGER:
         return trigger_is_valid(&command->trigger);
     case COMMAND_CLEAR_OCCURRENCES:
         return name_is_valid(command->clear_occurrences.schedule_id);
+    case COMMAND_RESUME:
+        return name_is_valid(command->resume.schedule_id);
     case COMMAND_PURGE_SCHEDULE:
         return name_is_valid(command->purge_schedule.schedule_id);
+    case COMMAND_HEARTBEAT:
+    case COMMAND_AGENT_TIMEOUT:
+    case COMMAND_FORGET_HOST:
+    case COMMAND_PUT_DRAIN:
+    case COMMAND_DELETE_DRAIN:
+    case COMMAND_PUT_NOTIFIER:
+        return fleet_command_is_valid(command);
     }
     return false;
 }

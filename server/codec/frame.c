@@ -319,6 +319,29 @@ static bool frame_decode_zones(struct slice body, struct arena *arena, struct fr
     return true;
 }
 
+/* ---- heartbeats ---- */
+
+static void frame_encode_seen(const struct frame *frame, struct buffer *body)
+{
+    CHECK(frame->seen.n_keys >= 1 && frame->seen.n_keys <= LIMIT_AGENTS);
+    Wire__Seen wire;
+    wire__seen__init(&wire);
+    wire.n_keys = frame->seen.n_keys;
+    wire.keys = (uint64_t *)frame->seen.keys; /* only read */
+    wire_append(&wire.base, body);
+}
+
+static bool frame_decode_seen(struct slice body, struct arena *arena, struct frame *frame)
+{
+    ProtobufCAllocator allocator = wire_allocator(arena);
+    const Wire__Seen *wire = wire__seen__unpack(&allocator, body.len, body.base);
+    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_keys == 0 || wire->n_keys > LIMIT_AGENTS) {
+        return false;
+    }
+    frame->seen = (struct frame_seen){.keys = wire->keys, .n_keys = wire->n_keys};
+    return true;
+}
+
 /* ---- the table ---- */
 
 struct frame_rules {
@@ -351,6 +374,7 @@ static const struct frame_rules frame_rules[FRAME_KINDS] = {
     KIND(FRAME_CLOCK, clock, LIMIT_FRAME_SMALL_BYTES),
     KIND(FRAME_CONFIRM, confirm, LIMIT_FRAME_SMALL_BYTES),
     KIND(FRAME_ZONES, zones, LIMIT_FRAME_ZONES_BYTES),
+    KIND(FRAME_SEEN, seen, LIMIT_FRAME_SEEN_BYTES),
 #undef KIND
 };
 

@@ -40,6 +40,7 @@ enum frame_kind {
     FRAME_CLOCK,     /* likewise */
     FRAME_CONFIRM,   /* likewise */
     FRAME_ZONES,     /* only to builds that know rules 5 */
+    FRAME_SEEN,      /* only under rules 5 */
     FRAME_KINDS,     /* one past the last */
 };
 
@@ -182,6 +183,12 @@ struct frame_clock {
 /* False for a time so far from the epoch that sums of such times could overflow. */
 bool frame_clock_is_valid(const struct frame_clock *clock);
 
+/* The agents whose heartbeats the leader has had since its last such frame (replica/presence). */
+struct frame_seen {
+    const uint64_t *keys; /* checksums of host and name */
+    size_t n_keys;        /* 1 … LIMIT_AGENTS */
+};
+
 /* The sender's rules for the time zones in use (replica/timetables/zones.c). */
 struct frame_zones {
     int64_t from_s;          /* the first instant that the digests cover */
@@ -290,6 +297,7 @@ struct frame {
         struct frame_watermark watermark;
         struct frame_clock clock;
         struct frame_zones zones;
+        struct frame_seen seen;
         struct frame_confirm confirm;
         struct frame_operations operations;
         struct frame_outcomes outcomes;

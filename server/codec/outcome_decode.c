@@ -84,6 +84,8 @@ static bool freeze_from_wire(const Wire__FreezeView *wire, struct freeze_view *f
         .remaining_ms = wire->remaining_ms,
         .created_wall_ms = wire->created_wall_ms,
         .expires_wall_ms = wire->expires_wall_ms,
+        .is_drain = wire->is_drain != 0,
+        .is_endless = wire->is_endless != 0,
     };
     return wire_is_known(&wire->base);
 }
@@ -231,6 +233,7 @@ static enum error outcome_take_timetable(const Wire__Outcome *wire, struct arena
 {
     struct wire_reader reader = {.arena = arena};
     notes_from_wire(&reader, wire->notes, &outcome->notes);
+    fleet_notes_from_wire(&reader, wire->fleet, &outcome->fleet);
     outcome->timetable = timetable_view_from_wire(&reader, wire->timetable);
     outcome->is_timetable_gone = wire->is_timetable_gone != 0;
     outcome->firing = firing_view_from_wire(&reader, wire->firing);
@@ -248,6 +251,7 @@ enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *sh
         .has_group = wire->group != NULL,
         .has_freeze = wire->freeze != NULL,
         .has_member = wire->member != NULL,
+        .n_affected = wire->n_affected,
         .remaining_ms = wire->remaining_ms,
         .minimum_ms = wire->minimum_ms,
         .maximum_ms = wire->maximum_ms,

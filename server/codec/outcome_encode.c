@@ -90,6 +90,8 @@ static void freeze_to_wire(const struct freeze_view *freeze, Wire__FreezeView *w
     wire->remaining_ms = freeze->remaining_ms;
     wire->created_wall_ms = freeze->created_wall_ms;
     wire->expires_wall_ms = freeze->expires_wall_ms;
+    WIRE_SET(wire, is_drain, freeze->is_drain);
+    WIRE_SET(wire, is_endless, freeze->is_endless);
 }
 
 static Wire__MemberStep step_to_wire(enum member_step step)
@@ -145,6 +147,7 @@ static void outcome_numbers_to_wire(const struct outcome *outcome, Wire__Outcome
     wire->estimate_ms = outcome->estimate_ms;
     wire->has_margin_ms = outcome->margin_ms != 0;
     wire->margin_ms = outcome->margin_ms;
+    WIRE_SET(wire, n_affected, outcome->n_affected);
 }
 
 static void outcome_terms_to_wire(const struct outcome *outcome, struct outcome_wire *wire)
@@ -244,6 +247,7 @@ void outcome_to_wire(const struct outcome *outcome, const struct outcome *shared
     outcome_numbers_to_wire(outcome, &wire->outcome);
     outcome_results_to_wire(outcome, arena, &wire->outcome);
     wire->outcome.notes = notes_to_wire(&outcome->notes, arena, &wire->notes);
+    wire->outcome.fleet = fleet_notes_to_wire(&outcome->fleet, &wire->fleet);
     wire->outcome.timetable = timetable_view_to_wire(outcome->timetable, arena);
     WIRE_SET(&wire->outcome, is_timetable_gone, outcome->is_timetable_gone);
     wire->outcome.firing = firing_view_to_wire(outcome->firing, arena);

@@ -1,5 +1,5 @@
 /* snapshot: the lock table as a stream of chunks, and back. Chunk 0 holds the table's numbers; those behind it hold whole
- * groups, then whole freezes, then whole schedules, never of two kinds: as many as stay within
+ * groups, then freezes, fleet items and schedules, never of two kinds: as many as stay within
  * LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, or one schedule that is longer. No chunk is over LIMIT_SNAPSHOT_CHUNK_BYTES: what the
  * longest schedule takes (LIMIT_SLOTS grants with metadata, as many runs with reasons and LIMIT_RUNS_PER_SCHEDULE more, and
  * their occurrences) is within it. Both directions run on the pool. */

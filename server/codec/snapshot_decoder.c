@@ -10,6 +10,8 @@
 #include "codec/wire.h"
 #include "core/model/feature_version.h"
 
+enum { PART_GROUPS, PART_FREEZES, PART_FLEET, PART_SCHEDULES, PARTS }; /* in the order in which they come */
+
 struct snapshot_part {
     uint64_t announced;
     uint64_t loaded;
@@ -20,10 +22,7 @@ struct snapshot_decoder {
     struct arena arena; /* of one chunk */
     bool begun;
     bool failed;
-    /* In the order in which they come. */
-    struct snapshot_part groups;
-    struct snapshot_part freezes;
-    struct snapshot_part schedules;
+    struct snapshot_part parts[PARTS];
 };
 
 /* What unpacking a well-formed chunk may take: the messages are several times as long as their bytes. */
@@ -130,9 +129,10 @@ static enum error decode_table(struct snapshot_decoder *decoder, const Wire__Tab
         .next_member_id = wire->next_member_id,
         .rules_version = wire->rules_version,
     };
-    decoder->groups.announced = wire->groups;
-    decoder->freezes.announced = wire->freezes;
-    decoder->schedules.announced = wire->schedules;
+    decoder->parts[PART_GROUPS].announced = wire->groups;
+    decoder->parts[PART_FREEZES].announced = wire->freezes;
+    decoder->parts[PART_FLEET].announced = wire->fleet_items;
+    decoder->parts[PART_SCHEDULES].announced = wire->schedules;
     enum error error = wire->change == NULL ? ERROR_NONE : change_from_wire(wire->change, &image.change);
     if (error == ERROR_NONE) {
         error = clocks_from_wire(wire, &decoder->arena, &image);
@@ -209,6 +209,7 @@ static enum error run_from_wire(const Wire__RunImage *wire, struct run_image *ru
         .is_released = wire->is_released != 0,
         .is_unconfirmed = wire->is_unconfirmed != 0,
         .is_named = wire->is_named != 0,
+        .may_overlap = wire->may_overlap != 0,
     };
     if (!report_from_wire(wire->report, &run->report) || !wire_is_known(&wire->base)) {
         return ERROR_VERSION;
@@ -257,6 +258,7 @@ static enum error occurrences_from_wire(const Wire__ScheduleImage *wire, struct 
             .instant_ns = instant == NULL ? 0 : instant->nanoseconds,
             .attempts = occurrence->attempts,
             .succeeded = occurrence->succeeded != 0,
+            .is_barred = occurrence->is_barred != 0,
             .run_token = occurrence->run_token,
             .order = occurrence->order,
         };
@@ -301,6 +303,7 @@ static enum error ledger_from_wire(const Wire__ScheduleImage *wire, struct arena
     timetable_image_from_wire(&reader, wire->timetable, &image->timetable);
     image->firings = firings_from_wire(&reader, wire->firings, wire->n_firings);
     image->n_firings = wire->n_firings;
+    image->rolling = rolling_from_wire(&reader, wire->rolling);
     if (reader.error != ERROR_NONE) {
         return snapshot_error(&reader);
     }
@@ -323,8 +326,11 @@ static enum error schedule_from_wire(const Wire__ScheduleImage *wire, struct are
         .floor_ns = wire->floor == NULL ? 0 : wire->floor->nanoseconds,
         .next_order = wire->next_order,
         .forget_ms = wire->forget_ms,
+        .is_notifier = wire->is_notifier != 0,
+        .notifier_state = wire_optional(wire->has_notifier_state, wire->notifier_state),
     };
-    enum error error = name_is_valid(image->id) ? lasting_from_wire(wire, image) : ERROR_CORRUPT;
+    bool valid = name_is_valid(image->id) && optional_sentence_is_valid(image->notifier_state, LIMIT_NOTIFIER_BYTES);
+    enum error error = valid ? lasting_from_wire(wire, image) : ERROR_CORRUPT;
     if (error == ERROR_NONE) {
         error = grants_from_wire(wire, arena, image);
     }
@@ -337,19 +343,22 @@ static enum error schedule_from_wire(const Wire__ScheduleImage *wire, struct are
     return error == ERROR_NONE ? ledger_from_wire(wire, arena, image) : error;
 }
 
-/* ---- groups and freezes ---- */
+/* ---- items: each function loads the one at `i` ---- */
 
-static enum error load_group(struct snapshot_decoder *decoder, const Wire__GroupImage *wire)
+static enum error load_group(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
-    struct group_image image = {.name = wire_slice(wire->name), .slots = wire->slots};
+    const Wire__GroupImage *wire = chunk->groups[i];
+    struct group_image image = {
+        .name = wire_slice(wire->name), .slots = wire->slots, .is_implicit = wire->is_implicit != 0};
     if (!wire_is_known(&wire->base)) {
         return ERROR_VERSION;
     }
     return name_is_valid(image.name) ? lock_table_load_group(decoder->table, &image) : ERROR_CORRUPT;
 }
 
-static enum error load_freeze(struct snapshot_decoder *decoder, const Wire__FreezeImage *wire)
+static enum error load_freeze(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
+    const Wire__FreezeImage *wire = chunk->freezes[i];
     struct freeze_image image = {
         .scope = wire_slice(wire->scope),
         .actor = wire_slice(wire->actor),
@@ -366,69 +375,37 @@ static enum error load_freeze(struct snapshot_decoder *decoder, const Wire__Free
     return put_freeze_is_valid(&put) ? lock_table_load_freeze(decoder->table, &image) : ERROR_CORRUPT;
 }
 
-static enum error refuse_item(enum error error, const char *what, const struct snapshot_part *part,
-                              struct error_text *text)
+static enum error load_fleet_item(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
-    return error == ERROR_VERSION
-               ? refuse_newer(text)
-               : error_set(text, error, "%s %llu of the snapshot is invalid", what, (unsigned long long)part->loaded);
+    struct wire_reader reader = {.arena = &decoder->arena};
+    struct fleet_item item;
+    fleet_item_from_wire(&reader, chunk->fleet_items[i], &item);
+    return reader.error == ERROR_NONE ? lock_table_load_fleet_item(decoder->table, &item) : snapshot_error(&reader);
 }
 
-static enum error refuse_surplus(const char *what, struct error_text *text)
+static enum error load_schedule(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
-    return error_set(text, ERROR_CORRUPT, "the snapshot holds more %s than it announced", what);
+    struct schedule_image image;
+    enum error error = schedule_from_wire(chunk->schedules[i], &decoder->arena, &image);
+    return error == ERROR_NONE ? lock_table_load_schedule(decoder->table, &image) : error;
 }
 
-static enum error decode_groups(struct snapshot_decoder *decoder, const Wire__Snapshot *wire, struct error_text *text)
-{
-    if (wire->n_groups > decoder->groups.announced - decoder->groups.loaded) {
-        return refuse_surplus("groups", text);
-    }
-    for (size_t i = 0; i < wire->n_groups; i++) {
-        enum error error = load_group(decoder, wire->groups[i]);
-        if (error != ERROR_NONE) {
-            return refuse_item(error, "group", &decoder->groups, text);
-        }
-        decoder->groups.loaded++;
-    }
-    return ERROR_NONE;
-}
-
-static enum error decode_freezes(struct snapshot_decoder *decoder, const Wire__Snapshot *wire, struct error_text *text)
-{
-    if (wire->n_freezes > decoder->freezes.announced - decoder->freezes.loaded) {
-        return refuse_surplus("freezes", text);
-    }
-    for (size_t i = 0; i < wire->n_freezes; i++) {
-        enum error error = load_freeze(decoder, wire->freezes[i]);
-        if (error != ERROR_NONE) {
-            return refuse_item(error, "freeze", &decoder->freezes, text);
-        }
-        decoder->freezes.loaded++;
-    }
-    return ERROR_NONE;
-}
+static const struct {
+    const char *item;
+    enum error (*load)(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i);
+} kinds[PARTS] = {
+    [PART_GROUPS] = {"group", load_group},
+    [PART_FREEZES] = {"freeze", load_freeze},
+    [PART_FLEET] = {"fleet item", load_fleet_item},
+    [PART_SCHEDULES] = {"schedule", load_schedule},
+};
 
 /* ---- chunks ---- */
 
-static enum error decode_schedules(struct snapshot_decoder *decoder, const Wire__Snapshot *wire,
-                                   struct error_text *text)
+static size_t count_items(const Wire__Snapshot *wire, size_t kind)
 {
-    if (wire->n_schedules > decoder->schedules.announced - decoder->schedules.loaded) {
-        return refuse_surplus("schedules", text);
-    }
-    for (size_t i = 0; i < wire->n_schedules; i++) {
-        struct schedule_image image;
-        enum error error = schedule_from_wire(wire->schedules[i], &decoder->arena, &image);
-        if (error == ERROR_NONE) {
-            error = lock_table_load_schedule(decoder->table, &image);
-        }
-        if (error != ERROR_NONE) {
-            return refuse_item(error, "schedule", &decoder->schedules, text);
-        }
-        decoder->schedules.loaded++;
-    }
-    return ERROR_NONE;
+    const size_t counts[PARTS] = {wire->n_groups, wire->n_freezes, wire->n_fleet_items, wire->n_schedules};
+    return counts[kind];
 }
 
 static bool part_is_whole(const struct snapshot_part *part)
@@ -436,25 +413,38 @@ static bool part_is_whole(const struct snapshot_part *part)
     return part->loaded == part->announced;
 }
 
-/* A chunk behind the first has one kind of things, and those that come before are all there: so what comes after them is
- * more than was announced. */
-static bool chunk_is_in_order(const struct snapshot_decoder *decoder, const Wire__Snapshot *wire)
+/* The first chunk has only the table. Each other one has one kind of items, and the kinds before it are complete: so what comes
+ * after them is more than was announced. */
+static bool chunk_is_in_order(const struct snapshot_decoder *decoder, const Wire__Snapshot *wire, bool is_first)
 {
-    if (wire->table != NULL || (wire->n_groups > 0) + (wire->n_freezes > 0) + (wire->n_schedules > 0) != 1) {
-        return false;
+    size_t n_kinds = 0;
+    bool is_due = true;
+    for (size_t kind = 0; kind < PARTS; kind++) {
+        n_kinds += count_items(wire, kind) > 0;
+        is_due = is_due && (n_kinds > 0 || part_is_whole(&decoder->parts[kind]));
     }
-    if (wire->n_groups > 0) {
-        return true;
-    }
-    return part_is_whole(&decoder->groups) && (wire->n_freezes > 0 || part_is_whole(&decoder->freezes));
+    return is_first ? wire->table != NULL && n_kinds == 0 : wire->table == NULL && n_kinds == 1 && is_due;
 }
 
 static enum error decode_items(struct snapshot_decoder *decoder, const Wire__Snapshot *wire, struct error_text *text)
 {
-    if (wire->n_groups > 0) {
-        return decode_groups(decoder, wire, text);
+    size_t kind = 0;
+    while (kind + 1 < PARTS && count_items(wire, kind) == 0) {
+        kind++;
     }
-    return wire->n_freezes > 0 ? decode_freezes(decoder, wire, text) : decode_schedules(decoder, wire, text);
+    struct snapshot_part *part = &decoder->parts[kind];
+    if (count_items(wire, kind) > part->announced - part->loaded) {
+        return error_set(text, ERROR_CORRUPT, "the snapshot holds more %ss than it announced", kinds[kind].item);
+    }
+    for (size_t i = 0; i < count_items(wire, kind); i++, part->loaded++) {
+        enum error error = kinds[kind].load(decoder, wire, i);
+        if (error != ERROR_NONE) {
+            return error == ERROR_VERSION ? refuse_newer(text)
+                                          : error_set(text, error, "%s %llu of the snapshot is invalid",
+                                                      kinds[kind].item, (unsigned long long)part->loaded);
+        }
+    }
+    return ERROR_NONE;
 }
 
 static enum error decode_chunk(struct snapshot_decoder *decoder, struct slice chunk, struct error_text *text)
@@ -470,9 +460,7 @@ static enum error decode_chunk(struct snapshot_decoder *decoder, struct slice ch
     }
     bool first = !decoder->begun;
     decoder->begun = true;
-    bool in_order = first ? wire->table != NULL && wire->n_groups + wire->n_freezes + wire->n_schedules == 0
-                          : chunk_is_in_order(decoder, wire);
-    if (!in_order) {
+    if (!chunk_is_in_order(decoder, wire, first)) {
         return wire_is_known(&wire->base)
                    ? error_set(text, ERROR_CORRUPT, "the chunks of the snapshot are out of order")
                    : refuse_newer(text);
@@ -495,15 +483,11 @@ enum error snapshot_decoder_finish(struct snapshot_decoder *decoder, struct erro
     if (!decoder->begun) {
         return error_set(text, ERROR_CORRUPT, "the snapshot has no chunks");
     }
-    const struct {
-        const char *what;
-        const struct snapshot_part *part;
-    } parts[] = {{"groups", &decoder->groups}, {"freezes", &decoder->freezes}, {"schedules", &decoder->schedules}};
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        if (!part_is_whole(parts[i].part)) {
-            return error_set(text, ERROR_CORRUPT, "the snapshot announced %llu %s and holds %llu",
-                             (unsigned long long)parts[i].part->announced, parts[i].what,
-                             (unsigned long long)parts[i].part->loaded);
+    for (size_t kind = 0; kind < PARTS; kind++) {
+        const struct snapshot_part *part = &decoder->parts[kind];
+        if (!part_is_whole(part)) {
+            return error_set(text, ERROR_CORRUPT, "the snapshot announced %llu %ss and holds %llu",
+                             (unsigned long long)part->announced, kinds[kind].item, (unsigned long long)part->loaded);
         }
     }
     enum error error = lock_table_load_end(decoder->table);

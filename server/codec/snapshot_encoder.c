@@ -1,5 +1,5 @@
 /* The table as chunks. Each chunk is one message `Snapshot` of snapshot.proto: the first has the numbers and says how many
- * groups, freezes and schedules follow; the others have whole ones, of one kind. Checksums, the number of chunks and their
+ * groups, freezes, fleet items and schedules follow; the others have whole ones, of one kind. Checksums, the number of chunks and their
  * order on the disk are storage's. */
 #include "codec/snapshot.h"
 
@@ -14,6 +14,7 @@
 struct snapshot_counts {
     uint64_t groups;
     uint64_t freezes;
+    uint64_t fleet_items;
     uint64_t schedules;
 };
 
@@ -25,15 +26,13 @@ struct snapshot_encoder {
     bool begun;
     struct snapshot_counts announced;
     struct snapshot_counts packed;
-    struct group_image group; /* pending, when pending_group_size isn't 0 */
-    size_t pending_group_size;
-    struct freeze_image freeze;
-    size_t pending_freeze_size;
+    struct buffer item; /* the encoded group, freeze or fleet item that didn't fit the last chunk */
     Wire__ScheduleImage pending;
     Wire__Instant floor;
     Wire__PolicyImage policy_image;
     Wire__Policy policy;
     Wire__Success success;
+    struct rolling_wire rolling;
     size_t pending_size; /* as a part of a chunk; 0: nothing is pending */
 };
 
@@ -43,6 +42,7 @@ struct snapshot_encoder *snapshot_encoder_open(struct lock_table_frozen *frozen)
     CHECK(encoder != NULL);
     encoder->frozen = frozen;
     arena_init(&encoder->arena, 0);
+    buffer_init(&encoder->item);
     return encoder;
 }
 
@@ -50,6 +50,7 @@ void snapshot_encoder_close(struct snapshot_encoder *encoder)
 {
     if (encoder != NULL) {
         arena_close(&encoder->arena);
+        buffer_close(&encoder->item);
         free(encoder);
     }
 }
@@ -74,6 +75,7 @@ static void encode_table(struct snapshot_encoder *encoder, struct buffer *chunk)
     encoder->announced = (struct snapshot_counts){
         .groups = lock_table_frozen_groups(encoder->frozen),
         .freezes = lock_table_frozen_freezes(encoder->frozen),
+        .fleet_items = lock_table_frozen_fleet_items(encoder->frozen),
         .schedules = lock_table_frozen_schedules(encoder->frozen),
     };
     bool may_have_groups = image.rules_version >= RULES_VERSION_GROUPS;
@@ -92,6 +94,7 @@ static void encode_table(struct snapshot_encoder *encoder, struct buffer *chunk)
     wire.groups = encoder->announced.groups;
     wire.has_freezes = encoder->announced.freezes > 0;
     wire.freezes = encoder->announced.freezes;
+    WIRE_SET(&wire, fleet_items, encoder->announced.fleet_items);
     Wire__MemberChange change;
     if (image.change.kind != MEMBER_CHANGE_NONE) {
         change_to_wire(&image.change, &change);
@@ -150,6 +153,7 @@ static void run_image_to_wire(const struct run_image *run, struct arena *arena, 
     wire->is_released = run->is_released;
     WIRE_SET(wire, is_unconfirmed, run->is_unconfirmed);
     WIRE_SET(wire, is_named, run->is_named);
+    WIRE_SET(wire, may_overlap, run->may_overlap);
     wire->report = report_to_arena(&run->report, arena);
 }
 
@@ -166,6 +170,7 @@ static void occurrence_image_to_wire(const struct occurrence_image *occurrence, 
     }
     wire->attempts = occurrence->attempts;
     wire->succeeded = occurrence->succeeded;
+    WIRE_SET(wire, is_barred, occurrence->is_barred);
     wire->run_token = occurrence->run_token;
     wire->order = occurrence->order;
 }
@@ -228,6 +233,9 @@ static void encoder_take(struct snapshot_encoder *encoder, const struct schedule
     }
     wire->next_order = image->next_order;
     wire->forget_ms = image->forget_ms;
+    WIRE_SET(wire, is_notifier, image->is_notifier);
+    WIRE_SET_BYTES(wire, notifier_state, image->notifier_state);
+    wire->rolling = rolling_to_wire(&image->rolling, &encoder->rolling);
     if (image->has_policy) {
         wire__policy_image__init(&encoder->policy_image);
         policy_to_wire(&image->policy.policy, &encoder->policy);
@@ -261,43 +269,66 @@ static bool encoder_advance(struct snapshot_encoder *encoder)
     return true;
 }
 
-/* `chunk` NULL: only its size as a part of one. */
-static size_t group_pack(const struct group_image *group, struct buffer *chunk)
+/* Appends the next item of one kind, as a part of a chunk. False: none is left. */
+typedef bool item_reader(struct lock_table_frozen *frozen, struct buffer *item);
+
+static bool read_group(struct lock_table_frozen *frozen, struct buffer *item)
 {
+    struct group_image group;
+    if (!lock_table_frozen_next_group(frozen, &group)) {
+        return false;
+    }
     Wire__GroupImage wire;
     wire__group_image__init(&wire);
-    wire.name = wire_bytes(group->name);
-    wire.slots = group->slots;
+    wire.name = wire_bytes(group.name);
+    wire.slots = group.slots;
+    WIRE_SET(&wire, is_implicit, group.is_implicit);
     Wire__GroupImage *groups[] = {&wire};
     Wire__Snapshot part;
     wire__snapshot__init(&part);
     part.n_groups = 1;
     part.groups = groups;
-    if (chunk != NULL) {
-        wire_append(&part.base, chunk);
-    }
-    return wire_size(&part.base);
+    wire_append(&part.base, item);
+    return true;
 }
 
-static size_t freeze_pack(const struct freeze_image *freeze, struct buffer *chunk)
+static bool read_freeze(struct lock_table_frozen *frozen, struct buffer *item)
 {
+    struct freeze_image freeze;
+    if (!lock_table_frozen_next_freeze(frozen, &freeze)) {
+        return false;
+    }
     Wire__FreezeImage wire;
     wire__freeze_image__init(&wire);
-    wire.scope = wire_bytes(freeze->scope);
-    wire.actor = wire_bytes(freeze->actor);
-    wire.reason = wire_bytes(freeze->reason);
-    wire.ttl_ms = freeze->ttl_ms;
-    wire.deadline_ms = freeze->deadline_ms;
-    wire.created_wall_ms = freeze->created_wall_ms;
+    wire.scope = wire_bytes(freeze.scope);
+    wire.actor = wire_bytes(freeze.actor);
+    wire.reason = wire_bytes(freeze.reason);
+    wire.ttl_ms = freeze.ttl_ms;
+    wire.deadline_ms = freeze.deadline_ms;
+    wire.created_wall_ms = freeze.created_wall_ms;
     Wire__FreezeImage *freezes[] = {&wire};
     Wire__Snapshot part;
     wire__snapshot__init(&part);
     part.n_freezes = 1;
     part.freezes = freezes;
-    if (chunk != NULL) {
-        wire_append(&part.base, chunk);
+    wire_append(&part.base, item);
+    return true;
+}
+
+static bool read_fleet_item(struct lock_table_frozen *frozen, struct buffer *item)
+{
+    struct fleet_item fleet_item;
+    if (!lock_table_frozen_next_fleet_item(frozen, &fleet_item)) {
+        return false;
     }
-    return wire_size(&part.base);
+    struct fleet_wire parts;
+    Wire__FleetItem *items[] = {fleet_item_to_wire(&fleet_item, &parts)};
+    Wire__Snapshot part;
+    wire__snapshot__init(&part);
+    part.n_fleet_items = 1;
+    part.fleet_items = items;
+    wire_append(&part.base, item);
+    return true;
 }
 
 static bool chunk_is_full(const struct buffer *chunk, size_t more)
@@ -305,33 +336,21 @@ static bool chunk_is_full(const struct buffer *chunk, size_t more)
     return chunk->len > 0 && chunk->len + more > LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES;
 }
 
-/* Groups, as many as fit; nothing when all are packed. */
-static void encode_groups(struct snapshot_encoder *encoder, struct buffer *chunk)
+/* Fills the chunk with items of one kind. False: all of them were packed before. */
+static bool encode_items(struct snapshot_encoder *encoder, item_reader *read, uint64_t *packed, uint64_t announced,
+                         struct buffer *chunk)
 {
-    while (encoder->pending_group_size > 0 || lock_table_frozen_next_group(encoder->frozen, &encoder->group)) {
-        encoder->pending_group_size = group_pack(&encoder->group, NULL);
-        if (chunk_is_full(chunk, encoder->pending_group_size)) {
-            return;
-        }
-        (void)group_pack(&encoder->group, chunk);
-        encoder->pending_group_size = 0;
-        encoder->packed.groups++;
+    if (*packed == announced) {
+        return false;
     }
-    CHECK(encoder->packed.groups == encoder->announced.groups);
-}
-
-static void encode_freezes(struct snapshot_encoder *encoder, struct buffer *chunk)
-{
-    while (encoder->pending_freeze_size > 0 || lock_table_frozen_next_freeze(encoder->frozen, &encoder->freeze)) {
-        encoder->pending_freeze_size = freeze_pack(&encoder->freeze, NULL);
-        if (chunk_is_full(chunk, encoder->pending_freeze_size)) {
-            return;
-        }
-        (void)freeze_pack(&encoder->freeze, chunk);
-        encoder->pending_freeze_size = 0;
-        encoder->packed.freezes++;
+    struct buffer *item = &encoder->item;
+    while ((item->len > 0 || read(encoder->frozen, item)) && !chunk_is_full(chunk, item->len)) {
+        buffer_append(chunk, item->base, item->len);
+        buffer_clear(item);
+        ++*packed;
     }
-    CHECK(encoder->packed.freezes == encoder->announced.freezes);
+    CHECK((item->len == 0) == (*packed == announced));
+    return true;
 }
 
 bool snapshot_encoder_next(struct snapshot_encoder *encoder, struct buffer *chunk)
@@ -342,12 +361,11 @@ bool snapshot_encoder_next(struct snapshot_encoder *encoder, struct buffer *chun
         encode_table(encoder, chunk);
         return true;
     }
-    if (encoder->packed.groups < encoder->announced.groups) {
-        encode_groups(encoder, chunk);
-        return true;
-    }
-    if (encoder->packed.freezes < encoder->announced.freezes) {
-        encode_freezes(encoder, chunk);
+    struct snapshot_counts *packed = &encoder->packed;
+    const struct snapshot_counts *announced = &encoder->announced;
+    if (encode_items(encoder, read_group, &packed->groups, announced->groups, chunk) ||
+        encode_items(encoder, read_freeze, &packed->freezes, announced->freezes, chunk) ||
+        encode_items(encoder, read_fleet_item, &packed->fleet_items, announced->fleet_items, chunk)) {
         return true;
     }
     while (encoder->pending_size > 0 || encoder_advance(encoder)) {

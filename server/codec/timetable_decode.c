@@ -1,8 +1,7 @@
 /* Timetables and firings from messages. List lengths are checked before anything is copied; timetable_rules.c checks values. */
 #include "codec/wire.h"
 
-/* False when the reader has failed, now or before. */
-static bool reader_expect(struct wire_reader *reader, bool holds, enum error otherwise)
+bool reader_expect(struct wire_reader *reader, bool holds, enum error otherwise)
 {
     if (!holds && reader->error == ERROR_NONE) {
         reader->error = otherwise;
@@ -10,7 +9,7 @@ static bool reader_expect(struct wire_reader *reader, bool holds, enum error oth
     return reader->error == ERROR_NONE;
 }
 
-static void reader_expect_known(struct wire_reader *reader, const ProtobufCMessage *message)
+void reader_expect_known(struct wire_reader *reader, const ProtobufCMessage *message)
 {
     (void)reader_expect(reader, wire_is_known(message), ERROR_VERSION);
 }
@@ -42,6 +41,17 @@ static struct timetable_definition definition_from_wire(struct wire_reader *read
     };
 }
 
+static struct job_info info_from_wire(struct wire_reader *reader, const Wire__JobInfo *wire)
+{
+    if (wire == NULL) {
+        return (struct job_info){0};
+    }
+    reader_expect_known(reader, &wire->base);
+    return (struct job_info){.estimate_ms = wire->estimate_ms,
+                             .description = wire_optional(wire->has_description, wire->description),
+                             .source = wire_optional(wire->has_source, wire->source)};
+}
+
 bool report_from_wire(const Wire__Report *wire, struct run_report *report)
 {
     *report = (struct run_report){0};
@@ -66,6 +76,8 @@ static struct firing_image firing_from_wire(struct wire_reader *reader, const Wi
         .local_s = wire->local_s,
         .trigger = wire->trigger,
         .trigger_key = wire->trigger_key,
+        .rerun_of_s = wire->rerun_of_s,
+        .is_forced = wire->is_forced != 0,
         .state = (enum firing_state)wire->state,
         .reason = (enum firing_reason)wire->reason,
         .attempts = wire->attempts,
@@ -90,6 +102,8 @@ static void declaration_from_wire(struct wire_reader *reader, const Wire__Declar
     reader_expect_known(reader, &wire->base);
     *declaration = (struct declaration){
         .definition = definition_from_wire(reader, wire->definition),
+        .info = info_from_wire(reader, wire->info),
+        .has_estimate = wire->info != NULL && wire->info->has_estimate_ms,
         .keeps_existing = wire->keeps_existing != 0,
         .is_admin = wire->is_admin != 0,
     };
@@ -127,6 +141,8 @@ void put_timetable_from_wire(struct wire_reader *reader, const Wire__PutTimetabl
         .needs_policy = wire->needs_policy != 0,
         .quota_prefixes = wire_optional(wire->has_quota_prefixes, wire->quota_prefixes),
         .max_schedules = wire->max_schedules,
+        .has_constraints = wire->constraints != NULL,
+        .constraints = constraints_from_wire(reader, wire->constraints),
     };
     declaration_from_wire(reader, wire->declaration, &put->declaration, &put->facts);
 }
@@ -139,6 +155,7 @@ void delete_timetable_from_wire(struct wire_reader *reader, const Wire__DeleteTi
         .schedule_id = wire_slice(wire->schedule_id),
         .holder = wire_optional(wire->has_holder, wire->holder),
         .is_admin = wire->is_admin != 0,
+        .agent = wire_optional(wire->has_agent, wire->agent),
     };
 }
 
@@ -171,6 +188,8 @@ void trigger_from_wire(struct wire_reader *reader, const Wire__Trigger *wire, st
         .idempotency_key = wire_slice(wire->idempotency_key),
         .actor = wire_optional(wire->has_actor, wire->actor),
         .reason = wire_optional(wire->has_reason, wire->reason),
+        .rerun_of_s = wire->rerun_of_s,
+        .is_forced = wire->is_forced != 0,
     };
 }
 
@@ -197,6 +216,9 @@ void notes_from_wire(struct wire_reader *reader, const Wire__AcquireNotes *wire,
         .declaration = (enum declaration_status)wire->declaration,
         .conflicts = conflicts,
         .n_conflicts = conflicts == NULL ? 0 : wire->n_conflicts,
+        .obstacle = (enum obstacle)wire->obstacle,
+        .planned_s = wire->planned_s,
+        .is_rerun = wire->is_rerun != 0,
     };
     for (size_t i = 0; conflicts != NULL && i < wire->n_conflicts; i++) {
         conflicts[i] = wire_slice(wire->conflicts[i]);
@@ -239,6 +261,8 @@ const struct timetable_view *timetable_view_from_wire(struct wire_reader *reader
                  .hash = wire->hash,
                  .next_s = wire->next_s,
                  .due_s = wire->due_s},
+        .constraints = constraints_from_wire(reader, wire->constraints),
+        .info = info_from_wire(reader, wire->info),
         .has_changed = wire->has_changed_ms != 0,
         .changed_ms = wire->changed_ms,
         .n_declarers = wire->n_declarers,
@@ -292,12 +316,23 @@ void timetable_image_from_wire(struct wire_reader *reader, const Wire__Timetable
         .unplanned_holder = wire_optional(wire->has_unplanned_holder, wire->unplanned_holder),
         .declarers = declarers,
         .n_declarers = declarers == NULL ? 0 : wire->n_declarers,
+        .unlisted = wire_optional(wire->has_unlisted, wire->unlisted),
+        .hostless_wall_ms = wire->hostless_wall_ms,
+        .note = {.message = wire_optional(wire->has_note_message, wire->note_message),
+                 .planned_s = wire->note_planned_s,
+                 .trigger = wire->note_trigger,
+                 .reason = (enum firing_reason)wire->note_reason},
+        .info = info_from_wire(reader, wire->info),
     };
     for (size_t i = 0; declarers != NULL && i < wire->n_declarers; i++) {
         const Wire__DeclarerImage *declarer = wire->declarers[i];
         reader_expect_known(reader, &declarer->base);
-        declarers[i] = (struct declarer_image){
-            .name = wire_slice(declarer->name), .hash = declarer->hash, .seen_wall_ms = declarer->seen_wall_ms};
+        declarers[i] = (struct declarer_image){.name = wire_slice(declarer->name),
+                                               .hash = declarer->hash,
+                                               .constraints_hash = declarer->constraints_hash,
+                                               .seen_wall_ms = declarer->seen_wall_ms,
+                                               .is_agent = declarer->is_agent != 0,
+                                               .is_superseded = declarer->is_superseded != 0};
     }
 }
 

@@ -1,7 +1,6 @@
 /* Timetables and firings as messages. */
 #include "codec/wire.h"
 
-#define SAME_NUMBER(value, wire) _Static_assert((value) == (int)(wire), "number on the wire")
 SAME_NUMBER(FIRING_OPEN, WIRE__FIRING_STATE__STATE_OPEN);
 SAME_NUMBER(FIRING_RUNNING, WIRE__FIRING_STATE__STATE_RUNNING);
 SAME_NUMBER(FIRING_SUCCEEDED, WIRE__FIRING_STATE__STATE_SUCCEEDED);
@@ -20,6 +19,24 @@ SAME_NUMBER(FIRING_REASON_GROUP_FULL, WIRE__FIRING_REASON__REASON_GROUP_FULL);
 SAME_NUMBER(FIRING_REASON_COOLING_DOWN, WIRE__FIRING_REASON__REASON_COOLING_DOWN);
 SAME_NUMBER(FIRING_REASON_COULD_NOT_START, WIRE__FIRING_REASON__REASON_COULD_NOT_START);
 SAME_NUMBER(FIRING_REASON_SERVICE_DOWN, WIRE__FIRING_REASON__REASON_SERVICE_DOWN);
+SAME_NUMBER(FIRING_REASON_DRAINED, WIRE__FIRING_REASON__REASON_DRAINED);
+SAME_NUMBER(FIRING_REASON_HALTED, WIRE__FIRING_REASON__REASON_HALTED);
+SAME_NUMBER(FIRING_REASON_DECLINED, WIRE__FIRING_REASON__REASON_DECLINED);
+SAME_NUMBER(FIRING_REASON_SKIPPED, WIRE__FIRING_REASON__REASON_SKIPPED);
+SAME_NUMBER(FIRING_REASON_HOSTS_BUSY, WIRE__FIRING_REASON__REASON_HOSTS_BUSY);
+SAME_NUMBER(FIRING_REASON_DEPENDENCY, WIRE__FIRING_REASON__REASON_DEPENDENCY);
+SAME_NUMBER(FIRING_REASON_CANCELLED, WIRE__FIRING_REASON__REASON_CANCELLED);
+SAME_NUMBER(FIRING_REASON_STOPPED, WIRE__FIRING_REASON__REASON_STOPPED);
+SAME_NUMBER(OBSTACLE_NONE, WIRE__OBSTACLE__OBSTACLE_NONE);
+SAME_NUMBER(OBSTACLE_PARALLEL, WIRE__OBSTACLE__OBSTACLE_PARALLEL);
+SAME_NUMBER(OBSTACLE_PAUSE, WIRE__OBSTACLE__OBSTACLE_PAUSE);
+SAME_NUMBER(OBSTACLE_HALT, WIRE__OBSTACLE__OBSTACLE_HALT);
+SAME_NUMBER(OBSTACLE_HOST_DOWN, WIRE__OBSTACLE__OBSTACLE_HOST_DOWN);
+SAME_NUMBER(OBSTACLE_DEPENDENCY, WIRE__OBSTACLE__OBSTACLE_DEPENDENCY);
+SAME_NUMBER(OBSTACLE_PARENT_SKIPPED, WIRE__OBSTACLE__OBSTACLE_PARENT_SKIPPED);
+SAME_NUMBER(OBSTACLE_PARENT_FROZEN, WIRE__OBSTACLE__OBSTACLE_PARENT_FROZEN);
+SAME_NUMBER(OBSTACLE_DECLINED, WIRE__OBSTACLE__OBSTACLE_DECLINED);
+SAME_NUMBER(OBSTACLE_RERUN, WIRE__OBSTACLE__OBSTACLE_RERUN);
 SAME_NUMBER(DECLARATION_NONE, WIRE__DECLARATION_STATUS__STATUS_NONE);
 SAME_NUMBER(DECLARATION_UNCHANGED, WIRE__DECLARATION_STATUS__STATUS_UNCHANGED);
 SAME_NUMBER(DECLARATION_DECLARED, WIRE__DECLARATION_STATUS__STATUS_DECLARED);
@@ -48,6 +65,16 @@ static Wire__Definition *definition_to_wire(const struct timetable_definition *d
     wire->max_attempts = definition->max_attempts;
     WIRE_SET(wire, is_enforced, definition->is_enforced);
     return wire;
+}
+
+static Wire__JobInfo *info_to_wire(const struct job_info *info, bool has_estimate, Wire__JobInfo *wire)
+{
+    wire__job_info__init(wire);
+    wire->has_estimate_ms = has_estimate;
+    wire->estimate_ms = info->estimate_ms;
+    WIRE_SET_BYTES(wire, description, info->description);
+    WIRE_SET_BYTES(wire, source, info->source);
+    return has_estimate || wire->has_description || wire->has_source ? wire : NULL;
 }
 
 Wire__Report *report_to_wire(const struct run_report *report, Wire__Report *wire)
@@ -81,6 +108,8 @@ static Wire__Firing *firing_to_wire(const struct firing_image *record, struct ar
     WIRE_SET(wire, local_s, record->local_s);
     WIRE_SET(wire, trigger, record->trigger);
     WIRE_SET(wire, trigger_key, record->trigger_key);
+    WIRE_SET(wire, rerun_of_s, record->rerun_of_s);
+    WIRE_SET(wire, is_forced, record->is_forced);
     wire->state = (Wire__FiringState)record->state;
     WIRE_SET(wire, reason, (Wire__FiringReason)record->reason);
     WIRE_SET(wire, attempts, record->attempts);
@@ -108,6 +137,7 @@ Wire__Declaration *declaration_to_wire(const struct declaration *declaration, co
     Wire__Declaration *message = &wire->declaration;
     wire__declaration__init(message);
     message->definition = definition_to_wire(&declaration->definition, &wire->definition);
+    message->info = info_to_wire(&declaration->info, declaration->has_estimate, &wire->info);
     WIRE_SET(message, keeps_existing, declaration->keeps_existing);
     WIRE_SET(message, is_admin, declaration->is_admin);
     WIRE_SET(message, hash, facts->declared_hash);
@@ -140,6 +170,7 @@ void put_timetable_to_wire(const struct put_timetable_command *put, struct decla
     WIRE_SET(wire, needs_policy, put->needs_policy);
     WIRE_SET_BYTES(wire, quota_prefixes, put->quota_prefixes);
     WIRE_SET(wire, max_schedules, put->max_schedules);
+    wire->constraints = constraints_to_wire(&put->constraints, put->has_constraints, &declaration->constraints);
 }
 
 void delete_timetable_to_wire(const struct delete_timetable_command *command, Wire__DeleteTimetable *wire)
@@ -148,6 +179,7 @@ void delete_timetable_to_wire(const struct delete_timetable_command *command, Wi
     wire->schedule_id = wire_bytes(command->schedule_id);
     WIRE_SET_BYTES(wire, holder, command->holder);
     WIRE_SET(wire, is_admin, command->is_admin);
+    WIRE_SET_BYTES(wire, agent, command->agent);
 }
 
 void tick_to_wire(const struct tick_command *tick, Wire__Tick *wire)
@@ -175,6 +207,8 @@ void trigger_to_wire(const struct trigger_command *trigger, Wire__Trigger *wire)
     wire->idempotency_key = wire_bytes(trigger->idempotency_key);
     WIRE_SET_BYTES(wire, actor, trigger->actor);
     WIRE_SET_BYTES(wire, reason, trigger->reason);
+    WIRE_SET(wire, rerun_of_s, trigger->rerun_of_s);
+    WIRE_SET(wire, is_forced, trigger->is_forced);
 }
 
 /* ---- outcomes ---- */
@@ -195,6 +229,9 @@ Wire__AcquireNotes *notes_to_wire(const struct acquire_notes *notes, struct aren
     WIRE_SET(wire, is_surplus_standby, notes->is_surplus_standby);
     WIRE_SET(wire, next_s, notes->next_s);
     WIRE_SET(wire, declaration, (Wire__DeclarationStatus)notes->declaration);
+    WIRE_SET(wire, obstacle, (Wire__Obstacle)notes->obstacle);
+    WIRE_SET(wire, planned_s, notes->planned_s);
+    WIRE_SET(wire, is_rerun, notes->is_rerun);
     wire->n_conflicts = notes->n_conflicts;
     wire->conflicts = notes->n_conflicts == 0 ? NULL : allocate(arena, notes->n_conflicts * sizeof *wire->conflicts);
     for (size_t i = 0; i < notes->n_conflicts; i++) {
@@ -234,6 +271,9 @@ Wire__TimetableView *timetable_view_to_wire(const struct timetable_view *view, s
     wire__timetable_view__init(wire);
     wire->schedule_id = wire_bytes(view->plan.schedule_id);
     wire->definition = definition_to_wire(&view->plan.definition, allocate(arena, sizeof *wire->definition));
+    wire->info = info_to_wire(&view->info, view->info.estimate_ms != 0, allocate(arena, sizeof *wire->info));
+    wire->constraints = constraints_to_wire(&view->constraints, !constraints_are_empty(&view->constraints),
+                                            allocate(arena, sizeof *wire->constraints));
     wire->hash = view->plan.hash;
     wire->next_s = view->plan.next_s;
     wire->due_s = view->plan.due_s;
@@ -274,6 +314,9 @@ static Wire__DeclarerImage *declarer_image_to_wire(const struct declarer_image *
     wire->name = wire_bytes(image->name);
     wire->hash = image->hash;
     wire->seen_wall_ms = image->seen_wall_ms;
+    WIRE_SET(wire, is_agent, image->is_agent);
+    WIRE_SET(wire, is_superseded, image->is_superseded);
+    WIRE_SET(wire, constraints_hash, image->constraints_hash);
     return wire;
 }
 
@@ -290,6 +333,13 @@ Wire__TimetableImage *timetable_image_to_wire(const struct timetable_image *imag
     WIRE_SET(wire, idle_since_s, image->idle_since_s);
     WIRE_SET_BYTES(wire, unplanned_occurrence, image->unplanned_occurrence);
     WIRE_SET_BYTES(wire, unplanned_holder, image->unplanned_holder);
+    WIRE_SET_BYTES(wire, unlisted, image->unlisted);
+    WIRE_SET(wire, hostless_wall_ms, image->hostless_wall_ms);
+    WIRE_SET_BYTES(wire, note_message, image->note.message);
+    WIRE_SET(wire, note_planned_s, image->note.planned_s);
+    WIRE_SET(wire, note_trigger, image->note.trigger);
+    WIRE_SET(wire, note_reason, (Wire__FiringReason)image->note.reason);
+    wire->info = info_to_wire(&image->info, image->info.estimate_ms != 0, allocate(arena, sizeof *wire->info));
     wire->n_declarers = image->n_declarers;
     wire->declarers = allocate(arena, image->n_declarers * sizeof *wire->declarers);
     for (size_t i = 0; i < image->n_declarers; i++) {

@@ -5,14 +5,15 @@
 /* A client may name any year from 0000 to 9999 with any offset. Within this bound, milliseconds cannot overflow. */
 #define SECONDS_MAX (INT64_C(1) << 40)
 
-static bool seconds_are_valid(int64_t seconds)
+bool seconds_are_valid(int64_t seconds)
 {
     return seconds >= -SECONDS_MAX && seconds <= SECONDS_MAX;
 }
 
-static bool optional_sentence_is_valid(struct slice text, size_t limit)
+static bool info_is_valid(const struct job_info *info)
 {
-    return !slice_is_present(text) || sentence_is_valid(text, limit);
+    return optional_sentence_is_valid(info->description, LIMIT_REASON_BYTES) &&
+           optional_sentence_is_valid(info->source, LIMIT_NAME_BYTES);
 }
 
 static bool declarer_is_valid(struct slice name)
@@ -41,13 +42,14 @@ static bool unplanned_is_valid(struct slice occurrence, struct slice holder)
 bool report_is_valid(const struct run_report *report)
 {
     return optional_sentence_is_valid(report->message, LIMIT_REASON_BYTES) &&
-           (report->failure == FIRING_REASON_NONE || firing_reason_is_failure(report->failure));
+           (report->failure == FIRING_REASON_NONE || firing_reason_is_failure(report->failure) ||
+            firing_reason_is_decline(report->failure));
 }
 
 bool firing_is_valid(const struct firing_image *record)
 {
     return record->first_s >= 0 && record->first_s <= record->planned_s && record->planned_s < FIRING_NEVER_S &&
-           record->count >= 1 && (unsigned)record->state <= FIRING_MISSED &&
+           seconds_are_valid(record->rerun_of_s) && record->count >= 1 && (unsigned)record->state <= FIRING_MISSED &&
            (unsigned)record->reason < FIRING_REASONS && optional_printable_is_valid(record->holder, LIMIT_NAME_BYTES);
 }
 
@@ -55,7 +57,8 @@ bool firing_is_valid(const struct firing_image *record)
 
 bool declaration_is_valid(const struct declaration *declaration, const struct firing_facts *facts)
 {
-    return definition_texts_are_valid(&declaration->definition) && seconds_are_valid(facts->declared_next_s);
+    return definition_texts_are_valid(&declaration->definition) && info_is_valid(&declaration->info) &&
+           seconds_are_valid(facts->declared_next_s);
 }
 
 bool firing_facts_are_valid(const struct firing_facts *facts)
@@ -79,7 +82,7 @@ bool tick_is_valid(const struct tick_command *tick)
 
 bool trigger_is_valid(const struct trigger_command *trigger)
 {
-    return name_is_valid(trigger->schedule_id) &&
+    return name_is_valid(trigger->schedule_id) && seconds_are_valid(trigger->rerun_of_s) &&
            printable_is_valid(trigger->idempotency_key, LIMIT_OCCURRENCE_BYTES) &&
            optional_printable_is_valid(trigger->actor, LIMIT_NAME_BYTES) &&
            optional_sentence_is_valid(trigger->reason, LIMIT_REASON_BYTES);
@@ -91,13 +94,15 @@ bool notes_are_empty(const struct acquire_notes *notes)
 {
     return !notes->has_attempts_left && !notes->is_same_occurrence && !notes->is_retry_delay &&
            !notes->is_below_floor && !notes->is_ahead && !notes->is_unplanned && !notes->is_surplus_standby &&
-           notes->next_s == 0 && notes->declaration == DECLARATION_NONE && notes->n_conflicts == 0;
+           notes->next_s == 0 && notes->declaration == DECLARATION_NONE && notes->n_conflicts == 0 &&
+           notes->obstacle == OBSTACLE_NONE && notes->planned_s == 0 && !notes->is_rerun;
 }
 
 bool notes_are_valid(const struct acquire_notes *notes)
 {
     bool valid = seconds_are_valid(notes->next_s) && (unsigned)notes->declaration <= DECLARATION_INVALID &&
-                 notes->n_conflicts <= LIMIT_DECLARERS;
+                 notes->n_conflicts <= LIMIT_DECLARERS && (unsigned)notes->obstacle < OBSTACLES &&
+                 seconds_are_valid(notes->planned_s);
     for (size_t i = 0; valid && i < notes->n_conflicts; i++) {
         valid = declarer_is_valid(notes->conflicts[i]);
     }
@@ -113,6 +118,7 @@ bool firing_view_is_valid(const struct firing_view *view)
 bool timetable_view_is_valid(const struct timetable_view *view)
 {
     bool valid = name_is_valid(view->plan.schedule_id) && definition_is_valid(&view->plan.definition) &&
+                 info_is_valid(&view->info) && constraints_are_valid(&view->constraints) &&
                  seconds_are_valid(view->plan.next_s) && view->n_declarers <= LIMIT_DECLARERS &&
                  view->n_triggers <= LIMIT_TRIGGERS &&
                  unplanned_is_valid(view->unplanned_occurrence, view->unplanned_holder) &&
@@ -131,7 +137,9 @@ bool timetable_view_is_valid(const struct timetable_view *view)
 
 bool timetable_image_is_valid(const struct timetable_image *image)
 {
-    bool valid = definition_is_valid(&image->definition) && seconds_are_valid(image->next_s) &&
+    bool valid = definition_is_valid(&image->definition) && info_is_valid(&image->info) &&
+                 seconds_are_valid(image->next_s) && (unsigned)image->note.reason < FIRING_REASONS &&
+                 optional_sentence_is_valid(image->note.message, LIMIT_REASON_BYTES) &&
                  unplanned_is_valid(image->unplanned_occurrence, image->unplanned_holder);
     for (size_t i = 0; valid && i < image->n_declarers; i++) {
         valid = declarer_is_valid(image->declarers[i].name);

@@ -14,6 +14,8 @@
 struct declaration_wire {
     Wire__Declaration declaration;
     Wire__Definition definition;
+    Wire__JobInfo info;
+    Wire__Constraints constraints; /* of the same command */
 };
 Wire__Declaration *declaration_to_wire(const struct declaration *declaration, const struct firing_facts *facts,
                                        struct declaration_wire *wire);
@@ -43,6 +45,10 @@ struct wire_reader {
     enum error error;
 };
 
+bool reader_expect(struct wire_reader *reader, bool holds,
+                   enum error otherwise); /* false: it has failed, now or before */
+void reader_expect_known(struct wire_reader *reader, const ProtobufCMessage *message);
+
 bool report_from_wire(const Wire__Report *wire, struct run_report *report) MUST_CHECK; /* false: an unknown field */
 void acquire_firing_from_wire(struct wire_reader *reader, const Wire__Declaration *declaration,
                               const Wire__FiringFacts *facts, struct acquire_command *acquire);
@@ -64,6 +70,7 @@ void downtime_from_wire(struct wire_reader *reader, const Wire__Downtime *wire, 
 
 /* ---- validation ---- */
 
+bool seconds_are_valid(int64_t seconds);
 /* Only its texts are checked. A definition out of range is the table's to refuse, because it must not stop an acquire. */
 bool declaration_is_valid(const struct declaration *declaration, const struct firing_facts *facts);
 bool firing_facts_are_valid(const struct firing_facts *facts);

@@ -10,12 +10,17 @@
 #include "base/limits.h"
 #include "base/slice.h"
 #include "codec/command.pb-c.h"
+#include "codec/constraints_wire.h"
+#include "codec/fleet_wire.h"
 #include "codec/timetable_wire.h"
 #include "core/model/command.h"
 #include "core/model/outcome.h"
 
 /* A wrong field's name is short; a bound keeps a hostile one from filling a log line. */
 #define OUTCOME_FIELD_BYTES LIMIT_NAME_BYTES
+
+/* For enumerators that are converted by a cast. */
+#define SAME_NUMBER(value, wire) _Static_assert((value) == (int)(wire), "number on the wire")
 
 /* What protobuf-c unpacks goes into `arena`, within its limit; it frees nothing, the arena does. */
 ProtobufCAllocator wire_allocator(struct arena *arena);
@@ -64,7 +69,12 @@ static inline bool optional_printable_is_valid(struct slice text, size_t limit)
     return !slice_is_present(text) || printable_is_valid(text, limit);
 }
 bool sentence_is_valid(struct slice text, size_t limit); /* at most `limit` bytes of UTF-8 */
-bool metadata_is_valid(struct slice metadata);           /* by its length and its braces; api has parsed it */
+static inline bool optional_sentence_is_valid(struct slice text, size_t limit)
+{
+    return !slice_is_present(text) || sentence_is_valid(text, limit);
+}
+bool quota_is_valid(struct slice prefixes, uint64_t most);
+bool metadata_is_valid(struct slice metadata); /* by its length and its braces; api has parsed it */
 bool policy_is_valid(const struct policy *policy);
 bool put_freeze_is_valid(const struct put_freeze_command *put);
 bool command_is_valid(const struct command *command);
@@ -83,6 +93,7 @@ struct command_wire {
             Wire__PutTimetable put_timetable;
             struct declaration_wire declaration;
             Wire__FiringFacts firing_facts;
+            Wire__ParentFacts parent_facts;
         };
         Wire__Renew renew;
         struct {
@@ -104,6 +115,7 @@ struct command_wire {
         Wire__DeleteTimetable delete_timetable;
         Wire__Tick tick;
         Wire__Trigger trigger;
+        struct fleet_wire fleet;
         struct {
             Wire__AddMember add_member;
             Wire__RemoveMember remove_member;
@@ -128,6 +140,7 @@ struct outcome_wire {
     Wire__FreezeView freeze;
     Wire__MemberView member;
     Wire__AcquireNotes notes;
+    Wire__FleetNotes fleet;
     union {
         struct {
             Wire__Grant holders[LIMIT_SLOTS];

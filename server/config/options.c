@@ -32,6 +32,9 @@ void options_print_help(FILE *out)
         out,
         "batond %s: one node of a replicated lock service\n\n"
         "usage: batond [flags]\n"
+        "       batond setup FILE [options]                           install a bundle from baton init, and start\n"
+        "       batond service [--root DIR] [flags]                   run the node that setup installed, without "
+        "systemd\n"
         "       batond restore --from FILE [--min-token N] [flags]    create a new cluster from a backup\n"
         "       batond recover [--min-token N] [flags]                create a new cluster after quorum loss\n"
         "       batond inspect [--json] [--entries N] DIR|FILE        show and verify a data directory or backup\n"

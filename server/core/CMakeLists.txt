@@ -2,32 +2,45 @@ baton_room(core
     SOURCES
         commands/acquire.c
         commands/acquire_checks.c
-        commands/freeze.c
+        commands/acquire_constraints.c
+        commands/acquire_preview.c
+        commands/agent.c
+        commands/drain.c
         commands/forget.c
+        commands/freeze.c
         commands/group.c
         commands/member.c
+        commands/notifier.c
         commands/policy.c
         commands/renew_batch.c
         commands/renew_release.c
         commands/revoke.c
+        commands/stop.c
         commands/tick.c
         commands/timetable.c
         commands/trigger.c
         cow_snapshot.c
         digest.c
+        hosts.c
         invariant.c
         ledger/cursor.c
         ledger/declare.c
+        ledger/declarers.c
+        ledger/halt.c
         ledger/local_time.c
+        ledger/members.c
+        ledger/parents.c
         ledger/settle.c
         ledger/soundness.c
         ledger/view.c
         load.c
         lock_table.c
         model/btree.c
+        model/constraints.c
         model/feature_version.c
         model/firing.c
         model/firing_pack.c
+        model/fleet.c
         model/instant.c
         model/ledger.c
         model/occurrence_memory.c
@@ -37,17 +50,33 @@ baton_room(core
         model/schedule.c
         model/schedule_pack.c
         model/timetable.c
+        model/verdict.c
         restore.c
+        status/history.c
+        status/job.c
+        status/job_hosts.c
+        status/parts.c
+        status/rounds.c
+        status/scan.c
+        status/state.c
+        status/survey.c
+        store/agents.c
         store/deadline_heap.c
         store/downtime.c
         store/draft.c
+        store/drains.c
         store/event.c
+        store/fleet.c
         store/freezes.c
         store/group.c
         store/index.c
         store/index_load.c
+        store/job.c
+        store/job_lists.c
         store/paging.c
+        store/pools.c
         store/retention.c
         store/slab.c
         store/view.c
+        store/status_cache.c
     LINK baton_base)

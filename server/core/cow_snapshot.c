@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/model/ledger.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/slab.h"
@@ -23,6 +24,7 @@ struct lock_table_frozen *lock_table_freeze(struct lock_table *table)
     frozen->next_slot = 0;
     groups_freeze(table, frozen);
     freezes_freeze(table, frozen);
+    fleet_freeze(table, frozen);
     CHECK(table->epoch++ < UINT32_MAX);
     table->is_frozen = true;
     return frozen;

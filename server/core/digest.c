@@ -9,6 +9,7 @@
 
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
@@ -127,7 +128,7 @@ static void add_run(struct buffer *bytes, const struct lock_table *table, const 
     add_number(bytes, run->is_released);
     if (has_firings(table)) {
         add_number(bytes, run->is_unconfirmed);
-        add_number(bytes, run->is_named);
+        add_number(bytes, (uint64_t)run->is_named | (uint64_t)run->may_overlap << 1);
         add_slice(bytes, run->report.message);
         add_number(bytes, run->report.has_exit_code);
         add_number(bytes, (uint64_t)(int64_t)run->report.exit_code);
@@ -142,7 +143,7 @@ static void add_occurrence(struct buffer *bytes, const struct occurrence_image *
     add_number(bytes, (uint64_t)occurrence->instant_s);
     add_number(bytes, occurrence->instant_ns);
     add_number(bytes, occurrence->attempts);
-    add_number(bytes, occurrence->succeeded);
+    add_number(bytes, (occurrence->succeeded ? 1u : 0u) | (occurrence->is_barred ? 2u : 0u));
     add_number(bytes, occurrence->run_token);
     add_number(bytes, occurrence->order);
 }
@@ -167,7 +168,7 @@ static void add_timetable(struct buffer *bytes, const struct timetable_image *ti
     add_number(bytes, timetable->n_declarers);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         add_slice(bytes, timetable->declarers[i].name);
-        add_number(bytes, timetable->declarers[i].hash);
+        add_number(bytes, timetable->declarers[i].hash ^ timetable->declarers[i].constraints_hash);
         add_number(bytes, (uint64_t)timetable->declarers[i].seen_wall_ms);
     }
 }
@@ -184,7 +185,8 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     add_number(bytes, record->reason);
     add_number(bytes, record->attempts);
     add_number(bytes, record->is_ahead);
-    add_number(bytes, record->is_unplanned);
+    add_number(bytes,
+               (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);
     add_number(bytes, record->has_exit_code);
     add_number(bytes, (uint64_t)(int64_t)record->exit_code);
@@ -204,6 +206,53 @@ static void add_firings(struct buffer *bytes, const struct schedule_image *image
     for (size_t i = 0; i < image->n_firings; i++) {
         add_firing(bytes, &image->firings[i]);
     }
+}
+
+/* Nothing for a schedule that rules 4 could hold. */
+static void add_presence(struct buffer *bytes, const struct schedule_image *image)
+{
+    const struct timetable_image *timetable = &image->timetable;
+    const struct slice texts[] = {image->notifier_state, timetable->unlisted, timetable->info.description,
+                                  timetable->info.source, timetable->note.message};
+    uint64_t flags = image->is_notifier;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        flags |= (uint64_t)(timetable->declarers[i].is_agent + 2 * timetable->declarers[i].is_superseded)
+                 << (2 * i + 1);
+    }
+    const uint64_t numbers[] = {flags,
+                                (uint64_t)timetable->hostless_wall_ms,
+                                timetable->info.estimate_ms,
+                                (uint64_t)timetable->note.planned_s,
+                                timetable->note.trigger,
+                                timetable->note.reason};
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+        if (numbers[i] != 0) {
+            add_number(bytes, i);
+            add_number(bytes, numbers[i]);
+        }
+    }
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        if (slice_is_present(texts[i])) {
+            add_number(bytes, sizeof numbers + i);
+            add_slice(bytes, texts[i]);
+        }
+    }
+}
+
+static void add_rolling(struct buffer *bytes, const struct rolling_image *rolling)
+{
+    const struct slice *texts[] = ROLLING_TEXTS(rolling);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        add_slice(bytes, *texts[i]);
+    }
+    add_number(bytes, rolling->constraints.pause_ms);
+    add_number(bytes, rolling->constraints.parallel);
+    add_number(bytes, rolling->constraints.halts);
+    add_number(bytes, rolling->membership);
+    add_number(bytes, rolling->halt.token);
+    add_number(bytes, (uint64_t)rolling->halt.since_wall_ms);
+    add_number(bytes, rolling->halt.reason);
+    add_number(bytes, rolling->rest_end_ms);
 }
 
 static void add_schedule(struct buffer *bytes, const struct lock_table *table, const struct schedule_image *image)
@@ -235,6 +284,10 @@ static void add_schedule(struct buffer *bytes, const struct lock_table *table, c
     }
     if (has_firings(table)) {
         add_firings(bytes, image);
+        add_presence(bytes, image);
+    }
+    if (rolling_is_used(&image->rolling)) {
+        add_rolling(bytes, &image->rolling);
     }
 }
 
@@ -256,7 +309,7 @@ static void chain_groups(struct buffer *bytes, const struct lock_table *table)
     struct ordered_cursor at = ordered_first(&table->groups.by_name);
     while (groups_next(&at, &image)) {
         add_slice(bytes, image.name);
-        add_number(bytes, image.slots);
+        add_number(bytes, image.slots | (uint64_t)image.is_implicit << 32);
         close_link(bytes);
     }
 }
@@ -278,6 +331,42 @@ static void chain_freezes(struct buffer *bytes, const struct lock_table *table)
     }
 }
 
+static void add_agent(struct buffer *bytes, const struct agent_image *agent)
+{
+    add_slice(bytes, agent->host);
+    add_slice(bytes, agent->name);
+    add_slice(bytes, agent->version);
+    add_slice(bytes, agent->cannot_start);
+    add_number(bytes, agent->forget_after_ms);
+    add_number(bytes, agent->jobs_hash);
+    add_number(bytes, agent->state);
+    add_number(bytes, agent->up_index);
+    add_number(bytes, (uint64_t)agent->since_wall_ms);
+    add_number(bytes, (uint64_t)agent->seen_wall_ms);
+    add_number(bytes, (uint64_t)agent->last_down_wall_ms);
+}
+
+static void chain_fleet_item(void *arg, const struct fleet_item *item)
+{
+    struct buffer *bytes = arg;
+    add_number(bytes, item->kind);
+    if (item->kind == FLEET_DRAIN) {
+        add_slice(bytes, item->drain.host);
+        add_slice(bytes, item->drain.actor);
+        add_slice(bytes, item->drain.reason);
+        add_number(bytes, item->drain.ttl_ms);
+        add_number(bytes, item->drain.deadline_ms);
+        add_number(bytes, (uint64_t)item->drain.created_wall_ms);
+    } else if (item->kind == FLEET_JOB_LIST) {
+        add_slice(bytes, item->list.jobs);
+        add_number(bytes, (uint64_t)item->list.lost_wall_ms);
+        add_number(bytes, item->list.orphan_index);
+    } else {
+        add_agent(bytes, &item->agent);
+    }
+    close_link(bytes);
+}
+
 struct digest128 lock_table_digest(struct lock_table *table)
 {
     struct buffer bytes;
@@ -288,6 +377,7 @@ struct digest128 lock_table_digest(struct lock_table *table)
     if (has_groups(table)) {
         chain_groups(&bytes, table);
         chain_freezes(&bytes, table);
+        fleet_visit(table, chain_fleet_item, &bytes);
     }
     struct table_cursor at;
     for (struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {

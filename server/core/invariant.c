@@ -7,9 +7,11 @@
 #include "core/model/ledger.h"
 #include "core/store/deadline_heap.h"
 #include "core/store/downtime.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/retention.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
@@ -70,7 +72,7 @@ void lock_table_check(const struct lock_table *table)
     }
     free(draft);
     CHECK(sums.schedules == table->n_schedules && sums.held == table->held);
-    sums.state_bytes += groups_check(table) + freezes_check(table);
+    sums.state_bytes += groups_check(table) + freezes_check(table) + fleet_check(table);
     CHECK(sums.state_bytes == table->state_bytes && sums.state_bytes <= LIMIT_STATE_BYTES);
     CHECK(table->numbers.next_token >= 1 && table->numbers.next_token <= LIMIT_NUMBER_MAX + 1);
     CHECK(n_forgetting == table->forgetting.count && member_change_is_sound(&table->numbers));
@@ -79,4 +81,5 @@ void lock_table_check(const struct lock_table *table)
     check_heap(table, n_due);
     check_slots(table);
     index_check(table);
+    pools_check(table);
 }

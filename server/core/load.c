@@ -10,6 +10,7 @@
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/index_load.h"
@@ -93,9 +94,12 @@ static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, c
            (was_lost && !has_grant && is_reportable && (late == RUN_SUCCEEDED || has_firings(numbers)));
 }
 
-/* What rules 4 add to a run. */
+/* What rules 4 and 5 add to a run. */
 static bool report_is_sound(const struct run_image *run, const struct table_image *numbers)
 {
+    if (run->may_overlap && numbers->rules_version < RULES_VERSION_OVERLAP) {
+        return false;
+    }
     if (!has_firings(numbers)) {
         return !run->is_unconfirmed && !run->is_named && run_report_is_empty(&run->report) &&
                run->report.exit_code == 0 && run->outcome != RUN_ENDED;
@@ -182,7 +186,8 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
                                 const struct table_image *numbers)
 {
     if (!is_within(occurrence->name, LIMIT_OCCURRENCE_BYTES) || occurrence->order >= image->next_order ||
-        occurrence->run_token >= numbers->next_token || occurrence->attempts >= numbers->next_token) {
+        occurrence->run_token >= numbers->next_token || occurrence->attempts >= numbers->next_token ||
+        (occurrence->is_barred && numbers->rules_version < RULES_VERSION_ROLLING)) {
         return false;
     }
     /* A string may have been stored under any earlier rules. */
@@ -242,9 +247,10 @@ static bool live_occurrence_is_sound(const struct schedule_image *image, const s
 
 static bool holder_is_twice(const struct schedule_image *image, size_t position)
 {
-    const struct slice holder = schedule_image_find_run(image, image->grants[position].token)->holder;
+    const struct run_image *run = schedule_image_find_run(image, image->grants[position].token);
     for (size_t i = 0; i < position; i++) {
-        if (slice_equal(holder, schedule_image_find_run(image, image->grants[i].token)->holder)) {
+        const struct run_image *other = schedule_image_find_run(image, image->grants[i].token);
+        if (slice_equal(run->holder, other->holder) && !(run->may_overlap && other->may_overlap)) {
             return true;
         }
     }
@@ -286,17 +292,21 @@ static bool success_is_sound(const struct schedule_image *image, const struct ta
     return image->last_success_ms <= numbers->now_ms && table_wall_is_sound(image->last_success_wall_ms);
 }
 
-/* Nobody ever locked it: all that there is is its policy, timetable or ledger. A schedule that was locked keeps its last runs. */
-static bool is_untouched(const struct schedule_image *image)
+/* Nobody ever locked it: all that there is is its policy, timetable, ledger, notifier or constraints. A schedule that was locked keeps its
+ * last runs. Since rules 5 a stop may have barred its occurrences, and a member dated its success. */
+static bool is_untouched(const struct schedule_image *image, const struct table_image *numbers)
 {
-    return (image->has_policy || image->has_timetable || image->n_firings > 0) && image->n_grants == 0 &&
-           image->n_occurrences == 0 && !image->has_success && !image->has_floor && image->next_order == 1;
+    bool has_memory = image->n_occurrences > 0 || image->has_success || image->has_floor || image->next_order != 1;
+    return (image->has_policy || image->has_timetable || image->n_firings > 0 || image->is_notifier ||
+            !constraints_are_empty(&image->rolling.constraints)) &&
+           image->n_grants == 0 && image->rolling.halt.token == 0 &&
+           (!has_memory || numbers->rules_version >= RULES_VERSION_ROLLING);
 }
 
 /* Forty days after lock, policy and timetable went, which was when its last run ended or later. */
 static bool forgetting_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
-    if (image->n_grants > 0 || image->has_policy || image->has_timetable) {
+    if (image->n_grants > 0 || image->has_policy || image->has_timetable || image->rolling.halt.token != 0) {
         return image->forget_ms == 0;
     }
     uint64_t ended_ms = 0;
@@ -317,12 +327,20 @@ static bool floor_is_sound(const struct schedule_image *image)
            image->floor_ns < 1000000000u;
 }
 
+static bool notifier_is_sound(const struct schedule_image *image, const struct table_image *numbers)
+{
+    return image->is_notifier
+               ? numbers->rules_version >= RULES_VERSION_FLEET && image->notifier_state.len <= LIMIT_NOTIFIER_BYTES
+               : !slice_is_present(image->notifier_state);
+}
+
 bool schedule_image_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
-    return is_within(image->id, LIMIT_NAME_BYTES) && (image->n_runs > 0 || is_untouched(image)) &&
+    return is_within(image->id, LIMIT_NAME_BYTES) && (image->n_runs > 0 || is_untouched(image, numbers)) &&
            runs_are_sound(image, numbers) && occurrences_are_sound(image, numbers) &&
            grants_are_sound(image, numbers) && policy_is_sound(image, numbers) && success_is_sound(image, numbers) &&
-           forgetting_is_sound(image, numbers) && floor_is_sound(image) && firings_are_sound(image, numbers);
+           forgetting_is_sound(image, numbers) && floor_is_sound(image) && firings_are_sound(image, numbers) &&
+           notifier_is_sound(image, numbers) && rolling_is_sound(image, numbers);
 }
 
 enum error lock_table_load_table(struct lock_table *table, const struct table_image *image)
@@ -346,8 +364,9 @@ enum error lock_table_load_table(struct lock_table *table, const struct table_im
 /* Groups and freezes come before all schedules, and there is always room for them alone (group.c, freezes.c). */
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image)
 {
-    if (table->numbers.rules_version < RULES_VERSION_GROUPS || !group_image_is_sound(image) ||
-        table->groups.by_name.count >= LIMIT_GROUPS || groups_find(table, image->name) != NULL) {
+    if (table->numbers.rules_version < (image->is_implicit ? RULES_VERSION_ROLLING : RULES_VERSION_GROUPS) ||
+        !group_image_is_sound(image) || table->groups.by_name.count >= LIMIT_GROUPS ||
+        groups_find(table, image->name) != NULL) {
         return ERROR_CORRUPT;
     }
     groups_add(table, image);
@@ -381,5 +400,5 @@ enum error lock_table_load_schedule(struct lock_table *table, const struct sched
 
 enum error lock_table_load_end(struct lock_table *table)
 {
-    return index_load(table);
+    return fleet_is_whole(table) ? index_load(table) : ERROR_CORRUPT;
 }

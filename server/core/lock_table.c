@@ -7,15 +7,18 @@
 #include <stdlib.h>
 
 #include "core/commands/apply.h"
+#include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
 #include "core/store/deadline_heap.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/retention.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
@@ -35,6 +38,8 @@ struct lock_table *lock_table_open(void)
     index_open(table);
     groups_open(table);
     freezes_open(table);
+    fleet_open(table);
+    pools_open(table);
     forgetting_open(table);
     buffer_init(&table->scratch);
     buffer_init(&table->deleted.schedule);
@@ -51,6 +56,8 @@ void lock_table_close(struct lock_table *table)
     index_close(table);
     groups_close(table);
     freezes_close(table);
+    fleet_close(table);
+    pools_close(table);
     forgetting_close(table);
     for (uint32_t slot = 0; slot < table->n_slots; slot++) {
         free(table_schedule(table, table_node(table, slot)));
@@ -65,6 +72,7 @@ void lock_table_close(struct lock_table *table)
     free(table->frozen.chunks);
     free(table->batch);
     buffer_close(&table->scratch);
+    buffer_close(&table->status.entries);
     buffer_close(&table->deleted.schedule);
     free(table);
 }
@@ -97,7 +105,7 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
     struct run_view view = run_view_of(draft, run);
     view.has_lapsed = lapses;
     event_tell_run(table, lapses ? EVENT_RELEASED : EVENT_EXPIRED, &view, grant->group);
-    table_free_slot(table, draft, grant);
+    halt_free_slot(table, grant);
     firing_follow(table, run->occurrence);
     draft_trim(draft, token, &table->numbers);
 }
@@ -136,6 +144,7 @@ void lock_table_advance(struct lock_table *table, const struct apply_context *co
     }
     table->heap_base_ms = numbers->now_ms;
     freezes_end_due(table);
+    drains_end_due(table);
 }
 
 static bool is_portion(const struct lock_table *table, uint64_t until_ms, size_t most)
@@ -168,6 +177,8 @@ uint64_t lock_table_next_lock_deadline(const struct lock_table *table)
 {
     uint64_t lock_ms = heap_due(table, 0).at_ms;
     uint64_t freeze_ms = freezes_next_ms(table);
+    uint64_t drain_ms = drains_next_ms(table);
+    lock_ms = lock_ms < drain_ms ? lock_ms : drain_ms;
     return lock_ms < freeze_ms ? lock_ms : freeze_ms;
 }
 
@@ -242,7 +253,11 @@ void lock_table_apply(struct lock_table *table, const struct apply_context *cont
         apply_delete_schedule(table, &command->delete_schedule, outcome);
         return;
     case COMMAND_REVOKE:
-        apply_revoke(table, &command->revoke, outcome);
+        if (command->revoke.is_stop) {
+            apply_stop(table, &command->revoke, outcome);
+        } else {
+            apply_revoke(table, &command->revoke, outcome);
+        }
         return;
     case COMMAND_RENEW_BATCH:
         apply_renew_batch(table, &command->renew_batch, outcome);
@@ -286,8 +301,29 @@ void lock_table_apply(struct lock_table *table, const struct apply_context *cont
     case COMMAND_CLEAR_OCCURRENCES:
         apply_clear_occurrences(table, command->clear_occurrences.schedule_id, outcome);
         return;
+    case COMMAND_RESUME:
+        apply_resume(table, command->resume.schedule_id, outcome);
+        return;
     case COMMAND_PURGE_SCHEDULE:
         apply_purge_schedule(table, command->purge_schedule.schedule_id, outcome);
+        return;
+    case COMMAND_HEARTBEAT:
+        apply_heartbeat(table, context->no_growth, &command->heartbeat, outcome);
+        return;
+    case COMMAND_AGENT_TIMEOUT:
+        apply_agent_timeout(table, &command->agent_timeout, outcome);
+        return;
+    case COMMAND_FORGET_HOST:
+        apply_forget_host(table, command->forget_host.host, outcome);
+        return;
+    case COMMAND_PUT_DRAIN:
+        apply_put_drain(table, context->no_growth, &command->put_drain, outcome);
+        return;
+    case COMMAND_DELETE_DRAIN:
+        apply_delete_drain(table, command->delete_drain.host, outcome);
+        return;
+    case COMMAND_PUT_NOTIFIER:
+        apply_put_notifier(table, context->no_growth, &command->put_notifier, outcome);
         return;
     }
     CHECK(!"a command of a known kind");
@@ -308,6 +344,9 @@ void lock_table_count(const struct lock_table *table, struct lock_table_counts *
         .groups = table->groups.by_name.count,
         .freezes = table->freezes.by_scope.count,
         .timetables = table->index.timetables.count,
+        .agents = table->fleet.agents.count,
+        .agents_up = table->fleet.n_up,
+        .drains = table->fleet.drains.count,
         .wall_is_agreed = table->numbers.wall_is_agreed,
         .state_bytes = table->state_bytes,
         .expirations = table->expirations,

@@ -44,7 +44,7 @@ void lock_table_apply(struct lock_table *table, const struct apply_context *cont
 /* State time at which the next thing ends or is forgotten; UINT64_MAX when nothing is pending. */
 uint64_t lock_table_next_deadline(const struct lock_table *table);
 
-/* … and the same but for forgetting, which is about days, and with the ends of freezes: the leader proposes a tick then.
+/* … and the same but for forgetting, which is about days, and with the ends of freezes and drains: the leader proposes a tick then.
  * UINT64_MAX: none. (What is overdue, or has cooled down, changes nothing in the table, so no tick is needed for it.) */
 uint64_t lock_table_next_lock_deadline(const struct lock_table *table);
 
@@ -65,6 +65,9 @@ struct lock_table_counts {
     uint64_t groups;
     uint64_t freezes;
     uint64_t timetables;
+    uint64_t agents;
+    uint64_t agents_up;
+    uint64_t drains;
     uint64_t state_bytes; /* counted the same on every node */
     uint64_t expirations; /* locks that ended by their deadline, since this process loaded the table */
     uint32_t rules_version;
@@ -116,6 +119,8 @@ bool lock_table_freeze_of(struct lock_table *table, struct slice scope, struct f
 size_t lock_table_list_freezes(struct lock_table *table, const struct list_query *query, struct freeze_view *views,
                                bool *more);
 bool lock_table_is_frozen(struct lock_table *table, struct slice schedule_id);
+/* False: the schedule is no notifier's. `state` is absent if none was stored. */
+bool lock_table_notifier(struct lock_table *table, struct slice schedule_id, struct slice *state);
 /* Roughly the work of a command on this schedule, in bytes that are unpacked and packed again. It invalidates no view. */
 uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice id);
 
@@ -131,12 +136,34 @@ struct probe {
     uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
     bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
     bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
-    struct slice group;     /* of the schedule's policy; absent: none; valid until the table's next change */
+    /* PARALLEL and PAUSE hold back the whole job, except a PAUSE with `is_own_rest`. GROUP_FULL without one, the whole group. */
+    enum obstacle obstacle;
+    bool is_own_rest;
+    /* So many grants could follow one another in the whole job, by `parallel`, group and rests. UINT64_MAX: it is not rolling. */
+    uint64_t free_job_slots;
+    struct slice group; /* in force; absent: none; valid until the table's next change */
     /* Applying it would record something even if it is refused: its declaration, the reason of its firing, or a mismatch. The
      * rest of the probe is about the state without that declaration. */
     bool needs_entry;
 };
 void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe);
+
+/* Where an acquire waits: with the others of its job, and in the group in force (absent: none). Valid until the table's next change. */
+struct queue_names {
+    struct slice job;
+    struct slice group;
+};
+struct queue_names lock_table_queue_of(struct lock_table *table, const struct acquire_command *command);
+
+/* What the leader needs for struct parent_facts. A parent without a timetable has a plan whose hash is 0. */
+struct parent_query {
+    uint64_t hash; /* of the parents' ids and timetables; never 0 */
+    int64_t at_s;  /* the reference; 0: the acquire names no instant or trigger */
+    size_t n_parents;
+    struct timetable_plan plans[LIMIT_PARENTS];
+};
+/* False: the acquire has no parents. */
+bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query);
 
 /* Whether an entry with this context's time and only this acquire would refuse it and change nothing but the table's time. If
  * so, `outcome` (unless NULL) is what apply would give, valid until the next change or view. False promises nothing: the command
@@ -222,10 +249,13 @@ uint64_t lock_table_frozen_freezes(const struct lock_table_frozen *frozen);
 /* The next group, or freeze, in order; false at the end. Slices are valid until thaw. */
 bool lock_table_frozen_next_group(struct lock_table_frozen *frozen, struct group_image *image);
 bool lock_table_frozen_next_freeze(struct lock_table_frozen *frozen, struct freeze_image *image);
+/* The same for drains, job lists and agents. */
+uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen);
+bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item);
 /* The next schedule, in no particular order; false at the end. */
 bool lock_table_frozen_next(struct lock_table_frozen *frozen, struct schedule_image *image);
 
-/* Filling an empty table from a snapshot: first the numbers, then every group and freeze once, then every schedule once, and
+/* Filling an empty table from a snapshot: first the numbers, then every group, freeze and fleet item once, then every schedule once, and
  * then the end, which makes the indexes: before it nothing else may be done with a table that has schedules, but to close it.
  * Input is hostile until checked: ERROR_CORRUPT for what apply could never have made (unknown outcome, token not below
  * next_token, lengths over the limits, a grant without its run, …; at the end, for an id that came twice), ERROR_VERSION for
@@ -233,6 +263,7 @@ bool lock_table_frozen_next(struct lock_table_frozen *frozen, struct schedule_im
 enum error lock_table_load_table(struct lock_table *table, const struct table_image *image) MUST_CHECK;
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image) MUST_CHECK;
 enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_image *image) MUST_CHECK;
+enum error lock_table_load_fleet_item(struct lock_table *table, const struct fleet_item *item) MUST_CHECK;
 enum error lock_table_load_schedule(struct lock_table *table, const struct schedule_image *image) MUST_CHECK;
 enum error lock_table_load_end(struct lock_table *table) MUST_CHECK;
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
 
 #include "time/timetable.h"
 
@@ -76,6 +77,17 @@ static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
     return true;
 }
 
+static void spell_at(time_t local_s, char *text, size_t size)
+{
+    struct tm parts;
+    CHECK(gmtime_r(&local_s, &parts) != NULL);
+    int len = snprintf(text, size, "@at %04d-%02d-%02d %02d:%02d", parts.tm_year + 1900, parts.tm_mon + 1,
+                       parts.tm_mday, parts.tm_hour, parts.tm_min);
+    if (parts.tm_sec != 0) {
+        (void)snprintf(text + len, size - (size_t)len, ":%02d", parts.tm_sec);
+    }
+}
+
 /* Leaves the zone of a prefix, or "", in normal->timezone. */
 static bool take_cron(struct slice given, struct cron_normal *normal, struct cron_problem *problem)
 {
@@ -93,6 +105,13 @@ static bool take_cron(struct slice given, struct cron_normal *normal, struct cro
         return true;
     }
     const char *expression = normal->timezone[0] != 0 ? strchr(text, ' ') + 1 : text;
+    if (timetable_is_manual(&parsed)) {
+        expression = "@manual";
+    } else if (timetable_is_at(&parsed)) {
+        spell_at(parsed.cron.at_local_s, text, sizeof text);
+        expression = text;
+        normal->default_window_ms = TIMETABLE_AT_WINDOW_MS;
+    }
     if (strlen(expression) > LIMIT_CRON_BYTES) {
         return refuse(problem, "cron", "an expression is at most %u bytes of printable ASCII", LIMIT_CRON_BYTES);
     }
@@ -134,7 +153,7 @@ static bool take_zone(struct cron_cache *cache, struct slice given, int64_t now_
     if (!is_utc(normal->timezone) && !load_zone(cache, slice_of(normal->timezone), now_ms, &zone, problem)) {
         return false;
     }
-    if (is_utc(normal->timezone) || normal->definition.every_ms != 0) {
+    if (is_utc(normal->timezone) || normal->definition.every_ms != 0 || strcmp(normal->cron, "@manual") == 0) {
         memcpy(normal->timezone, "UTC", sizeof "UTC");
     }
     normal->definition.timezone = slice_of(normal->timezone);
@@ -150,12 +169,26 @@ bool cron_definition_normalize(struct cron_cache *cache, const struct cron_defin
         return refuse(problem, "cron", "a timetable has either cron or every_ms");
     }
     struct timetable timetable;
-    int64_t next_s;
     if (!(has_cron ? take_cron(given->cron, normal, problem) : take_every(given->every_ms, normal, problem)) ||
         !take_zone(cache, given->timezone, now_ms, normal, problem) ||
         !cron_definition_load(cache, &normal->definition, now_ms, &timetable, problem)) {
         return false;
     }
-    return timetable_next(&timetable, now_ms / 1000, &next_s) ||
-           refuse(problem, "cron", "\"%s\" never fires: no date matches it", normal->cron);
+    return !timetable_never_fires(&timetable, now_ms / 1000) ||
+           refuse(problem, "cron", "\"%s\" never fires: %s", normal->cron,
+                  timetable_is_at(&timetable) ? "it is more than 12 years ahead" : "no date matches it");
+}
+
+size_t cron_definition_continue(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
+                                int64_t *instants_s, size_t max)
+{
+    struct timetable timetable;
+    struct cron_problem problem;
+    size_t n = 1;
+    if (cron_definition_load(cache, definition, now_ms, &timetable, &problem)) {
+        while (n < max && timetable_next(&timetable, instants_s[n - 1], &instants_s[n])) {
+            n++;
+        }
+    }
+    return n;
 }

@@ -25,6 +25,7 @@ struct cron_definition {
 /* `definition` points into the struct itself, so it must not be copied. */
 struct cron_normal {
     struct cron_definition definition;
+    uint64_t default_window_ms; /* 0: until the next firing */
     char cron[LIMIT_CRON_BYTES + 1];
     char timezone[CRON_ZONE_BYTES + 1];
 };
@@ -36,8 +37,9 @@ struct cron_problem {
 };
 
 /* Validates a definition and gives it the one form in which equal definitions compare equal: a "CRON_TZ=" or "TZ=" prefix
- * moves to `timezone`, "@every" moves to `every_ms`, blanks are collapsed, and `timezone` is always present ("UTC" with
- * `every_ms`). False, with `problem`: wrong syntax, an expression that never fires, an unknown zone, two different zones, or
+ * moves to `timezone`, "@every" moves to `every_ms`, blanks are collapsed, @manual and @at get one spelling, and `timezone`
+ * is always present ("UTC" with `every_ms` or @manual).
+ * False, with `problem`: wrong syntax, an expression that never fires, an unknown zone, two different zones, or
  * both or neither of `cron` and `every_ms`. */
 bool cron_definition_normalize(struct cron_cache *cache, const struct cron_definition *given, int64_t now_ms,
                                struct cron_normal *normal, struct cron_problem *problem) MUST_CHECK;
@@ -46,5 +48,9 @@ bool cron_definition_normalize(struct cron_cache *cache, const struct cron_defin
  * this node lacks the zone, or this build doesn't know the syntax. */
 bool cron_definition_load(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                           struct timetable *timetable, struct cron_problem *problem) MUST_CHECK;
+
+/* Appends the instants that follow `instants_s[0]`, up to `max` in all, and returns that number. It is 1 if the definition doesn't load. */
+size_t cron_definition_continue(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
+                                int64_t *instants_s, size_t max);
 
 #endif

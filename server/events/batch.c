@@ -6,6 +6,13 @@
 
 /* ---- filters ---- */
 
+/* A host without a job matches no prefix. */
+static struct event_topic host_subject(struct slice job)
+{
+    bool has_job = slice_is_present(job);
+    return (struct event_topic){.name = has_job ? job : slice_of("*"), .is_of_cluster = !has_job};
+}
+
 static struct event_topic event_subject(const struct event *event)
 {
     switch (event->kind) {
@@ -28,8 +35,14 @@ static struct event_topic event_subject(const struct event *event)
         return (struct event_topic){.name = event->firing.view.schedule_id, .is_of_schedule = true};
     case EVENT_TIMETABLE:
         return (struct event_topic){.name = event->timetable.schedule_id, .is_of_schedule = true};
+    case EVENT_HALT:
+        return (struct event_topic){.name = event->halt.schedule_id, .is_of_schedule = true};
     case EVENT_MISMATCH:
         return (struct event_topic){.name = event->mismatch.schedule_id, .is_of_schedule = true};
+    case EVENT_HOST:
+        return host_subject(event->host.job);
+    case EVENT_DRAIN:
+        return host_subject(event->drain.job);
     case EVENT_MEMBER:
         return (struct event_topic){.type = 0}; /* as who leads: it concerns everybody */
     }
@@ -41,6 +54,7 @@ struct event_topic event_topic(const struct event *event)
 {
     struct event_topic topic = event_subject(event);
     topic.type = API_EVENT_BIT(event->kind);
+    topic.job_len = event->job.len;
     return topic;
 }
 
@@ -74,8 +88,10 @@ bool event_filter_wants(const struct event_filter *filter, const struct event_to
     if (!permit_meets(filter->permit, topic->name)) { /* it may be the scope of a freeze */
         return false;
     }
+    struct slice job = {.base = topic->name.base, .len = topic->job_len};
     bool is_other =
-        slice_is_present(filter->schedule) && !(topic->is_of_schedule && slice_equal(topic->name, filter->schedule));
+        slice_is_present(filter->schedule) &&
+        !(topic->is_of_schedule && (slice_equal(topic->name, filter->schedule) || slice_equal(job, filter->schedule)));
     return !is_other && (!slice_is_present(filter->prefix) || slice_begins(topic->name, filter->prefix));
 }
 
@@ -104,6 +120,7 @@ void event_batch_add(struct event_batch *batch, const struct event_topic *topic,
         .end = batch->text.len,
         .name = batch->names.len,
         .name_len = (uint16_t)topic->name.len,
+        .job_len = (uint16_t)topic->job_len,
         .has_name = slice_is_present(topic->name),
         .is_of_schedule = topic->is_of_schedule,
         .type = topic->type,
@@ -134,6 +151,7 @@ static bool piece_is_wanted(const struct event_batch *batch, const struct event_
         .is_of_schedule = piece->is_of_schedule, .type = piece->type, .is_of_cluster = piece->is_of_cluster};
     if (piece->has_name) {
         topic.name = (struct slice){.base = batch->names.base + piece->name, .len = piece->name_len};
+        topic.job_len = piece->job_len;
     }
     return event_filter_wants(filter, &topic);
 }

@@ -78,6 +78,15 @@ static struct span event_numbers(enum event_kind kind)
     case EVENT_FREEZE:
         return (struct span){offsetof(struct event, freeze.ttl_ms),
                              offsetof(struct event, freeze) + sizeof(struct freeze_view)};
+    case EVENT_HOST:
+        return (struct span){offsetof(struct event, host.state),
+                             offsetof(struct event, host) + sizeof(struct host_event)};
+    case EVENT_HALT:
+        return (struct span){offsetof(struct event, halt.image.token),
+                             offsetof(struct event, halt) + sizeof(struct halt_event)};
+    case EVENT_DRAIN:
+        return (struct span){offsetof(struct event, drain.view.ttl_ms),
+                             offsetof(struct event, drain) + sizeof(struct drain_event)};
     case EVENT_MEMBER:
         return (struct span){offsetof(struct event, member.id),
                              offsetof(struct event, member) + sizeof(struct member_view)};
@@ -99,6 +108,7 @@ static size_t event_slices(struct event *event, struct slice *slices[SLICES])
 {
     size_t n = 0;
     slices[n++] = &event->group;
+    slices[n++] = &event->job;
     switch (event->kind) {
     case EVENT_GRANTED:
     case EVENT_RENEWED:
@@ -128,6 +138,23 @@ static size_t event_slices(struct event *event, struct slice *slices[SLICES])
         slices[n++] = &event->freeze.scope;
         slices[n++] = &event->freeze.actor;
         slices[n++] = &event->freeze.reason;
+        break;
+    case EVENT_HOST:
+        slices[n++] = &event->host.host;
+        slices[n++] = &event->host.job;
+        slices[n++] = &event->host.agent;
+        break;
+    case EVENT_HALT:
+        slices[n++] = &event->halt.schedule_id;
+        slices[n++] = &event->halt.image.holder;
+        slices[n++] = &event->halt.image.group;
+        break;
+    case EVENT_DRAIN:
+        slices[n++] = &event->drain.host;
+        slices[n++] = &event->drain.job;
+        slices[n++] = &event->drain.view.scope;
+        slices[n++] = &event->drain.view.actor;
+        slices[n++] = &event->drain.view.reason;
         break;
     case EVENT_MEMBER:
         slices[n++] = &event->member.name;

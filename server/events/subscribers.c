@@ -128,8 +128,10 @@ void subscribers_refused(struct subscribers *subscribers, const struct api_reque
                          const struct outcome *outcome)
 {
     struct event_batch *aside = &subscribers->aside;
-    struct event_topic topic = {
-        .name = request->schedule_id, .is_of_schedule = true, .type = API_EVENT_BIT(API_EVENT_REFUSED)};
+    struct event_topic topic = {.name = request->schedule_id,
+                                .is_of_schedule = true,
+                                .type = API_EVENT_BIT(API_EVENT_REFUSED),
+                                .job_len = request->command.acquire.constraints.job.len};
     if (subscribers->n == 0 || aside->text.len >= ASIDE_BYTES || aside->n >= ASIDE_REFUSALS) {
         return;
     }

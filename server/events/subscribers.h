@@ -21,7 +21,7 @@
 #include "http/http.h"
 
 #define EVENT_COMMENT_MS 15000u /* how often a reader hears that the stream is alive */
-#define EVENT_KINDS      (EVENT_MISMATCH + 1)
+#define EVENT_KINDS      (EVENT_HALT + 1)
 
 struct subscribers;
 

@@ -1,5 +1,6 @@
 baton_room(metrics
     SOURCES
+        fleet_metrics.c
         fleetlock_stats.c
         health.c
         metrics.c

@@ -183,6 +183,7 @@ void health_render(const struct health_facts *facts, struct arena *arena, struct
         .n_members = status->n_members,
         .version = BATON_VERSION,
         .uptime_ms = facts->uptime_ms,
+        .certificate_expiry_s = facts->certificate_expiry_s,
         .reasons = reasons.list,
         .n_reasons = reasons.n,
     };

@@ -15,6 +15,7 @@
 struct health_facts {
     const char *node;
     uint64_t uptime_ms;
+    int64_t certificate_expiry_s; /* 0: there is none */
     bool stopping;
     const struct replica_status *status; /* NULL: the replica isn't open */
     uint64_t stall_ms;                   /* how long the loop stood still; 0: it didn't, or that is long ago */

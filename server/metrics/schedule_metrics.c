@@ -71,6 +71,7 @@ void schedule_metrics_close(struct schedule_metrics *metrics)
     for (size_t i = 0; i < SCHEDULE_METRICS_FAMILIES; i++) {
         buffer_close(&metrics->samples[i]);
     }
+    fleet_metrics_close(&metrics->fleet);
     schedule_metrics_init(metrics);
 }
 
@@ -272,7 +273,7 @@ static void put_family(const struct schedule_metrics *metrics, size_t family, st
 
 bool schedule_metrics_render_portion(const struct schedule_metrics *metrics, size_t *n_rendered, struct buffer *text)
 {
-    size_t room = OTHER_METRICS_BYTES;
+    size_t room = OTHER_METRICS_BYTES + metrics->fleet.job_samples.len + metrics->fleet.agent_samples.len;
     for (size_t i = *n_rendered; i < SCHEDULE_METRICS_FAMILIES; i++) {
         room += metrics->samples[i].len;
     }
@@ -290,6 +291,7 @@ void schedule_metrics_render(const struct schedule_metrics *metrics, size_t n_re
     for (size_t i = n_rendered; i < SCHEDULE_METRICS_FAMILIES; i++) {
         put_family(metrics, i, text);
     }
+    fleet_metrics_render(&metrics->fleet, text);
     put_left_out(text, "baton_schedules_left_out", counts->policies, &metrics->policies,
                  "Schedules with a policy that have no series of their own: there are too many, or the API token "
                  "doesn't cover them.");

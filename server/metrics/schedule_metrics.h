@@ -15,6 +15,7 @@
 #include "base/slice.h"
 #include "core/lock_table.h"
 #include "core/model/permit.h"
+#include "metrics/fleet_metrics.h"
 
 #define SCHEDULE_METRICS_FAMILIES 14u
 #define SCHEDULE_METRICS_PORTION  250u /* policies */
@@ -32,6 +33,7 @@ struct schedule_metrics {
     struct buffer samples[SCHEDULE_METRICS_FAMILIES]; /* of each family, which stand together in the text */
     struct schedule_cursor policies;
     struct schedule_cursor timetables;
+    struct fleet_metrics fleet;
 };
 
 void schedule_metrics_init(struct schedule_metrics *metrics);

@@ -123,6 +123,7 @@ struct peer {
     bool defer_armed;
     struct timer *stall_timer;
     bool stall_armed;
+    unsigned stall_looks; /* since stall_since_ms */
     uint64_t handed;
     uint64_t stall_taken;
     uint64_t stall_since_ms;

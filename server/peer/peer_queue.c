@@ -40,6 +40,7 @@ enum queue_class queue_class_of(enum frame_kind kind)
     case FRAME_CLOCK:     /* a delay makes the sample less exact */
     case FRAME_CONFIRM:
     case FRAME_ZONES:
+    case FRAME_SEEN:
         return QUEUE_RAFT;
     case FRAME_OPERATIONS:
     case FRAME_OUTCOMES:

@@ -10,9 +10,11 @@
  * is in there and isn't acknowledged is TCP_USER_TIMEOUT's business. */
 #include "peer/peer_internal.h"
 
+#define STALL_LOOKS 4u
+
 static void stall_restart(struct peer *peer)
 {
-    uint64_t quarter_ms = peer->set->options.stall_ms / 4;
+    uint64_t quarter_ms = peer->set->options.stall_ms / STALL_LOOKS;
     loop_timer_start(peer->set->options.loop, peer->stall_timer, quarter_ms == 0 ? 1 : quarter_ms);
 }
 
@@ -28,11 +30,13 @@ static void stall_arm(struct peer *peer)
         peer->stall_armed = true;
         peer->stall_taken = sending_taken(peer);
         peer->stall_since_ms = loop_mono_ms(peer->set->options.loop);
+        peer->stall_looks = 0;
         stall_restart(peer);
     }
 }
 
-/* Looked at four times in stall_ms, so that a send costs no timer: a stall is noticed at most a quarter late. */
+/* Looked at four times in stall_ms, so that a send costs no timer: a stall is noticed at most a quarter late. It takes
+ * all four, because nothing is sent while this node's own loop is blocked. */
 static void stall_look(void *arg)
 {
     struct peer *peer = arg;
@@ -42,11 +46,13 @@ static void stall_look(void *arg)
     if (peer_is_up(peer) && peer_queued(peer) > 0) {
         uint64_t now_ms = loop_mono_ms(set->options.loop);
         uint64_t taken = sending_taken(peer);
+        peer->stall_looks++;
         if (taken != peer->stall_taken) {
             peer->stall_taken = taken;
             peer->stall_since_ms = now_ms;
+            peer->stall_looks = 0;
         }
-        if (now_ms - peer->stall_since_ms >= set->options.stall_ms) {
+        if (peer->stall_looks >= STALL_LOOKS && now_ms - peer->stall_since_ms >= set->options.stall_ms) {
             stream_refuse(peer->outbound, NOTE_STALLED, "it read nothing for %llu ms while %zu bytes were queued",
                           (unsigned long long)(now_ms - peer->stall_since_ms), peer_queued(peer));
         } else {

@@ -16,6 +16,8 @@ baton_room(replica
         libraft/workarounds.c
         offline.c
         raft_io.c
+        presence/seen.c
+        presence/timeouts.c
         replica.c
         requests/apply.c
         requests/batches.c
@@ -28,6 +30,7 @@ baton_room(replica
         requests/wait_ops.c
         requests/wait_scheduler.c
         requests/wait_wakeup.c
+        requests/wait_window.c
         snapshot/backup_view.c
         snapshot/install.c
         snapshot/snapshot.c

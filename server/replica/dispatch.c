@@ -9,6 +9,7 @@
 #include "replica/cluster/rollback.h"
 #include "replica/cluster/unknown_peers.h"
 #include "replica/libraft/workarounds.h"
+#include "replica/presence/seen.h"
 #include "replica/raft_io.h"
 #include "replica/requests/confirm.h"
 #include "replica/requests/forward.h"
@@ -47,6 +48,12 @@ static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
     if (frame->kind == FRAME_ZONES) { /* likewise */
         if (!replica->dead) {
             zones_take(replica, member, &frame->zones);
+        }
+        return;
+    }
+    if (frame->kind == FRAME_SEEN) { /* likewise */
+        if (!replica->dead) {
+            seen_take(replica, &frame->seen);
         }
         return;
     }

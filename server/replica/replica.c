@@ -14,6 +14,8 @@
 #include "replica/dispatch.h"
 #include "replica/libraft/deferred_free.h"
 #include "replica/libraft/workarounds.h"
+#include "replica/presence/seen.h"
+#include "replica/presence/timeouts.h"
 #include "replica/raft_io.h"
 #include "replica/requests/confirm.h"
 #include "replica/requests/forward.h"
@@ -191,6 +193,7 @@ static void replica_free(struct replica *replica, bool crash)
     operations_free(replica);
     ticks_stop(replica);
     timetables_close(replica);
+    seen_close(replica);
     guards_close(&replica->guards);
     install_close(replica, crash);
     members_close(replica);
@@ -355,6 +358,7 @@ static void replica_tick(void *arg)
         note_reserve(replica);
         full_disk_tick(replica);
         zones_tick(replica);
+        seen_tick(replica);
         backup_view_tick(replica);
         unknown_peers_tick(replica);
         failover_tick(replica);
@@ -477,6 +481,8 @@ static struct replica *replica_new(const struct replica_options *options)
     replica->rollback = module_state_new(replica, sizeof *replica->rollback);
     replica->reconfigure = module_state_new(replica, sizeof *replica->reconfigure);
     replica->timetables = module_state_new(replica, sizeof *replica->timetables);
+    replica->seen = module_state_new(replica, sizeof *replica->seen);
+    replica->timeouts = module_state_new(replica, sizeof *replica->timeouts);
     copy_options(replica, options);
     founding_render_spec(replica->options.members, replica->options.n_members, &replica->spec);
     loop_random(options->loop, replica->run_id, sizeof replica->run_id);

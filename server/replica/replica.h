@@ -150,6 +150,9 @@ uint64_t replica_waiting(struct replica *replica, struct slice schedule_id);
 /* What cluster time should be now, by the newest entry and the time since: for showing, never for deciding. */
 uint64_t replica_now_estimate_ms(struct replica *replica);
 
+/* When the leader last had a heartbeat of an agent, as far as this node knows: the image's seen_wall_ms, or later. O(1). */
+int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_image *agent);
+
 /* ---- the time of day ---- */
 
 #define REPLICA_CLOCK_TOLERANCE_MS 2000 /* wall clocks that differ by at most this agree */

@@ -1,6 +1,7 @@
 baton_room(service
     SOURCES
         acquire_batch.c
+        agents.c
         authorize.c
         backup.c
         cluster.c
@@ -8,6 +9,7 @@ baton_room(service
         events.c
         firing_log.c
         health_routes.c
+        hosts.c
         orphan_release.c
         portion.c
         read.c
@@ -18,6 +20,8 @@ baton_room(service
         service.c
         stale_write.c
         static_files.c
+        status.c
+        token_expiry.c
         waiters.c
         write.c
     LINK baton_metrics baton_events baton_auth baton_sys baton_api baton_cron baton_web baton_codec baton_core baton_base)

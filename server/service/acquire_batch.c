@@ -73,7 +73,7 @@ static void batch_start_item(struct acquire_batch *batch, size_t i, struct porti
         return;
     }
     portion_add(portion, item->service, item->parsed.schedule_id);
-    if (item->parsed.timetable.is_given) {
+    if (item->parsed.timetable.is_given || item->parsed.command.acquire.has_constraints) {
         portion_add_declaration(portion);
     }
     request_propose(item);

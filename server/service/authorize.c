@@ -39,7 +39,8 @@ static void refuse_unknown(struct request *request)
     uint64_t wait_ms = rate_limit_count_failure(&service->rate_limit, address, loop_mono_ms(service->options.loop));
     if (wait_ms == 0) {
         request_refuse(request, API_UNAUTHENTICATED,
-                       "Unknown API token. Check that it is complete and listed in this node's --tokens file.");
+                       "Unknown API token. Check that it is complete and listed in this node's --tokens file. After a "
+                       "rotation, set up the current bundle.");
         return;
     }
     struct api_answer answer;
@@ -61,6 +62,8 @@ static void command_bind(struct command *command, struct slice holder)
         command->release.bound_holder = holder;
     } else if (command->kind == COMMAND_RENEW_BATCH) {
         command->renew_batch.bound_holder = holder;
+    } else if (command->kind == COMMAND_PUT_NOTIFIER) {
+        command->put_notifier.bound_holder = holder;
     } else if (command->kind == COMMAND_PUT_TIMETABLE && !slice_is_present(command->put_timetable.holder)) {
         command->put_timetable.holder = holder;
     } else if (command->kind == COMMAND_DELETE_TIMETABLE && !slice_is_present(command->delete_timetable.holder)) {
@@ -119,8 +122,8 @@ static const char *refuse_read(const struct permit *permit, const struct api_req
     return is_covered ? NULL : not_covered;
 }
 
-/* The state machine counts the schedules, so the quota holds through every node and across restarts. */
-static bool bind_quota(struct request *request, struct slice *quota_prefixes, uint64_t *max_schedules)
+/* The token's prefixes as a command has them. False: the arena is full. */
+static bool bind_prefixes(struct request *request, struct slice *prefixes)
 {
     const struct token *token = request->token;
     size_t len = 0;
@@ -131,14 +134,31 @@ static bool bind_quota(struct request *request, struct slice *quota_prefixes, ui
     if (at == NULL) {
         return false;
     }
-    *quota_prefixes = (struct slice){.base = at, .len = len};
-    *max_schedules = token->max_schedules;
+    *prefixes = (struct slice){.base = at, .len = len};
     for (size_t i = 0; i < token->permit.n_prefixes; i++) {
         memcpy(at, token->prefixes[i].base, token->prefixes[i].len);
         at += token->prefixes[i].len;
         *at++ = '*';
     }
     return true;
+}
+
+/* The state machine counts the schedules, so the quota holds through every node and across restarts. */
+static bool bind_quota(struct request *request, struct slice *quota_prefixes, uint64_t *max_schedules)
+{
+    if (request->token->max_schedules == TOKEN_NO_QUOTA) {
+        return true;
+    }
+    *max_schedules = request->token->max_schedules;
+    return bind_prefixes(request, quota_prefixes);
+}
+
+static bool bind_heartbeat(struct request *request, struct heartbeat_command *heartbeat)
+{
+    const struct token *token = request->token;
+    heartbeat->max_agents = token->max_agents == TOKEN_NO_QUOTA ? 0 : token->max_agents;
+    return bind_prefixes(request, &heartbeat->prefixes) &&
+           api_heartbeat_narrow(&request->parsed, &token->permit, &request->arena);
 }
 
 static bool command_bind_quota(struct request *request)
@@ -149,6 +169,10 @@ static bool command_bind_quota(struct request *request)
         return bind_quota(request, &command->acquire.quota_prefixes, &command->acquire.max_schedules);
     case COMMAND_PUT_TIMETABLE:
         return bind_quota(request, &command->put_timetable.quota_prefixes, &command->put_timetable.max_schedules);
+    case COMMAND_PUT_NOTIFIER:
+        return bind_quota(request, &command->put_notifier.quota_prefixes, &command->put_notifier.max_schedules);
+    case COMMAND_HEARTBEAT:
+        return bind_heartbeat(request, &command->heartbeat);
     default:
         return true;
     }
@@ -178,7 +202,7 @@ static const char *request_refuse_permit(struct request *request, const struct p
     if (parsed->route == API_RENEW_BATCH && !batch_narrow(request, permit)) {
         return not_covered;
     }
-    if (request->token->max_schedules != TOKEN_NO_QUOTA && !command_bind_quota(request)) {
+    if (!command_bind_quota(request)) {
         return "The request is too large for a token with a quota. Send a smaller request.";
     }
     return permit_refuse(permit, &parsed->command);
@@ -217,7 +241,7 @@ bool request_authorize(struct request *request)
         refuse_unknown(request);
         return false;
     }
-    return request_check_permit(request);
+    return token_expiry_check(request) && request_check_permit(request);
 }
 
 /* Whoever speaks the FleetLock protocol has no token. The leader asks for one all the same, and reboots are all that this one
@@ -251,6 +275,17 @@ static void holders_narrow(struct request *request, struct outcome *outcome)
     outcome->n_holders = n;
 }
 
+/* A halt can come from another team's job in the same group. */
+static void halt_narrow(const struct request *request, struct outcome *outcome)
+{
+    bool is_halt = outcome->notes.obstacle == OBSTACLE_HALT || outcome->notes.obstacle == OBSTACLE_HOST_DOWN;
+    if (is_halt && !permit_covers(token_permit(request->token), outcome->freeze.scope)) {
+        outcome->freeze.scope = slice_of("*");
+        outcome->freeze.actor = slice_of("another-host");
+        outcome->freeze.reason = slice_of("halted by another job");
+    }
+}
+
 /* A portion of the batch as it was asked for, with a refusal for each renewal that wasn't proposed. */
 static struct outcome *results_widen(struct request *request, struct outcome *outcome)
 {
@@ -274,8 +309,13 @@ static struct outcome *results_widen(struct request *request, struct outcome *ou
 
 void request_render_outcome(struct request *request, const struct outcome *outcome, struct api_answer *answer)
 {
+    if (request->parsed.route == API_HEARTBEAT && outcome->code == OUTCOME_DONE) {
+        request_render_heartbeat(request, &outcome->fleet, answer);
+        return;
+    }
     struct outcome shown = *outcome;
     struct outcome *widened = NULL;
+    halt_narrow(request, &shown);
     if (outcome->code == OUTCOME_GROUP_FULL && !permit_covers_all(token_permit(request->token))) {
         holders_narrow(request, &shown);
     }

@@ -5,6 +5,7 @@
 #include "core/model/feature_version.h"
 #include "cron/definition.h"
 #include "service/response.h"
+#include "service/routes.h"
 #include "service/service_private.h"
 
 enum { DETAIL_BYTES = CRON_WHY_BYTES + 128 };
@@ -39,6 +40,7 @@ static bool definition_normalize(struct request *request, struct timetable_defin
     definition->cron = request_copy(request, normal.definition.cron);
     definition->every_ms = normal.definition.every_ms;
     definition->timezone = request_copy(request, normal.definition.timezone);
+    definition->window_ms = definition->window_ms != 0 ? definition->window_ms : normal.default_window_ms;
     /* An older member couldn't parse the marker as the leader. Without it, the job still has a ledger and its attempts. */
     if (timetable_has_marker(definition) &&
         replica_rules_wait_for(service->replica, RULES_VERSION_DST_MARKER) != NULL) {
@@ -47,10 +49,64 @@ static bool definition_normalize(struct request *request, struct timetable_defin
     return true;
 }
 
+static bool cluster_lacks_fleet(const struct request *request)
+{
+    return replica_rules_wait_for(request->service->replica, RULES_VERSION_FLEET) != NULL;
+}
+
+static void prepare_info(const struct request *request, struct declaration *declaration)
+{
+    if (declaration_informs(declaration) && cluster_lacks_fleet(request)) {
+        declaration->info = (struct job_info){0};
+        declaration->has_estimate = false;
+    }
+}
+
+/* An older cluster stores no constraints, so empty ones have nothing to clear. */
+static void prepare_constraints(const struct request *request, const struct constraints *constraints, bool *are_given)
+{
+    if (*are_given && constraints_are_empty(constraints) && cluster_lacks_fleet(request)) {
+        *are_given = false;
+    }
+}
+
+/* Refused by the replica instead, the command would fail the rest of its batch too. */
+static bool check_feature_version(struct request *request)
+{
+    if (rules_version_needed(&request->parsed.command) < RULES_VERSION_ROLLING || !cluster_lacks_fleet(request)) {
+        return true;
+    }
+    if (request->parsed.command.kind == COMMAND_ACQUIRE && request->parsed.command.acquire.may_overlap) {
+        struct api_answer answer; /* as from an older node, so that the client asks again without the field */
+        api_answer_init(&answer);
+        api_render_problem(API_UNKNOWN_FIELD, "overlap", "Upgrade all nodes to use overlap, or leave it out.", &answer);
+        request_answer(request, &answer);
+        return false;
+    }
+    char detail[LIMIT_NAME_BYTES + 512];
+    (void)snprintf(
+        detail, sizeof detail,
+        "Constraints, declines, forced triggers, reruns, @manual and @at require cluster feature version %u: %s.",
+        RULES_VERSION_ROLLING, replica_rules_wait_for(request->service->replica, RULES_VERSION_ROLLING));
+    request_count_unproposed(request, OPERATION_NOT_READY);
+    request_refuse(request, API_NOT_READY, detail);
+    return false;
+}
+
+/* The agent's name lies in the query, which http forgets while the request waits. */
+static void prepare_withdrawal(struct request *request)
+{
+    struct slice *agent = &request->parsed.command.delete_timetable.agent;
+    *agent = cluster_lacks_fleet(request) ? slice_of(NULL) : request_copy(request, *agent);
+}
+
 static bool prepare_put(struct request *request)
 {
     struct problem problem;
-    if (definition_normalize(request, &request->parsed.command.put_timetable.declaration.definition, &problem)) {
+    struct put_timetable_command *put = &request->parsed.command.put_timetable;
+    prepare_constraints(request, &put->constraints, &put->has_constraints);
+    prepare_info(request, &put->declaration);
+    if (definition_normalize(request, &put->declaration.definition, &problem)) {
         return true;
     }
     struct api_answer answer;
@@ -65,6 +121,7 @@ static void prepare_inline(struct request *request)
 {
     struct api_inline_timetable *timetable = &request->parsed.timetable;
     struct problem problem;
+    prepare_info(request, &timetable->declaration);
     if (definition_normalize(request, &timetable->declaration.definition, &problem)) {
         request->parsed.command.acquire.declaration = &timetable->declaration;
     } else {
@@ -80,7 +137,9 @@ static bool cluster_is_too_old(const struct request *request)
 static void prepare_acquire(struct request *request)
 {
     struct api_request *parsed = &request->parsed;
-    if (parsed->wants_notes && cluster_is_too_old(request)) {
+    prepare_constraints(request, &parsed->command.acquire.constraints, &parsed->command.acquire.has_constraints);
+    if (parsed->wants_notes && timetable_repeats(&parsed->timetable.declaration.definition) &&
+        cluster_is_too_old(request)) {
         parsed->wants_notes = false;
         parsed->command.acquire.is_provisional = false;
         parsed->command.acquire.is_standby = false;
@@ -92,6 +151,9 @@ static void prepare_acquire(struct request *request)
 static void prepare_release(struct request *request)
 {
     struct release_command *release = &request->parsed.command.release;
+    if (firing_reason_is_decline(release->report.failure) && cluster_lacks_fleet(request)) {
+        release->report.failure = FIRING_REASON_NONE;
+    }
     if (rules_version_needed(&request->parsed.command) >= RULES_VERSION_FIRINGS && cluster_is_too_old(request)) {
         release->report = (struct run_report){0};
         release->outcome = release->outcome == RUN_ENDED ? RUN_SUCCEEDED : release->outcome;
@@ -102,10 +164,15 @@ bool request_prepare_declaration(struct request *request)
 {
     switch (request->parsed.command.kind) {
     case COMMAND_PUT_TIMETABLE:
-        return prepare_put(request);
+        return prepare_put(request) && check_feature_version(request);
+    case COMMAND_DELETE_TIMETABLE:
+        prepare_withdrawal(request);
+        return true;
     case COMMAND_ACQUIRE:
         prepare_acquire(request);
-        return true;
+        return check_feature_version(request);
+    case COMMAND_TRIGGER:
+        return check_feature_version(request);
     case COMMAND_RELEASE:
         prepare_release(request);
         return true;

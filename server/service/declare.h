@@ -1,11 +1,12 @@
-/* declare: prepares the commands that carry a timetable, or other fields of cluster feature version 4. */
+/* declare: prepares the commands that carry a timetable, or other fields of cluster feature versions 4 and 5. */
 #ifndef BATON_SERVICE_DECLARE_H
 #define BATON_SERVICE_DECLARE_H
 
 #include "service/request.h"
 
 /* Validates and normalizes the request's timetable, if it has one. While a member is too old for them, it drops the DST marker and
- * the optional fields of an acquire or a release, so that jobs keep running. False: the request was answered and freed. */
+ * the optional fields of a declaration, a withdrawal, an acquire or a release, so that jobs keep running. It never drops a
+ * restriction, but refuses the request. False: the request was answered and freed. */
 bool request_prepare_declaration(struct request *request);
 
 #endif

@@ -117,7 +117,8 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
         return false;
     }
     if (request->token != NULL && !request->token->is_current) { /* while it waited for the barrier */
-        request_refuse(request, API_UNAUTHENTICATED, "The API token was removed from this node's --tokens file.");
+        request_refuse(request, API_UNAUTHENTICATED,
+                       "The API token has expired or was removed from this node's --tokens file.");
         return true;
     }
     if (request->token != NULL && request->token->n_streams >= request->token->max_streams) {
@@ -168,6 +169,8 @@ void service_record_event(struct service *service, const struct event *event)
         if (firing_log_wants(event)) {
             firing_log_event(&service->firing_log, service->options.log, service->tokens, event,
                              loop_mono_ms(service->options.loop));
+        } else if (event->kind == EVENT_HOST) {
+            agent_log_event(&service->agent_log, service->options.log, event, loop_mono_ms(service->options.loop));
         }
     }
 }

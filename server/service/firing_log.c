@@ -91,9 +91,22 @@ static void log_mismatch(const struct log *log, const struct mismatch_event *mis
     }
 }
 
+static void log_halt(const struct log *log, const struct event *event)
+{
+    const struct halt_event *halt = &event->halt;
+    if (event->is_gone) {
+        log_info(log, "halt ended", LOG_SLICE("schedule", halt->schedule_id), LOG_SLICE("holder", halt->image.holder));
+    } else {
+        log_warning(log, "job halted", LOG_SLICE("schedule", halt->schedule_id),
+                    LOG_SLICE("holder", halt->image.holder),
+                    LOG_TEXT("reason", firing_reason_name(halt->image.reason)));
+    }
+}
+
 bool firing_log_wants(const struct event *event)
 {
-    return event->kind == EVENT_MISSED || event->kind == EVENT_FAILED || event->kind == EVENT_MISMATCH;
+    return (event->kind == EVENT_MISSED && event->firing.view.record.reason != FIRING_REASON_SKIPPED) ||
+           event->kind == EVENT_HALT || event->kind == EVENT_FAILED || event->kind == EVENT_MISMATCH;
 }
 
 void firing_log_event(struct firing_log *state, const struct log *log, const struct tokens *tokens,
@@ -103,12 +116,16 @@ void firing_log_event(struct firing_log *state, const struct log *log, const str
     if (state->n_prefixes == 0) {
         state->began_ms = now_ms;
     }
-    struct slice id = event->kind == EVENT_MISMATCH ? event->mismatch.schedule_id : event->firing.view.schedule_id;
+    struct slice id = event->kind == EVENT_MISMATCH ? event->mismatch.schedule_id
+                      : event->kind == EVENT_HALT   ? event->halt.schedule_id
+                                                    : event->firing.view.schedule_id;
     if (++find_or_add_prefix(state, team_prefix(tokens, id))->warnings > LIMIT_FIRING_WARNINGS) {
         return;
     }
     if (event->kind == EVENT_MISMATCH) {
         log_mismatch(log, &event->mismatch);
+    } else if (event->kind == EVENT_HALT) {
+        log_halt(log, event);
     } else {
         log_firing(log, &event->firing.view);
     }

@@ -1,4 +1,4 @@
-/* firing_log: warnings about missed and failed firings, and about hosts that disagree with a timetable.
+/* firing_log: warnings about missed and failed firings, halts, and hosts that disagree with a timetable.
  *
  * All timetables may be missed in the same minute, so the warnings of a minute are limited, and one line counts the rest. The
  * limit applies per prefix of the schedule id, so that one team's flood does not hide the warnings of another. */

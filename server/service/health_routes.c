@@ -8,7 +8,7 @@
 static void show_health(struct request *request, struct api_answer *answer)
 {
     struct service *service = request->service;
-    struct replica_status status;
+    struct replica_status status = {0};
     uint64_t now_ms = loop_mono_ms(service->options.loop);
     if (service->replica != NULL) {
         replica_status(service->replica, &status);
@@ -16,6 +16,7 @@ static void show_health(struct request *request, struct api_answer *answer)
     struct health_facts facts = {
         .node = service->options.node,
         .uptime_ms = now_ms - service->opened_ms,
+        .certificate_expiry_s = service->http == NULL ? 0 : http_certificate_expiry_s(service->http),
         .stopping = service->stopping,
         .tokens_refusal = service->tokens_refusal.text,
         .tls_refusal = service->tls_refusal.text,

@@ -4,6 +4,7 @@
 
 #include "auth/scoped_list.h"
 #include "base/check.h"
+#include "service/hosts.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -97,6 +98,16 @@ static void show_freeze(struct request *request, struct lock_table *table, struc
     if (lock_table_freeze_of(table, request->parsed.name, &freeze)) {
         age_freezes(&freeze, 1, time_since_entry_ms(request, table));
         api_render_freeze(&freeze, answer);
+    } else {
+        api_render_missing(&request->parsed, answer);
+    }
+}
+
+static void show_notifier(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    struct slice state;
+    if (lock_table_notifier(table, request->parsed.schedule_id, &state)) {
+        api_render_notifier(request->parsed.schedule_id, state, answer);
     } else {
         api_render_missing(&request->parsed, answer);
     }
@@ -246,6 +257,12 @@ static void render_read(struct request *request, struct lock_table *table, struc
         age_freezes(page->freezes, n, time_since_entry_ms(request, table));
         api_render_freezes(page->freezes, n, more, answer);
         return;
+    case API_HOST_GET:
+        request_show_host(request, table, answer);
+        return;
+    case API_NOTIFIER_GET:
+        show_notifier(request, table, answer);
+        return;
     default:
         CHECK(false); /* no other route is a read */
     }
@@ -256,6 +273,15 @@ static void request_show(struct request *request)
     struct lock_table *table = replica_table(request->service->replica);
     if (table == NULL) {
         request_refuse_status(request, OPERATION_NOT_READY);
+        return;
+    }
+    if (request->parsed.route == API_JOB_LIST || request->parsed.route == API_JOB_GET ||
+        request->parsed.route == API_ROUNDS) {
+        request_show_status(request);
+        return;
+    }
+    if (request->parsed.route == API_HOST_LIST) {
+        request_list_hosts(request);
         return;
     }
     struct api_answer answer;

@@ -58,3 +58,25 @@ void request_pool_close(struct service *service)
         free(request);
     }
 }
+
+void request_queue_add(struct request_queue *queue, struct request *request)
+{
+    request->next = NULL;
+    if (queue->last == NULL) {
+        queue->first = request;
+    } else {
+        queue->last->next = request;
+    }
+    queue->last = request;
+}
+
+struct request *request_queue_take(struct request_queue *queue)
+{
+    struct request *request = queue->first;
+    queue->first = request->next;
+    if (queue->first == NULL) {
+        queue->last = NULL;
+    }
+    request->next = NULL;
+    return request;
+}

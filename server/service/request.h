@@ -45,12 +45,20 @@ struct request {
     uint64_t member_id;                     /* that whoever joins was given */
     uint8_t give_back_id[LIMIT_NAME_BYTES]; /* the schedule's, which outlives the exchange */
     uint64_t give_back_until_ns;
-    struct request *next; /* in `free`, in `give_backs`, or among those that scrape */
+    struct request *next; /* in `free`, in `give_backs`, or in a request_queue */
 };
 
 /* NULL: the pool is exhausted. */
 struct request *request_take(struct service *service);
 void request_release(struct request *request);
 void request_pool_close(struct service *service);
+
+/* Requests in the order in which they came. */
+struct request_queue {
+    struct request *first;
+    struct request *last;
+};
+void request_queue_add(struct request_queue *queue, struct request *request);
+struct request *request_queue_take(struct request_queue *queue); /* it is not empty */
 
 #endif

@@ -2,6 +2,7 @@
 #ifndef BATON_SERVICE_ROUTES_H
 #define BATON_SERVICE_ROUTES_H
 
+#include "core/status.h"
 #include "service/request.h"
 
 void request_answer_locally(struct request *request); /* health_routes.c */
@@ -29,6 +30,14 @@ void request_welcome(struct request *request, const struct outcome *outcome);
 void scrapes_open(struct service *service);
 void scrapes_end(struct service *service); /* answers all that are under way, with what is gathered */
 void scrapes_close(struct service *service);
+
+/* ---- status.c ---- */
+
+#define STATUS_PORTION_NS 2000000u /* of a scan of all jobs, in one iteration of the loop */
+struct status_time service_status_time(struct service *service);
+void request_show_status(struct request *request); /* of jobs, one job or its rounds; answers in a later iteration */
+void status_queue_open(struct service *service);
+void status_queue_end(struct service *service); /* refuses all that wait */
 
 /* ---- events.c ---- */
 

@@ -7,16 +7,11 @@
 
 #include "auth/scoped_list.h"
 #include "base/check.h"
+#include "core/model/feature_version.h"
 #include "metrics/schedule_metrics.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
-
-/* Requests in the order in which they came. */
-struct request_queue {
-    struct request *first;
-    struct request *last;
-};
 
 /* The start of a response's body. */
 struct scrape_text {
@@ -34,30 +29,6 @@ struct scrapes {
     struct request_queue next; /* by the next one */
     struct post turn;
 };
-
-/* ---- a queue ---- */
-
-static void queue_add(struct request_queue *queue, struct request *request)
-{
-    request->next = NULL;
-    if (queue->last == NULL) {
-        queue->first = request;
-    } else {
-        queue->last->next = request;
-    }
-    queue->last = request;
-}
-
-static struct request *queue_take(struct request_queue *queue)
-{
-    struct request *request = queue->first;
-    queue->first = request->next;
-    if (queue->first == NULL) {
-        queue->last = NULL;
-    }
-    request->next = NULL;
-    return request;
-}
 
 /* ---- the answer ---- */
 
@@ -134,6 +105,23 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
 
 /* ---- portions ---- */
 
+/* False: there is more. Below feature version 5 there is nothing to gather. */
+static bool scrape_gather_fleet(struct service *service, struct lock_table *table, const struct permit *permit,
+                                struct fleet_metrics *fleet)
+{
+    struct lock_table_counts counts;
+    lock_table_count(table, &counts);
+    if (counts.rules_version < RULES_VERSION_FLEET) {
+        return true;
+    }
+    const struct status_time now = service_status_time(service);
+    uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
+    while (!fleet->is_done && loop_mono_ns(service->options.loop) < end_ns) {
+        fleet_metrics_gather(fleet, table, permit, now);
+    }
+    return fleet->is_done;
+}
+
 static bool scrape_gather(struct service *service)
 {
     struct lock_table *table = table_to_tell(service);
@@ -141,6 +129,9 @@ static bool scrape_gather(struct service *service)
     struct schedule_metrics *schedules = &service->scrapes->schedules;
     if (table == NULL) {
         return false;
+    }
+    if (!scrape_gather_fleet(service, table, permit, &schedules->fleet)) {
+        return true;
     }
     if (!schedules->policies.is_done) {
         schedule_metrics_gather_policies(schedules, table, permit, replica_now_estimate_ms(service->replica),
@@ -167,9 +158,9 @@ static void scrapes_begin_next(struct service *service)
     struct request_queue waiting = scrapes->next;
     scrapes->now = scrapes->next = (struct request_queue){0};
     while (waiting.first != NULL) {
-        struct request *request = queue_take(&waiting);
+        struct request *request = request_queue_take(&waiting);
         bool is_now = scrapes->now.first == NULL || requests_see_the_same(scrapes->now.first, request);
-        queue_add(is_now ? &scrapes->now : &scrapes->next, request);
+        request_queue_add(is_now ? &scrapes->now : &scrapes->next, request);
     }
 }
 
@@ -180,7 +171,7 @@ static void scrapes_turn(struct post *post)
     if (!scrapes->is_gathered) {
         scrapes->is_gathered = !scrape_gather(service);
     } else if (!schedule_metrics_render_portion(&scrapes->schedules, &scrapes->text.n_families, &scrapes->text.bytes)) {
-        scrape_answer(queue_take(&scrapes->now), &scrapes->schedules, &scrapes->text);
+        scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->text);
     }
     if (scrapes->now.first == NULL) {
         scrapes_begin_next(service);
@@ -199,14 +190,15 @@ void request_scrape(struct request *request)
     if (table != NULL) {
         lock_table_count(table, &counts);
     }
-    if ((counts.policies == 0 && counts.timetables == 0) || service->stopping) {
-        static const struct schedule_metrics none;
+    bool is_empty = counts.schedules == 0 && counts.agents == 0 && counts.drains == 0;
+    if (is_empty || service->stopping) {
+        const struct schedule_metrics none = {.fleet.is_done = is_empty && counts.rules_version >= RULES_VERSION_FLEET};
         scrape_answer(request, &none, &(struct scrape_text){0});
         return;
     }
     bool is_late =
         scrapes->is_gathered || (scrapes->now.first != NULL && !requests_see_the_same(scrapes->now.first, request));
-    queue_add(is_late ? &scrapes->next : &scrapes->now, request);
+    request_queue_add(is_late ? &scrapes->next : &scrapes->now, request);
     loop_post(service->options.loop, &scrapes->turn);
 }
 
@@ -224,7 +216,7 @@ void scrapes_end(struct service *service)
 {
     struct scrapes *scrapes = service->scrapes;
     while (scrapes->now.first != NULL) {
-        scrape_answer(queue_take(&scrapes->now), &scrapes->schedules, &scrapes->text);
+        scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->text);
         if (scrapes->now.first == NULL) {
             scrapes_begin_next(service);
         }

@@ -11,6 +11,7 @@
 
 #include "auth/csrf.h"
 #include "base/check.h"
+#include "core/model/feature_version.h"
 #include "metrics/health.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
@@ -118,6 +119,26 @@ static void request_refuse_closed(struct request *request)
     request_refuse(request, API_NOT_READY, detail);
 }
 
+/* Why the cluster doesn't have this route yet; NULL: it has, or this node can't tell before it has caught up. */
+static const char *request_awaited_upgrade(const struct request *request)
+{
+    struct replica *replica = request->service->replica;
+    if (!api_route_is_of_fleet(request->parsed.route) || replica_rules_wait_for(replica, RULES_VERSION_FLEET) == NULL) {
+        return NULL;
+    }
+    struct replica_status status;
+    replica_status(replica, &status);
+    return status.caught_up ? replica_rules_wait_for(replica, RULES_VERSION_FLEET) : NULL;
+}
+
+static void request_refuse_too_old(struct request *request)
+{
+    char detail[LIMIT_NAME_BYTES + 512];
+    (void)snprintf(detail, sizeof detail, "This endpoint requires cluster feature version %u: %s.", RULES_VERSION_FLEET,
+                   request_awaited_upgrade(request));
+    request_refuse(request, API_NOT_FOUND, detail);
+}
+
 static void request_dispatch(struct request *request)
 {
     const struct service *service = request->service;
@@ -128,6 +149,8 @@ static void request_dispatch(struct request *request)
         request_hand_out(request);
     } else if (service->stopping || service->replica == NULL) {
         request_refuse_closed(request);
+    } else if (request_awaited_upgrade(request) != NULL) {
+        request_refuse_too_old(request);
     } else if (request->parsed.route == API_BACKUP) {
         request_back_up(request);
     } else if (request->parsed.route == API_ACQUIRE_BATCH) {
@@ -205,6 +228,7 @@ struct service *service_open(const struct service_options *options)
         .loop = options->loop, .applied_index = service_applied_index, .arg = service};
     service->subscribers = subscribers_open(&subscribers);
     scrapes_open(service);
+    status_queue_open(service);
     process_init(&service->process);
     return service;
 }
@@ -246,6 +270,7 @@ void service_note_turn(struct service *service, uint64_t wall_ns)
     uint64_t now_ms = loop_mono_ms(service->options.loop);
     loop_pauses_note_turn(&service->pauses, now_ms);
     firing_log_flush(&service->firing_log, service->options.log, now_ms);
+    agent_log_flush(&service->agent_log, service->options.log, now_ms);
     if (wall_ns > HEALTH_STALL_MS * UINT64_C(1000000)) {
         service->stall_ns = wall_ns;
         service->stall_seen_ms = now_ms;
@@ -259,11 +284,13 @@ void service_stop(struct service *service)
     subscribers_end(service->subscribers);
     backup_stop(service);
     scrapes_end(service);
+    status_queue_end(service);
 }
 
 void service_detach(struct service *service)
 {
     scrapes_end(service);
+    status_queue_end(service);
     service->replica = NULL;
     service->leader_is_stale = true;
 }
@@ -280,6 +307,7 @@ void service_close(struct service *service)
     request_pool_close(service);
     subscribers_close(service->subscribers);
     scrapes_close(service);
+    free(service->status_queue);
     metrics_close(service->metrics);
     cron_cache_close(service->cron_cache);
     free(service);

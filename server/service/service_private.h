@@ -6,15 +6,18 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "api/hosts.h"
 #include "auth/rate_limit.h"
 #include "base/limits.h"
 #include "cron/cache.h"
 #include "events/subscribers.h"
 #include "metrics/metrics.h"
+#include "service/agents.h"
 #include "service/firing_log.h"
 #include "service/request.h"
 #include "service/service.h"
 #include "service/stale_write.h"
+#include "service/token_expiry.h"
 #include "sys/proc_stats.h"
 
 enum { LEADER_TEXT_BYTES = LIMIT_NAME_BYTES + 16 };
@@ -29,8 +32,9 @@ union page {
     struct firing_view firings[FIRINGS_MAX];
 };
 
-struct backup;  /* backup.c */
-struct scrapes; /* scrape.c */
+struct backup;       /* backup.c */
+struct scrapes;      /* scrape.c */
+struct status_queue; /* status.c */
 
 struct service {
     struct service_options options;
@@ -40,6 +44,7 @@ struct service {
     struct error_text tokens_refusal; /* see service_note_reload */
     struct error_text tls_refusal;
     struct rate_limit rate_limit;
+    struct token_expiry_log token_expiry_log;
     bool stopping;
     uint64_t opened_ms;
     struct request *free;
@@ -60,14 +65,18 @@ struct service {
     struct subscribers *subscribers;
     struct backup *backup; /* the one that is being read; NULL: none */
     struct scrapes *scrapes;
+    struct status_queue *status_queue;
     struct process process;
     struct cron_cache *cron_cache;
     /* Every node applies every entry, and again after a restart. So only a leader that has caught up counts and logs what
      * became of firings. */
     bool reports_firings;
     struct firing_log firing_log;
+    struct agent_log agent_log;
     union page page;
     struct timetable_view timetables[LIMIT_LIST_TIMETABLES]; /* like `page`; a page of policies needs both */
+    struct slice host_jobs[LIMIT_AGENT_JOBS];                /* likewise, of one host */
+    struct api_cannot_start host_problems[LIMIT_HOST_AGENTS * LIMIT_CANNOT_START];
 };
 
 #endif

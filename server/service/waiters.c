@@ -54,7 +54,8 @@ void waiter_end(struct request *request)
 
 bool waiter_is_revoked(const struct request *request)
 {
-    return request->wait.denial == WAIT_TOKEN_REMOVED || request->wait.denial == WAIT_TOKEN_NARROWED;
+    return request->wait.denial == WAIT_TOKEN_REMOVED || request->wait.denial == WAIT_TOKEN_EXPIRED ||
+           request->wait.denial == WAIT_TOKEN_NARROWED;
 }
 
 bool waiter_needed_to_wait(const struct request *request, const struct outcome *outcome)
@@ -89,6 +90,10 @@ void waiter_send_denial(struct request *request)
                              "The API token was removed from this node's --tokens file while the request waited. "
                              "Retry with a valid token.");
         return;
+    case WAIT_TOKEN_EXPIRED:
+        request_send_problem(request, API_UNAUTHENTICATED,
+                             "The API token expired while the request waited. Retry with a current token.");
+        return;
     case WAIT_TOKEN_NARROWED:
         request_send_problem(request, API_FORBIDDEN,
                              "The API token was changed while the request waited and no longer allows it. Retry with "
@@ -104,11 +109,13 @@ static void waiter_check_token(struct request *request)
 {
     struct service *service = request->service;
     struct token *newer = tokens_find_successor(service->tokens, request->wait.token);
-    if (newer != NULL && permit_refuse(&newer->permit, &request->parsed.command) == NULL) {
+    if (newer != NULL && newer->is_current && permit_refuse(&newer->permit, &request->parsed.command) == NULL) {
         wait_count_for(&request->wait, newer);
         return;
     }
-    request->wait.denial = newer == NULL ? WAIT_TOKEN_REMOVED : WAIT_TOKEN_NARROWED;
+    request->wait.denial = newer == NULL       ? WAIT_TOKEN_REMOVED
+                           : newer->is_current ? WAIT_TOKEN_NARROWED
+                                               : WAIT_TOKEN_EXPIRED;
     waiter_end(request);
     if (service->replica != NULL) {
         replica_cancel(service->replica, &request->operation);

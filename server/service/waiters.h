@@ -17,9 +17,10 @@ struct token;
 
 enum wait_denial {
     WAIT_NOT_DENIED,
-    WAIT_NO_CONNECTION,  /* only the reserve is left */
-    WAIT_OVER_QUOTA,     /* of its token */
-    WAIT_TOKEN_REMOVED,  /* while it waited */
+    WAIT_NO_CONNECTION, /* only the reserve is left */
+    WAIT_OVER_QUOTA,    /* of its token */
+    WAIT_TOKEN_REMOVED, /* while it waited */
+    WAIT_TOKEN_EXPIRED,
     WAIT_TOKEN_NARROWED, /* while it waited: the token's new line doesn't allow the request */
 };
 

@@ -57,6 +57,11 @@ static void log_freeze(const struct service *service, const char *message, const
 static void count_and_log_revoked(const struct service *service, const struct revoke_command *revoke,
                                   const struct outcome *outcome)
 {
+    if (revoke->is_stop) {
+        log_info(service->options.log, "job stopped", LOG_SLICE("schedule", revoke->schedule_id),
+                 LOG_U64("firings", outcome->n_affected), LOG_SLICE("actor", revoke->actor),
+                 LOG_SLICE("reason", revoke->reason));
+    }
     for (size_t i = 0; i < outcome->n_runs; i++) {
         const struct run_view *run = &outcome->runs[i];
         if (run->is_newly_revoked) {
@@ -110,6 +115,22 @@ static void log_firings_change(const struct request *request, const struct outco
     }
 }
 
+/* Of a command that is done. */
+static void log_host_change(const struct request *request, const struct outcome *outcome)
+{
+    const struct log *log = request->service->options.log;
+    const struct api_request *parsed = &request->parsed;
+    if (parsed->route == API_DRAIN_PUT) {
+        const struct put_drain_command *drain = &parsed->command.put_drain;
+        log_info(log, "host drained", LOG_SLICE("host", parsed->host), LOG_SLICE("actor", drain->actor),
+                 LOG_SLICE("reason", drain->reason), LOG_U64("ttl_ms", drain->ttl_ms));
+    } else if (parsed->route == API_DRAIN_DELETE) {
+        log_info(log, "host undrained", LOG_SLICE("host", parsed->host));
+    } else {
+        log_info(log, "host removed", LOG_SLICE("host", parsed->host), LOG_U64("agents", outcome->fleet.n_forgotten));
+    }
+}
+
 static void log_outcome(const struct request *request, const struct outcome *outcome)
 {
     const struct service *service = request->service;
@@ -147,6 +168,13 @@ static void log_outcome(const struct request *request, const struct outcome *out
                      : command->kind == COMMAND_REMOVE_MEMBER ? "member removal requested"
                                                               : "leadership transfer requested",
                      LOG_SLICE("member", outcome->member.name), LOG_U64("id", outcome->member.id));
+        }
+        break;
+    case COMMAND_PUT_DRAIN:
+    case COMMAND_DELETE_DRAIN:
+    case COMMAND_FORGET_HOST:
+        if (is_done) {
+            log_host_change(request, outcome);
         }
         break;
     case COMMAND_REVOKE:
@@ -351,6 +379,16 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
+static void request_default_actor_and_reason(const struct request *request, struct slice *actor, struct slice *reason)
+{
+    if (!slice_is_present(*actor)) {
+        *actor = request->token != NULL ? request->token->permit.name : slice_of("anonymous");
+    }
+    if (!slice_is_present(*reason)) {
+        *reason = slice_of("no reason given");
+    }
+}
+
 static void request_submit(struct request *request, uint64_t wait_ms)
 {
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
@@ -360,6 +398,12 @@ static void request_submit(struct request *request, uint64_t wait_ms)
         request_make_key(request, &request->parsed.command.trigger.idempotency_key);
     } else if (request->parsed.command.kind == COMMAND_RENEW_BATCH) {
         renew_batch_begin(request);
+    } else if (request->parsed.command.kind == COMMAND_PUT_DRAIN) {
+        struct put_drain_command *drain = &request->parsed.command.put_drain;
+        request_default_actor_and_reason(request, &drain->actor, &drain->reason);
+    } else if (request->parsed.route == API_STOP) {
+        struct revoke_command *stop = &request->parsed.command.revoke;
+        request_default_actor_and_reason(request, &stop->actor, &stop->reason);
     }
     bool is_kept = request->batch == NULL && request_keep_text(request); /* a batch looks after its own exchange */
     if (is_kept && wait_ms > 0) {
@@ -392,6 +436,11 @@ void request_propose(struct request *request)
 {
     if (request->batch != NULL ? acquire_batch_is_stale(request) : request_is_stale(request)) {
         request_refuse_stale(request);
+        return;
+    }
+    if (request->parsed.route == API_HEARTBEAT && request->token != NULL && request->token->max_agents == 0) {
+        /* In a command, 0 stands for no quota. */
+        request_answer_outcome(request, &(struct outcome){.code = OUTCOME_CAPACITY, .field = "max_agents"});
         return;
     }
     if (!request_prepare_declaration(request)) {

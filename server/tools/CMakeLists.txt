@@ -7,5 +7,6 @@ baton_room(tools
         printer.c
         restore.c
         restore_reboots.c
+        setup.c
         tools.c
-    LINK baton_config baton_sys baton_replica baton_storage baton_api baton_codec baton_core baton_base PkgConfig::CURL)
+    LINK baton_setup baton_config baton_sys baton_replica baton_storage baton_api baton_codec baton_core baton_base PkgConfig::CURL)

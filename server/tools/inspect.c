@@ -92,6 +92,8 @@ static void tell_state(struct printer *printer, const struct lock_table *table)
     printer_number(printer, "timetables", counts.timetables);
     printer_number(printer, "groups", counts.groups);
     printer_number(printer, "freezes", counts.freezes);
+    printer_number(printer, "agents", counts.agents);
+    printer_number(printer, "drains", counts.drains);
     printer_number(printer, "next_token", counts.next_token);
     printer_number(printer, "rules", counts.rules_version);
     printer_end(printer);

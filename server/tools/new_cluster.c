@@ -13,6 +13,7 @@
 
 #include "codec/backup.h"
 #include "replica/offline.h"
+#include "setup/setup.h"
 #include "storage/storage.h"
 #include "tools/new_cluster.h"
 #include "tools/printer.h"
@@ -208,7 +209,7 @@ static enum error disk_refuse(struct new_cluster *tool, enum error error, const 
 }
 
 static const char *const parts[] = {"log", "snapshot", "vote", NULL}; /* of a node, besides its identity */
-static const char *const nobodys[] = {"lock", "lost+found", STORAGE_NEW, STORAGE_NEW_TMP, NULL};
+static const char *const nobodys[] = {"lock", "lost+found", SETUP_DATA_MARK, STORAGE_NEW, STORAGE_NEW_TMP, NULL};
 
 static bool is_one_of(const char *name, const char *const *names)
 {

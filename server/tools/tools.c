@@ -9,7 +9,8 @@
 static const struct {
     const char *name;
     int (*run)(int argc, char *argv[]);
-} tools[] = {{"restore", tool_restore}, {"recover", tool_recover}, {"inspect", tool_inspect}, {"health", tool_health}};
+} tools[] = {{"restore", tool_restore}, {"recover", tool_recover}, {"inspect", tool_inspect},
+             {"health", tool_health},   {"setup", tool_setup},     {"service", tool_service}};
 #define N_TOOLS (sizeof tools / sizeof tools[0])
 
 bool tool_is_named(const char *word)

@@ -1,4 +1,4 @@
-/* tools: the subcommands of `batond`. `health` queries the local node; the others work offline. */
+/* tools: the subcommands of `batond`. `restore`, `recover` and `inspect` work offline. */
 #ifndef BATON_TOOLS_TOOLS_H
 #define BATON_TOOLS_TOOLS_H
 
@@ -13,5 +13,7 @@ int tool_restore(int argc, char *argv[]);
 int tool_recover(int argc, char *argv[]);
 int tool_inspect(int argc, char *argv[]);
 int tool_health(int argc, char *argv[]);
+int tool_setup(int argc, char *argv[]);
+int tool_service(int argc, char *argv[]);
 
 #endif

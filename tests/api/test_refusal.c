@@ -142,7 +142,8 @@ static void a_field_that_only_the_state_can_miss_says_what_to_send(void **state)
          "Send ttl_ms, or an estimated_duration_ms above 0: the schedule has no estimate to derive a TTL from."},
         {"outcome",
          "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or outcome=abandoned."},
-        {"holder", "The field is missing or has an invalid value. See /openapi.yaml for the allowed values."},
+        {"holder", "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder."},
+        {"metadata", "The field is missing or has an invalid value. See /openapi.yaml for the allowed values."},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct outcome outcome = {.code = OUTCOME_INVALID_FIELD, .field = cases[i][0]};
@@ -254,6 +255,9 @@ static void every_refusal_has_its_reason(void **state)
         {OUTCOME_NO_TIMETABLE, "it has no timetable"},
         {OUTCOME_OUTSIDE_WINDOW, "no firing is due"},
         {OUTCOME_NOT_READY, "its firing cannot be named yet"},
+        {OUTCOME_UNKNOWN_REVISION, "the agent's revision is unknown"},
+        {OUTCOME_HOST_IS_UP, "the host is up"},
+        {OUTCOME_FIRING_OPEN, "the firing is still open"},
     };
 #define X(name, text) +1
     assert_int_equal(sizeof cases / sizeof cases[0], 0 OUTCOME_TABLE(X) - 1); /* all but done */

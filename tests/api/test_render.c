@@ -342,8 +342,9 @@ static void health_is_200_or_503(void **state)
         &answer, 200, "application/json",
         "{\"status\":\"ok\",\"node\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\",\"term\":4,\"commit_index\":10,"
         "\"applied_index\":9,\"members\":[\"n1\",\"n2\",\"n3\"],\"version\":\"0.1.0\",\"uptime_ms\":1234,"
-        "\"reasons\":[]}");
+        "\"certificate_expires_at\":null,\"reasons\":[]}");
     assert_int_equal(answer.retry_after_s, 0);
+    health.certificate_expiry_s = 1800000000;
     health.serving = false;
     health.status = "unavailable";
     health.leader = NULL;
@@ -355,6 +356,7 @@ static void health_is_200_or_503(void **state)
         &answer, 503, "application/json",
         "{\"status\":\"unavailable\",\"node\":\"n1\",\"role\":\"leader\",\"leader\":null,\"term\":4,"
         "\"commit_index\":10,\"applied_index\":9,\"members\":[],\"version\":\"0.1.0\",\"uptime_ms\":1234,"
+        "\"certificate_expires_at\":\"2027-01-15T08:00:00.000Z\","
         "\"reasons\":[\"no_leader: No leader is known: look at \\\"raft\\\".\",\"disk_reserve: Free some space.\"]}");
     assert_int_equal(answer.retry_after_s, 1);
     api_render_live(&answer);

@@ -23,7 +23,9 @@ static void every_route_is_found(void **state)
         assert_int_equal(parsed.request.route, rows[i].route);
         bool is_schedule = strstr(rows[i].path, "{schedule_id}") != NULL;
         assert_slice(parsed.request.schedule_id, is_schedule ? "a" : NULL);
-        assert_slice(parsed.request.name, strchr(rows[i].path, '{') == NULL || is_schedule ? NULL : "a");
+        bool is_host = strstr(rows[i].path, "{host}") != NULL;
+        assert_slice(parsed.request.host, is_host ? "a" : NULL);
+        assert_slice(parsed.request.name, strchr(rows[i].path, '{') == NULL || is_schedule || is_host ? NULL : "a");
         assert_int_equal(parsed.request.command.kind != 0 || parsed.request.n_acquisitions > 0,
                          rows[i].kind == API_KIND_WRITE);
         assert_int_equal(api_route_kind(rows[i].route), rows[i].kind);
@@ -121,9 +123,15 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         {"/freezes/*", "PUT, GET, HEAD, DELETE"},
         {"/schedules/a/timetable", "PUT, GET, HEAD, DELETE"},
         {"/schedules/a/firings", "GET, HEAD"},
+        {"/schedules/a/rounds", "GET, HEAD"},
         {"/schedules/a/trigger", "POST"},
         {"/schedules/a/occurrences", "DELETE"},
         {"/timetables", "GET, HEAD"},
+        {"/heartbeats", "POST"},
+        {"/hosts", "GET, HEAD"},
+        {"/hosts/a", "GET, HEAD, DELETE"},
+        {"/hosts/a/drain", "PUT, DELETE"},
+        {"/notifiers/a", "PUT, GET, HEAD"},
         {"/events", "GET, HEAD"},
         {"/cluster", "GET, HEAD"},
         {"/cluster/members", "POST"},
@@ -132,10 +140,14 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         {"/health", "GET, HEAD, OPTIONS"},
         {"/health/live", "GET, HEAD, OPTIONS"},
         {"/health/ready", "GET, HEAD, OPTIONS"},
+        {"/status", "GET, HEAD"},
+        {"/status/job", "GET, HEAD"},
         {"/metrics", "GET, HEAD"},
         {"/openapi.yaml", "GET, HEAD"},
         {"/cluster/backup", "GET, HEAD"},
         {"/", "GET, HEAD"},
+        {"/schedules/a/stop", "POST"},
+        {"/schedules/a/halt", "DELETE"},
         {"/docs", "GET, HEAD"},
         {"/assets/style.css", "GET, HEAD"},
     };
@@ -235,6 +247,12 @@ static void a_schedule_id_has_its_alphabet_and_length(void **state)
     assert_refused(line, NULL, NULL, 400, "invalid_name", "schedule_id");
 }
 
+static bool body_is_optional(enum api_route route)
+{
+    return route == API_TRANSFER || route == API_TRIGGER || route == API_STOP || route == API_DRAIN_PUT ||
+           route == API_NOTIFIER_PUT;
+}
+
 static void requests_without_a_body_refuse_one(void **state)
 {
     (void)state;
@@ -245,11 +263,13 @@ static void requests_without_a_body_refuse_one(void **state)
         char body[256];
         line_of(line, sizeof line, &rows[i]);
         const char *query = rows[i].route == API_RELEASE ? "token=1" : NULL;
-        if (!row_is_fleetlock(&rows[i]) && body_of(body, sizeof body, &rows[i]) == NULL) {
+        if (body_is_optional(rows[i].route)) {
+            assert_taken(line, query, "");
+            assert_taken(line, query, "{}");
+        } else if (!row_is_fleetlock(&rows[i]) && body_of(body, sizeof body, &rows[i]) == NULL) {
             assert_refused(line, query, "{}", 400, "invalid_field", "body");
             assert_refused(line, query, " ", 400, "invalid_field", "body");
-        } else if (rows[i].route != API_TRANSFER && rows[i].route != API_TRIGGER && /* whose bodies are optional */
-                   !row_is_fleetlock(&rows[i])) {
+        } else if (!row_is_fleetlock(&rows[i])) {
             assert_refused(line, query, "", 400, "malformed_json", "body");
         }
     }

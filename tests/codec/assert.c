@@ -159,6 +159,7 @@ void assert_command_equal(const struct command *a, const struct command *b)
         assert_slice_equal(a->revoke.reason, b->revoke.reason);
         assert_int_equal(a->revoke.token, b->revoke.token);
         assert_int_equal(a->revoke.force, b->revoke.force);
+        assert_int_equal(a->revoke.is_stop, b->revoke.is_stop);
         break;
     default:
         assert_newer_command_equal(a, b);

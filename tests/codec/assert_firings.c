@@ -21,6 +21,16 @@ static void assert_definition_equal(const struct timetable_definition *a, const 
     SAME(is_enforced);
 }
 
+static void assert_constraints_equal(const struct constraints *a, const struct constraints *b)
+{
+    SAME_SLICE(job);
+    SAME_SLICE(group);
+    SAME_SLICE(after);
+    SAME(pause_ms);
+    SAME(parallel);
+    SAME(halts);
+}
+
 void assert_report_equal(const struct run_report *a, const struct run_report *b)
 {
     SAME_SLICE(message);
@@ -38,6 +48,8 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(local_s);
     SAME(trigger);
     SAME(trigger_key);
+    SAME(rerun_of_s);
+    SAME(is_forced);
     SAME(state);
     SAME(reason);
     SAME(attempts);
@@ -79,6 +91,13 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(wants_firing);
     SAME(is_provisional);
     SAME(is_standby);
+    SAME(knows_reruns);
+    SAME(may_overlap);
+    SAME(decline);
+    SAME_SLICE(decline_message);
+    SAME(has_constraints);
+    assert_constraints_equal(&a->constraints, &b->constraints);
+    assert_memory_equal(&a->parents, &b->parents, sizeof a->parents);
     assert_facts_equal(&a->facts, &b->facts);
     assert_int_equal(a->declaration != NULL, b->declaration != NULL);
     if (a->declaration != NULL && b->declaration != NULL) {
@@ -93,6 +112,8 @@ static void assert_put_timetable_equal(const struct put_timetable_command *a, co
     SAME(needs_policy);
     SAME_SLICE(quota_prefixes);
     SAME(max_schedules);
+    SAME(has_constraints);
+    assert_constraints_equal(&a->constraints, &b->constraints);
     assert_declaration_equal(&a->declaration, &b->declaration);
     assert_facts_equal(&a->facts, &b->facts);
 }
@@ -137,6 +158,11 @@ void assert_timetable_command_equal(const struct command *a, const struct comman
         SAME_SLICE(trigger.idempotency_key);
         SAME_SLICE(trigger.actor);
         SAME_SLICE(trigger.reason);
+        SAME(trigger.rerun_of_s);
+        SAME(trigger.is_forced);
+        break;
+    case COMMAND_RESUME:
+        SAME_SLICE(resume.schedule_id);
         break;
     case COMMAND_CLEAR_OCCURRENCES:
         SAME_SLICE(clear_occurrences.schedule_id);
@@ -163,6 +189,9 @@ static void assert_notes_equal(const struct acquire_notes *a, const struct acqui
     SAME(is_surplus_standby);
     SAME(next_s);
     SAME(declaration);
+    SAME(obstacle);
+    SAME(planned_s);
+    SAME(is_rerun);
     SAME(n_conflicts);
     for (size_t i = 0; i < a->n_conflicts; i++) {
         SAME_SLICE(conflicts[i]);
@@ -190,6 +219,7 @@ static void assert_timetable_view_equal(const struct timetable_view *a, const st
     SAME(n_triggers);
     SAME(has_last_firing);
     SAME(has_last_problem);
+    assert_constraints_equal(&a->constraints, &b->constraints);
     assert_definition_equal(&a->plan.definition, &b->plan.definition);
     for (size_t i = 0; i < a->n_declarers; i++) {
         SAME_SLICE(declarers[i].name);
@@ -209,6 +239,7 @@ static void assert_timetable_view_equal(const struct timetable_view *a, const st
 void assert_outcome_firings_equal(const struct outcome *a, const struct outcome *b)
 {
     SAME(is_timetable_gone);
+    SAME(n_affected);
     assert_notes_equal(&a->notes, &b->notes);
     assert_int_equal(a->timetable != NULL, b->timetable != NULL);
     if (a->timetable != NULL && b->timetable != NULL) {

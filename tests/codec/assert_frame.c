@@ -239,6 +239,10 @@ void assert_frame_equal(const struct frame *a, const struct frame *b)
         assert_memory_equal(a->zones.keys, b->zones.keys, a->zones.n_zones * sizeof(uint64_t));
         assert_memory_equal(a->zones.digests, b->zones.digests, a->zones.n_zones * sizeof(uint64_t));
         break;
+    case FRAME_SEEN:
+        assert_int_equal(a->seen.n_keys, b->seen.n_keys);
+        assert_memory_equal(a->seen.keys, b->seen.keys, a->seen.n_keys * sizeof(uint64_t));
+        break;
     case FRAME_CONFIRM:
         assert_int_equal(a->confirm.term, b->confirm.term);
         assert_int_equal(a->confirm.round, b->confirm.round);

@@ -115,6 +115,7 @@ static void assert_run_image_equal(const struct run_image *a, const struct run_i
     assert_int_equal(a->is_released, b->is_released);
     assert_int_equal(a->is_unconfirmed, b->is_unconfirmed);
     assert_int_equal(a->is_named, b->is_named);
+    assert_int_equal(a->may_overlap, b->may_overlap);
     assert_report_equal(&a->report, &b->report);
 }
 
@@ -187,6 +188,27 @@ enum error lock_table_load_group(struct lock_table *table, const struct group_im
     table->touched += touch(image->name);
     table->groups++;
     return table->answer;
+}
+
+/* Fleet items go through real tables, in test_fleet.c. */
+uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
+{
+    (void)frozen;
+    return 0;
+}
+
+bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
+{
+    (void)frozen;
+    (void)item;
+    return false;
+}
+
+enum error lock_table_load_fleet_item(struct lock_table *table, const struct fleet_item *item)
+{
+    (void)table;
+    (void)item;
+    return ERROR_CORRUPT;
 }
 
 enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_image *image)
@@ -539,4 +561,11 @@ void image_longest_schedule(struct arena *arena, uint32_t slots, struct schedule
         .firings = longest_firings(arena),
         .n_firings = FIRINGS_MAX,
     };
+    if (slots == LIMIT_SLOTS) { /* the others stay short enough for several to share a chunk */
+        schedule->is_notifier = true;
+        schedule->notifier_state = sample_long(arena, LIMIT_NOTIFIER_BYTES);
+        schedule->timetable.unlisted = sample_long(arena, (size_t)(LIMIT_UNLISTED + 1) * UNLISTED_BYTES);
+        schedule->timetable.info.description = sample_long(arena, LIMIT_REASON_BYTES);
+        schedule->timetable.info.source = sample_long(arena, LIMIT_NAME_BYTES);
+    }
 }

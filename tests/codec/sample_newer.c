@@ -232,6 +232,7 @@ void sample_newer_frames(struct arena *arena, struct sample_frame *samples, size
     static const uint64_t digests[] = {3, 0};
     sample_add(samples, count, "zones", FRAME_ZONES)->zones =
         (struct frame_zones){.from_s = 1767225600, .keys = keys, .digests = digests, .n_zones = 2};
+    sample_add(samples, count, "seen", FRAME_SEEN)->seen = (struct frame_seen){.keys = keys, .n_keys = 2};
     sample_add(samples, count, "confirm", FRAME_CONFIRM)->confirm =
         (struct frame_confirm){.term = 7, .round = 300, .is_response = true};
     struct frame *question = sample_add(samples, count, "read_index_counts", FRAME_READ_INDEX);

@@ -385,10 +385,10 @@ static void what_this_build_does_not_know_is_another_version(void **state)
     struct fixture *f = *state;
     assert_int_equal(DECODE(f, HEADER), ERROR_NONE);
     assert_int_equal(DECODE(f, HEADER "\x12\2\x08\1"), ERROR_NONE);                /* a no-op */
-    assert_int_equal(DECODE(f, HEADER "\x12\3\xfa\1\0"), ERROR_VERSION);           /* command kind 31 */
+    assert_int_equal(DECODE(f, HEADER "\x12\3\xfa\3\0"), ERROR_VERSION);           /* command kind 63 */
     assert_int_equal(DECODE(f, HEADER "\x12\4\x12\2\x08\1"), ERROR_NONE);          /* leader */
     assert_int_equal(DECODE(f, HEADER "\x12\6\x12\4\x08\1\x10\1"), ERROR_VERSION); /* with a new field */
-    assert_int_equal(DECODE(f, HEADER "\x12\5\x08\1\xf0\1\1"), ERROR_VERSION);     /* a new field beside the kind */
+    assert_int_equal(DECODE(f, HEADER "\x12\5\x08\1\xf0\3\1"), ERROR_VERSION);     /* a new field beside the kind */
     assert_int_equal(DECODE(f, HEADER "\x1a\0"), ERROR_VERSION);                   /* a new list in the entry */
     assert_int_equal(DECODE(f, "\x0a\x2f" HEADER_FIELDS "\x78\1"), ERROR_VERSION); /* a new field in the header */
 }

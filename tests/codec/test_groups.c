@@ -317,7 +317,7 @@ static void hostile_outcomes_are_refused(void **state)
     assert_int_equal(f->frame.outcomes.results[0].outcome.code, OUTCOME_FROZEN);
     assert_false(DECODE_OUTCOME(f, "\x08\x09"));
     assert_false(DECODE_OUTCOME(f, "\x08\x09\x72\x0a" GROUP));
-    assert_false(DECODE_OUTCOME(f, "\x08\x09\x7a\x14" FREEZE_VIEW "\x40\1"));
+    assert_false(DECODE_OUTCOME(f, "\x08\x09\x7a\x14" FREEZE_VIEW "\x78\1"));
     assert_false(DECODE_OUTCOME(f, "\x08\x09\x7a\x10" FREEZE "\x20\1\x28\1\x30\2"));
 }
 

@@ -200,7 +200,7 @@ static void what_this_build_does_not_know_is_another_version(void **state)
     assert_int_equal(decode_table(f, format, SNAPSHOT_FORMAT_NEWEST + 1, "", 0), ERROR_VERSION);
     assert_int_equal(decode_table(f, format, 0, "", 0), ERROR_CORRUPT);
     assert_int_equal(decode_table(f, rules, (uint8_t)(rules_version_newest() + 1), "", 0), ERROR_VERSION);
-    assert_int_equal(decode_table(f, 0, 0, "\x2a\0", 2), ERROR_VERSION);
+    assert_int_equal(decode_table(f, 0, 0, "\x7a\0", 2), ERROR_VERSION);
     /* A schedule with a list that is new; then policies and a success with fields that are. */
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x09\x0a\1a\x18\0\x20\0\x7a\0"), ERROR_VERSION);
     assert_int_equal(DECODE_SCHEDULES(f, "\x12\x1b\x0a\1a\x18\0\x20\0\x42\x12"

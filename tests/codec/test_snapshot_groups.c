@@ -264,7 +264,7 @@ static void what_this_build_does_not_know_is_another_version(void **state)
 #define NEWER(chunk, bytes) {chunk, bytes, sizeof(bytes) - 1}
         NEWER(GROUPS, "\x1a\x08\x0a\2db\x10\3\x78\1"),
         NEWER(FREEZES, "\x22\x11\x0a\1*\x12\1r\x1a\1w\x20\1\x28\1\x30\1\x78\1"),
-        NEWER(SCHEDULES, "\x2a\0"), /* a kind of things */
+        NEWER(SCHEDULES, "\x7a\0"), /* a kind of things */
 #undef NEWER
     };
     for (size_t i = 0; i < sizeof newer / sizeof newer[0]; i++) {

@@ -1,11 +1,17 @@
+baton_skip_coverage()
+
 # The model's own library sees no header of the server: it has no include path to them.
 add_library(contract_model STATIC contract_model.c contract_model_acquire.c contract_model_commands.c
-                                  contract_model_downtime.c contract_model_instant.c contract_model_ledger.c
+                                  contract_model_declarers.c contract_model_downtime.c contract_model_fleet.c
+                                  contract_model_instant.c contract_model_ledger.c contract_model_members.c
+                                  contract_model_parents.c contract_model_turns.c contract_model_verbs.c
                                   contract_model_tick.c contract_model_timetable.c contract_model_views.c)
 
 add_library(contract_driver STATIC contract_show.c contract_show_firings.c contract_shown.c contract_shown_step.c
                                    contract_core.c contract_core_command.c contract_core_firings.c contract_core_look.c
                                    contract_core_show.c contract_draw.c contract_draw_firings.c
+                                   contract_core_fleet.c contract_draw_fleet.c contract_show_fleet.c
+                                   contract_core_rolling.c contract_draw_rolling.c contract_show_rolling.c contract_promise.c
                                    contract_run.c contract_shrink.c contract_tally.c)
 target_link_libraries(contract_driver PUBLIC contract_model baton_core)
 
@@ -17,6 +23,7 @@ baton_add_test(contract_short COMMAND contract --seed 1 --seeds 10 --steps 20000
 if(NOT BATON_SANITIZE)
     baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 15 --steps 20000)
 endif()
+baton_add_test(contract_rolling COMMAND contract --rolling --seed 1 --seeds 10 --steps 10000)
 # Logs of earlier releases must replay as they were applied.
 baton_add_test(contract_rules_3 COMMAND contract --seed 1 --seeds 10 --steps 20000 --rules 3)
 baton_add_test(contract_rules_4 COMMAND contract --seed 1 --seeds 4 --steps 20000 --rules 4)

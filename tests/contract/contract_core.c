@@ -1,5 +1,7 @@
 #include "base/checksum.h"
 #include "contract_core_private.h"
+#include "contract_show_fleet.h"
+#include "core/hosts.h"
 
 #include <stdlib.h>
 
@@ -35,11 +37,18 @@ static void show_event_firing(const struct firing_view *view, struct contract_te
     show_firing(text, &answer);
 }
 
+static void show_event_halt(const struct halt_event *event, struct contract_text *text)
+{
+    const struct contract_halt halt = core_halt(&event->image);
+    text_piece(text, "of", core_piece(event->schedule_id));
+    show_halt(text, &halt);
+}
+
 void core_hear_event(void *arg, const struct event *event)
 {
-    static const char *const names[] = {"granted", "renewed",   "released",  "expired", "revoked",
-                                        "policy",  "group",     "freeze",    "member",  "missed",
-                                        "failed",  "triggered", "timetable", "mismatch"};
+    static const char *const names[] = {"granted",   "renewed",  "released", "expired", "revoked", "policy",
+                                        "group",     "freeze",   "member",   "missed",  "failed",  "triggered",
+                                        "timetable", "mismatch", "host",     "drain",   "halt"};
     struct contract_core *core = arg;
     struct contract_text *text = core->events;
     text_add(text, "  event ");
@@ -78,8 +87,21 @@ void core_hear_event(void *arg, const struct event *event)
         text_piece(text, "of", core_piece(event->mismatch.schedule_id));
         text_piece(text, "holder", event->mismatch.holder.len == 0 ? piece_of("") : core_piece(event->mismatch.holder));
         break;
+    case EVENT_HOST:
+        text_piece(text, "of", core_piece(event->host.host));
+        text_piece(text, "job", core_piece(event->host.job));
+        text_piece(text, agent_state_name(event->host.state), core_piece(event->host.agent));
+        break;
+    case EVENT_HALT:
+        show_event_halt(&event->halt, text);
+        break;
+    case EVENT_DRAIN:
+        text_piece(text, "of", core_piece(event->drain.host));
+        text_piece(text, "job", core_piece(event->drain.job));
+        break;
     }
     text_flag(text, "gone", event->is_gone);
+    text_flag(text, "unused", event->is_unused);
     if (event->index != core->context.index || event->number != core->n_events++ ||
         event->wall_ms != core->context.wall_ms) {
         text_add(text, " with a wrong index, number or time");
@@ -110,7 +132,10 @@ static void show_outcome_objects(const struct outcome *outcome, struct contract_
     if (outcome->has_group && outcome->code != OUTCOME_UNKNOWN_GROUP) {
         core_show_group(&outcome->group, text);
     }
-    if (outcome->has_freeze) {
+    if (outcome->has_freeze && outcome->notes.obstacle != OBSTACLE_NONE) {
+        show_obstacle(text, &(struct contract_shown_freeze){.scope = core_piece(outcome->freeze.scope),
+                                                            .actor = core_piece(outcome->freeze.actor)});
+    } else if (outcome->has_freeze) {
         core_show_freeze(&outcome->freeze, text);
     }
     if (outcome->has_policy) {
@@ -141,7 +166,15 @@ static void show_one_outcome(const struct outcome *outcome, struct contract_text
     } else if (outcome->code == OUTCOME_UNKNOWN_GROUP) {
         text_piece(text, "group", core_piece(outcome->group.name));
     }
+    if (outcome->n_affected > 0) {
+        text_number(text, "affected", outcome->n_affected);
+    }
     core_show_notes(&outcome->notes, text);
+    const struct fleet_notes *fleet = &outcome->fleet;
+    show_fleet_notes(text, &(struct contract_shown_fleet_notes){.revision = fleet->revision,
+                                                                .declare_epoch = fleet->declare_epoch,
+                                                                .is_drained = fleet->is_drained,
+                                                                .n_forgotten = fleet->n_forgotten});
     text_flag(text, "gone", outcome->is_timetable_gone);
     text_add(text, "\n");
     show_outcome_objects(outcome, text);
@@ -155,7 +188,7 @@ void core_show_outcome(const struct outcome *outcome, struct contract_text *text
     }
 }
 
-/* What lock_table_refuses promises: the outcome, and that nothing changes. */
+/* What lock_table_refuses and lock_table_heartbeat_is_unchanged promise: the outcome, and that nothing changes. */
 struct promise {
     bool is_given;
     uint64_t outcome;
@@ -172,8 +205,10 @@ static uint64_t fingerprint_of(const struct outcome *outcome)
 static struct promise ask_refusal(struct contract_core *core, const struct command *command)
 {
     struct outcome outcome;
-    bool is_given = command->kind == COMMAND_ACQUIRE &&
-                    lock_table_refuses(core->table, &core->context, &command->acquire, &outcome);
+    bool is_given = (command->kind == COMMAND_ACQUIRE &&
+                     lock_table_refuses(core->table, &core->context, &command->acquire, &outcome)) ||
+                    (command->kind == COMMAND_HEARTBEAT &&
+                     lock_table_heartbeat_is_unchanged(core->table, &command->heartbeat, &outcome));
     return (struct promise){.is_given = is_given, .outcome = is_given ? fingerprint_of(&outcome) : 0};
 }
 
@@ -196,7 +231,7 @@ static void check_promise(struct contract_core *core, const struct command *comm
 
 void contract_core_advance(struct contract_core *core, const struct contract_entry *entry, struct contract_text *events)
 {
-    core->context.index++;
+    core->context.index = entry->index;
     core->context.now_ms = entry->now_ms;
     core->context.wall_ms = entry->wall_ms;
     core->context.no_growth = entry->no_growth;
@@ -207,11 +242,15 @@ void contract_core_advance(struct contract_core *core, const struct contract_ent
     struct command again = {.kind = COMMAND_NOOP};
     if (core->last_acquire.name[0] != '\0') {
         again = core_command(&core->last_acquire, &parts);
+        core_resolve_parents(core->table, &core->last_acquire.parents, &again);
     }
     const struct promise promise = ask_refusal(core, &again); /* for a time that the table hasn't reached */
     lock_table_advance(core->table, &core->context);
     if (promise.is_given) {
         check_promise(core, &again, promise, events);
+    }
+    if (core->promise != NULL) {
+        contract_promise_advance(core->promise, entry->now_ms);
     }
 }
 
@@ -235,6 +274,7 @@ struct contract_core_answer contract_core_apply(struct contract_core *core, cons
 {
     struct core_command_parts parts;
     struct command made = core_command(command, &parts);
+    core_resolve_parents(core->table, &command->parents, &made);
     bool is_checked = core->context.index % SKIPPED_CHECK_EVERY == 0 && may_be_skipped(core, &made);
     struct digest128 before = is_checked ? lock_table_digest(core->table) : (struct digest128){0};
     struct outcome outcome;
@@ -248,9 +288,15 @@ struct contract_core_answer contract_core_apply(struct contract_core *core, cons
     }
     lock_table_apply(core->table, &core->context, &made, &outcome);
     core_show_outcome(&outcome, answer);
+    if (core->promise != NULL) {
+        text_add(answer, contract_promise_hear(core->promise, command, &outcome));
+    }
     struct digest128 after = is_checked ? lock_table_digest(core->table) : before;
     if (!digest128_equal(&before, &after)) {
         text_add(answer, "which changed the state, though it was said to need no entry\n");
+    }
+    if (made.kind == COMMAND_HEARTBEAT && outcome.repeated && !promise.is_given) {
+        text_add(answer, "which changed nothing, and would have made an entry\n");
     }
     if (!outcome_answers(&outcome, &made)) {
         text_add(answer, "which is no answer to this command\n");
@@ -264,6 +310,7 @@ void contract_core_probe(struct contract_core *core, const struct contract_comma
 {
     struct core_command_parts parts;
     struct command made = core_command(command, &parts);
+    core_resolve_parents(core->table, &command->parents, &made);
     struct probe probe;
     lock_table_probe(core->table, &made.acquire, &probe);
     text_add(answer, "probe ");
@@ -294,8 +341,14 @@ struct contract_core *contract_core_open(uint32_t rules)
     return core;
 }
 
+void contract_core_watch_promise(struct contract_core *core, const struct contract_model *model)
+{
+    core->promise = contract_promise_open(model);
+}
+
 void contract_core_close(struct contract_core *core)
 {
+    contract_promise_close(core->promise);
     lock_table_close(core->table);
     free(core);
 }

@@ -7,10 +7,14 @@
 
 struct contract_core;
 struct contract_core *contract_core_open(uint32_t rules); /* the feature version */
+/* From now on, a broken promise of rolling jobs (contract_promise.h) shows in the answer. */
+void contract_core_watch_promise(struct contract_core *core, const struct contract_model *model);
 void contract_core_close(struct contract_core *core);
 
 /* What identifies the expression and zone of a definition, to the table. */
 uint64_t contract_core_rule(const struct contract_definition *definition);
+/* … and what identifies an agent's report. */
+uint64_t contract_core_revision(const struct contract_agent_report *report);
 
 /* Begins an entry. `events` gets what happened, a line each. */
 void contract_core_advance(struct contract_core *core, const struct contract_entry *entry,

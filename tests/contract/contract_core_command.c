@@ -1,6 +1,6 @@
 #include "contract_core_private.h"
 
-static struct slice slice(const char *text)
+struct slice core_slice(const char *text)
 {
     return slice_of(text[0] == '\0' ? NULL : text);
 }
@@ -9,7 +9,7 @@ static struct command make_renewal_command(const struct contract_command *from, 
 {
     for (int i = 0; i < from->n_renewals; i++) {
         const struct contract_renewal *renewal = &from->renewals[i];
-        renewals[i] = (struct renew_command){.schedule_id = slice(renewal->schedule),
+        renewals[i] = (struct renew_command){.schedule_id = core_slice(renewal->schedule),
                                              .token = renewal->token,
                                              .has_ttl = renewal->has_ttl,
                                              .ttl_ms = renewal->ttl_ms};
@@ -23,9 +23,9 @@ static struct command make_renewal_command(const struct contract_command *from, 
 
 static struct timetable_definition make_definition(const struct contract_definition *definition)
 {
-    return (struct timetable_definition){.cron = slice(definition->cron),
+    return (struct timetable_definition){.cron = core_slice(definition->cron),
                                          .every_ms = definition->every_ms,
-                                         .timezone = slice(definition->timezone),
+                                         .timezone = core_slice(definition->timezone),
                                          .window_ms = definition->window_ms,
                                          .retry_delay_ms = definition->retry_delay_ms,
                                          .max_attempts = definition->max_attempts,
@@ -40,9 +40,14 @@ uint64_t contract_core_rule(const struct contract_definition *definition)
 
 static struct declaration make_declaration(const struct contract_declaration *declaration)
 {
-    return (struct declaration){.definition = make_definition(&declaration->definition),
-                                .keeps_existing = declaration->keeps_existing,
-                                .is_admin = declaration->is_admin};
+    return (struct declaration){
+        .definition = make_definition(&declaration->definition),
+        .info = {.estimate_ms = declaration->info.estimate_ms,
+                 .description = slice_of(declaration->has_description ? declaration->info.description : NULL),
+                 .source = slice_of(declaration->has_source ? declaration->info.source : NULL)},
+        .has_estimate = declaration->has_estimate,
+        .keeps_existing = declaration->keeps_existing,
+        .is_admin = declaration->is_admin};
 }
 
 static struct firing_facts make_facts(const struct contract_facts *facts)
@@ -60,7 +65,7 @@ static struct firing_facts make_facts(const struct contract_facts *facts)
 static struct run_report make_report(const struct contract_report *from)
 {
     struct run_report report = {
-        .message = slice(from->message), .has_exit_code = from->has_exit_code, .exit_code = from->exit_code};
+        .message = core_slice(from->message), .has_exit_code = from->has_exit_code, .exit_code = from->exit_code};
     CHECK(from->failure == NULL || firing_reason_parse(slice_of(from->failure), &report.failure));
     return report;
 }
@@ -69,7 +74,7 @@ static struct command make_tick(const struct contract_command *from)
 {
     const struct contract_tick *tick = &from->tick;
     return (struct command){.kind = COMMAND_TICK,
-                            .tick = {.schedule_id = slice(from->name),
+                            .tick = {.schedule_id = core_slice(from->name),
                                      .hash = tick->rule,
                                      .expected_next_s = tick->expected_next_s,
                                      .next_s = tick->next_s,
@@ -87,12 +92,14 @@ static struct command make_acquire(const struct contract_command *from, struct d
 {
     *declaration = make_declaration(&from->declaration);
     const struct contract_body *body = &from->body;
+    enum firing_reason decline = FIRING_REASON_NONE;
+    CHECK(from->decline == NULL || firing_reason_parse(slice_of(from->decline), &decline));
     return (struct command){.kind = COMMAND_ACQUIRE,
-                            .acquire = {.schedule_id = slice(from->name),
-                                        .holder = slice(body->holder),
-                                        .occurrence = slice(body->occurrence),
-                                        .idempotency_key = slice(from->key),
-                                        .metadata = slice(body->metadata),
+                            .acquire = {.schedule_id = core_slice(from->name),
+                                        .holder = core_slice(body->holder),
+                                        .occurrence = core_slice(body->occurrence),
+                                        .idempotency_key = core_slice(from->key),
+                                        .metadata = core_slice(body->metadata),
                                         .has_ttl = body->has_ttl,
                                         .ttl_ms = body->ttl_ms,
                                         .has_estimate = body->has_estimate,
@@ -101,6 +108,12 @@ static struct command make_acquire(const struct contract_command *from, struct d
                                         .wants_firing = body->wants_firing,
                                         .is_provisional = from->is_provisional,
                                         .is_standby = from->is_standby,
+                                        .has_constraints = from->has_constraints,
+                                        .constraints = core_constraints(&from->constraints),
+                                        .knows_reruns = from->knows_reruns,
+                                        .may_overlap = from->may_overlap,
+                                        .decline = decline,
+                                        .decline_message = core_slice(from->report.message),
                                         .declaration = from->has_declaration ? declaration : NULL,
                                         .facts = make_facts(&from->facts)}};
 }
@@ -112,11 +125,11 @@ static struct command make_release(const struct contract_command *from)
                                                 [CONTRACT_ABANDONED] = RUN_ABANDONED,
                                                 [CONTRACT_ENDED] = RUN_ENDED};
     return (struct command){.kind = COMMAND_RELEASE,
-                            .release = {.schedule_id = slice(from->name),
+                            .release = {.schedule_id = core_slice(from->name),
                                         .token = from->token,
                                         .has_outcome = from->outcome != CONTRACT_NOTHING,
                                         .outcome = outcomes[from->outcome],
-                                        .bound_holder = slice(from->body.is_endless ? from->body.holder : ""),
+                                        .bound_holder = core_slice(from->body.is_endless ? from->body.holder : ""),
                                         .is_endless = from->body.is_endless,
                                         .report = make_report(&from->report)}};
 }
@@ -125,21 +138,41 @@ static struct command make_put_schedule(const struct contract_command *from)
 {
     const struct contract_policy *policy = &from->policy;
     return (struct command){.kind = COMMAND_PUT_SCHEDULE,
-                            .put_schedule = {.schedule_id = slice(from->name),
+                            .put_schedule = {.schedule_id = core_slice(from->name),
                                              .policy = {.estimate_ms = policy->estimate_ms,
                                                         .margin_ms = policy->margin_ms,
                                                         .max_ttl_ms = policy->max_ttl_ms,
                                                         .min_hold_ms = policy->min_hold_ms,
                                                         .slots = policy->slots,
                                                         .max_attempts = policy->max_attempts,
-                                                        .description = slice(policy->description),
-                                                        .group = slice(policy->group),
+                                                        .description = core_slice(policy->description),
+                                                        .group = core_slice(policy->group),
                                                         .expected_every_ms = policy->expected_every_ms}}};
+}
+
+static struct command make_put_timetable(const struct contract_command *from)
+{
+    return (struct command){.kind = COMMAND_PUT_TIMETABLE,
+                            .put_timetable = {.schedule_id = core_slice(from->name),
+                                              .holder = core_slice(from->body.holder),
+                                              .declaration = make_declaration(&from->declaration),
+                                              .facts = make_facts(&from->facts),
+                                              .has_constraints = from->has_constraints,
+                                              .constraints = core_constraints(&from->constraints)}};
+}
+
+static struct command make_trigger(const struct contract_command *from)
+{
+    return (struct command){.kind = COMMAND_TRIGGER,
+                            .trigger = {.schedule_id = core_slice(from->name),
+                                        .idempotency_key = core_slice(from->key),
+                                        .rerun_of_s = from->rerun_of_s,
+                                        .is_forced = from->force}};
 }
 
 struct command core_command(const struct contract_command *from, struct core_command_parts *parts)
 {
-    struct slice name = slice(from->name);
+    struct slice name = core_slice(from->name);
     switch (from->kind) {
     case CONTRACT_ACQUIRE:
         return make_acquire(from, &parts->declaration);
@@ -149,12 +182,16 @@ struct command core_command(const struct contract_command *from, struct core_com
     case CONTRACT_RELEASE:
         return make_release(from);
     case CONTRACT_REVOKE:
+    case CONTRACT_STOP:
         return (struct command){.kind = COMMAND_REVOKE,
                                 .revoke = {.schedule_id = name,
-                                           .actor = slice(from->actor),
-                                           .reason = slice(from->reason),
+                                           .actor = core_slice(from->actor),
+                                           .reason = core_slice(from->reason),
                                            .token = from->token,
-                                           .force = from->force}};
+                                           .force = from->force,
+                                           .is_stop = from->kind == CONTRACT_STOP}};
+    case CONTRACT_RESUME:
+        return (struct command){.kind = COMMAND_RESUME, .resume = {.schedule_id = name}};
     case CONTRACT_PUT_SCHEDULE:
         return make_put_schedule(from);
     case CONTRACT_DELETE_SCHEDULE:
@@ -164,34 +201,38 @@ struct command core_command(const struct contract_command *from, struct core_com
     case CONTRACT_DELETE_GROUP:
         return (struct command){.kind = COMMAND_DELETE_GROUP, .delete_group = {.name = name}};
     case CONTRACT_PUT_FREEZE:
-        return (struct command){
-            .kind = COMMAND_PUT_FREEZE,
-            .put_freeze = {
-                .scope = name, .actor = slice(from->actor), .reason = slice(from->reason), .ttl_ms = from->ttl_ms}};
+        return (struct command){.kind = COMMAND_PUT_FREEZE,
+                                .put_freeze = {.scope = name,
+                                               .actor = core_slice(from->actor),
+                                               .reason = core_slice(from->reason),
+                                               .ttl_ms = from->ttl_ms}};
     case CONTRACT_DELETE_FREEZE:
         return (struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = name}};
     case CONTRACT_PUT_TIMETABLE:
-        return (struct command){.kind = COMMAND_PUT_TIMETABLE,
-                                .put_timetable = {.schedule_id = name,
-                                                  .holder = slice(from->body.holder),
-                                                  .declaration = make_declaration(&from->declaration),
-                                                  .facts = make_facts(&from->facts)}};
+        return make_put_timetable(from);
     case CONTRACT_DELETE_TIMETABLE:
         return (struct command){.kind = COMMAND_DELETE_TIMETABLE,
                                 .delete_timetable = {.schedule_id = name,
-                                                     .holder = slice(from->body.holder),
-                                                     .is_admin = from->declaration.is_admin}};
+                                                     .holder = core_slice(from->body.holder),
+                                                     .is_admin = from->declaration.is_admin,
+                                                     .agent = core_slice(from->presence.agent)}};
     case CONTRACT_TICK:
         return make_tick(from);
     case CONTRACT_TRIGGER:
-        return (struct command){.kind = COMMAND_TRIGGER,
-                                .trigger = {.schedule_id = name, .idempotency_key = slice(from->key)}};
+        return make_trigger(from);
     case CONTRACT_CLEAR_OCCURRENCES:
         return (struct command){.kind = COMMAND_CLEAR_OCCURRENCES, .clear_occurrences = {.schedule_id = name}};
     case CONTRACT_PURGE_SCHEDULE:
         return (struct command){.kind = COMMAND_PURGE_SCHEDULE, .purge_schedule = {.schedule_id = name}};
     case CONTRACT_LEADER:
         return (struct command){.kind = COMMAND_LEADER};
+    case CONTRACT_HEARTBEAT:
+    case CONTRACT_AGENT_TIMEOUT:
+    case CONTRACT_FORGET_HOST:
+    case CONTRACT_PUT_DRAIN:
+    case CONTRACT_DELETE_DRAIN:
+    case CONTRACT_PUT_NOTIFIER:
+        return core_fleet_command(from);
     case CONTRACT_NOOP:
         break;
     }

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-static void take_text(char to[CONTRACT_TEXT], struct slice from)
+void core_take_text(char to[CONTRACT_TEXT], struct slice from)
 {
     CHECK(from.len < CONTRACT_TEXT);
     if (from.len > 0) {
@@ -26,6 +26,8 @@ struct contract_firing_answer core_firing(const struct firing_view *view)
                                                        .window_end_ms = record->window_end_ms,
                                                        .local_s = record->local_s,
                                                        .trigger = record->trigger,
+                                                       .rerun_of_s = record->rerun_of_s,
+                                                       .is_forced = record->is_forced,
                                                        .state = firing_state_name(record->state),
                                                        .reason = core_reason_name(record->reason),
                                                        .attempts = record->attempts,
@@ -37,8 +39,8 @@ struct contract_firing_answer core_firing(const struct firing_view *view)
                                                        .ended_wall_ms = record->ended_wall_ms,
                                                        .has_exit_code = record->has_exit_code,
                                                        .exit_code = record->exit_code}};
-    take_text(answer.firing.holder, record->holder);
-    take_text(answer.message, view->message);
+    core_take_text(answer.firing.holder, record->holder);
+    core_take_text(answer.message, view->message);
     return answer;
 }
 
@@ -55,8 +57,8 @@ static struct contract_definition take_definition(const struct timetable_definit
                                              .retry_delay_ms = from->retry_delay_ms,
                                              .max_attempts = from->max_attempts,
                                              .is_enforced = from->is_enforced};
-    take_text(definition.cron, from->cron);
-    take_text(definition.timezone, from->timezone);
+    core_take_text(definition.cron, from->cron);
+    core_take_text(definition.timezone, from->timezone);
     return definition;
 }
 
@@ -72,11 +74,14 @@ void core_show_timetable(const struct timetable_view *view, struct contract_text
                                                .has_last_problem = view->has_last_problem,
                                                .n_triggers = view->n_triggers};
     for (size_t i = 0; i < view->n_declarers; i++) {
-        take_text(answer.declarers[i], view->declarers[i].name);
+        core_take_text(answer.declarers[i], view->declarers[i].name);
         answer.is_conflict[i] = view->declarers[i].is_conflict;
     }
-    take_text(answer.unplanned_occurrence, view->unplanned_occurrence);
-    take_text(answer.unplanned_holder, view->unplanned_holder);
+    answer.info.estimate_ms = view->info.estimate_ms;
+    core_take_text(answer.info.description, view->info.description);
+    core_take_text(answer.info.source, view->info.source);
+    core_take_text(answer.unplanned_occurrence, view->unplanned_occurrence);
+    core_take_text(answer.unplanned_holder, view->unplanned_holder);
     if (view->has_last_firing) {
         answer.last_firing = core_firing(&view->last_firing);
     }
@@ -104,9 +109,12 @@ void core_show_notes(const struct acquire_notes *from, struct contract_text *tex
         .next_s = from->next_s,
         .declaration = from->declaration == DECLARATION_NONE ? NULL : declaration_status_name(from->declaration),
         .n_conflicts = from->n_conflicts,
+        .blocked_by = from->obstacle == OBSTACLE_NONE ? NULL : obstacle_name(from->obstacle),
+        .planned_s = from->planned_s,
+        .is_rerun = from->is_rerun,
     };
     for (size_t i = 0; i < from->n_conflicts; i++) {
-        take_text(names[i], from->conflicts[i]);
+        core_take_text(names[i], from->conflicts[i]);
         notes.conflicts[i] = names[i];
     }
     show_notes(text, &notes);
@@ -170,7 +178,7 @@ struct contract_command core_tick(const struct tick_command *tick)
                                                 .n_instants = tick->n_instants,
                                                 .outage_from_ms = tick->outage_from_ms,
                                                 .outage_to_ms = tick->outage_to_ms}};
-    take_text(command.name, tick->schedule_id);
+    core_take_text(command.name, tick->schedule_id);
     for (size_t i = 0; i < tick->n_instants; i++) {
         command.tick.instants_s[i] = tick->instants_s[i];
         command.tick.locals_s[i] = tick->locals_s != NULL ? tick->locals_s[i] : 0;

@@ -18,6 +18,9 @@ static void look_at_counts(struct contract_core *core, struct contract_text *tex
     text_number(text, "groups", counts.groups);
     text_number(text, "freezes", counts.freezes);
     text_number(text, "timetables", counts.timetables);
+    text_number(text, "agents", counts.agents);
+    text_number(text, "agents_up", counts.agents_up);
+    text_number(text, "drains", counts.drains);
     text_number(text, "next_end_ms", lock_table_next_lock_deadline(core->table));
     text_number(text, "next_change_ms", lock_table_next_deadline(core->table));
     text_add(text, "\n");
@@ -158,6 +161,8 @@ void contract_core_look(struct contract_core *core, const struct contract_comman
     list_freezes(core, look->slots, text);
     core_look_at_ledger(core->table, look, text);
     core_list_timetables(core->table, query.prefix, text);
+    core_look_at_fleet(core->table, look, text);
+    core_look_at_rolling(core->table, look->name, text);
 }
 
 /* ---- images ---- */
@@ -168,6 +173,7 @@ static struct lock_table *load(struct lock_table_frozen *frozen)
     struct table_image numbers;
     struct group_image group;
     struct freeze_image freeze;
+    struct fleet_item item;
     struct schedule_image schedule;
     lock_table_frozen_table(frozen, &numbers);
     CHECK(lock_table_load_table(table, &numbers) == ERROR_NONE);
@@ -176,6 +182,9 @@ static struct lock_table *load(struct lock_table_frozen *frozen)
     }
     while (lock_table_frozen_next_freeze(frozen, &freeze)) {
         CHECK(lock_table_load_freeze(table, &freeze) == ERROR_NONE);
+    }
+    while (lock_table_frozen_next_fleet_item(frozen, &item)) {
+        CHECK(lock_table_load_fleet_item(table, &item) == ERROR_NONE);
     }
     while (lock_table_frozen_next(frozen, &schedule)) {
         CHECK(lock_table_load_schedule(table, &schedule) == ERROR_NONE);

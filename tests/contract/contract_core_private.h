@@ -3,7 +3,9 @@
 #define BATON_TESTS_CONTRACT_CORE_PRIVATE_H
 
 #include "contract_core.h"
+#include "contract_promise.h"
 #include "contract_show_firings.h"
+#include "contract_show_rolling.h"
 
 #include "core/lock_table.h"
 
@@ -12,6 +14,7 @@ struct contract_core {
     struct apply_context context;
     struct contract_text *events;         /* of whoever is asking just now */
     uint32_t n_events;                    /* of the entry */
+    struct contract_promise *promise;     /* NULL: it is not checked */
     struct contract_command last_acquire; /* asked again before each entry; its name is "": there was none */
 };
 
@@ -21,9 +24,16 @@ struct core_command_parts {
     struct declaration declaration;
 };
 struct command core_command(const struct contract_command *from, struct core_command_parts *parts);
+struct command core_fleet_command(const struct contract_command *from);
+struct constraints core_constraints(const struct contract_constraints *from);
+/* Adds the parents' facts to an acquire, with the hash that a leader would get from this table. */
+void core_resolve_parents(struct lock_table *table, const struct contract_parent_facts *from, struct command *command);
+struct slice core_slice(const char *text); /* "" is absent */
+void core_take_text(char to[CONTRACT_TEXT], struct slice from);
 /* The other way, for what a leader adds. */
 struct contract_facts core_facts(const struct firing_facts *facts);
 struct contract_command core_tick(const struct tick_command *tick);
+struct contract_command core_agent_timeout(const struct agent_timeout_command *timeout);
 
 /* Writes an event to whoever is asking just now. `arg` is the core. */
 void core_hear_event(void *arg, const struct event *event);
@@ -46,5 +56,8 @@ void core_show_timetable(const struct timetable_view *view, struct contract_text
 void core_show_notes(const struct acquire_notes *from, struct contract_text *text);
 void core_look_at_ledger(struct lock_table *table, const struct contract_command *look, struct contract_text *text);
 void core_list_timetables(struct lock_table *table, struct slice prefix, struct contract_text *text);
+struct contract_halt core_halt(const struct halt_image *image);
+void core_look_at_rolling(struct lock_table *table, const char *id, struct contract_text *text);
+void core_look_at_fleet(struct lock_table *table, const struct contract_command *look, struct contract_text *text);
 
 #endif

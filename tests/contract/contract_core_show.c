@@ -96,6 +96,8 @@ void core_show_freeze(const struct freeze_view *view, struct contract_text *text
         .ttl_ms = view->ttl_ms,
         .remaining_ms = view->remaining_ms,
         .created_wall_ms = view->created_wall_ms,
+        .is_drain = view->is_drain,
+        .is_endless = view->is_endless,
         .expires_wall_ms = view->expires_wall_ms,
     };
     show_freeze(text, "  freeze", &freeze);

@@ -43,19 +43,42 @@ void copy_text(char to[CONTRACT_TEXT], const char *from)
     (void)snprintf(to, CONTRACT_TEXT, "%s", from);
 }
 
-void contract_draw_init(struct contract_draw *draw, uint64_t seed, uint32_t rules)
+void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contract_profile profile)
 {
+    uint32_t rules = profile.rules;
     *draw = (struct contract_draw){.random = seed, .rules = rules, .entry = 1, .ends_entry = true, .now_ms = 1000};
     draw->is_crowded = seed % 10 == 5;
     draw->holders = draw->is_crowded ? 24 : percent(draw, 20) ? 12 : 6;
     draw->busy = (int)below(draw, CONTRACT_DRAW_SCHEDULES);
     draw->wall_offset_ms = (FIRST_HOUR_S + 30 * 86400) * (int64_t)1000;
     draw->has_timetables = rules >= 4 && seed % 2 == 0;
+    if (profile.is_rolling) {
+        draw->is_rolling = true;
+        draw->is_crowded = false;
+        draw->holders = 3;
+        draw->dissent_percent = seed % 2 == 0 ? 2 : 20;
+        draw->parallel = seed % 3 == 0 ? 2 : 1;
+    } else if (rules >= 5 && draw->has_timetables) {
+        draw->holders = seed % 6 == 2 ? 20 : draw->holders; /* more than a timetable lists */
+        draw->fleet_percent = seed % 10 == 0 ? 0 : 12;
+    } else if (rules >= 5) {
+        draw->fleet_percent = seed % 4 == 3 ? 4 : 0;
+    }
+}
+
+const char *draw_schedule_after_busy(const struct contract_draw *draw, int distance)
+{
+    return SCHEDULES[(draw->busy + distance) % CONTRACT_DRAW_SCHEDULES];
 }
 
 static int draw_schedule(struct contract_draw *draw)
 {
     return percent(draw, 40) ? draw->busy : (int)below(draw, CONTRACT_DRAW_SCHEDULES);
+}
+
+static const char *draw_schedule_name(struct contract_draw *draw)
+{
+    return draw->is_rolling ? draw_rolling_schedule(draw) : SCHEDULES[draw_schedule(draw)];
 }
 
 static bool is_timetabled(const struct contract_draw *draw, int schedule)
@@ -70,7 +93,7 @@ static uint64_t draw_pause_ms(struct contract_draw *draw)
     if (draw->idle_commands > 0) {
         return 15 * CONTRACT_DAY_MS + below(draw, 15 * CONTRACT_DAY_MS);
     }
-    uint64_t dice = below(draw, draw->is_crowded && percent(draw, 95) ? 8000 : 10000);
+    uint64_t dice = below(draw, (draw->is_crowded || draw->is_rolling) && percent(draw, 95) ? 8000 : 10000);
     if (dice < 3500) {
         return 0;
     }
@@ -107,7 +130,7 @@ static struct contract_entry draw_entry(struct contract_draw *draw, const struct
     struct contract_counts counts;
     contract_model_count(model, &counts);
     uint64_t now_ms = draw->now_ms + draw_pause_ms(draw);
-    if (counts.next_end_ms != UINT64_MAX && percent(draw, 8)) {
+    if (counts.next_end_ms != UINT64_MAX && percent(draw, draw->is_rolling ? 1 : 8)) {
         now_ms = counts.next_end_ms - below(draw, 2);
     }
     draw->now_ms = now_ms;
@@ -119,7 +142,8 @@ static struct contract_entry draw_entry(struct contract_draw *draw, const struct
         static const int64_t shifts_s[] = {0, 0, 20, -20, 90};
         draw->zone_shift_s = PICK(draw, shifts_s);
     }
-    struct contract_entry entry = {.now_ms = now_ms,
+    struct contract_entry entry = {.index = draw->entry,
+                                   .now_ms = now_ms,
                                    .wall_ms = draw->wall_offset_ms + (int64_t)now_ms - (int64_t)below(draw, 300)};
     entry.no_growth = percent(draw, 1);
     entry.wall_is_agreed = percent(draw, 93);
@@ -332,16 +356,15 @@ static void draw_acquire(struct contract_draw *draw, const struct contract_model
 /* Mostly one with a lock that lives. */
 static const char *draw_held(struct contract_draw *draw, const struct contract_model *model)
 {
-    const char *schedule = SCHEDULES[draw_schedule(draw)];
+    const char *schedule = draw_schedule_name(draw);
     const struct contract_run *holders[CONTRACT_SLOTS];
     for (int tries = 0; tries < 5 && contract_model_holders(model, schedule, holders) == 0; tries++) {
-        schedule = SCHEDULES[draw_schedule(draw)];
+        schedule = draw_schedule_name(draw);
     }
     return schedule;
 }
 
-/* Mostly of a grant that lives, else of one of the last; rarely another schedule's, or nobody's. */
-static uint64_t draw_token(struct contract_draw *draw, const struct contract_model *model, const char *schedule)
+uint64_t draw_token(struct contract_draw *draw, const struct contract_model *model, const char *schedule)
 {
     const struct contract_run *runs;
     size_t n_runs = contract_model_runs(model, schedule, &runs);
@@ -357,7 +380,7 @@ static uint64_t draw_token(struct contract_draw *draw, const struct contract_mod
     return back < counts.next_token && !percent(draw, 2) ? counts.next_token - back : CONTRACT_NO_TOKEN;
 }
 
-static uint32_t step_of(const struct contract_model *model, const uint32_t *granted_by, uint64_t token)
+uint32_t step_of(const struct contract_model *model, const uint32_t *granted_by, uint64_t token)
 {
     struct contract_counts counts;
     contract_model_count(model, &counts);
@@ -479,7 +502,7 @@ static void draw_put_schedule(struct contract_draw *draw, struct contract_comman
     static const uint32_t slots[] = {1, 2, 3, 12, 256};
     static const uint32_t attempts[] = {1, 1, 2, 3, 1000000};
     static const uint64_t expected[] = {0, 0, 1, 60000, 9007199254740991};
-    copy_text(command->name, SCHEDULES[draw_schedule(draw)]);
+    copy_text(command->name, draw_schedule_name(draw));
     command->policy = (struct contract_policy){.estimate_ms = PICK(draw, estimates),
                                                .margin_ms = PICK(draw, margins),
                                                .max_ttl_ms = PICK(draw, longest),
@@ -568,7 +591,18 @@ static void draw_command(struct contract_draw *draw, const struct contract_model
         draw_timetable_command(draw, model, command);
         return;
     }
+    if (draw->canary_commands > 0 || (draw->fleet_percent > 0 && percent(draw, draw->fleet_percent))) {
+        draw_fleet_command(draw, model, granted_by, step);
+        return;
+    }
     command->kind = draw->is_crowded && percent(draw, 50) ? CONTRACT_ACQUIRE : draw_kind(draw);
+    draw_common_command(draw, model, granted_by, step);
+}
+
+void draw_common_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
+                         struct contract_step *step)
+{
+    struct contract_command *command = &step->command;
     switch (command->kind) {
     case CONTRACT_ACQUIRE:
         draw_acquire(draw, model, command);
@@ -591,7 +625,7 @@ static void draw_command(struct contract_draw *draw, const struct contract_model
         draw_put_schedule(draw, command);
         break;
     case CONTRACT_DELETE_SCHEDULE:
-        copy_text(command->name, SCHEDULES[draw_schedule(draw)]);
+        copy_text(command->name, draw_schedule_name(draw));
         break;
     case CONTRACT_PUT_GROUP:
     case CONTRACT_DELETE_GROUP:
@@ -608,7 +642,7 @@ static void draw_command(struct contract_draw *draw, const struct contract_model
 
 static void draw_look(struct contract_draw *draw, struct contract_command *look)
 {
-    copy_text(look->name, SCHEDULES[draw_schedule(draw)]);
+    copy_text(look->name, draw_schedule_name(draw));
     copy_text(look->key, PICK(draw, PREFIXES));
     if (percent(draw, 30)) {
         write_text(look->body.holder, "host-", below(draw, draw->holders));
@@ -624,11 +658,11 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
         draw->entry++;
         draw->time = draw_entry(draw, model);
     }
-    step->rules = draw->rules;
+    step->profile = (struct contract_profile){.rules = draw->rules, .is_rolling = draw->is_rolling};
     step->id = ++draw->n_steps;
     step->entry = draw->entry;
     step->time = draw->time;
-    uint64_t dice = below(draw, 2000);
+    uint64_t dice = below(draw, draw->is_rolling ? 1000 : 2000);
     draw->ends_entry = dice == 0;
     if (draw->has_new_leader) {
         draw->has_new_leader = false;
@@ -638,6 +672,8 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
     } else if (dice < 120) {
         step->kind = CONTRACT_STEP_LOOK;
         draw_look(draw, &step->command);
+    } else if (draw->is_rolling) {
+        draw_rolling_command(draw, model, granted_by, step);
     } else {
         draw_command(draw, model, granted_by, step);
     }

@@ -12,6 +12,9 @@ enum {
 struct contract_draw {
     uint64_t random;
     uint32_t rules;
+    bool is_rolling;
+    unsigned dissent_percent; /* of the statements in a rolling run differ from what the other hosts have */
+    uint32_t parallel;        /* … which is this */
     uint32_t entry;
     bool ends_entry;  /* the last step did */
     uint32_t n_steps; /* drawn so far */
@@ -19,6 +22,9 @@ struct contract_draw {
     int64_t wall_offset_ms;     /* the wall clock less cluster time */
     bool has_new_leader;        /* the next step says so */
     bool has_timetables;        /* in half of the runs, on the busy schedule and the one after it */
+    unsigned fleet_percent;     /* of the commands; 0 in some runs */
+    unsigned canary_commands;   /* left of a trial of a new timetable on one host … */
+    char canary[CONTRACT_TEXT]; /* … which is this one */
     unsigned idle_commands;     /* left of a period in which nobody asks for the busy schedule */
     struct contract_entry time; /* of the entry */
     unsigned holders;           /* 6, in some runs 12 or 24 */
@@ -31,7 +37,7 @@ struct contract_draw {
     unsigned n_asked[CONTRACT_DRAW_SCHEDULES];
 };
 
-void contract_draw_init(struct contract_draw *draw, uint64_t seed, uint32_t rules);
+void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contract_profile profile);
 /* `granted_by[t]` is the id of the step that got token t; it has room for the model's next token. */
 void contract_draw_step(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                         struct contract_step *step);

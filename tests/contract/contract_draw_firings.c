@@ -73,8 +73,8 @@ static void toggle_marker(struct contract_definition *definition)
 }
 
 /* Mostly what is in force. With a full disk always: a change may drop records, and the model counts no bytes. */
-static void draw_declaration(struct contract_draw *draw, const struct contract_model *model,
-                             struct contract_command *command, unsigned changes_percent)
+void draw_declaration(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command,
+                      unsigned changes_percent)
 {
     struct contract_declaration *declaration = &command->declaration;
     struct contract_timetable_answer timetable;
@@ -96,6 +96,9 @@ static void draw_declaration(struct contract_draw *draw, const struct contract_m
         definition->rule = contract_core_rule(definition);
     }
     declaration->keeps_existing = percent(draw, 40);
+    if (draw->rules >= 5 && percent(draw, 20)) {
+        draw_job_info(draw, declaration);
+    }
 }
 
 /* ---- acquires and releases ---- */
@@ -279,6 +282,9 @@ void draw_timetable_command(struct contract_draw *draw, const struct contract_mo
         command->declaration.is_admin = percent(draw, 50);
         write_text(command->body.holder, "host-", below(draw, draw->holders));
         command->body.holder[0] = percent(draw, 10) ? '\0' : command->body.holder[0];
+        if (draw->rules >= 5 && command->body.holder[0] != '\0' && percent(draw, 50)) {
+            draw_agent_name(draw, command->presence.agent);
+        }
     } else if (dice < 990) {
         command->kind = CONTRACT_TRIGGER;
         write_text(command->key, "trigger-key-", percent(draw, 20) ? below(draw, 3) : draw->keys++);

@@ -14,6 +14,16 @@ void copy_text(char to[CONTRACT_TEXT], const char *from);
 /* An instant in one of the ways to write it, and some that look like one. `s` is of 1970. */
 void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEXT]);
 
+/* Of the schedules in a fixed circle; 0 is the busy one. */
+const char *draw_schedule_after_busy(const struct contract_draw *draw, int distance);
+/* Mostly of a grant that lives, else of one of the last; rarely another schedule's, or nobody's. */
+uint64_t draw_token(struct contract_draw *draw, const struct contract_model *model, const char *schedule);
+uint32_t step_of(const struct contract_model *model, const uint32_t *granted_by, uint64_t token);
+
+/* Fills in a command of the kind that the step has: one about a lock, a policy, a group or a freeze. */
+void draw_common_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
+                         struct contract_step *step);
+
 /* ---- contract_draw_firings.c ---- */
 
 /* Turns an acquire into one for a firing of its schedule, perhaps with a declaration. */
@@ -21,9 +31,24 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
 /* Fills in the facts as a leader does, now and then from an outdated timetable. */
 void draw_facts(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command);
 void draw_report(struct contract_draw *draw, struct contract_command *release);
-/* One of the commands about timetables, for command->name. */
 void draw_tick(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command);
+void draw_declaration(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command,
+                      unsigned changes_percent);
+/* One of the commands about timetables, for command->name. */
 void draw_timetable_command(struct contract_draw *draw, const struct contract_model *model,
                             struct contract_command *command);
+
+/* ---- contract_draw_fleet.c ---- */
+
+void draw_fleet_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
+                        struct contract_step *step);
+void draw_agent_name(struct contract_draw *draw, char name[CONTRACT_TEXT]);
+void draw_job_info(struct contract_draw *draw, struct contract_declaration *declaration);
+
+/* ---- contract_draw_rolling.c ---- */
+
+const char *draw_rolling_schedule(struct contract_draw *draw);
+void draw_rolling_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
+                          struct contract_step *step);
 
 #endif

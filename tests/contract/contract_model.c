@@ -120,6 +120,18 @@ struct contract_occurrence *model_occurrence(struct contract_schedule *schedule,
     return NULL;
 }
 
+struct contract_occurrence *model_remember(struct contract_schedule *schedule, const char *text)
+{
+    struct contract_occurrence *occurrence = model_occurrence(schedule, text);
+    if (occurrence == NULL) {
+        REQUIRE(schedule->n_occurrences < MODEL_OCCURRENCES);
+        occurrence = &schedule->occurrences[schedule->n_occurrences++];
+        *occurrence = (struct contract_occurrence){.instant = contract_instant_read(text)};
+        model_text(occurrence->text, text);
+    }
+    return occurrence;
+}
+
 struct contract_group *model_group(struct contract_model *model, const char *name)
 {
     for (int i = 0; i < CONTRACT_GROUPS; i++) {
@@ -139,27 +151,6 @@ size_t model_live(const struct contract_schedule *schedule)
     return live;
 }
 
-size_t model_group_grants(const struct contract_model *model, const char *name,
-                          const struct contract_run *grants[CONTRACT_GRANTS])
-{
-    size_t n = 0;
-    for (int i = 0; i < CONTRACT_SCHEDULES; i++) {
-        const struct contract_schedule *schedule = &model->schedules[i];
-        for (size_t j = 0; j < schedule->n_runs; j++) {
-            const struct contract_run *run = &schedule->runs[j];
-            if (!run->has_slot || !model_text_equal(run->group, name)) {
-                continue;
-            }
-            size_t at = n++;
-            for (; at > 0 && grants[at - 1]->token > run->token; at--) {
-                grants[at] = grants[at - 1];
-            }
-            grants[at] = run;
-        }
-    }
-    return n;
-}
-
 static bool is_in_scope(const char *scope, const char *schedule)
 {
     size_t len = strlen(scope);
@@ -176,7 +167,7 @@ static bool is_wider(const char *a, const char *b)
     return is_prefix && (b[strlen(b) - 1] != '*' || strlen(a) < strlen(b));
 }
 
-const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule)
+static const struct contract_freeze *freeze_over(const struct contract_model *model, const char *schedule)
 {
     const struct contract_freeze *last = NULL;
     for (int i = 0; i < CONTRACT_FREEZES; i++) {
@@ -189,6 +180,12 @@ const struct contract_freeze *model_freeze_of(const struct contract_model *model
         last = is_later ? freeze : last;
     }
     return last;
+}
+
+const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule)
+{
+    const struct contract_freeze *own = freeze_over(model, schedule);
+    return own != NULL ? own : freeze_over(model, model_job_of(model, schedule));
 }
 
 /* ---- what happens ---- */
@@ -275,9 +272,10 @@ bool model_run_counts(const struct contract_run *run)
     return !run->is_unconfirmed && run->outcome != CONTRACT_ABANDONED && run->late_outcome != CONTRACT_ABANDONED;
 }
 
-uint32_t model_attempts_allowed(const struct contract_schedule *schedule)
+uint32_t model_attempts_allowed(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    uint32_t by_policy = schedule != NULL && schedule->has_policy ? schedule->policy.max_attempts : 1;
+    const struct contract_policy *policy = model_policy_of(model, schedule);
+    uint32_t by_policy = policy != NULL ? policy->max_attempts : 1;
     if (schedule == NULL || !schedule->has_timetable) {
         return by_policy;
     }
@@ -287,7 +285,8 @@ uint32_t model_attempts_allowed(const struct contract_schedule *schedule)
 
 void model_forget_if_empty(struct contract_schedule *schedule)
 {
-    if (!schedule->has_policy && !schedule->has_timetable && schedule->n_runs == 0 && schedule->n_firings == 0) {
+    if (!schedule->has_policy && !schedule->has_timetable && !schedule->is_notifier && schedule->n_runs == 0 &&
+        schedule->n_firings == 0 && !model_has_constraints(schedule)) {
         memset(schedule, 0, sizeof *schedule);
     }
 }
@@ -421,16 +420,21 @@ static size_t allowed(size_t usual, size_t running)
     return running > 1 ? usual - 1 + running : usual;
 }
 
-void model_trim(struct contract_model *model, struct contract_schedule *schedule, uint64_t token)
+void model_trim_occurrences(struct contract_model *model, struct contract_schedule *schedule)
 {
-    while (schedule->n_runs > allowed(CONTRACT_KEPT_RUNS, model_live(schedule))) {
-        forget_run(schedule, token);
-    }
     for (enum memory memory = 0; memory < MEMORIES && schedule->n_occurrences > CONTRACT_OCCURRENCES; memory++) {
         while (is_overfull(model, schedule, memory)) {
             forget_occurrence(model, schedule, memory);
         }
     }
+}
+
+void model_trim(struct contract_model *model, struct contract_schedule *schedule, uint64_t token)
+{
+    while (schedule->n_runs > allowed(CONTRACT_KEPT_RUNS, model_live(schedule))) {
+        forget_run(schedule, token);
+    }
+    model_trim_occurrences(model, schedule);
     model_ledger_tidy(model, schedule);
 }
 
@@ -466,6 +470,7 @@ static void expire(struct contract_model *model)
         model_free_slot(model, schedule, run);
         (void)model_tell_run(model, lapses ? CONTRACT_EVENT_RELEASED : CONTRACT_EVENT_EXPIRED, run);
         *(lapses ? &model->counts.unconfirmed : &model->counts.expired) += 1;
+        model_end_turn(model, schedule, run);
         model_ledger_settle_occurrence(model, schedule, run->body.occurrence);
         model_trim(model, schedule, run->token);
     }
@@ -497,7 +502,8 @@ static void thaw(struct contract_model *model)
 
 uint64_t model_forget_ms(const struct contract_schedule *schedule)
 {
-    bool stays = schedule->id[0] == '\0' || schedule->has_policy || schedule->has_timetable || model_live(schedule) > 0;
+    bool stays = schedule->id[0] == '\0' || schedule->has_policy || schedule->has_timetable ||
+                 schedule->rolling.halt.token != 0 || model_live(schedule) > 0;
     return stays ? UINT64_MAX : schedule->unused_since_ms + MODEL_FORGET_MS;
 }
 
@@ -521,11 +527,14 @@ void contract_model_advance(struct contract_model *model, const struct contract_
         model->downtime.anchor_wall_ms = model->wall_ms;
     }
     model->now_ms = entry->now_ms > model->now_ms ? entry->now_ms : model->now_ms;
+    model->index = entry->index;
     model->wall_ms = entry->wall_ms;
     model->no_growth = entry->no_growth;
     model->wall_is_agreed = entry->wall_is_agreed && model->rules >= 4;
     model_measure_downtime(model);
     expire(model);
     thaw(model);
+    model_end_drains(model);
     forget_schedules(model);
+    model_drop_unused_groups(model);
 }

@@ -8,6 +8,8 @@
 #define BATON_TESTS_CONTRACT_MODEL_H
 
 #include "contract_model_firings.h"
+#include "contract_model_fleet.h"
+#include "contract_model_rolling.h"
 
 enum {
     CONTRACT_SCHEDULES = 16, /* that a model can have at once */
@@ -20,7 +22,7 @@ enum {
     CONTRACT_RENEWALS = 4,
     CONTRACT_GROUP_HOLDERS = 64,
     CONTRACT_GRANTS = CONTRACT_SCHEDULES * CONTRACT_SLOTS,
-    CONTRACT_EVENTS = 2 * CONTRACT_GRANTS + CONTRACT_FREEZES,
+    CONTRACT_EVENTS = 2 * CONTRACT_GRANTS + CONTRACT_FREEZES + CONTRACT_DRAINS,
 };
 #define CONTRACT_DST_MARKER "DST=cron "
 #define CONTRACT_DAY_MS     (24ull * 3600u * 1000u)
@@ -47,6 +49,14 @@ enum contract_kind {
     CONTRACT_CLEAR_OCCURRENCES,
     CONTRACT_PURGE_SCHEDULE,
     CONTRACT_LEADER, /* the first command of a term */
+    CONTRACT_HEARTBEAT,
+    CONTRACT_AGENT_TIMEOUT,
+    CONTRACT_FORGET_HOST,
+    CONTRACT_PUT_DRAIN,
+    CONTRACT_DELETE_DRAIN,
+    CONTRACT_PUT_NOTIFIER, /* its state is body.metadata, and body.holder is who its API token is bound to */
+    CONTRACT_STOP,
+    CONTRACT_RESUME,
 };
 
 /* How a run ended, and what is reported of it late. */
@@ -95,7 +105,7 @@ struct contract_policy {
 
 struct contract_command {
     enum contract_kind kind;
-    char name[CONTRACT_TEXT]; /* schedule, group or scope */
+    char name[CONTRACT_TEXT]; /* schedule, group, scope or host */
     char key[CONTRACT_TEXT];
     struct contract_body body;
     struct contract_renewal renewals[CONTRACT_RENEWALS];
@@ -104,21 +114,30 @@ struct contract_command {
     enum contract_result outcome; /* of a release; CONTRACT_NOTHING: none was sent */
     char actor[CONTRACT_TEXT];
     char reason[CONTRACT_TEXT];
-    bool force;
+    bool force; /* of a revoke or a trigger */
     struct contract_policy policy;
     uint32_t slots;  /* of a group */
-    uint64_t ttl_ms; /* of a freeze */
+    uint64_t ttl_ms; /* of a freeze or a drain */
     bool is_provisional;
+    bool has_constraints;
+    bool knows_reruns;
+    bool may_overlap;
     bool is_standby;
     bool has_declaration;                    /* of an acquire */
     struct contract_declaration declaration; /* by body.holder; of a delete only is_admin */
     struct contract_facts facts;
     struct contract_report report;
     struct contract_tick tick;
+    struct contract_presence presence;
+    struct contract_constraints constraints;
+    struct contract_parent_facts parents;
+    const char *decline; /* NULL: none. Its message is report.message */
+    int64_t rerun_of_s;
 };
 
 /* What is true of a whole entry. */
 struct contract_entry {
+    uint64_t index;
     uint64_t now_ms;
     int64_t wall_ms;
     bool no_growth; /* a disk is full: what would grow is refused */
@@ -152,6 +171,7 @@ struct contract_run {
     bool has_slot;
     bool is_released; /* by its holder while it had its slot */
     bool is_unconfirmed;
+    bool may_overlap;
     bool is_named;    /* the service put the occurrence into its body … */
     bool is_enforced; /* … by an enforced timetable */
     struct contract_report report;
@@ -160,9 +180,11 @@ struct contract_run {
 struct contract_group {
     char name[CONTRACT_TEXT];
     uint32_t slots;
+    bool is_implicit;
 };
 
 struct contract_freeze {
+    bool is_drain; /* then `scope` is the host, and a ttl_ms of 0 means no end */
     char scope[CONTRACT_TEXT];
     char actor[CONTRACT_TEXT];
     char reason[CONTRACT_TEXT];
@@ -206,12 +228,14 @@ struct contract_answer {
     bool is_newly_revoked[CONTRACT_SLOTS];              /* by this very command */
     bool is_newly_freed[CONTRACT_SLOTS];
     size_t n_revoked;
-    uint64_t cool_ms; /* cooling_down */
+    uint64_t cool_ms;    /* cooling_down */
+    uint32_t n_affected; /* by a trigger, a stop or a resume */
     uint64_t minimum_ms;
     uint64_t maximum_ms;
     uint64_t estimate_ms;
     uint64_t margin_ms;
     struct contract_notes notes;
+    struct contract_fleet_notes fleet;
     bool has_firing;
     bool has_timetable;
     bool is_timetable_gone;
@@ -232,6 +256,9 @@ enum contract_event_kind {
     CONTRACT_EVENT_FAILED,
     CONTRACT_EVENT_TRIGGERED,
     CONTRACT_EVENT_TIMETABLE,
+    CONTRACT_EVENT_HOST,
+    CONTRACT_EVENT_DRAIN,
+    CONTRACT_EVENT_HALT,
     CONTRACT_EVENT_CONFLICT,
     CONTRACT_EVENT_UNPLANNED,
 };
@@ -239,15 +266,20 @@ enum { CONTRACT_EVENT_KINDS = CONTRACT_EVENT_UNPLANNED + 1 };
 
 struct contract_event {
     enum contract_event_kind kind;
-    char name[CONTRACT_TEXT]; /* schedule, group or scope */
+    char name[CONTRACT_TEXT]; /* schedule, group, scope or host */
     uint64_t token;
     char group[CONTRACT_TEXT]; /* that the grant takes a slot of, or took until now */
     enum contract_result outcome;
     enum contract_result late_outcome;
     bool is_gone;
+    bool is_unused; /* the timetable has lapsed */
     bool is_newly_revoked;
     bool is_newly_freed;
     char holder[CONTRACT_TEXT]; /* of a mismatch */
+    char job[CONTRACT_TEXT];    /* of a host or a drain */
+    char agent[CONTRACT_TEXT];
+    const char *state; /* of the agent */
+    struct contract_halt halt;
     struct contract_firing_answer firing;
 };
 
@@ -286,7 +318,10 @@ struct contract_counts {
     size_t groups;
     size_t freezes;
     size_t timetables;
-    uint64_t next_end_ms;    /* of a grant or a freeze; UINT64_MAX: none */
+    size_t agents;
+    size_t agents_up;
+    size_t drains;
+    uint64_t next_end_ms;    /* of a grant, a freeze or a drain; UINT64_MAX: none */
     uint64_t next_change_ms; /* the same, or when a schedule is forgotten */
     uint64_t expired;        /* grants, so far, and so on below */
     uint64_t thawed;         /* freezes whose time was over */
@@ -314,6 +349,19 @@ struct contract_counts {
     uint64_t asked_elsewhere;  /* acquires for a firing that was granted as another instant */
     uint64_t twins_moved;
     uint64_t names_skipped; /* by triggers */
+    uint64_t agents_down;
+    uint64_t agents_forgotten;
+    uint64_t drains_over;
+    uint64_t refusals_drained; /* recorded in the ledger */
+    uint64_t unlisted;
+    uint64_t declarers_superseded;
+    uint64_t orphans_replaced;
+    uint64_t halts;
+    uint64_t recoveries; /* halts that a success ended */
+    uint64_t members_forgotten;
+    uint64_t ghosts;
+    uint64_t groups_dropped; /* implicit ones */
+    uint64_t followed;       /* copies of an enforced timetable */
 };
 void contract_model_count(const struct contract_model *model, struct contract_counts *counts);
 struct contract_entry contract_model_time(const struct contract_model *model);
@@ -342,9 +390,11 @@ bool contract_model_policy(const struct contract_model *model, const char *sched
                            struct contract_policy_answer *policy);
 bool contract_model_group(const struct contract_model *model, const char *name, struct contract_group_answer *group);
 bool contract_model_freeze(const struct contract_model *model, const char *scope, struct contract_freeze *freeze);
+bool contract_model_drain(const struct contract_model *model, const char *host, struct contract_freeze *drain);
 bool contract_model_is_frozen(const struct contract_model *model, const char *schedule);
-/* So many grants could follow one another now, by the slots of schedule and group. */
-uint64_t contract_model_free_slots(const struct contract_model *model, const char *schedule);
+/* So many grants could follow one another now, by the slots of schedule, job and group. */
+uint64_t contract_model_free_slots(const struct contract_model *model, const char *schedule, bool may_overlap);
+uint64_t contract_model_own_slots(const struct contract_model *model, const char *schedule, bool may_overlap);
 
 /* ---- instants ---- */
 

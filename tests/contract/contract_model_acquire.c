@@ -1,5 +1,6 @@
 #include "contract_model_private.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define DEFAULT_MARGIN_MS 30000u
@@ -16,13 +17,17 @@ struct terms {
     bool is_elsewhere; /* the firing has been granted as another instant */
 };
 
-static struct contract_policy policy_in_force(const struct contract_schedule *schedule)
+static struct contract_policy policy_in_force(const struct contract_model *model,
+                                              const struct contract_schedule *schedule)
 {
-    if (schedule != NULL && schedule->has_policy) {
-        return schedule->policy;
+    const struct contract_policy *policy = model_policy_of(model, schedule);
+    if (policy != NULL) {
+        return *policy;
     }
-    return (struct contract_policy){
-        .margin_ms = DEFAULT_MARGIN_MS, .max_ttl_ms = LONGEST_TTL_MS, .slots = 1, .max_attempts = 1};
+    return (struct contract_policy){.margin_ms = model_is_notifier(schedule) ? 0 : DEFAULT_MARGIN_MS,
+                                    .max_ttl_ms = LONGEST_TTL_MS,
+                                    .slots = 1,
+                                    .max_attempts = 1};
 }
 
 static bool is_same_body(const struct contract_run *run, const struct contract_body *b)
@@ -64,10 +69,19 @@ static bool answer_repeat(struct contract_schedule *schedule, const struct contr
     return false;
 }
 
-static const char *refuse_frozen(const struct contract_model *model, const char *schedule,
-                                 struct contract_answer *answer)
+enum stopped_by { BY_FREEZES = 1, BY_DRAINS = 2 };
+
+static const char *refuse_frozen(const struct contract_model *model, const struct contract_command *command,
+                                 unsigned stopped_by, struct contract_answer *answer)
 {
-    const struct contract_freeze *freeze = model_freeze_of(model, schedule);
+    if (model_is_notifier(model_schedule((struct contract_model *)model, command->name))) {
+        return NULL;
+    }
+    const struct contract_freeze *freeze =
+        (stopped_by & BY_FREEZES) != 0 ? model_freeze_of(model, command->name) : NULL;
+    if (freeze == NULL && (stopped_by & BY_DRAINS) != 0) {
+        freeze = model_drain(model, command->body.holder);
+    }
     answer->has_freeze = freeze != NULL;
     if (freeze != NULL) {
         answer->freeze = *freeze;
@@ -84,7 +98,7 @@ static const char *answer_endless(const struct contract_model *model, struct con
     if (run == NULL) {
         return NULL;
     }
-    if (refuse_frozen(model, command->name, answer) != NULL) {
+    if (refuse_frozen(model, command, BY_FREEZES, answer) != NULL) {
         return "frozen";
     }
     answer->repeated = true;
@@ -161,20 +175,21 @@ static const char *refuse_occurrence(struct contract_model *model, struct contra
         answer->notes.is_same_occurrence = model->rules >= 4;
         return refuse_held(model, schedule->id, answer);
     }
-    if (occurrence->attempts >= model_attempts_allowed(schedule)) {
+    if (occurrence->is_barred || occurrence->attempts >= model_attempts_allowed(model, schedule)) {
         show_run(schedule, text, false, answer);
+        answer->has_run = answer->has_run && (!occurrence->is_barred || answer->run.token == occurrence->run_token);
         return "attempts_exhausted";
     }
     return NULL;
 }
 
 static const struct contract_firing *oldest_open_trigger(const struct contract_model *model,
-                                                         const struct contract_schedule *schedule)
+                                                         const struct contract_schedule *schedule, bool knows_reruns)
 {
     for (size_t i = schedule->n_firings; i > 0; i--) {
         const struct contract_firing *firing = &schedule->firings[i - 1];
         if (firing->trigger != 0 && model_firing_is(firing, "open") && !firing->is_claimed &&
-            !model_ledger_is_over(model, schedule, firing)) {
+            (knows_reruns || firing->rerun_of_s == 0) && !model_ledger_is_over(model, schedule, firing)) {
             return firing;
         }
     }
@@ -183,8 +198,10 @@ static const struct contract_firing *oldest_open_trigger(const struct contract_m
 
 /* The service names the firing. NULL: terms->occurrence may be tried. */
 static const char *name_firing(struct contract_model *model, struct contract_schedule *schedule,
-                               const struct contract_facts *facts, struct terms *terms, struct contract_answer *answer)
+                               const struct contract_command *command, struct terms *terms,
+                               struct contract_answer *answer)
 {
+    const struct contract_facts *facts = &command->facts;
     if (schedule == NULL || !schedule->has_timetable) {
         return "no_timetable";
     }
@@ -204,7 +221,7 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
     } else {
         answer->notes.next_s = facts->next_s;
     }
-    const struct contract_firing *trigger = oldest_open_trigger(model, schedule);
+    const struct contract_firing *trigger = oldest_open_trigger(model, schedule, command->knows_reruns);
     if (trigger == NULL || refusal == NULL || model_text_equal(refusal, "lock_held")) {
         return refusal;
     }
@@ -215,10 +232,12 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
     return refuse_occurrence(model, schedule, terms->occurrence, answer);
 }
 
-static bool holds_a_slot(const struct contract_schedule *schedule, const char *holder)
+static bool holds_a_slot(const struct contract_schedule *schedule, const struct contract_command *command)
 {
     for (size_t i = 0; i < schedule->n_runs; i++) {
-        if (schedule->runs[i].has_slot && model_text_equal(schedule->runs[i].body.holder, holder)) {
+        bool is_shared = command->may_overlap && schedule->runs[i].may_overlap;
+        if (schedule->runs[i].has_slot && !is_shared &&
+            model_text_equal(schedule->runs[i].body.holder, command->body.holder)) {
             return true;
         }
     }
@@ -261,42 +280,50 @@ static bool must_cool_down(const struct contract_model *model, struct contract_s
     return answer->cool_ms > 0;
 }
 
+/* NULL: nothing but a lack of slots stands in the way. */
+static const char *refuse_blocked(struct contract_model *model, struct contract_schedule *schedule,
+                                  const struct contract_command *command, const struct terms *terms,
+                                  struct contract_answer *answer)
+{
+    const struct contract_firing *trigger = model_trigger_named(schedule, terms->occurrence);
+    const char *job = model_job_of(model, command->name);
+    if (trigger != NULL && trigger->rerun_of_s != 0 && !command->knows_reruns) {
+        return model_block(answer, (struct model_obstacle){"rerun", job, command->body.holder});
+    }
+    bool is_forced = trigger != NULL && trigger->is_forced && !model_firing_is_closed(trigger);
+    bool skips = command->decline != NULL && model_text_equal(command->decline, "skipped");
+    const char *refusal = refuse_frozen(model, command, is_forced ? BY_DRAINS : BY_FREEZES | BY_DRAINS, answer);
+    if (refusal == NULL && !skips) {
+        refusal = model_refuse_halted(model, command, terms->policy.group, answer);
+    }
+    if (refusal == NULL && !skips) {
+        refusal = model_refuse_for_parents(model, command, terms->occurrence, answer);
+    }
+    if (refusal == NULL && command->decline != NULL) {
+        refusal = model_block(answer, (struct model_obstacle){"declined", job, command->body.holder});
+    }
+    return refusal;
+}
+
 /* NULL: there is a slot, and it may be taken now. */
 static const char *refuse_slot(struct contract_model *model, struct contract_schedule *schedule,
                                const struct contract_command *command, const struct terms *terms,
                                struct contract_answer *answer)
 {
-    if (refuse_frozen(model, command->name, answer) != NULL) {
-        return "frozen";
-    }
     if (schedule != NULL &&
-        (holds_a_slot(schedule, command->body.holder) || model_live(schedule) >= terms->policy.slots)) {
+        (holds_a_slot(schedule, command) ||
+         model_live(schedule) >= contract_model_own_slots(model, schedule->id, command->may_overlap))) {
         return refuse_held(model, schedule->id, answer);
     }
     if (schedule != NULL && must_cool_down(model, schedule, terms, answer)) {
         return "cooling_down";
     }
-    if (terms->policy.group[0] != '\0') {
-        size_t n = model_group_grants(model, terms->policy.group, answer->holders);
-        answer->has_group = contract_model_group(model, terms->policy.group, &answer->group);
-        REQUIRE(answer->has_group);
-        if (n >= answer->group.group.slots) {
-            answer->n_holders = n < CONTRACT_GROUP_HOLDERS ? n : CONTRACT_GROUP_HOLDERS;
-            return "group_full";
-        }
-        answer->has_group = false;
-    }
-    return NULL;
+    return model_refuse_turn(model, command, terms->policy.group, answer);
 }
 
 static uint32_t begin_attempt(struct contract_schedule *schedule, const char *text, uint64_t token)
 {
-    struct contract_occurrence *occurrence = model_occurrence(schedule, text);
-    if (occurrence == NULL) {
-        occurrence = &schedule->occurrences[schedule->n_occurrences++];
-        *occurrence = (struct contract_occurrence){.instant = contract_instant_read(text)};
-        model_text(occurrence->text, text);
-    }
+    struct contract_occurrence *occurrence = model_remember(schedule, text);
     occurrence->run_token = token;
     return ++occurrence->attempts;
 }
@@ -334,6 +361,11 @@ static void note_occurrence(struct contract_model *model, const struct contract_
     if (model->rules < 4 || text[0] == '\0') {
         return;
     }
+    const struct contract_firing *trigger = model_trigger_named(schedule, text);
+    if (model->rules >= 5 && trigger != NULL && model_text_equal(code, "done")) {
+        notes->is_rerun = trigger->rerun_of_s != 0;
+        notes->planned_s = notes->is_rerun ? trigger->rerun_of_s : trigger->planned_s;
+    }
     notes->is_ahead = is_ahead(model, text);
     notes->is_unplanned =
         is_resolved(schedule, &command->facts, text) && (!command->facts.is_planned || instant.ns != 0);
@@ -341,8 +373,9 @@ static void note_occurrence(struct contract_model *model, const struct contract_
         model_text_equal(code, "done") || model_text_equal(code, "lock_held") || model_text_equal(code, "cooling_down");
     const struct contract_occurrence *occurrence = model_occurrence(schedule, text);
     uint32_t attempts = occurrence == NULL ? 0 : occurrence->attempts;
-    if (notes->has_attempts_left && attempts < model_attempts_allowed(schedule)) {
-        notes->attempts_left = model_attempts_allowed(schedule) - attempts;
+    if (notes->has_attempts_left && (occurrence == NULL || !occurrence->is_barred) &&
+        attempts < model_attempts_allowed(model, schedule)) {
+        notes->attempts_left = model_attempts_allowed(model, schedule) - attempts;
     }
 }
 
@@ -363,6 +396,13 @@ static void take_from_range(struct contract_schedule *schedule, struct contract_
     }
 }
 
+static bool is_marked_ahead(const struct contract_model *model, const struct contract_schedule *schedule,
+                            const struct contract_facts *facts, const struct contract_notes *notes)
+{
+    bool is_near_cursor = (facts->instant_s - schedule->timetable.next_s) * 1000 <= MODEL_AHEAD_MS;
+    return notes->is_ahead && !(model->rules >= 5 && !model->wall_is_agreed && is_near_cursor);
+}
+
 static void record_grant(struct contract_model *model, struct contract_schedule *schedule,
                          const struct contract_facts *facts, const char *text, const struct contract_notes *notes)
 {
@@ -374,7 +414,7 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
             notes->is_unplanned ? NULL : model_ledger_range_around(schedule, firing.planned_s);
         struct contract_firing *twin = notes->is_unplanned ? NULL : twin_of(schedule, facts, text);
         firing.local_s = facts->local_s;
-        firing.is_ahead = notes->is_ahead;
+        firing.is_ahead = is_marked_ahead(model, schedule, facts, notes);
         firing.is_unplanned = notes->is_unplanned;
         if (range != NULL) {
             firing.state = "missed";
@@ -398,7 +438,8 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
 {
     struct contract_firing *known = model_ledger_find(schedule, text);
     known = known != NULL ? known : twin_of(schedule, facts, text);
-    if (known != NULL || !is_resolved(schedule, facts, text) || notes->is_unplanned || notes->is_ahead) {
+    if (known != NULL || !is_resolved(schedule, facts, text) || notes->is_unplanned ||
+        is_marked_ahead(model, schedule, facts, notes)) {
         return known;
     }
     struct contract_firing firing = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
@@ -413,24 +454,85 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
     return model_ledger_find(schedule, text);
 }
 
+/* NULL: the ledger does not record this refusal. */
+static const char *reason_of_obstacle(const struct contract_model *model, const struct contract_command *command,
+                                      const struct contract_answer *answer, char message[CONTRACT_TEXT])
+{
+    const char *obstacle = answer->notes.blocked_by;
+    if (model_text_equal(obstacle, "declined")) {
+        model_text(message, command->report.message);
+        return command->decline;
+    }
+    if (model_text_equal(obstacle, "halt") || model_text_equal(obstacle, "host_down")) {
+        (void)snprintf(message, CONTRACT_TEXT, "halted by %.20s%s", answer->freeze.actor,
+                       model_text_equal(obstacle, "halt") ? "" : ", which is down");
+        if (!model_text_equal(answer->freeze.scope, model_job_of(model, command->name))) {
+            model_text(message, "halted by another job of its group");
+        }
+        return "halted";
+    }
+    if (model_text_equal(obstacle, "dependency")) {
+        (void)snprintf(message, CONTRACT_TEXT, "waiting for %.20s", answer->freeze.scope);
+        return "dependency";
+    }
+    if (model_text_equal(obstacle, "parent_skipped")) {
+        (void)snprintf(message, CONTRACT_TEXT, "%.20s was skipped", answer->freeze.scope);
+        return "skipped";
+    }
+    if (model_text_equal(obstacle, "parent_frozen")) {
+        (void)snprintf(message, CONTRACT_TEXT, "%.20s was paused", answer->freeze.scope);
+        return "frozen";
+    }
+    return model_text_equal(obstacle, "rerun") ? NULL : "group_full";
+}
+
+/* Likewise. */
+static const char *reason_of_code(const struct contract_answer *answer, char message[CONTRACT_TEXT])
+{
+    if (model_text_equal(answer->code, "lock_held") && !answer->notes.is_same_occurrence) {
+        return "previous_running";
+    }
+    if (answer->has_freeze && answer->freeze.is_drain) {
+        return "drained";
+    }
+    if (answer->field != NULL && model_text_equal(answer->field, "group")) {
+        model_text(message, "the policy and the job name different groups");
+        return "group_full";
+    }
+    return strstr("frozen group_full cooling_down", answer->code) != NULL ? answer->code : NULL;
+}
+
+static bool replaces(const char *reason, const struct contract_firing *firing, const struct contract_notes *notes)
+{
+    if (model_text_equal(reason, "drained") || model_text_equal(reason, "skipped")) {
+        bool is_inherited = notes->blocked_by != NULL && model_text_equal(notes->blocked_by, "parent_skipped");
+        return model_text_equal(firing->reason, "nobody_asked") ||
+               (is_inherited && model_text_equal(firing->reason, "dependency"));
+    }
+    bool is_decline = model_text_equal(reason, "declined") || model_text_equal(reason, "hosts_busy");
+    return !model_text_equal(firing->reason, reason) &&
+           !(is_decline && model_text_equal(firing->reason, "could_not_start"));
+}
+
 static void record_refusal(struct contract_model *model, const struct contract_command *command, const char *text,
                            const struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    const char *reason = answer->code;
-    if (model_text_equal(reason, "lock_held") && !answer->notes.is_same_occurrence) {
-        reason = "previous_running";
-    } else if (!model_text_equal(reason, "frozen") && !model_text_equal(reason, "group_full") &&
-               !model_text_equal(reason, "cooling_down")) {
+    char message[CONTRACT_TEXT] = "";
+    const char *reason = answer->notes.blocked_by != NULL ? reason_of_obstacle(model, command, answer, message)
+                                                          : reason_of_code(answer, message);
+    if (reason == NULL) {
         return;
     }
     struct contract_firing *firing = schedule == NULL || !schedule->has_timetable
                                          ? NULL
                                          : refused_firing(model, schedule, &command->facts, text, &answer->notes);
     if (firing != NULL && model_firing_is(firing, "open") && firing->attempts == 0 && !firing->is_claimed &&
-        !model_text_equal(firing->reason, reason) &&
+        replaces(reason, firing, &answer->notes) &&
         (model->rules < 5 || !model_ledger_is_over(model, schedule, firing))) {
         firing->reason = reason;
+        model_ledger_explain(schedule, firing, message);
+        model->counts.refusals_drained += model_text_equal(reason, "drained");
         schedule->timetable.idle_since_s = 0;
     }
     if (firing != NULL) {
@@ -467,12 +569,15 @@ static void grant(struct contract_model *model, const struct contract_command *c
                                  .acquired_wall_ms = model->wall_ms,
                                  .outcome = CONTRACT_RUNNING,
                                  .has_slot = true};
+    schedule->rolling.rest_end_ms = 0;
+    model_text(schedule->rolling.rest_group, "");
     model_text(run->schedule, command->name);
     model_text(run->key, command->key);
     model_text(run->asked, command->body.occurrence);
     model_text(run->group, terms->policy.group);
     model_text(run->body.occurrence, terms->occurrence);
     run->is_named = terms->is_named;
+    run->may_overlap = command->may_overlap;
     run->is_enforced = terms->is_named && !command->body.wants_firing;
     run->is_unconfirmed = command->is_provisional;
     if (run->is_unconfirmed && terms->ttl_ms > PROVISIONAL_MS) {
@@ -516,22 +621,31 @@ static const char *decide(struct contract_model *model, const struct contract_co
                           struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    *terms = (struct terms){.policy = policy_in_force(schedule)}; /* no occurrence until it is looked at */
+    *terms = (struct terms){.policy = policy_in_force(model, schedule)}; /* no occurrence until it is looked at */
+    contract_model_group_of(model, command->name, terms->policy.group);
     const char *again = answer_endless(model, schedule, command, answer);
     if (again != NULL) {
         return again;
     }
-    if (answer_repeat(schedule, command, answer)) {
+    if (command->decline == NULL && answer_repeat(schedule, command, answer)) {
         model_text(terms->occurrence, answer->has_grant ? answer->grant.body.occurrence : "");
         return answer->code;
+    }
+    if (schedule != NULL && schedule->rolling.constraints.job[0] != '\0' &&
+        !model_text_equal(model_host_of(schedule), command->body.holder)) {
+        answer->field = "holder";
+        return "invalid_field";
     }
     const char *refusal = refuse_ttl(&command->body, terms, answer);
     if (refusal == NULL) {
         const struct contract_body *body = &command->body;
         terms->is_named =
             body->wants_firing || (is_enforced(schedule) && !body->is_endless && body->occurrence[0] == '\0');
-        refusal = terms->is_named ? name_firing(model, schedule, &command->facts, terms, answer)
+        refusal = terms->is_named ? name_firing(model, schedule, command, terms, answer)
                                   : refuse_asked(model, schedule, command, terms, answer);
+    }
+    if (refusal == NULL) {
+        refusal = refuse_blocked(model, schedule, command, terms, answer);
     }
     if (refusal == NULL) {
         refusal = refuse_slot(model, schedule, command, terms, answer);
@@ -542,9 +656,14 @@ static const char *decide(struct contract_model *model, const struct contract_co
 void model_acquire(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
 {
     struct terms terms;
+    (void)model_state_constraints(model, command, answer);
+    if (!model_text_equal(answer->code, "done")) {
+        return;
+    }
     if (command->has_declaration) {
         (void)model_declare(model, command, &answer->notes);
     }
+    (void)model_record_statement(model, command);
     const char *code = decide(model, command, &terms, answer);
     model->counts.asked_elsewhere += terms.is_elsewhere;
     if (code == NULL) {
@@ -558,6 +677,9 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     }
     if (code == NULL) {
         struct contract_schedule *schedule = model_schedule(model, command->name);
+        if (command->has_declaration) {
+            (void)model_inform(model, command, answer->notes.declaration);
+        }
         record_grant(model, schedule, &command->facts, terms.occurrence, &answer->notes);
         model_trim(model, schedule, answer->grant.token);
         (void)model_tell_run(model, CONTRACT_EVENT_GRANTED, &answer->grant);
@@ -565,7 +687,7 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         record_refusal(model, command, terms.occurrence, answer);
     }
     if (command->has_declaration) {
-        model_note_conflicts(model_schedule(model, command->name), &answer->notes);
+        model_note_conflicts(model, model_schedule(model, command->name), &answer->notes);
     }
 }
 

@@ -96,13 +96,22 @@ static void recount(struct contract_model *model, struct contract_schedule *sche
     }
 }
 
-static void note_success(const struct contract_model *model, struct contract_schedule *schedule,
-                         enum contract_result outcome)
+static void date_success(const struct contract_model *model, struct contract_schedule *schedule)
 {
-    if (outcome == CONTRACT_SUCCEEDED) {
-        schedule->has_success = true;
-        schedule->last_success_ms = model->now_ms;
-        schedule->last_success_wall_ms = model->wall_ms;
+    schedule->has_success = true;
+    schedule->last_success_ms = model->now_ms;
+    schedule->last_success_wall_ms = model->wall_ms;
+}
+
+static void note_success(struct contract_model *model, struct contract_schedule *schedule, enum contract_result outcome)
+{
+    if (outcome != CONTRACT_SUCCEEDED) {
+        return;
+    }
+    struct contract_schedule *job = model_schedule(model, model_job_of(model, schedule->id));
+    date_success(model, schedule);
+    if (job != NULL && job->has_policy) {
+        date_success(model, job);
     }
 }
 
@@ -169,10 +178,14 @@ static void conclude(struct contract_model *model, struct contract_schedule *sch
 {
     note_success(model, schedule, outcome);
     if (model_closes(outcome)) {
+        model_recover(model, schedule, run);
         close_occurrence(model, schedule, model_occurrence(schedule, run->body.occurrence), run->token);
     }
     model_ledger_settle_occurrence(model, schedule, run->body.occurrence);
     model_ledger_tidy(model, schedule);
+    if (model_closes(outcome)) {
+        model_recover_job(model, run);
+    }
 }
 
 /* Of a run that is kept no longer: its occurrence is closed, unless it was granted again or never ran. */
@@ -222,6 +235,7 @@ void model_release(struct contract_model *model, const struct contract_command *
         release_slot(model, schedule, run, outcome);
         show_run(run, answer);
         (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, run);
+        model_end_turn(model, schedule, run);
         conclude(model, schedule, run, outcome);
         model_trim(model, schedule, run->token);
     } else {
@@ -242,8 +256,8 @@ void model_release(struct contract_model *model, const struct contract_command *
 /* ---- revoke ---- */
 
 /* Once more changes nothing, but that by force it frees the slot. A grant without an end loses it at once. */
-static void revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
-                       const struct contract_command *command, struct contract_answer *answer)
+void model_revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
+                      const struct contract_command *command, struct contract_answer *answer)
 {
     bool is_newly_revoked = run->outcome == CONTRACT_RUNNING;
     bool is_newly_freed = run->has_slot && (command->force || run->body.is_endless);
@@ -265,6 +279,9 @@ static void revoke_run(struct contract_model *model, struct contract_schedule *s
     struct contract_event *event = model_tell_run(model, CONTRACT_EVENT_REVOKED, run);
     event->is_newly_revoked = is_newly_revoked;
     event->is_newly_freed = is_newly_freed;
+    if (is_newly_freed) {
+        model_end_turn(model, schedule, run);
+    }
     model_ledger_settle_occurrence(model, schedule, run->body.occurrence);
     model_ledger_tidy(model, schedule);
 }
@@ -281,7 +298,7 @@ void model_revoke(struct contract_model *model, const struct contract_command *c
     for (size_t i = 0; schedule != NULL && i < schedule->n_runs; i++) {
         struct contract_run *run = &schedule->runs[i];
         if (command->token == 0 ? run->has_slot : run->token == command->token) {
-            revoke_run(model, schedule, run, command, answer);
+            model_revoke_run(model, schedule, run, command, answer);
             answer->revoked[answer->n_revoked++] = run;
         }
     }
@@ -372,6 +389,7 @@ void model_put_group(struct contract_model *model, const struct contract_command
         model_text(group->name, command->name);
     }
     group->slots = command->slots;
+    group->is_implicit = false;
     answer->has_group = contract_model_group(model, command->name, &answer->group);
     (void)model_tell(model, CONTRACT_EVENT_GROUP, command->name);
 }
@@ -467,6 +485,14 @@ void contract_model_apply(struct contract_model *model, const struct contract_co
         [CONTRACT_TRIGGER] = model_trigger,
         [CONTRACT_CLEAR_OCCURRENCES] = model_clear_occurrences,
         [CONTRACT_PURGE_SCHEDULE] = model_purge_schedule,
+        [CONTRACT_HEARTBEAT] = model_heartbeat,
+        [CONTRACT_AGENT_TIMEOUT] = model_agent_timeout,
+        [CONTRACT_FORGET_HOST] = model_forget_host,
+        [CONTRACT_PUT_DRAIN] = model_put_drain,
+        [CONTRACT_DELETE_DRAIN] = model_delete_drain,
+        [CONTRACT_PUT_NOTIFIER] = model_put_notifier,
+        [CONTRACT_STOP] = model_stop,
+        [CONTRACT_RESUME] = model_resume,
     };
     model->n_events = 0;
     model_begin_answer(answer);
@@ -483,6 +509,7 @@ void contract_model_apply(struct contract_model *model, const struct contract_co
         break;
     default:
         commands[command->kind](model, command, answer);
+        model_drop_unused_groups(model);
         break;
     }
 }

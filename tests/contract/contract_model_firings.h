@@ -29,8 +29,18 @@ struct contract_definition {
     bool is_enforced;
 };
 
+struct contract_job_info {
+    uint64_t estimate_ms;
+    char description[CONTRACT_TEXT];
+    char source[CONTRACT_TEXT];
+};
+
 struct contract_declaration {
     struct contract_definition definition;
+    struct contract_job_info info;
+    bool has_estimate; /* false: the stored one stays, and likewise below */
+    bool has_description;
+    bool has_source;
     bool keeps_existing;
     bool is_admin;
 };
@@ -76,6 +86,7 @@ struct contract_firing {
     int64_t window_end_ms;
     int64_t local_s;  /* 0: none */
     uint64_t trigger; /* its number; 0: a planned instant */
+    int64_t rerun_of_s;
     char key[CONTRACT_TEXT];
     const char *state;
     const char *reason;
@@ -83,6 +94,7 @@ struct contract_firing {
     bool is_ahead;
     bool is_unplanned;
     bool is_claimed;
+    bool is_forced;
     bool was_missed; /* the model's own: it has been announced as missed */
     bool has_moved;  /* the model's own: it was settled or closed since the ledger was tidied */
     uint64_t token;  /* of the run that decided, like the rest */
@@ -100,6 +112,7 @@ struct contract_firing_answer {
 
 struct contract_timetable_answer {
     struct contract_definition definition;
+    struct contract_job_info info;
     int64_t next_s;
     int64_t due_s;
     bool has_changed;
@@ -130,6 +143,9 @@ struct contract_notes {
     const char *declaration;                   /* its status; NULL: there was none */
     const char *conflicts[CONTRACT_DECLARERS]; /* valid until the next command */
     size_t n_conflicts;
+    const char *blocked_by; /* NULL: nothing */
+    int64_t planned_s;      /* of a trigger's grant, like the next */
+    bool is_rerun;
 };
 
 struct contract_model;

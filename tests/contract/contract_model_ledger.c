@@ -48,7 +48,22 @@ struct contract_firing_answer model_ledger_answer(const struct contract_schedule
         answer.firing.reason = NULL;
     }
     model_text(answer.message, run == NULL ? "" : run->report.message);
+    const struct contract_firing_answer *note = &schedule->timetable.note;
+    if (note->message[0] != '\0' && note->firing.planned_s == firing->planned_s &&
+        note->firing.trigger == firing->trigger && answer.firing.reason != NULL &&
+        model_text_equal(note->firing.reason, firing->reason)) {
+        model_text(answer.message, note->message);
+    }
     return answer;
+}
+
+void model_ledger_explain(struct contract_schedule *schedule, const struct contract_firing *firing, const char *message)
+{
+    struct contract_firing_answer *note = &schedule->timetable.note;
+    if (schedule->has_timetable && message[0] != '\0') {
+        note->firing = *firing;
+        model_text(note->message, message);
+    }
 }
 
 bool contract_model_firing(const struct contract_model *model, const char *id, size_t position,
@@ -252,10 +267,10 @@ static void attribute(struct contract_firing *firing, const struct contract_run 
 
 static bool is_failure(const char *reason)
 {
-    return reason != NULL && strstr("exit_code holder_lost revoked interrupted max_runtime", reason) != NULL;
+    return reason != NULL && strstr("exit_code holder_lost revoked interrupted max_runtime stopped", reason) != NULL;
 }
 
-static const char *reason_of(const struct contract_run *run)
+const char *model_reason_of(const struct contract_run *run)
 {
     if (run != NULL && run->outcome == CONTRACT_REVOKED) {
         return "revoked";
@@ -283,7 +298,7 @@ static const char *reason_after(const struct contract_firing *firing, const stru
     if (run != NULL && (run->report.has_exit_code || run->report.message[0] != '\0')) {
         return "could_not_start";
     }
-    if (!model_text_equal(firing->reason, "nobody_asked")) {
+    if (strstr("nobody_asked drained skipped", firing->reason) == NULL) {
         return firing->reason;
     }
     if (run == NULL) {
@@ -294,8 +309,19 @@ static const char *reason_after(const struct contract_firing *firing, const stru
     return was_down && resumed_wall_ms >= firing->window_end_ms ? "service_down" : "could_not_start";
 }
 
+static void record_decline(struct contract_schedule *schedule, struct contract_firing *firing,
+                           const struct contract_report *report)
+{
+    const char *stronger =
+        model_text_equal(report->failure, "skipped") ? "could_not_start declined service_down" : "could_not_start";
+    if (firing->reason == NULL || strstr(stronger, firing->reason) == NULL) {
+        firing->reason = report->failure;
+        model_ledger_explain(schedule, firing, report->message);
+    }
+}
+
 static void settle_unattempted(struct contract_model *model, struct contract_schedule *schedule,
-                               struct contract_firing *firing, const struct contract_run *newest)
+                               struct contract_firing *firing, const struct contract_run *newest, bool is_barred)
 {
     if (firing->is_unplanned || (firing->is_ahead && firing->planned_s >= schedule->timetable.next_s)) {
         model_ledger_remove(schedule, firing);
@@ -304,10 +330,18 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     attribute(firing, &(struct contract_run){0});
     bool was_missed = model_firing_is(firing, "missed") || firing->was_missed;
     bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
-    if (model->rules < 5 || !is_miss(firing->reason)) {
+    bool has_declined = newest != NULL && is_miss(newest->report.failure);
+    if (is_barred) {
+        firing->reason = "cancelled";
+        is_missed = true;
+    } else if (has_declined && !is_miss(firing->reason)) {
+        record_decline(schedule, firing, &newest->report);
+    } else if (model->rules < 5 || !is_miss(firing->reason)) {
         firing->reason = "could_not_start";
     } else if (was_missed || (newest != NULL && newest->acquired_wall_ms >= firing->window_end_ms)) {
         is_missed = was_missed || !schedule->has_timetable;
+    } else if (has_declined) {
+        record_decline(schedule, firing, &newest->report);
     } else {
         firing->reason = reason_after(firing, newest);
     }
@@ -352,13 +386,14 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
         model_ledger_enter(model, schedule, firing, "running");
     } else if (firing->attempts > 0) {
         const struct contract_run *last = newest_run(schedule, name, model_run_counts);
-        firing->reason = last != NULL || !is_failure(firing->reason) ? reason_of(last) : firing->reason;
+        firing->reason = last != NULL || !is_failure(firing->reason) ? model_reason_of(last) : firing->reason;
+        firing->reason = occurrence->is_barred ? "stopped" : firing->reason;
         attribute(firing, last);
-        bool is_failed =
-            firing->attempts >= model_attempts_allowed(schedule) || model_ledger_is_over(model, schedule, firing);
+        bool is_failed = occurrence->is_barred || firing->attempts >= model_attempts_allowed(model, schedule) ||
+                         model_ledger_is_over(model, schedule, firing);
         model_ledger_enter(model, schedule, firing, is_failed ? "failed" : "open");
     } else {
-        settle_unattempted(model, schedule, firing, newest_run(schedule, name, is_any));
+        settle_unattempted(model, schedule, firing, newest_run(schedule, name, is_any), occurrence->is_barred);
     }
 }
 

@@ -15,15 +15,35 @@ enum {
     MODEL_CHANGE_MS = 60000,  /* an instant this long before a change of expression is still due */
     MODEL_OPEN_FIRINGS = 64,
     MODEL_OUTAGES = 16,
+    MODEL_UNLISTED = 64, /* that a model can have; the server's limit is higher */
     MODEL_SHORTEST_OUTAGE_MS = 100,
     MODEL_OCCURRENCES = 3 * CONTRACT_OCCURRENCES + CONTRACT_SLOTS + 1,
     MODEL_FIRINGS = CONTRACT_FIRINGS + CONTRACT_AHEAD_FIRINGS + MODEL_OCCURRENCES,
+};
+
+/* The group and parents that a declarer has stated; "": none. */
+struct model_statement {
+    char text[2 * CONTRACT_TEXT];
 };
 
 struct contract_declarer {
     char name[CONTRACT_TEXT];
     struct contract_definition definition;
     int64_t seen_wall_ms;
+    bool is_agent;
+    bool is_superseded;
+    struct model_statement statement;
+};
+
+struct contract_unlisted {
+    char name[CONTRACT_TEXT];
+    int64_t day;
+};
+
+struct contract_job_list {
+    char jobs[CONTRACT_TEXT];
+    int64_t lost_wall_ms;
+    uint64_t orphan_index;
 };
 
 struct contract_timetable {
@@ -38,6 +58,11 @@ struct contract_timetable {
     char unplanned_holder[CONTRACT_TEXT];
     struct contract_declarer declarers[CONTRACT_DECLARERS];
     size_t n_declarers;
+    struct contract_unlisted unlisted[MODEL_UNLISTED];
+    size_t n_unlisted;
+    int64_t hostless_wall_ms;
+    struct contract_job_info info;
+    struct contract_firing_answer note; /* the newest refusal with a message, and its record at that time */
 };
 
 struct contract_outage {
@@ -59,6 +84,7 @@ struct contract_occurrence {
     struct contract_instant instant;
     uint32_t attempts; /* that count */
     bool has_succeeded;
+    bool is_barred;
     uint64_t run_token; /* of the last grant for it */
 };
 
@@ -76,13 +102,17 @@ struct contract_schedule {
     size_t n_runs; /* by token */
     struct contract_occurrence occurrences[MODEL_OCCURRENCES];
     size_t n_occurrences; /* the oldest first */
+    bool is_notifier;
+    char notifier_state[CONTRACT_TEXT];
     bool has_timetable;
     struct contract_timetable timetable;
+    struct contract_rolling rolling;
     size_t n_firings;
     struct contract_firing firings[MODEL_FIRINGS]; /* newest first */
 };
 
 struct contract_model {
+    uint64_t index;
     uint64_t now_ms;
     int64_t wall_ms;
     bool no_growth;
@@ -94,6 +124,12 @@ struct contract_model {
     struct contract_schedule schedules[CONTRACT_SCHEDULES];
     struct contract_group groups[CONTRACT_GROUPS]; /* of a free place the name is "" */
     struct contract_freeze freezes[CONTRACT_FREEZES];
+    struct contract_agent agents[CONTRACT_AGENTS]; /* by host and name */
+    size_t n_agents;
+    struct contract_job_list lists[CONTRACT_AGENTS + 1];
+    size_t n_lists;
+    struct contract_freeze drains[CONTRACT_DRAINS];
+    size_t n_drains;
     struct contract_event events[CONTRACT_EVENTS];
     size_t n_events;
     struct contract_counts counts; /* only those of what happened so far */
@@ -109,13 +145,15 @@ struct contract_run *model_run(struct contract_schedule *schedule, uint64_t toke
 struct contract_run *model_endless_run(struct contract_schedule *schedule, const char *holder); /* with its slot */
 bool model_is_same_occurrence(const char *a, const char *b);
 struct contract_occurrence *model_occurrence(struct contract_schedule *schedule, const char *text);
+/* Likewise, but adds it if it is missing. */
+struct contract_occurrence *model_remember(struct contract_schedule *schedule, const char *text);
 struct contract_group *model_group(struct contract_model *model, const char *name);
 
 size_t model_live(const struct contract_schedule *schedule);
-/* Grants of a group, the oldest first; all, whatever the limit of an answer. */
-size_t model_group_grants(const struct contract_model *model, const char *name,
-                          const struct contract_run *grants[CONTRACT_GRANTS]);
-/* The freeze in scope that ends last, of several (the contract leaves it open) the widest; NULL: none. */
+size_t model_group_held(const struct contract_model *model, const char *name);
+/* No freeze or drain blocks it. `schedule` may be NULL. */
+bool model_is_notifier(const struct contract_schedule *schedule);
+/* The freeze in scope that ends last, of several (the contract leaves it open) the widest; or else that of its job; NULL: none. */
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule);
 
 /* The run stops running; its slot is another matter. */
@@ -135,7 +173,7 @@ bool model_floor_reaches(const struct contract_model *model, const struct contra
                          struct contract_instant instant);
 /* … and it is not remembered. */
 bool model_is_below_floor(const struct contract_model *model, struct contract_schedule *schedule, const char *text);
-uint32_t model_attempts_allowed(const struct contract_schedule *schedule);
+uint32_t model_attempts_allowed(const struct contract_model *model, const struct contract_schedule *schedule);
 uint64_t model_forget_ms(const struct contract_schedule *schedule); /* UINT64_MAX: it stays */
 void model_forget_if_empty(struct contract_schedule *schedule);
 void model_purge(struct contract_model *model, struct contract_schedule *schedule);
@@ -144,7 +182,51 @@ void model_purge(struct contract_model *model, struct contract_schedule *schedul
 void model_measure_downtime(struct contract_model *model);
 uint64_t model_downtime_since(const struct contract_model *model, uint64_t since_ms);
 
-void model_note_conflicts(const struct contract_schedule *schedule, struct contract_notes *notes);
+/* The agents that list `job`. NULL in the other fields matches all. */
+struct agent_filter {
+    const char *job;
+    const char *host;
+    const char *state;
+    const char *except; /* the name of one that doesn't count */
+};
+size_t model_count_agents(const struct contract_model *model, struct agent_filter filter);
+bool model_agent_is(const struct contract_agent *agent, const char *state);
+/* The schedule's agents get a new declare_epoch. */
+void model_recall_agents(struct contract_model *model, const char *schedule);
+void model_recall_if_orphaned(struct contract_model *model, const struct contract_schedule *schedule);
+/* NULL: there is none. */
+struct contract_freeze *model_drain(const struct contract_model *model, const char *host);
+struct contract_freeze *model_next_drain_to_end(const struct contract_model *model);
+void model_end_drains(struct contract_model *model);
+
+/* Whether they are enforced aside. */
+bool model_say_the_same(const struct contract_definition *a, const struct contract_definition *b);
+bool model_differ_only_in_marker(const struct contract_definition *a, const struct contract_definition *b);
+/* An agent of that host is up and lists the schedule. */
+bool model_has_only_agents(const struct contract_model *model, const struct contract_schedule *schedule);
+bool model_is_agent(const struct contract_model *model, const char *schedule, const char *holder);
+bool model_is_orphaned(const struct contract_timetable *timetable);
+/* Another host has, or may have, the definition in force. */
+bool model_keeps_marker(const struct contract_timetable *timetable, const char *holder);
+enum model_news { NEWS_NONE, NEWS_SEEN, NEWS_DEFINITION };
+struct model_declared {
+    bool is_in_force;   /* by this very declaration */
+    size_t freed_bytes; /* by it, which leaves room for a declarer on a full disk */
+};
+enum model_news model_record_declarer(struct contract_model *model, struct contract_schedule *schedule,
+                                      const struct contract_command *command, struct model_declared declared);
+/* Leaves it to the caller to delete the timetable if the answer says that it is gone. */
+void model_withdraw(struct contract_model *model, struct contract_schedule *schedule,
+                    const struct contract_command *command, struct contract_answer *answer);
+void model_forget_declarer(struct contract_model *model, struct contract_schedule *schedule, const char *host);
+/* A conflict is about the definition, and not only about constraints. */
+bool model_has_mismatch(const struct contract_model *model, const struct contract_schedule *schedule);
+void model_note_conflicts(const struct contract_model *model, const struct contract_schedule *schedule,
+                          struct contract_notes *notes);
+void model_show_declarers(const struct contract_model *model, const struct contract_schedule *schedule,
+                          struct contract_timetable_answer *answer);
+/* Stores what the declaration says about the job. False: nothing changed. */
+bool model_inform(struct contract_model *model, const struct contract_command *command, const char *status);
 /* False: nothing changed. */
 bool model_declare(struct contract_model *model, const struct contract_command *command, struct contract_notes *notes);
 
@@ -187,6 +269,75 @@ void model_ledger_tidy(struct contract_model *model, struct contract_schedule *s
 void model_free_slot(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run);
 /* Forgets runs and occurrences beyond what is remembered, but neither the newest run nor this one, which an answer is about. */
 void model_trim(struct contract_model *model, struct contract_schedule *schedule, uint64_t token);
+void model_trim_occurrences(struct contract_model *model, struct contract_schedule *schedule);
+/* Why a counted run failed. `run` NULL: it isn't kept. */
+const char *model_reason_of(const struct contract_run *run);
+/* A refusal or a decline has given the record its reason. `message` may be "". */
+void model_ledger_explain(struct contract_schedule *schedule, const struct contract_firing *firing,
+                          const char *message);
+void model_plan_trigger_now(const struct contract_model *model, const struct contract_schedule *schedule,
+                            struct contract_firing *firing);
+/* `schedule` may be NULL. NULL: the occurrence is no trigger of its ledger. */
+const struct contract_firing *model_trigger_named(struct contract_schedule *schedule, const char *occurrence);
+void model_remove_timetable(struct contract_model *model, struct contract_schedule *schedule);
+void model_revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
+                      const struct contract_command *command, struct contract_answer *answer);
+
+/* ---- rolling jobs ---- */
+
+struct model_schedules { /* in the order of their ids */
+    struct contract_schedule *at[CONTRACT_SCHEDULES];
+    size_t n;
+};
+struct model_schedules model_members(const struct contract_model *model, const char *job);
+/* Plain JOB, its members and its former members. */
+struct model_schedules model_schedules_of(const struct contract_model *model, const char *job);
+const char *model_job_of(const struct contract_model *model, const char *id);
+const char *model_host_of(const struct contract_schedule *member);
+bool model_has_constraints(const struct contract_schedule *schedule);
+bool model_has_timetabled_member(const struct contract_model *model, const char *job);
+bool model_is_idle_job(const struct contract_model *model, const char *id);
+bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule);
+/* That of its job, or else its own. `schedule` may be NULL. NULL: none. */
+const struct contract_policy *model_policy_of(const struct contract_model *model,
+                                              const struct contract_schedule *schedule);
+
+/* False: nothing changed. A refusal is in the answer. */
+bool model_state_constraints(struct contract_model *model, const struct contract_command *command,
+                             struct contract_answer *answer);
+struct model_statement model_statement_of(const struct contract_constraints *constraints);
+/* Another active declarer has stated a group or parents, and not those of the command. */
+bool model_others_state_otherwise(const struct contract_model *model, const struct contract_schedule *schedule,
+                                  const struct contract_command *command);
+/* In the holder's declarer entry. False: nothing changed. */
+bool model_record_statement(struct contract_model *model, const struct contract_command *command);
+/* Copies the job's timetable if that is enforced. False: nothing changed. */
+bool model_follow(struct contract_model *model, struct contract_schedule *member);
+void model_forget_member(struct contract_model *model, struct contract_schedule *member);
+bool model_drop_ghost(struct contract_model *model, const char *job); /* false: it has none */
+void model_drop_unused_groups(struct contract_model *model);
+
+struct model_obstacle {
+    const char *name;
+    const char *scope;
+    const char *actor;
+};
+/* These return the code of a refusal, or NULL. */
+const char *model_block(struct contract_answer *answer, struct model_obstacle obstacle);
+const char *model_refuse_halted(const struct contract_model *model, const struct contract_command *command,
+                                const char *group, struct contract_answer *answer);
+const char *model_refuse_for_parents(struct contract_model *model, const struct contract_command *command,
+                                     const char *occurrence, struct contract_answer *answer);
+const char *model_refuse_turn(const struct contract_model *model, const struct contract_command *command,
+                              const char *group, struct contract_answer *answer);
+/* The run has lost its slot, which may start a rest and a halt. */
+void model_end_turn(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
+void model_end_halt(struct contract_model *model, struct contract_schedule *schedule);
+/* The run has closed its occurrence, which may end its holder's halt in one schedule, or in any of its job. */
+void model_recover(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
+void model_recover_job(struct contract_model *model, const struct contract_run *run);
+
+/* ---- events and commands ---- */
 
 struct contract_event *model_tell(struct contract_model *model, enum contract_event_kind kind, const char *name);
 struct contract_event *model_tell_run(struct contract_model *model, enum contract_event_kind kind,
@@ -217,9 +368,23 @@ void model_delete_timetable(struct contract_model *model, const struct contract_
 void model_tick(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer);
 void model_trigger(struct contract_model *model, const struct contract_command *command,
                    struct contract_answer *answer);
+void model_stop(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer);
+void model_resume(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer);
 void model_purge_schedule(struct contract_model *model, const struct contract_command *command,
                           struct contract_answer *answer);
 void model_clear_occurrences(struct contract_model *model, const struct contract_command *command,
                              struct contract_answer *answer);
+void model_heartbeat(struct contract_model *model, const struct contract_command *command,
+                     struct contract_answer *answer);
+void model_agent_timeout(struct contract_model *model, const struct contract_command *command,
+                         struct contract_answer *answer);
+void model_forget_host(struct contract_model *model, const struct contract_command *command,
+                       struct contract_answer *answer);
+void model_put_drain(struct contract_model *model, const struct contract_command *command,
+                     struct contract_answer *answer);
+void model_delete_drain(struct contract_model *model, const struct contract_command *command,
+                        struct contract_answer *answer);
+void model_put_notifier(struct contract_model *model, const struct contract_command *command,
+                        struct contract_answer *answer);
 
 #endif

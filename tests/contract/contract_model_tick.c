@@ -1,4 +1,4 @@
-/* What opens and closes records: ticks, triggers, and the end of a timetable. */
+/* What opens and closes records: ticks, and the end of a timetable. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -59,8 +59,8 @@ size_t model_ledger_count_open(const struct contract_schedule *schedule)
     return n;
 }
 
-static void plan_trigger_now(const struct contract_model *model, const struct contract_schedule *schedule,
-                             struct contract_firing *firing)
+void model_plan_trigger_now(const struct contract_model *model, const struct contract_schedule *schedule,
+                            struct contract_firing *firing)
 {
     int64_t window_ms = (int64_t)schedule->timetable.definition.window_ms;
     firing->planned_s = firing->first_s = model->wall_ms / 1000;
@@ -83,7 +83,7 @@ static void rewind_to(struct contract_model *model, struct contract_schedule *sc
         } else if (is_ahead) {
             struct contract_firing trigger = *firing;
             model_ledger_remove(schedule, firing);
-            plan_trigger_now(model, schedule, &trigger);
+            model_plan_trigger_now(model, schedule, &trigger);
             (void)model_ledger_add(schedule, &trigger);
         }
     }
@@ -191,6 +191,20 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
     return n;
 }
 
+/* True: the timetable may lapse, also if the silence is excused. */
+static bool close_by_tick(struct contract_model *model, struct contract_schedule *schedule,
+                          struct contract_firing *firing)
+{
+    bool is_idle = note_idle(&schedule->timetable, firing);
+    if (model_text_equal(firing->reason, "nobody_asked")) {
+        firing->reason = model_is_drained_member(model, schedule) ? "drained"
+                         : model_is_idle_job(model, schedule->id) ? "skipped"
+                                                                  : "nobody_asked";
+    }
+    close_firing(model, schedule, firing);
+    return is_idle;
+}
+
 static bool record_gap(struct contract_model *model, struct contract_schedule *schedule,
                        const struct contract_tick *tick)
 {
@@ -205,9 +219,8 @@ static bool record_gap(struct contract_model *model, struct contract_schedule *s
     gap.first_s = tick->gap_first_s;
     gap.count = tick->gap_count - accounted;
     gap.reason = was_down ? "service_down" : "nobody_asked";
-    model_ledger_enter(model, schedule, model_ledger_add(schedule, &gap), "missed");
     model->counts.gaps++;
-    return note_idle(&schedule->timetable, &gap);
+    return close_by_tick(model, schedule, model_ledger_add(schedule, &gap));
 }
 
 static bool close_due(struct contract_model *model, struct contract_schedule *schedule, bool *has_closed)
@@ -222,8 +235,7 @@ static bool close_due(struct contract_model *model, struct contract_schedule *sc
             (is_due || (is_counted && n_open > MODEL_OPEN_FIRINGS))) {
             n_open -= is_counted;
             *has_closed = true;
-            close_firing(model, schedule, firing);
-            is_idle = note_idle(&schedule->timetable, firing) || is_idle;
+            is_idle = close_by_tick(model, schedule, firing) || is_idle;
         }
     }
     return is_idle;
@@ -270,57 +282,10 @@ void model_tick(struct contract_model *model, const struct contract_command *com
     is_idle = close_due(model, schedule, &has_closed) || is_idle;
     answer->repeated = !has_closed && tick->next_s == tick->expected_next_s;
     model_ledger_tidy(model, schedule);
-    if (is_idle && !schedule->has_policy && model_live(schedule) == 0 && !schedule->timetable.definition.is_enforced) {
+    if (is_idle && !schedule->has_policy && schedule->rolling.halt.token == 0 && model_live(schedule) == 0 &&
+        !schedule->timetable.definition.is_enforced) {
         model_purge(model, schedule);
+        model->events[model->n_events - 1].is_unused = true;
         model->counts.lapsed++;
-    }
-}
-
-/* ---- a trigger ---- */
-
-static void open_trigger(struct contract_model *model, struct contract_schedule *schedule,
-                         const struct contract_command *command, struct contract_answer *answer)
-{
-    struct contract_firing firing = model_ledger_planned(schedule, 0, 0);
-    plan_trigger_now(model, schedule, &firing);
-    for (char name[CONTRACT_TEXT];; model->counts.names_skipped++) {
-        firing.trigger = model->next_token++;
-        contract_firing_name(&firing, name);
-        if (model->rules < 5 || model_occurrence(schedule, name) == NULL) {
-            break;
-        }
-    }
-    model_text(firing.key, command->key);
-    answer->has_firing = true;
-    answer->firing = model_ledger_answer(schedule, model_ledger_add(schedule, &firing));
-    model_tell(model, CONTRACT_EVENT_TRIGGERED, schedule->id)->firing = answer->firing;
-    schedule->timetable.idle_since_s = 0;
-    model_ledger_tidy(model, schedule);
-}
-
-void model_trigger(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
-{
-    struct contract_schedule *schedule = model_schedule(model, command->name);
-    size_t n_open = 0;
-    if (schedule == NULL || !schedule->has_timetable) {
-        answer->code = "no_timetable";
-        return;
-    }
-    for (size_t i = 0; i < schedule->n_firings; i++) {
-        const struct contract_firing *firing = &schedule->firings[i];
-        n_open += firing->trigger != 0 && !model_firing_is_closed(firing);
-        if (model_text_equal(firing->key, command->key)) {
-            answer->repeated = true;
-            answer->has_firing = true;
-            answer->firing = model_ledger_answer(schedule, firing);
-            return;
-        }
-    }
-    if (!model->wall_is_agreed) {
-        answer->code = "not_ready";
-    } else if (n_open >= CONTRACT_TRIGGERS || model->no_growth) {
-        answer->code = "capacity";
-    } else {
-        open_trigger(model, schedule, command, answer);
     }
 }

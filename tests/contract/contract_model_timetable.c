@@ -1,7 +1,6 @@
 /* Timetables: declaring, withdrawing, and what is shown of them. */
 #include "contract_model_private.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -24,8 +23,7 @@ static const char *field_out_of_range(const struct contract_definition *definiti
     return definition->retry_delay_ms > LONGEST_WINDOW_MS ? "retry_delay_ms" : NULL;
 }
 
-/* Whether they are enforced aside. */
-static bool say_the_same(const struct contract_definition *a, const struct contract_definition *b)
+bool model_say_the_same(const struct contract_definition *a, const struct contract_definition *b)
 {
     return a->rule == b->rule && a->window_ms == b->window_ms && a->retry_delay_ms == b->retry_delay_ms &&
            a->max_attempts == b->max_attempts;
@@ -48,94 +46,11 @@ static bool is_same_but_marker(const struct contract_definition *a, const struct
            model_text_equal(a->timezone, b->timezone) && a->every_ms == b->every_ms;
 }
 
-static bool differ_only_in_marker(const struct contract_definition *a, const struct contract_definition *b)
+bool model_differ_only_in_marker(const struct contract_definition *a, const struct contract_definition *b)
 {
     struct contract_definition other = *b;
     other.rule = a->rule;
-    return is_same_but_marker(a, b) && say_the_same(a, &other);
-}
-
-/* ---- declarers ---- */
-
-static bool is_stale(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
-{
-    return declarer->seen_wall_ms < timetable->last_closed_s * 1000 - 2 * (int64_t)CONTRACT_DAY_MS;
-}
-
-static bool is_conflict(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
-{
-    return !is_stale(timetable, declarer) && !say_the_same(&declarer->definition, &timetable->definition) &&
-           !differ_only_in_marker(&declarer->definition, &timetable->definition);
-}
-
-static bool keeps_marker(const struct contract_timetable *timetable, const char *holder)
-{
-    size_t n_own = 0;
-    size_t n_others = 0;
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        const struct contract_declarer *declarer = &timetable->declarers[i];
-        bool is_own = model_text_equal(declarer->name, holder);
-        if (say_the_same(&declarer->definition, &timetable->definition)) {
-            n_own += is_own;
-            n_others += !is_own && !is_stale(timetable, declarer);
-        }
-    }
-    return has_marker(&timetable->definition) &&
-           (n_others > 0 || (n_own == 0 && timetable->n_declarers == CONTRACT_DECLARERS));
-}
-
-static struct contract_declarer *find_declarer(struct contract_timetable *timetable, const char *name)
-{
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        if (model_text_equal(timetable->declarers[i].name, name)) {
-            return &timetable->declarers[i];
-        }
-    }
-    return NULL;
-}
-
-static void remove_declarer(struct contract_timetable *timetable, struct contract_declarer *declarer)
-{
-    size_t behind = (size_t)(&timetable->declarers[--timetable->n_declarers] - declarer);
-    memmove(declarer, declarer + 1, behind * sizeof *declarer);
-}
-
-static bool was_unseen_for_a_day(const struct contract_model *model, const struct contract_declarer *declarer)
-{
-    return llabs(model->wall_ms - declarer->seen_wall_ms) >= (int64_t)CONTRACT_DAY_MS;
-}
-
-/* NULL: the list is full, or the state would grow and must not. */
-static struct contract_declarer *add_declarer(struct contract_model *model, struct contract_timetable *timetable,
-                                              const char *name)
-{
-    if (timetable->n_declarers == CONTRACT_DECLARERS) {
-        struct contract_declarer *oldest = &timetable->declarers[0];
-        for (size_t i = 1; i < CONTRACT_DECLARERS; i++) {
-            oldest = timetable->declarers[i].seen_wall_ms < oldest->seen_wall_ms ? &timetable->declarers[i] : oldest;
-        }
-        bool fits = !model->no_growth || strlen(name) <= strlen(oldest->name);
-        return fits && was_unseen_for_a_day(model, oldest) ? oldest : NULL;
-    }
-    return model->no_growth ? NULL : &timetable->declarers[timetable->n_declarers++];
-}
-
-enum news { NEWS_NONE, NEWS_SEEN, NEWS_DEFINITION };
-
-static enum news record_declarer(struct contract_model *model, struct contract_timetable *timetable, const char *name,
-                                 const struct contract_definition *definition)
-{
-    struct contract_declarer *declarer = find_declarer(timetable, name);
-    bool is_known = declarer != NULL && say_the_same(&declarer->definition, definition);
-    if (declarer == NULL) {
-        declarer = add_declarer(model, timetable, name);
-    }
-    if (declarer == NULL || (is_known && !was_unseen_for_a_day(model, declarer))) {
-        return NEWS_NONE;
-    }
-    *declarer = (struct contract_declarer){.definition = *definition, .seen_wall_ms = model->wall_ms};
-    model_text(declarer->name, name);
-    return is_known ? NEWS_SEEN : NEWS_DEFINITION;
+    return is_same_but_marker(a, b) && model_say_the_same(a, &other);
 }
 
 /* ---- declaring ---- */
@@ -143,6 +58,12 @@ static enum news record_declarer(struct contract_model *model, struct contract_t
 static size_t length_of_texts(const struct contract_definition *definition)
 {
     return strlen(definition->cron) + strlen(definition->timezone);
+}
+
+/* As the server counts what a declaration can free. */
+static size_t bytes_of_timetable(const struct contract_schedule *schedule)
+{
+    return length_of_texts(&schedule->timetable.definition) + 48 * schedule->n_firings;
 }
 
 static const char *judge(const struct contract_model *model, const struct contract_schedule *schedule,
@@ -157,17 +78,20 @@ static const char *judge(const struct contract_model *model, const struct contra
         return model->no_growth ? "capacity" : "declared";
     }
     const struct contract_definition *in_force = &schedule->timetable.definition;
-    if (say_the_same(wanted, in_force) && (!declaration->is_admin || wanted->is_enforced == in_force->is_enforced)) {
+    if (model_say_the_same(wanted, in_force) &&
+        (!declaration->is_admin || wanted->is_enforced == in_force->is_enforced)) {
         return "unchanged";
     }
-    bool is_about_marker = !declaration->is_admin && differ_only_in_marker(wanted, in_force);
-    if (is_about_marker && (in_force->is_enforced || keeps_marker(&schedule->timetable, command->body.holder))) {
+    bool is_about_marker = !declaration->is_admin && model_differ_only_in_marker(wanted, in_force);
+    if (is_about_marker && (in_force->is_enforced ||
+                            (has_marker(in_force) && model_keeps_marker(&schedule->timetable, command->body.holder)))) {
         return "unchanged";
     }
     if (in_force->is_enforced && !declaration->is_admin) {
         return "enforced";
     }
-    if (declaration->keeps_existing && !is_about_marker) {
+    bool adopts = model_is_orphaned(&schedule->timetable) && model_is_agent(model, schedule->id, command->body.holder);
+    if (declaration->keeps_existing && !is_about_marker && !adopts) {
         return "differs";
     }
     return model->no_growth && length_of_texts(wanted) > length_of_texts(in_force) ? "capacity" : "declared";
@@ -206,12 +130,34 @@ static void install(struct contract_model *model, struct contract_schedule *sche
     (void)model_tell(model, CONTRACT_EVENT_TIMETABLE, schedule->id);
 }
 
-void model_note_conflicts(const struct contract_schedule *schedule, struct contract_notes *notes)
+bool model_follow(struct contract_model *model, struct contract_schedule *member)
 {
-    notes->n_conflicts = 0;
-    for (size_t i = 0; schedule != NULL && i < schedule->timetable.n_declarers; i++) {
-        if (is_conflict(&schedule->timetable, &schedule->timetable.declarers[i])) {
-            notes->conflicts[notes->n_conflicts++] = schedule->timetable.declarers[i].name;
+    const struct contract_schedule *job = model_schedule(model, member->rolling.constraints.job);
+    const struct contract_definition *own = &member->timetable.definition;
+    if (job == NULL || !job->timetable.definition.is_enforced ||
+        (own->is_enforced && model_say_the_same(own, &job->timetable.definition))) {
+        return false;
+    }
+    install(model, member,
+            &(struct contract_command){.declaration = {.definition = job->timetable.definition, .is_admin = true},
+                                       .facts = {.declared_next_s = job->timetable.next_s}});
+    model->counts.followed++;
+    return true;
+}
+
+/* The job's timetable has changed, or is gone. */
+static void update_copies(struct contract_model *model, const char *id, bool was_enforced)
+{
+    const struct contract_schedule *job = model_schedule(model, id);
+    const struct model_schedules members = model_members(model, id);
+    for (size_t i = 0; i < members.n; i++) {
+        struct contract_definition *copy = &members.at[i]->timetable.definition;
+        if (job != NULL && job->timetable.definition.is_enforced) {
+            (void)model_follow(model, members.at[i]);
+        } else if (was_enforced && copy->is_enforced) {
+            copy->is_enforced = false;
+            model_recall_if_orphaned(model, members.at[i]);
+            (void)model_tell(model, CONTRACT_EVENT_TIMETABLE, members.at[i]->id);
         }
     }
 }
@@ -241,33 +187,64 @@ bool model_declare(struct contract_model *model, const struct contract_command *
     struct contract_schedule *schedule = model_schedule(model, command->name);
     notes->declaration = judge(model, schedule, command);
     if (model_text_equal(notes->declaration, "invalid") || model_text_equal(notes->declaration, "capacity")) {
-        model_note_conflicts(schedule, notes);
+        model_note_conflicts(model, schedule, notes);
         return false;
     }
     schedule = model_schedule_make(model, command->name);
     struct contract_timetable *timetable = &schedule->timetable;
-    bool differs = !schedule->has_timetable || !say_the_same(&timetable->definition, &command->declaration.definition);
+    bool differs =
+        !schedule->has_timetable || !model_say_the_same(&timetable->definition, &command->declaration.definition);
     bool is_declared = model_text_equal(notes->declaration, "declared");
+    bool was_enforced = timetable->definition.is_enforced;
+    size_t bytes = bytes_of_timetable(schedule);
     if (is_declared) {
+        model->counts.orphans_replaced +=
+            schedule->has_timetable && command->declaration.keeps_existing &&
+            !model_differ_only_in_marker(&timetable->definition, &command->declaration.definition);
         install(model, schedule, command);
     }
-    enum news news = record_declarer(model, timetable, command->body.holder, &command->declaration.definition);
-    model_note_conflicts(schedule, notes);
-    if (((is_declared && differs) || news == NEWS_DEFINITION) && notes->n_conflicts > 0) {
+    enum model_news news = model_record_declarer(
+        model, schedule, command,
+        (struct model_declared){.is_in_force = is_declared,
+                                .freed_bytes = model->no_growth ? bytes - bytes_of_timetable(schedule) : 0});
+    model_note_conflicts(model, schedule, notes);
+    if (((is_declared && differs) || news == NEWS_DEFINITION) && model_has_mismatch(model, schedule)) {
         model_text(model_tell(model, CONTRACT_EVENT_CONFLICT, schedule->id)->holder, command->body.holder);
     }
     if (is_declared || news != NEWS_NONE) {
         timetable->idle_since_s = 0;
     }
+    if (is_declared) {
+        update_copies(model, schedule->id, was_enforced);
+    }
     return is_declared || news != NEWS_NONE;
+}
+
+bool model_inform(struct contract_model *model, const struct contract_command *command, const char *status)
+{
+    const struct contract_declaration *declaration = &command->declaration;
+    if (model_text_equal(status, "invalid") || model_text_equal(status, "capacity")) {
+        return false;
+    }
+    struct contract_job_info *stored = &model_schedule(model, command->name)->timetable.info;
+    struct contract_job_info info = {.estimate_ms =
+                                         (declaration->has_estimate ? &declaration->info : stored)->estimate_ms};
+    model_text(info.description, (declaration->has_description ? &declaration->info : stored)->description);
+    model_text(info.source, (declaration->has_source ? &declaration->info : stored)->source);
+    bool grows = strlen(info.description) + strlen(info.source) > strlen(stored->description) + strlen(stored->source);
+    if (memcmp(&info, stored, sizeof info) == 0 || (grows && model->no_growth)) {
+        return false;
+    }
+    *stored = info;
+    return true;
 }
 
 static bool enforces_without_right(const struct contract_schedule *schedule,
                                    const struct contract_declaration *declaration)
 {
     bool is_so_already = schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced &&
-                         (say_the_same(&schedule->timetable.definition, &declaration->definition) ||
-                          differ_only_in_marker(&schedule->timetable.definition, &declaration->definition));
+                         (model_say_the_same(&schedule->timetable.definition, &declaration->definition) ||
+                          model_differ_only_in_marker(&schedule->timetable.definition, &declaration->definition));
     return declaration->definition.is_enforced && !declaration->is_admin && !is_so_already;
 }
 
@@ -284,8 +261,16 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
         answer->code = "forbidden";
         return;
     }
-    bool has_changed = model_declare(model, &spelled, &answer->notes);
+    bool is_resolved = command->facts.declared_rule == command->declaration.definition.rule;
+    bool has_changed = is_resolved && model_state_constraints(model, command, answer);
+    if (!model_text_equal(answer->code, "done")) {
+        return;
+    }
+    has_changed = model_declare(model, &spelled, &answer->notes) || has_changed;
+    has_changed = (is_resolved && model_record_statement(model, command)) || has_changed;
+    model_note_conflicts(model, model_schedule(model, command->name), &answer->notes);
     const char *status = answer->notes.declaration;
+    has_changed = model_inform(model, command, status) || has_changed;
     if (model_text_equal(status, "invalid")) {
         answer->code = "invalid_field";
         answer->field = "timezone"; /* which the leader lacks */
@@ -301,24 +286,17 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
 
 /* ---- deleting ---- */
 
-static bool has_active_declarer(const struct contract_timetable *timetable)
+void model_remove_timetable(struct contract_model *model, struct contract_schedule *schedule)
 {
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        if (!is_stale(timetable, &timetable->declarers[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void delete_timetable(struct contract_model *model, struct contract_schedule *schedule)
-{
+    bool was_enforced = schedule->timetable.definition.is_enforced;
+    schedule->rolling.is_member = schedule->rolling.is_ghost = false;
     schedule->has_timetable = false;
     memset(&schedule->timetable, 0, sizeof schedule->timetable);
     schedule->unused_since_ms = model->now_ms;
     model_tell(model, CONTRACT_EVENT_TIMETABLE, schedule->id)->is_gone = true;
     model_ledger_drop_unasked(model, schedule);
     model_ledger_close_all(model, schedule);
+    update_copies(model, schedule->id, was_enforced);
     model_forget_if_empty(schedule);
 }
 
@@ -332,13 +310,7 @@ void model_delete_timetable(struct contract_model *model, const struct contract_
     }
     struct contract_timetable *timetable = &schedule->timetable;
     if (command->body.holder[0] != '\0') {
-        struct contract_declarer *declarer = find_declarer(timetable, command->body.holder);
-        if (declarer != NULL) {
-            remove_declarer(timetable, declarer);
-        }
-        answer->repeated = declarer == NULL;
-        answer->is_timetable_gone =
-            declarer != NULL && !timetable->definition.is_enforced && !has_active_declarer(timetable);
+        model_withdraw(model, schedule, command, answer);
     } else if (timetable->definition.is_enforced && !command->declaration.is_admin) {
         answer->code = "forbidden";
         return;
@@ -347,7 +319,7 @@ void model_delete_timetable(struct contract_model *model, const struct contract_
     }
     answer->has_timetable = contract_model_timetable(model, command->name, &answer->timetable);
     if (answer->is_timetable_gone) {
-        delete_timetable(model, schedule);
+        model_remove_timetable(model, schedule);
     }
 }
 
@@ -359,6 +331,9 @@ void model_purge(struct contract_model *model, struct contract_schedule *schedul
     if (schedule->has_timetable) {
         model_tell(model, CONTRACT_EVENT_TIMETABLE, schedule->id)->is_gone = true;
     }
+    if (schedule->rolling.halt.token != 0) {
+        model_end_halt(model, schedule);
+    }
     memset(schedule, 0, sizeof *schedule);
 }
 
@@ -367,12 +342,15 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
     if (schedule == NULL) {
-        answer->code = "not_found";
+        answer->code = model_drop_ghost(model, command->name) ? "done" : "not_found";
     } else if (model_live(schedule) > 0) {
         answer->code = "lock_held";
         answer->n_holders = contract_model_holders(model, command->name, answer->holders);
     } else {
+        bool was_enforced = schedule->timetable.definition.is_enforced;
         model_purge(model, schedule);
+        (void)model_drop_ghost(model, command->name);
+        update_copies(model, command->name, was_enforced);
     }
 }
 
@@ -382,7 +360,8 @@ static void show_ledger(const struct contract_schedule *schedule, struct contrac
 {
     for (size_t i = 0; i < schedule->n_firings; i++) {
         const struct contract_firing *firing = &schedule->firings[i];
-        bool is_problem = model_firing_is(firing, "missed") || model_firing_is(firing, "failed");
+        bool is_problem = (model_firing_is(firing, "missed") && !model_text_equal(firing->reason, "skipped")) ||
+                          model_firing_is(firing, "failed");
         if (!firing->is_ahead && !answer->has_last_firing) {
             answer->has_last_firing = true;
             answer->last_firing = model_ledger_answer(schedule, firing);
@@ -410,6 +389,7 @@ bool contract_model_timetable(const struct contract_model *model, const char *id
     }
     const struct contract_timetable *timetable = &schedule->timetable;
     *answer = (struct contract_timetable_answer){.definition = timetable->definition,
+                                                 .info = timetable->info,
                                                  .next_s = timetable->next_s,
                                                  .due_s = timetable->next_s,
                                                  .has_changed = timetable->has_changed};
@@ -417,13 +397,7 @@ bool contract_model_timetable(const struct contract_model *model, const char *id
         answer->changed_ms =
             (int64_t)timetable->changed_ms - (int64_t)model_downtime_since(model, timetable->changed_ms);
     }
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        const struct contract_declarer *declarer = &timetable->declarers[i];
-        if (!is_stale(timetable, declarer)) {
-            model_text(answer->declarers[answer->n_declarers], declarer->name);
-            answer->is_conflict[answer->n_declarers++] = is_conflict(timetable, declarer);
-        }
-    }
+    model_show_declarers(model, schedule, answer);
     model_text(answer->unplanned_occurrence, timetable->unplanned_occurrence);
     model_text(answer->unplanned_holder, timetable->unplanned_holder);
     show_ledger(schedule, answer);

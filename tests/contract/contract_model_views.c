@@ -41,12 +41,21 @@ void contract_model_count(const struct contract_model *model, struct contract_co
             counts->next_end_ms = freeze->deadline_ms;
         }
     }
+    for (size_t i = 0; i < model->n_agents; i++) {
+        counts->agents_up += model_agent_is(&model->agents[i], "up");
+    }
+    counts->agents = model->n_agents;
+    counts->drains = model->n_drains;
+    if (model->n_drains > 0 && model_next_drain_to_end(model)->deadline_ms < counts->next_end_ms) {
+        counts->next_end_ms = model_next_drain_to_end(model)->deadline_ms;
+    }
     counts->next_change_ms = forget_ms < counts->next_end_ms ? forget_ms : counts->next_end_ms;
 }
 
 struct contract_entry contract_model_time(const struct contract_model *model)
 {
-    return (struct contract_entry){.now_ms = model->now_ms,
+    return (struct contract_entry){.index = model->index,
+                                   .now_ms = model->now_ms,
                                    .wall_ms = model->wall_ms,
                                    .no_growth = model->no_growth,
                                    .wall_is_agreed = model->wall_is_agreed};
@@ -88,6 +97,21 @@ size_t contract_model_freezes(const struct contract_model *model, const char *sc
     size_t n = 0;
     for (int i = 0; i < CONTRACT_FREEZES; i++) {
         n = insert_name(scopes, n, model->freezes[i].scope);
+    }
+    return n;
+}
+
+size_t contract_model_hosts(const struct contract_model *model, const char *names[CONTRACT_HOSTS])
+{
+    size_t n = 0;
+    for (size_t i = 0; i < model->n_drains; i++) {
+        n = insert_name(names, n, model->drains[i].scope);
+    }
+    for (size_t i = 0; i < model->n_agents; i++) {
+        const char *host = model->agents[i].host;
+        if ((i == 0 || !model_text_equal(host, model->agents[i - 1].host)) && model_drain(model, host) == NULL) {
+            n = insert_name(names, n, host);
+        }
     }
     return n;
 }
@@ -148,10 +172,11 @@ bool contract_model_group(const struct contract_model *model, const char *name, 
     if (found == NULL) {
         return false;
     }
-    const struct contract_run *grants[CONTRACT_GRANTS];
-    *group = (struct contract_group_answer){.group = *found, .held = model_group_grants(model, name, grants)};
+    *group = (struct contract_group_answer){.group = *found, .held = model_group_held(model, name)};
     for (int i = 0; i < CONTRACT_SCHEDULES; i++) {
-        group->schedules += model->schedules[i].has_policy && model_text_equal(model->schedules[i].policy.group, name);
+        const struct contract_schedule *schedule = &model->schedules[i];
+        group->schedules += schedule->has_policy && model_text_equal(schedule->policy.group, name);
+        group->schedules += model_text_equal(schedule->rolling.constraints.group, name);
     }
     return true;
 }
@@ -217,21 +242,6 @@ void contract_model_durations(const struct contract_model *model, const char *sc
 bool contract_run_ended_before(const struct contract_run *a, const struct contract_run *b)
 {
     return a->ended_ms != b->ended_ms ? a->ended_ms < b->ended_ms : a->token < b->token;
-}
-
-uint64_t contract_model_free_slots(const struct contract_model *model, const char *schedule)
-{
-    const struct contract_schedule *found = schedule_of(model, schedule);
-    uint64_t slots = found != NULL && found->has_policy ? found->policy.slots : 1;
-    uint64_t live = found == NULL ? 0 : model_live(found);
-    uint64_t free_slots = slots > live ? slots - live : 0;
-    struct contract_group_answer group;
-    if (found != NULL && found->has_policy && found->policy.group[0] != '\0' &&
-        contract_model_group(model, found->policy.group, &group)) {
-        uint64_t of_group = group.group.slots > group.held ? group.group.slots - group.held : 0;
-        free_slots = of_group < free_slots ? of_group : free_slots;
-    }
-    return free_slots;
 }
 
 const char *contract_result_name(enum contract_result result)

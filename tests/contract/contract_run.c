@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHECK_EVERY 16u /* looks; a check costs as much as the state is large */
+#define TOKENS_PER_STEP (CONTRACT_TICK_INSTANTS + 1u) /* a stop may use one for each firing that a tick has opened */
+#define CHECK_EVERY     16u                           /* looks; a check costs as much as the state is large */
 
 /* The two that are held against each other. */
 struct pair {
@@ -25,14 +26,17 @@ struct pair {
     struct contract_text events; /* that the table tells of, while it applies a command */
 };
 
-static struct pair *pair_open(uint32_t rules, size_t n_steps)
+static struct pair *pair_open(struct contract_profile profile, size_t n_steps)
 {
     struct pair *pair = calloc(1, sizeof *pair);
     pair->token_of_step = calloc(n_steps + 1, sizeof pair->token_of_step[0]);
-    pair->step_of_token = calloc(2 * n_steps + 2, sizeof pair->step_of_token[0]); /* triggers may skip tokens */
+    pair->step_of_token = calloc(TOKENS_PER_STEP * n_steps + 2, sizeof pair->step_of_token[0]);
     pair->model = contract_model_open(contract_core_rule);
-    contract_model_set_rules(pair->model, rules);
-    pair->core = contract_core_open(rules);
+    contract_model_set_rules(pair->model, profile.rules);
+    pair->core = contract_core_open(profile.rules);
+    if (profile.is_rolling) {
+        contract_core_watch_promise(pair->core, pair->model);
+    }
     return pair;
 }
 
@@ -105,9 +109,12 @@ static void play_command(struct pair *pair, const struct contract_step *step)
     struct contract_answer answer;
     struct contract_text *events = &pair->events;
     if (command.kind == CONTRACT_ACQUIRE) {
-        (void)contract_model_probe(pair->model, &command, &answer);
-        contract_shown_probe(pair->model, &command, &answer, &pair->expected);
-        contract_core_probe(pair->core, &command, answer.repeated, &pair->found);
+        struct contract_command probed = command;
+        probed.has_constraints = false; /* the model probes with the stored ones */
+        probed.constraints = (struct contract_constraints){.parallel = 0};
+        (void)contract_model_probe(pair->model, &probed, &answer);
+        contract_shown_probe(pair->model, &probed, &answer, &pair->expected);
+        contract_core_probe(pair->core, &probed, answer.repeated, &pair->found);
     }
     apply_to_model(pair, &command, &answer);
     text_clear(events);
@@ -205,13 +212,13 @@ static void add_tally(struct contract_tally *tally, const struct pair *pair)
     contract_tally_run(tally, pair->model);
 }
 
-bool contract_run_seed(uint64_t seed, uint32_t rules, size_t n_steps, struct contract_steps *steps,
+bool contract_run_seed(uint64_t seed, struct contract_profile profile, size_t n_steps, struct contract_steps *steps,
                        struct contract_tally *tally)
 {
-    struct pair *volatile pair = pair_open(rules, n_steps);
+    struct pair *volatile pair = pair_open(profile, n_steps);
     struct contract_draw draw;
     volatile bool are_equal = true;
-    contract_draw_init(&draw, seed, rules);
+    contract_draw_init(&draw, seed, profile);
     if (sigsetjmp(abort_context, 1) == 0) {
         catch_aborts(on_abort);
         for (size_t i = 0; i < n_steps && are_equal; i++) {
@@ -249,7 +256,9 @@ static void print_step(FILE *print, const struct contract_step *step, const stru
 
 size_t contract_run_play(const struct contract_step *steps, size_t n_steps, FILE *print, bool *are_equal)
 {
-    struct pair *volatile pair = pair_open(n_steps == 0 ? CONTRACT_RULES : steps[0].rules, largest_id(steps, n_steps));
+    struct pair *volatile pair =
+        pair_open(n_steps == 0 ? (struct contract_profile){.rules = CONTRACT_RULES} : steps[0].profile,
+                  largest_id(steps, n_steps));
     volatile size_t played = 0;
     *are_equal = true;
     if (sigsetjmp(abort_context, 1) == 0) {

@@ -16,7 +16,7 @@ void contract_steps_close(struct contract_steps *steps);
 
 /* Draws steps from the seed for a feature version from 3 on, records each, and plays it. False when the answers to the last one of `steps` differ, or the
  * table aborted in it. What happened is added to `tally`. */
-bool contract_run_seed(uint64_t seed, uint32_t rules, size_t n_steps, struct contract_steps *steps,
+bool contract_run_seed(uint64_t seed, struct contract_profile profile, size_t n_steps, struct contract_steps *steps,
                        struct contract_tally *tally);
 
 /* Plays recorded steps from the beginning, until answers differ. `print` gets each step with its answers (NULL: nobody).

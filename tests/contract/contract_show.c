@@ -162,5 +162,7 @@ void show_freeze(struct contract_text *text, const char *title, const struct con
     text_number(text, "remaining_ms", freeze->remaining_ms);
     text_instant(text, "created_at", freeze->created_wall_ms);
     text_instant(text, "expires_at", freeze->expires_wall_ms);
+    text_flag(text, "drain", freeze->is_drain);
+    text_flag(text, "without an end", freeze->is_endless);
     text_add(text, "\n");
 }

@@ -93,6 +93,8 @@ struct contract_shown_freeze {
     uint64_t remaining_ms;
     int64_t created_wall_ms;
     int64_t expires_wall_ms;
+    bool is_drain;
+    bool is_endless;
 };
 
 /* Each is a line, which begins with the title. */

@@ -11,6 +11,13 @@ void show_definition(struct contract_text *text, const struct contract_definitio
     text_flag(text, "enforced", definition->is_enforced);
 }
 
+void show_job_info(struct contract_text *text, const struct contract_job_info *info)
+{
+    text_number(text, "estimated_duration_ms", info->estimate_ms);
+    text_piece(text, "description", piece_of(info->description));
+    text_piece(text, "source", piece_of(info->source));
+}
+
 void show_notes(struct contract_text *text, const struct contract_notes *notes)
 {
     if (notes->has_attempts_left) {
@@ -23,6 +30,12 @@ void show_notes(struct contract_text *text, const struct contract_notes *notes)
     text_flag(text, "unplanned", notes->is_unplanned);
     if (notes->next_s != 0) {
         text_instant(text, "next_s", notes->next_s);
+    }
+    if (notes->blocked_by != NULL) {
+        text_piece(text, "blocked_by", piece_of(notes->blocked_by));
+    }
+    if (notes->planned_s != 0) {
+        text_instant(text, notes->is_rerun ? "rerun_of_s" : "planned_s", notes->planned_s);
     }
     if (notes->declaration != NULL) {
         text_piece(text, "timetable", piece_of(notes->declaration));
@@ -42,7 +55,6 @@ static void show_deciding_run(struct contract_text *text, const struct contract_
     if (firing->has_exit_code) {
         text_instant(text, "exit_code", firing->exit_code);
     }
-    text_piece(text, "message", piece_of(answer->message));
 }
 
 void show_firing(struct contract_text *text, const struct contract_firing_answer *answer)
@@ -58,6 +70,8 @@ void show_firing(struct contract_text *text, const struct contract_firing_answer
     }
     if (firing->trigger != 0) {
         text_number(text, "trigger", firing->trigger);
+        text_instant(text, "rerun_of_s", firing->rerun_of_s);
+        text_flag(text, "forced", firing->is_forced);
     }
     text_instant(text, "window_end", firing->window_end_ms);
     text_piece(text, firing->state, piece_of(firing->reason == NULL ? "" : firing->reason));
@@ -67,6 +81,9 @@ void show_firing(struct contract_text *text, const struct contract_firing_answer
     text_flag(text, "claimed", firing->is_claimed);
     if (firing->token != 0) {
         show_deciding_run(text, answer);
+    }
+    if (answer->message[0] != '\0') {
+        text_piece(text, "message", piece_of(answer->message));
     }
 }
 
@@ -81,6 +98,7 @@ void show_timetable(struct contract_text *text, const struct contract_timetable_
 {
     text_add(text, "  timetable");
     show_definition(text, &timetable->definition);
+    show_job_info(text, &timetable->info);
     text_instant(text, "next_s", timetable->next_s);
     text_instant(text, "due_s", timetable->due_s);
     if (timetable->has_changed) {

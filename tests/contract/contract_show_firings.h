@@ -14,6 +14,7 @@ static inline size_t firings_shown(size_t page)
 
 /* These continue a line. */
 void show_definition(struct contract_text *text, const struct contract_definition *definition);
+void show_job_info(struct contract_text *text, const struct contract_job_info *info);
 void show_notes(struct contract_text *text, const struct contract_notes *notes);
 void show_firing(struct contract_text *text, const struct contract_firing_answer *answer);
 

@@ -2,7 +2,10 @@
 
 #include <string.h>
 
+#include "contract_core.h"
 #include "contract_show_firings.h"
+#include "contract_show_fleet.h"
+#include "contract_show_rolling.h"
 
 static void show_grant_of(const struct contract_model *model, const struct contract_run *run, const char *title,
                           bool with_metadata, struct contract_text *text)
@@ -95,12 +98,15 @@ static void show_freeze_of(const struct contract_model *model, const struct cont
                            struct contract_text *text)
 {
     struct contract_entry now = contract_model_time(model);
-    uint64_t remaining_ms = freeze->deadline_ms - now.now_ms;
+    bool is_endless = freeze->ttl_ms == 0;
+    uint64_t remaining_ms = is_endless ? 365 * CONTRACT_DAY_MS : freeze->deadline_ms - now.now_ms;
     struct contract_shown_freeze shown = {
-        .scope = piece_of(freeze->scope),
+        .scope = piece_of(freeze->is_drain ? "*" : freeze->scope),
+        .is_drain = freeze->is_drain,
+        .is_endless = is_endless,
         .actor = piece_of(freeze->actor),
         .reason = piece_of(freeze->reason),
-        .ttl_ms = freeze->ttl_ms,
+        .ttl_ms = is_endless ? remaining_ms : freeze->ttl_ms,
         .remaining_ms = remaining_ms,
         .created_wall_ms = freeze->created_wall_ms,
         .expires_wall_ms = now.wall_ms + (int64_t)remaining_ms,
@@ -128,7 +134,10 @@ static void show_objects(const struct contract_model *model, const struct contra
     if (answer->has_group) {
         show_group_of(&answer->group, text);
     }
-    if (answer->has_freeze) {
+    if (answer->has_freeze && answer->notes.blocked_by != NULL) {
+        show_obstacle(text, &(struct contract_shown_freeze){.scope = piece_of(answer->freeze.scope),
+                                                            .actor = piece_of(answer->freeze.actor)});
+    } else if (answer->has_freeze) {
         show_freeze_of(model, &answer->freeze, text);
     }
     if (answer->has_policy) {
@@ -161,7 +170,16 @@ void contract_shown_answer(const struct contract_model *model, const struct cont
     } else if (strcmp(answer->code, "unknown_group") == 0) {
         text_piece(text, "group", piece_of(command->policy.group));
     }
+    if (answer->n_affected > 0) {
+        text_number(text, "affected", answer->n_affected);
+    }
     show_notes(text, &answer->notes);
+    const struct contract_fleet_notes *fleet = &answer->fleet;
+    show_fleet_notes(text, &(struct contract_shown_fleet_notes){
+                               .revision = fleet->has_report ? contract_core_revision(&fleet->report) : 0,
+                               .declare_epoch = fleet->declare_epoch,
+                               .is_drained = fleet->is_drained,
+                               .n_forgotten = fleet->n_forgotten});
     text_flag(text, "gone", answer->is_timetable_gone);
     text_add(text, "\n");
     show_objects(model, command, answer, text);
@@ -171,16 +189,16 @@ void contract_shown_probe(const struct contract_model *model, const struct contr
                           const struct contract_answer *answer, struct contract_text *text)
 {
     bool is_done = strcmp(answer->code, "done") == 0;
-    struct contract_policy_answer policy;
+    char group[CONTRACT_TEXT];
+    contract_model_group_of(model, command->name, group);
     text_add(text, "probe ");
     text_add(text, answer->code);
-    text_piece(text, "group",
-               piece_of(contract_model_policy(model, command->name, &policy) ? policy.policy.group : ""));
+    text_piece(text, "group", piece_of(group));
     if (strcmp(answer->code, "cooling_down") == 0) {
         text_number(text, "remaining_ms", answer->cool_ms);
     }
     if (is_done && !answer->repeated) { /* a repeat needs no slot */
-        text_number(text, "free_slots", contract_model_free_slots(model, command->name));
+        text_number(text, "free_slots", contract_model_free_slots(model, command->name, command->may_overlap));
     }
     text_add(text, "\n");
 }
@@ -199,6 +217,9 @@ static const char *event_name(enum contract_event_kind kind)
                                                             "failed",
                                                             "triggered",
                                                             "timetable",
+                                                            "host",
+                                                            "drain",
+                                                            "halt",
                                                             "mismatch conflict",
                                                             "mismatch unplanned"};
     return names[kind];
@@ -224,12 +245,20 @@ void contract_shown_events(const struct contract_model *model, struct contract_t
         if (event->firing.firing.state != NULL) {
             show_firing(text, &event->firing);
         }
+        if (event->kind == CONTRACT_EVENT_HOST || event->kind == CONTRACT_EVENT_DRAIN) {
+            text_piece(text, "job", piece_of(event->job));
+        }
+        if (event->kind == CONTRACT_EVENT_HOST) {
+            text_piece(text, event->state, piece_of(event->agent));
+        }
+        show_halt(text, &event->halt);
         if (event->kind >= CONTRACT_EVENT_CONFLICT) {
             text_piece(text, "holder", piece_of(event->holder));
         }
         text_flag(text, "newly_revoked", event->is_newly_revoked);
         text_flag(text, "newly_freed", event->is_newly_freed);
         text_flag(text, "gone", event->is_gone);
+        text_flag(text, "unused", event->is_unused);
         text_add(text, "\n");
     }
 }
@@ -357,6 +386,37 @@ static void show_timetables(const struct contract_model *model, const char *pref
     }
 }
 
+static void show_fleet(const struct contract_model *model, const char *schedule, struct contract_text *text)
+{
+    const struct contract_agent *agents;
+    const char *hosts[CONTRACT_HOSTS];
+    size_t n_agents = contract_model_agents(model, &agents);
+    size_t n_hosts = contract_model_hosts(model, hosts);
+    size_t n_of_job = 0;
+    if (contract_model_notifier(model, schedule) != NULL) {
+        show_notifier(text, piece_of(contract_model_notifier(model, schedule)));
+    }
+    for (size_t i = 0; i < n_agents; i++) {
+        n_of_job += contract_agent_lists(&agents[i], schedule);
+    }
+    int64_t hostless_wall_ms;
+    if (contract_model_hostless(model, schedule, &hostless_wall_ms)) {
+        text_instant(text, "hostless_since", hostless_wall_ms);
+    }
+    text_number(text, "agents_of_job", n_of_job);
+    text_add(text, "\n");
+    for (size_t i = 0, next = 0; i < n_hosts; i++) {
+        struct contract_freeze drain;
+        show_host(text, piece_of(hosts[i]));
+        for (; next < n_agents && strcmp(agents[next].host, hosts[i]) == 0; next++) {
+            show_agent(text, &agents[next]);
+        }
+        if (contract_model_drain(model, hosts[i], &drain)) {
+            show_freeze_of(model, &drain, text);
+        }
+    }
+}
+
 void contract_shown_look(const struct contract_model *model, const struct contract_command *look,
                          struct contract_text *text)
 {
@@ -372,6 +432,9 @@ void contract_shown_look(const struct contract_model *model, const struct contra
     text_number(text, "groups", counts.groups);
     text_number(text, "freezes", counts.freezes);
     text_number(text, "timetables", counts.timetables);
+    text_number(text, "agents", counts.agents);
+    text_number(text, "agents_up", counts.agents_up);
+    text_number(text, "drains", counts.drains);
     text_number(text, "next_end_ms", counts.next_end_ms);
     text_number(text, "next_change_ms", counts.next_change_ms);
     text_add(text, "\n");
@@ -379,4 +442,7 @@ void contract_shown_look(const struct contract_model *model, const struct contra
     show_lists(model, look, text);
     show_ledger(model, look, text);
     show_timetables(model, look->key, text);
+    show_fleet(model, look->name, text);
+    const struct contract_rolling rolling = contract_model_rolling(model, look->name);
+    show_rolling(text, &rolling);
 }

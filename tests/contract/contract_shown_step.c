@@ -1,6 +1,8 @@
 #include "contract_shown.h"
 
 #include "contract_show_firings.h"
+#include "contract_show_fleet.h"
+#include "contract_show_rolling.h"
 
 static void show_token(const struct contract_step *step, size_t which, uint64_t token, struct contract_text *text)
 {
@@ -15,6 +17,7 @@ static void show_declaration(const struct contract_command *command, struct cont
 {
     text_add(text, " declares");
     show_definition(text, &command->declaration.definition);
+    show_job_info(text, &command->declaration.info);
     text_flag(text, "unless there is one", command->declaration.keeps_existing);
     text_flag(text, "unresolved", command->facts.declared_rule == 0);
     text_instant(text, "from_s", command->facts.declared_next_s);
@@ -91,11 +94,33 @@ static void show_put_schedule(const struct contract_policy *policy, struct contr
 
 static void show_command(const struct contract_step *step, struct contract_text *text)
 {
-    static const char *const names[] = {
-        "no-op",      "acquire",           "renew",           "renew together",   "release",
-        "revoke",     "put schedule",      "delete schedule", "put group",        "delete group",
-        "put freeze", "delete freeze",     "put timetable",   "delete timetable", "tick",
-        "trigger",    "clear occurrences", "purge",           "new leader"};
+    static const char *const names[] = {"no-op",
+                                        "acquire",
+                                        "renew",
+                                        "renew together",
+                                        "release",
+                                        "revoke",
+                                        "put schedule",
+                                        "delete schedule",
+                                        "put group",
+                                        "delete group",
+                                        "put freeze",
+                                        "delete freeze",
+                                        "put timetable",
+                                        "delete timetable",
+                                        "tick",
+                                        "trigger",
+                                        "clear occurrences",
+                                        "purge",
+                                        "new leader",
+                                        "heartbeat",
+                                        "time-out",
+                                        "forget host",
+                                        "drain",
+                                        "undrain",
+                                        "put notifier",
+                                        "stop",
+                                        "resume"};
     const struct contract_command *command = &step->command;
     text_add(text, names[command->kind]);
     if (command->name[0] != '\0') {
@@ -127,6 +152,7 @@ static void show_command(const struct contract_step *step, struct contract_text 
         text_number(text, "slots", command->slots);
         break;
     case CONTRACT_PUT_FREEZE:
+    case CONTRACT_PUT_DRAIN:
         text_number(text, "ttl_ms", command->ttl_ms);
         text_piece(text, "actor", piece_of(command->actor));
         break;
@@ -136,7 +162,18 @@ static void show_command(const struct contract_step *step, struct contract_text 
         text_flag(text, "as admin", command->declaration.is_admin);
         if (command->kind == CONTRACT_PUT_TIMETABLE) {
             show_declaration(command, text);
+        } else {
+            show_presence(text, &command->presence);
         }
+        break;
+    case CONTRACT_HEARTBEAT:
+    case CONTRACT_AGENT_TIMEOUT:
+        show_presence(text, &command->presence);
+        break;
+    case CONTRACT_PUT_NOTIFIER:
+        show_token(step, 0, command->token, text);
+        text_piece(text, "state", piece_of(command->body.metadata));
+        text_piece(text, "bound_to", piece_of(command->body.holder));
         break;
     case CONTRACT_TICK:
         show_tick(&command->tick, text);
@@ -160,6 +197,7 @@ void contract_shown_step(const struct contract_step *step, struct contract_text 
     switch (step->kind) {
     case CONTRACT_STEP_COMMAND:
         show_command(step, text);
+        show_rolling_fields(text, &step->command);
         break;
     case CONTRACT_STEP_LOOK:
         text_add(text, "look at ");

@@ -13,13 +13,19 @@ enum contract_step_kind {
 
 #define CONTRACT_NO_TOKEN (1ull << 50) /* was never given */
 
+/* The kind of a run. */
+struct contract_profile {
+    uint32_t rules;  /* the feature version */
+    bool is_rolling; /* it is about rolling jobs, with other schedules and another mix of commands */
+};
+
 /* Tokens are said by the acquire that got them: were they numbers, dropping one grant would change what all later steps are
  * about. Time is absolute for the same reason. */
 struct contract_step {
     enum contract_step_kind kind;
-    uint32_t rules; /* the feature version, the same in all steps of a run */
-    uint32_t id;    /* 1 … */
-    uint32_t entry; /* steps of one entry stand together; each entry begins at its time */
+    struct contract_profile profile; /* the same in all steps of a run */
+    uint32_t id;                     /* 1 … */
+    uint32_t entry;                  /* steps of one entry stand together; each entry begins at its time */
     struct contract_entry time;
     struct contract_command
         command; /* of a look: the schedule, as key a prefix, as holder a filter, as slots a page's limit */

@@ -41,18 +41,30 @@ static void count_revocation(struct contract_tally *tally, const struct contract
     add(tally, CONTRACT_TALLY_REVOKED_SEVERAL, answer->n_revoked > 1);
 }
 
+static void count_rolling(struct contract_tally *tally, const struct contract_command *command,
+                          const struct contract_answer *answer)
+{
+    add(tally, CONTRACT_TALLY_MEMBER_GRANTS, answer->has_grant && command->constraints.job[0] != '\0');
+    add(tally, CONTRACT_TALLY_CHILD_GRANTS, answer->has_grant && command->constraints.after[0] != '\0');
+    add(tally, CONTRACT_TALLY_RERUN_GRANTS, answer->notes.is_rerun);
+    add(tally, CONTRACT_TALLY_RESUMED, command->kind == CONTRACT_RESUME ? answer->n_affected : 0);
+    add(tally, CONTRACT_TALLY_STOPPED, command->kind == CONTRACT_STOP ? answer->n_affected : 0);
+    add(tally, CONTRACT_TALLY_ROUNDS_TRIGGERED, command->kind == CONTRACT_TRIGGER && answer->n_affected > 1);
+}
+
 void contract_tally_answer(struct contract_tally *tally, const struct contract_command *command,
                            const struct contract_answer *answer)
 {
     bool is_done = strcmp(answer->code, "done") == 0;
     if (!is_done) {
-        count_refusal(tally, answer->code);
+        count_refusal(tally, answer->notes.blocked_by != NULL ? answer->notes.blocked_by : answer->code);
         add(tally, CONTRACT_TALLY_BELOW_FLOOR, answer->notes.is_below_floor);
         add(tally, CONTRACT_TALLY_RETRY_DELAYED, answer->notes.is_retry_delay);
         add(tally, CONTRACT_TALLY_CROWDED, answer->n_holders > CONTRACT_KEPT_RUNS);
         add(tally, CONTRACT_TALLY_TOO_EARLY, answer->notes.is_ahead && strcmp(answer->code, "outside_window") == 0);
         return;
     }
+    count_rolling(tally, command, answer);
     switch (command->kind) {
     case CONTRACT_ACQUIRE:
         add(tally, answer->repeated ? CONTRACT_TALLY_REPEATED_KEY : CONTRACT_TALLY_GRANTED, 1);
@@ -90,6 +102,12 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
     case CONTRACT_DELETE_TIMETABLE:
         add(tally, CONTRACT_TALLY_TIMETABLE_DELETED, answer->is_timetable_gone);
         break;
+    case CONTRACT_HEARTBEAT:
+        add(tally, answer->repeated ? CONTRACT_TALLY_HEARTBEATS_IDLE : CONTRACT_TALLY_HEARTBEATS, 1);
+        break;
+    case CONTRACT_PUT_NOTIFIER:
+        add(tally, CONTRACT_TALLY_STATES_STORED, command->token != 0);
+        break;
     default:
         break;
     }
@@ -124,9 +142,22 @@ void contract_tally_run(struct contract_tally *tally, const struct contract_mode
     add(tally, CONTRACT_TALLY_TICKS_SUPERSEDED, counts.ticks_superseded);
     add(tally, CONTRACT_TALLY_ASKED_ELSEWHERE, counts.asked_elsewhere);
     add(tally, CONTRACT_TALLY_TWINS_MOVED, counts.twins_moved);
+    add(tally, CONTRACT_TALLY_AGENTS_DOWN, counts.agents_down);
+    add(tally, CONTRACT_TALLY_AGENTS_FORGOTTEN, counts.agents_forgotten);
+    add(tally, CONTRACT_TALLY_DRAINS_OVER, counts.drains_over);
+    add(tally, CONTRACT_TALLY_REFUSALS_DRAINED, counts.refusals_drained);
+    add(tally, CONTRACT_TALLY_UNLISTED, counts.unlisted);
+    add(tally, CONTRACT_TALLY_DECLARERS_SUPERSEDED, counts.declarers_superseded);
+    add(tally, CONTRACT_TALLY_ORPHANS_REPLACED, counts.orphans_replaced);
+    add(tally, CONTRACT_TALLY_HALTS, counts.halts);
+    add(tally, CONTRACT_TALLY_RECOVERIES, counts.recoveries);
+    add(tally, CONTRACT_TALLY_MEMBERS_FORGOTTEN, counts.members_forgotten);
+    add(tally, CONTRACT_TALLY_GHOSTS, counts.ghosts);
+    add(tally, CONTRACT_TALLY_GROUPS_DROPPED, counts.groups_dropped);
+    add(tally, CONTRACT_TALLY_FOLLOWED, counts.followed);
 }
 
-bool contract_tally_is_enough(const struct contract_tally *tally, uint32_t rules)
+bool contract_tally_is_enough(const struct contract_tally *tally, struct contract_profile profile)
 {
     static const struct expected {
         const char *text;
@@ -139,7 +170,10 @@ bool contract_tally_is_enough(const struct contract_tally *tally, uint32_t rules
     };
     bool is_enough = true;
     for (int i = 0; i < CONTRACT_TALLY_NAMES; i++) {
-        uint64_t least = rules < expected[i].since ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
+        if (profile.is_rolling != (expected[i].since == CONTRACT_TALLY_ROLLING)) {
+            continue;
+        }
+        uint64_t least = profile.rules < expected[i].since ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
         bool is_too_few = tally->counts[i] < least;
         (void)printf("%10" PRIu64 " %s", tally->counts[i], expected[i].text);
         (void)printf(is_too_few ? ", and at least %" PRIu64 " are expected\n" : "\n", least);

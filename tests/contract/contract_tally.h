@@ -3,7 +3,10 @@
 #ifndef BATON_TESTS_CONTRACT_TALLY_H
 #define BATON_TESTS_CONTRACT_TALLY_H
 
-#include "contract_model.h"
+#include "contract_step.h"
+
+#define CONTRACT_TALLY_ROLLING                                                                                         \
+    0u /* in place of a feature version: only these counts apply to rolling runs, and only to them */
 
 /* X(name, text, least in 100,000 steps, from which feature version on). Keep each at about half of the average or below, or fresh
  * seeds fail by chance. */
@@ -58,11 +61,33 @@
     X(TICKS_SUPERSEDED, "local times that a tick did not open again", 8, 5)                                            \
     X(ASKED_ELSEWHERE, "acquires of a local time that was granted before", 20, 5)                                      \
     X(TWINS_MOVED, "records moved to another instant", 5, 5)                                                           \
+    X(AGENTS_DOWN, "agents marked as down", 150, 5)                                                                    \
+    X(AGENTS_FORGOTTEN, "forgotten agents", 100, 5)                                                                    \
+    X(DRAINS_OVER, "ends of a drain", 80, 5)                                                                           \
+    X(REFUSALS_DRAINED, "firings with the reason drained", 10, 5)                                                      \
+    X(UNLISTED, "unlisted declarers", 20, 5)                                                                           \
+    X(DECLARERS_SUPERSEDED, "superseded declarers", 400, 5)                                                            \
+    X(ORPHANS_REPLACED, "orphaned timetables that an agent replaced", 20, 5)                                           \
+    X(HEARTBEATS, "heartbeats that changed something", 350, 5)                                                         \
+    X(HEARTBEATS_IDLE, "heartbeats that changed nothing", 250, 5)                                                      \
+    X(STATES_STORED, "states that a notifier stored", 3, 5)                                                            \
+    X(MEMBER_GRANTS, "grants of members", 1400, CONTRACT_TALLY_ROLLING)                                                \
+    X(CHILD_GRANTS, "grants after parents", 30, CONTRACT_TALLY_ROLLING)                                                \
+    X(RERUN_GRANTS, "grants of reruns", 15, CONTRACT_TALLY_ROLLING)                                                    \
+    X(HALTS, "halts", 280, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(RECOVERIES, "halts that a success ended", 160, CONTRACT_TALLY_ROLLING)                                           \
+    X(RESUMED, "resumed halts", 110, CONTRACT_TALLY_ROLLING)                                                           \
+    X(STOPPED, "stopped firings", 900, CONTRACT_TALLY_ROLLING)                                                         \
+    X(ROUNDS_TRIGGERED, "triggers of several members", 180, CONTRACT_TALLY_ROLLING)                                    \
+    X(MEMBERS_FORGOTTEN, "forgotten members", 90, CONTRACT_TALLY_ROLLING)                                              \
+    X(GHOSTS, "ghosts", 2, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(GROUPS_DROPPED, "implicit groups that went", 170, CONTRACT_TALLY_ROLLING)                                        \
+    X(FOLLOWED, "copies of an enforced timetable", 70, CONTRACT_TALLY_ROLLING)                                         \
     X(LOOKED, "looks at everything", 2000, 3)                                                                          \
     X(RELOADED, "reloads", 20, 3)                                                                                      \
     X(TTL_TOO_SHORT, "ttl_too_short", 3000, 3)                                                                         \
     X(TTL_TOO_LONG, "ttl_too_long", 700, 3)                                                                            \
-    X(OCCURRENCE_DONE, "occurrence_done", 1300, 3)                                                                     \
+    X(OCCURRENCE_DONE, "occurrence_done", 700, 3)                                                                      \
     X(ATTEMPTS_EXHAUSTED, "attempts_exhausted", 900, 3)                                                                \
     X(FROZEN, "frozen", 500, 3)                                                                                        \
     X(LOCK_HELD, "lock_held", 2000, 3)                                                                                 \
@@ -79,6 +104,19 @@
     X(NO_TIMETABLE, "no_timetable", 4, 4)                                                                              \
     X(OUTSIDE_WINDOW, "outside_window", 60, 4)                                                                         \
     X(NOT_READY, "not_ready", 60, 4)                                                                                   \
+    X(UNKNOWN_REVISION, "unknown_revision", 80, 5)                                                                     \
+    X(HOST_IS_UP, "host_is_up", 60, 5)                                                                                 \
+    X(NAME_IN_USE, "name_in_use", 60, 5)                                                                               \
+    X(FIRING_OPEN, "firing_open", 45, CONTRACT_TALLY_ROLLING)                                                          \
+    X(PARALLEL, "parallel", 1100, CONTRACT_TALLY_ROLLING)                                                              \
+    X(PAUSE, "pause", 750, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(HALT, "halt", 1500, CONTRACT_TALLY_ROLLING)                                                                      \
+    X(HOST_DOWN, "host_down", 850, CONTRACT_TALLY_ROLLING)                                                             \
+    X(DEPENDENCY, "dependency", 1700, CONTRACT_TALLY_ROLLING)                                                          \
+    X(PARENT_SKIPPED, "parent_skipped", 4, CONTRACT_TALLY_ROLLING)                                                     \
+    X(PARENT_FROZEN, "parent_frozen", 6, CONTRACT_TALLY_ROLLING)                                                       \
+    X(DECLINED, "declined", 1200, CONTRACT_TALLY_ROLLING)                                                              \
+    X(RERUN, "rerun", 45, CONTRACT_TALLY_ROLLING)                                                                      \
     X(INVALID_FIELD, "invalid_field", 2000, 3)
 
 enum contract_tally_name {
@@ -98,6 +136,6 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
 /* What the model counts itself; once, at the end of a run. */
 void contract_tally_run(struct contract_tally *tally, const struct contract_model *model);
 /* Prints all, and says whether each happened often enough; fewer than 100,000 steps are always enough. */
-bool contract_tally_is_enough(const struct contract_tally *tally, uint32_t rules);
+bool contract_tally_is_enough(const struct contract_tally *tally, struct contract_profile profile);
 
 #endif

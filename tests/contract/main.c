@@ -1,8 +1,9 @@
 /* contract: random commands for the lock table and for a model of the contract, whose answers must be the same.
  *
- *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION]
+ *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION | --rolling]
  *
  * VERSION is the cluster feature version: the newest, or an earlier one from 3 on, whose logs must replay as they were applied.
+ * With --rolling the commands are about rolling jobs, groups, parents and the verbs.
  * A seed whose answers differ is printed, and after it the shortest list of commands that still shows it. */
 #include <getopt.h>
 #include <inttypes.h>
@@ -21,11 +22,13 @@ struct options {
     uint64_t seeds;
     uint64_t steps;
     uint64_t rules;
+    bool is_rolling;
 };
 
 static void usage(void)
 {
-    (void)fprintf(stderr, "usage: contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION]\n");
+    (void)fprintf(stderr,
+                  "usage: contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION | --rolling]\n");
     exit(64);
 }
 
@@ -50,10 +53,13 @@ static uint64_t fresh_seed(void)
 
 static struct options read_options(int argc, char **argv)
 {
-    static const struct option names[] = {
-        {"seed", required_argument, NULL, 's'},  {"seeds", required_argument, NULL, 'n'},
-        {"steps", required_argument, NULL, 't'}, {"rules", required_argument, NULL, 'r'},
-        {"fresh", no_argument, NULL, 'f'},       {NULL, 0, NULL, 0}};
+    static const struct option names[] = {{"seed", required_argument, NULL, 's'},
+                                          {"seeds", required_argument, NULL, 'n'},
+                                          {"steps", required_argument, NULL, 't'},
+                                          {"rules", required_argument, NULL, 'r'},
+                                          {"fresh", no_argument, NULL, 'f'},
+                                          {"rolling", no_argument, NULL, 'o'},
+                                          {NULL, 0, NULL, 0}};
     struct options options = {.seed = 1, .seeds = 1, .steps = 20000, .rules = CONTRACT_RULES};
     int option;
     while ((option = getopt_long(argc, argv, "", names, NULL)) != -1) {
@@ -70,6 +76,9 @@ static struct options read_options(int argc, char **argv)
         case 'r':
             options.rules = number(optarg);
             break;
+        case 'o':
+            options.is_rolling = true;
+            break;
         case 'f':
             options.seed = fresh_seed();
             break;
@@ -77,7 +86,8 @@ static struct options read_options(int argc, char **argv)
             usage();
         }
     }
-    if (optind != argc || options.steps > 10000000 || options.rules < 3 || options.rules > CONTRACT_RULES) {
+    if (optind != argc || options.steps > 10000000 || options.rules < (options.is_rolling ? 5 : 3) ||
+        options.rules > CONTRACT_RULES) {
         usage();
     }
     return options;
@@ -94,8 +104,8 @@ static bool differs(void *arg, const struct contract_step *steps, size_t n_steps
 static void show_failure(uint64_t seed, const struct options *options, struct contract_steps *steps)
 {
     (void)printf("seed %" PRIu64 ": the answers to step %zu differ; see it again with --seed %" PRIu64
-                 " --steps %" PRIu64 " --rules %" PRIu64 "\n",
-                 seed, steps->n, seed, options->steps, options->rules);
+                 " --steps %" PRIu64 " --rules %" PRIu64 "%s\n",
+                 seed, steps->n, seed, options->steps, options->rules, options->is_rolling ? " --rolling" : "");
     (void)fflush(stdout);
     size_t n = contract_shrink(steps->steps, steps->n, differs, NULL);
     (void)printf("the shortest list of steps that shows it has %zu:\n", n);
@@ -108,19 +118,20 @@ int main(int argc, char **argv)
 {
     struct options options = read_options(argc, argv);
     struct contract_tally tally = {.steps = 0};
+    const struct contract_profile profile = {.rules = (uint32_t)options.rules, .is_rolling = options.is_rolling};
     unsigned failures = 0;
     (void)printf("seeds from %" PRIu64 ", %" PRIu64 " of %" PRIu64 " steps\n", options.seed, options.seeds,
                  options.steps);
     (void)fflush(stdout); /* whatever ends this process, its seeds are known */
     for (uint64_t i = 0; i < options.seeds && failures < FAILURES_MAX; i++) {
         struct contract_steps steps = {.steps = NULL};
-        if (!contract_run_seed(options.seed + i, (uint32_t)options.rules, options.steps, &steps, &tally)) {
+        if (!contract_run_seed(options.seed + i, profile, options.steps, &steps, &tally)) {
             failures++;
             show_failure(options.seed + i, &options, &steps);
         }
         contract_steps_close(&steps);
     }
-    bool is_enough = contract_tally_is_enough(&tally, (uint32_t)options.rules);
+    bool is_enough = contract_tally_is_enough(&tally, profile);
     (void)printf("%" PRIu64 " steps, %u seeds failed%s\n", tally.steps, failures,
                  is_enough ? "" : ", and something happened too seldom");
     return failures > 0 || !is_enough;

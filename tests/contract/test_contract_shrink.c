@@ -63,7 +63,7 @@ static void find_shortest(struct contract_steps *steps)
     struct contract_tally tally = {.steps = 0};
     size_t tries = 0;
     uint64_t seed = 1;
-    while (contract_run_seed(seed++, CONTRACT_RULES, RUN_STEPS, steps, &tally)) {
+    while (contract_run_seed(seed++, (struct contract_profile){.rules = CONTRACT_RULES}, RUN_STEPS, steps, &tally)) {
         contract_steps_close(steps);
         assert_true(seed < 20);
     }

@@ -4,11 +4,13 @@ target_link_libraries(core_fixture PUBLIC baton_core PkgConfig::CMOCKA)
 foreach(concern acquire batch capacity determinism digest durations endless event freeze freeze_groups group idempotency instant iso8601 list list_collisions list_costs list_names load load_groups load_slots names occurrences
         order permit policy probe quota release renew revoke room scope slots spellings terms time member memory revive
         attempts firings_bounds ledger ledger_eviction ledger_hostile ledger_ranges ledger_reasons ledger_rewind
-        load_firings renew_repeats timetable)
+        load_firings load_fleet fleet_bounds renew_repeats timetable hosts rolling)
     baton_test(test_core_${concern} SOURCES test_core_${concern}.c LINK core_fixture LABELS core)
 endforeach()
 # It counts calls.
 target_link_options(test_core_list_costs PRIVATE -Wl,--wrap=slice_compare,--wrap=ordered_next,--wrap=schedule_unpack)
 target_link_options(test_core_renew_repeats PRIVATE -Wl,--wrap=checksum_64_seeded)
+baton_test(test_core_status SOURCES test_core_status.c LINK core_fixture LABELS core)
+baton_test(test_core_status_random SOURCES test_core_status_random.c traffic.c LINK core_fixture LABELS core)
 baton_test(test_core_ordered SOURCES test_core_ordered.c LINK baton_core PkgConfig::CMOCKA LABELS core)
 baton_test(test_core_alone SOURCES test_core_alone.c LINK baton_core LABELS core)

@@ -128,8 +128,14 @@ struct command firings_put_command(const struct fixture *f, const char *holder, 
 
 struct command firings_tick_command(const struct fixture *f, int64_t instants_s[LIMIT_TICK_INSTANTS])
 {
+    return firings_tick_command_of(f, slice_of("job"), instants_s);
+}
+
+struct command firings_tick_command_of(const struct fixture *f, struct slice id,
+                                       int64_t instants_s[LIMIT_TICK_INSTANTS])
+{
     struct timetable_plan plan;
-    struct tick_command tick = {.schedule_id = slice_of("job"), .instants_s = instants_s};
+    struct tick_command tick = {.schedule_id = id, .instants_s = instants_s};
     if (lock_table_plan(f->table, tick.schedule_id, &plan)) {
         int64_t step_s = period_s(&plan.definition);
         tick.hash = plan.hash;
@@ -149,7 +155,7 @@ struct command firings_tick_command(const struct fixture *f, int64_t instants_s[
     return (struct command){.kind = COMMAND_TICK, .tick = tick};
 }
 
-static void resolve(const struct timetable_definition *definition, int64_t instant_s, struct firing_facts *facts)
+void firings_resolve(const struct timetable_definition *definition, int64_t instant_s, struct firing_facts *facts)
 {
     facts->hash = timetable_instants_hash(definition);
     facts->instant_s = instant_s;
@@ -186,7 +192,7 @@ struct command firings_acquire_command(struct fixture *f, struct firing_ask ask)
     }
     if (has_timetable && ask.occurrence == NULL) {
         int64_t current_s = instant_after(&plan.definition, firings_wall_ms(f) / 1000) - period_s(&plan.definition);
-        resolve(&plan.definition, is_unnamed ? current_s : T0_S + ask.at_s, &acquire.facts);
+        firings_resolve(&plan.definition, is_unnamed ? current_s : T0_S + ask.at_s, &acquire.facts);
     }
     return (struct command){.kind = COMMAND_ACQUIRE, .acquire = acquire};
 }
@@ -201,8 +207,9 @@ const struct outcome *firings_put(struct fixture *f, const char *holder, struct 
 
 const struct outcome *firings_delete(struct fixture *f, const char *holder, bool is_admin)
 {
-    return fixture_apply(f, &(struct command){.kind = COMMAND_DELETE_TIMETABLE,
-                                              .delete_timetable = {slice_of("job"), slice_of(holder), is_admin}});
+    return fixture_apply(
+        f, &(struct command){.kind = COMMAND_DELETE_TIMETABLE,
+                             .delete_timetable = {slice_of("job"), slice_of(holder), .is_admin = is_admin}});
 }
 
 const struct outcome *firings_acquire(struct fixture *f, struct firing_ask ask)

@@ -22,6 +22,9 @@ struct timetable_definition every(struct timetable_definition given);
 /* Commands with the facts that a leader would add now. */
 struct command firings_put_command(const struct fixture *f, const char *holder, struct declaration declaration);
 struct command firings_tick_command(const struct fixture *f, int64_t instants_s[LIMIT_TICK_INSTANTS]);
+struct command firings_tick_command_of(const struct fixture *f, struct slice id,
+                                       int64_t instants_s[LIMIT_TICK_INSTANTS]);
+void firings_resolve(const struct timetable_definition *definition, int64_t instant_s, struct firing_facts *facts);
 
 struct firing_ask {
     const char *holder; /* "h1" when NULL */

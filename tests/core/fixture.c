@@ -31,7 +31,7 @@ void fixture_close(struct fixture *fixture)
     lock_table_close(fixture->table);
 }
 
-static void begin_entry(struct fixture *fixture)
+void fixture_begin_entry(struct fixture *fixture)
 {
     fixture->context.index++;
     fixture->context.now_ms = fixture->now_ms;
@@ -43,7 +43,7 @@ static void begin_entry(struct fixture *fixture)
 
 const struct outcome *fixture_apply(struct fixture *fixture, const struct command *command)
 {
-    begin_entry(fixture);
+    fixture_begin_entry(fixture);
     struct digest128 before = lock_table_digest(fixture->table);
     lock_table_apply(fixture->table, &fixture->context, command, &fixture->outcome);
     lock_table_check(fixture->table);
@@ -51,7 +51,8 @@ const struct outcome *fixture_apply(struct fixture *fixture, const struct comman
     bool may_change = (code == OUTCOME_DONE && !fixture->outcome.repeated) ||
                       (code == OUTCOME_LOCK_LOST && command->kind == COMMAND_RELEASE) ||
                       command->kind == COMMAND_PUT_TIMETABLE ||
-                      (command->kind == COMMAND_ACQUIRE && fixture_count(fixture).timetables > 0);
+                      (command->kind == COMMAND_ACQUIRE &&
+                       (fixture_count(fixture).timetables > 0 || command->acquire.has_constraints));
     if (!may_change) {
         struct digest128 after = lock_table_digest(fixture->table);
         assert_true(digest128_equal(&before, &after));
@@ -303,6 +304,9 @@ struct lock_table *table_load(struct lock_table_frozen *frozen)
         loaded++;
     }
     assert_int_equal(loaded, lock_table_frozen_freezes(frozen));
+    for (struct fleet_item item; lock_table_frozen_next_fleet_item(frozen, &item);) {
+        assert_int_equal(lock_table_load_fleet_item(copy, &item), ERROR_NONE);
+    }
     loaded = 0;
     while (lock_table_frozen_next(frozen, &schedule)) {
         assert_int_equal(lock_table_load_schedule(copy, &schedule), ERROR_NONE);

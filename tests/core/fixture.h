@@ -46,7 +46,8 @@ const struct outcome *fixture_renew(struct fixture *fixture, const char *id, uin
 const struct outcome *fixture_release(struct fixture *fixture, const char *id, uint64_t token, int outcome);
 const struct outcome *fixture_put(struct fixture *fixture, const char *id, struct policy policy);
 const struct outcome *fixture_delete(struct fixture *fixture, const char *id);
-void fixture_tick(struct fixture *fixture); /* a no-op entry at now_ms */
+void fixture_tick(struct fixture *fixture);        /* a no-op entry at now_ms */
+void fixture_begin_entry(struct fixture *fixture); /* only advances the table, without any check */
 
 /* A revocation as a test writes it. */
 struct revoke_ask {

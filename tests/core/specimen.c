@@ -52,9 +52,9 @@ enum error specimen_load(const struct specimen *specimen, struct digest128 *dige
 
 struct slice long_slice(size_t len)
 {
-    static uint8_t bytes[2048];
+    static uint8_t bytes[1 << 20];
     assert_true(len <= sizeof bytes);
-    memset(bytes, 'x', sizeof bytes);
+    memset(bytes, 'x', len);
     return (struct slice){.base = bytes, .len = len};
 }
 

@@ -22,7 +22,7 @@ void specimen_close(struct specimen *specimen);
 /* Loads it alone into a new table. When that takes it, gives the digest of the table. */
 enum error specimen_load(const struct specimen *specimen, struct digest128 *digest);
 
-/* `len` bytes, all 'x'; at most 2,048. */
+/* `len` bytes, all 'x'; at most 1 MiB. */
 struct slice long_slice(size_t len);
 
 /* A change of a specimen, by its name. A table of changes is an X-macro of names and expressions. */

@@ -284,7 +284,7 @@ static void a_lock_token_changes_timetables_but_not_as_an_admin(void **state)
         const struct command commands[] = {
             {.kind = COMMAND_PUT_TIMETABLE,
              .put_timetable = {.schedule_id = TEXT("job"), .holder = TEXT("h"), .declaration.is_admin = is_admin}},
-            {.kind = COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("job"), TEXT("h"), is_admin}},
+            {.kind = COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("job"), TEXT("h"), .is_admin = is_admin}},
         };
         for (size_t i = 0; i < COUNT(commands); i++) {
             assert_int_equal(permit_refuse(&permit, &commands[i]) != NULL, is_admin);

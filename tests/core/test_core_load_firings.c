@@ -154,6 +154,53 @@ static void a_late_success_counts_no_more_attempts_than_tokens(void **state)
     fixture_close(&f);
 }
 
+static void records_are_loaded_only_in_order(void **state)
+{
+    (void)state;
+    struct digest128 digest;
+    firings_open_with(&specimen.f, MINUTELY);
+    firings_tick_at(&specimen.f, 60);
+    specimen_take(&specimen);
+    const struct firing_image swapped[] = {specimen.image.firings[1], specimen.image.firings[0]};
+    specimen.image.firings = swapped;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    specimen.image.firings = NULL;
+    specimen_close(&specimen);
+}
+
+static void a_holder_has_two_grants_only_if_both_may_overlap(void **state)
+{
+    (void)state;
+    struct digest128 digest;
+    firings_open(&specimen.f);
+    fixture_slots(&specimen.f, 2);
+    (void)fixture_take_many(&specimen.f, 2);
+    specimen_take(&specimen);
+    specimen.runs[1].holder = specimen.runs[0].holder;
+    specimen.runs[1].may_overlap = true;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    specimen.runs[0].may_overlap = true;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
+    specimen_close(&specimen);
+}
+
+static void a_full_list_of_unlisted_hosts_does_not_grow(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&specimen.f, MINUTELY);
+    specimen_take(&specimen);
+    specimen.image.timetable.unlisted = long_slice(DRAFT_UNLISTED_BYTES);
+    continue_from_specimen(&f);
+    for (unsigned i = 0; i < LIMIT_DECLARERS; i++) {
+        const char holder[] = {(char)('a' + i), 0};
+        uint64_t bytes = fixture_count(&f).state_bytes;
+        expect_code(firings_put(&f, holder, (struct declaration){.definition = every(MINUTELY)}), OUTCOME_DONE);
+        assert_int_equal(fixture_count(&f).state_bytes == bytes, i == LIMIT_DECLARERS - 1);
+    }
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -164,6 +211,9 @@ int main(void)
         cmocka_unit_test(misses_of_one_instant_do_not_become_a_range),
         cmocka_unit_test(an_attempt_is_given_back_when_the_newest_run_is_not_kept),
         cmocka_unit_test(a_late_success_counts_no_more_attempts_than_tokens),
+        cmocka_unit_test(records_are_loaded_only_in_order),
+        cmocka_unit_test(a_holder_has_two_grants_only_if_both_may_overlap),
+        cmocka_unit_test(a_full_list_of_unlisted_hosts_does_not_grow),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

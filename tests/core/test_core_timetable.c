@@ -171,7 +171,7 @@ static void declarers_are_bounded_and_go_stale(void **state)
     for (unsigned i = 1; i <= LIMIT_DECLARERS; i++) {
         char name[16];
         (void)snprintf(name, sizeof name, "more-%u", i);
-        assert_int_equal(firings_put(&f, name, every_s(60))->repeated, i == LIMIT_DECLARERS);
+        assert_int_equal(firings_put(&f, name, every_s(60))->timetable->n_declarers, i + (i < LIMIT_DECLARERS));
     }
     firings_tick_at(&f, 3 * DAY_S);
     assert_int_equal(firings_put(&f, "new", every_s(30))->notes.n_conflicts, 0);
@@ -358,7 +358,7 @@ static void a_stale_declarer_does_not_keep_the_marker(void **state)
     fixture_close(&f);
 }
 
-static void a_host_that_is_not_listed_keeps_the_marker_too(void **state)
+static void a_host_that_finds_the_list_full_keeps_the_marker_too(void **state)
 {
     (void)state;
     struct fixture f;
@@ -368,10 +368,11 @@ static void a_host_that_is_not_listed_keeps_the_marker_too(void **state)
         (void)snprintf(name, sizeof name, "h%u", i);
         expect_in_force(&f, put_cron_command(&f, name, PLAIN), PLAIN);
     }
-    expect_in_force(&f, put_cron_command(&f, "unlisted", MARKED), MARKED);
+    expect_in_force(&f, put_cron_command(&f, "late", MARKED), MARKED);
     expect_in_force(&f, put_cron_command(&f, "h1", PLAIN), MARKED);
     expect_in_force(&f, put_cron_command(&f, "h1", MARKED), MARKED);
-    expect_in_force(&f, put_cron_command(&f, "h1", PLAIN), PLAIN);
+    expect_in_force(&f, put_cron_command(&f, "h1", PLAIN), MARKED);
+    expect_in_force(&f, put_cron_command(&f, "late", PLAIN), PLAIN);
     fixture_close(&f);
 }
 
@@ -422,7 +423,7 @@ int main(void)
         cmocka_unit_test(a_purge_deletes_everything_unless_the_lock_is_held),
         cmocka_unit_test(a_timetable_has_the_marker_while_a_host_declares_it),
         cmocka_unit_test(a_stale_declarer_does_not_keep_the_marker),
-        cmocka_unit_test(a_host_that_is_not_listed_keeps_the_marker_too),
+        cmocka_unit_test(a_host_that_finds_the_list_full_keeps_the_marker_too),
         cmocka_unit_test(an_admin_decides_the_marker_of_an_enforced_timetable),
         cmocka_unit_test(the_marker_needs_feature_version_5),
     };

@@ -35,6 +35,9 @@ static void equal_definitions_get_one_form(void **state)
         {"TZ=Asia/Tokyo 0 3 * * *", "UTC", 0, "0 3 * * *", "Asia/Tokyo", 0},
         {"TZ=Asia/Tokyo 0 3 * * *", "Asia/Tokyo", 0, "0 3 * * *", "Asia/Tokyo", 0},
         {"@every 1m30s", "Europe/Berlin", 0, NULL, "UTC", 90000},
+        {" @Manual ", "Europe/Berlin", 0, "@manual", "UTC", 0},
+        {"TZ=Asia/Tokyo @AT  2027-01-08T2:00:00", NULL, 0, "@at 2027-01-08 02:00", "Asia/Tokyo", 0},
+        {"DST=cron @at 1999-01-08 02:00:07", NULL, 0, "@at 1999-01-08 02:00:07", "UTC", 0},
         {NULL, NULL, 5000, NULL, "UTC", 5000},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -46,6 +49,32 @@ static void equal_definitions_get_one_form(void **state)
         assert_string_equal(normal.cron, cases[i].normal_cron != NULL ? cases[i].normal_cron : "");
         assert_true(slice_equal(normal.definition.timezone, slice_of(cases[i].normal_zone)));
         assert_int_equal(normal.definition.every_ms, cases[i].normal_every_ms);
+    }
+}
+
+static void at_fires_once_also_when_the_clocks_change(void **state)
+{
+    static const struct {
+        const char *cron;
+        int64_t at_s;
+    } cases[] = {
+        {"@at 2026-01-02 01:00:05", NOW_S + 86405},
+        {"@at 2026-03-29 02:30", 1774746000}, /* skipped: at the change, 01:00 UTC */
+        {"@at 2026-10-25 02:30", 1792888200}, /* repeated: the first time, 00:30 UTC */
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct cron_definition given = {slice_of(cases[i].cron), 0, slice_of("Europe/Berlin")};
+        struct timetable timetable;
+        struct cron_problem problem;
+        int64_t at_s = 0;
+        assert_true(cron_definition_load(*state, &given, NOW_S * 1000, &timetable, &problem));
+        assert_true(timetable_next(&timetable, NOW_S, &at_s));
+        assert_int_equal(at_s, cases[i].at_s);
+        assert_true(timetable_previous(&timetable, at_s + 86400, &at_s));
+        assert_int_equal(at_s, cases[i].at_s);
+        assert_int_equal(timetable_count(&timetable, NOW_S, 2 * NOW_S), 1);
+        assert_false(timetable_is_spent(&timetable, at_s - 1));
+        assert_true(timetable_is_spent(&timetable, at_s));
     }
 }
 
@@ -65,6 +94,12 @@ static void a_refusal_names_the_field_and_the_cause(void **state)
         {"61 * * * *", NULL, 0, "cron", "61"},
         {"0 0 30 2 *", NULL, 0, "cron", "never"},
         {"0 0 \xff * *", NULL, 0, "cron", "ASCII"},
+        {"@at", NULL, 0, "cron", "date and time"},
+        {"@at 2027-01-08", NULL, 0, "cron", "date and time"},
+        {"@at 2027-02-29 02:00", NULL, 0, "cron", "valid date"},
+        {"@at 2027-01-08 02:00Z", NULL, 0, "cron", "time zone"},
+        {"@at 2127-01-08 02:00", NULL, 0, "cron", "12 years"},
+        {"@manual 5", NULL, 0, "cron", "none of"},
         {too_long, NULL, 0, "cron", "at most"},
         {"CRON_TZ=Asia/Tokyo", NULL, 0, "cron", ""},
         {NULL, NULL, 1500, "every_ms", "whole seconds"},
@@ -154,6 +189,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(equal_definitions_get_one_form, open_cache, close_cache),
+        cmocka_unit_test_setup_teardown(at_fires_once_also_when_the_clocks_change, open_cache, close_cache),
         cmocka_unit_test_setup_teardown(a_refusal_names_the_field_and_the_cause, open_cache, close_cache),
         cmocka_unit_test_setup_teardown(an_update_of_tzdata_is_picked_up, open_cache, close_cache),
         cmocka_unit_test_setup_teardown(the_cache_is_bounded, open_cache, close_cache),

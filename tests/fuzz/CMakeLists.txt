@@ -18,7 +18,7 @@ function(fuzz_target name)
         endif()
     endforeach()
     add_test(NAME fuzz_${name} COMMAND fuzz_${name} -runs=0 ${folders})
-    set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz TIMEOUT 600)
+    set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz TIMEOUT 600 ENVIRONMENT BATON_CLIENT_CONFIG=/dev/null)
 endfunction()
 
 fuzz_target(request LINK baton_api baton_codec baton_core)

@@ -29,7 +29,8 @@ static void check_firings(const struct cron *cron, const struct zone *zone)
         int64_t again_s;
         bool is_clock_change =
             zone_offset(zone, next_s - 1) != zone_offset(zone, next_s); /* a skipped time fires there */
-        CHECK(next_s > after_s && (is_clock_change || (cron->seconds >> next_s % MINUTE_S & 1)));
+        CHECK(next_s > after_s &&
+              (is_clock_change || cron->kind == CRON_AT || (cron->seconds >> next_s % MINUTE_S & 1)));
         CHECK(cron_next(cron, zone, next_s - 1, &again_s) && again_s == next_s);
         CHECK(cron_next(cron, zone, after_s + (next_s - after_s) / 2, &again_s) && again_s == next_s);
         after_s = next_s;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "api/api.h"
+#include "api/hosts.h"
 #include "fuzz.h"
 #include "logged.h"
 #include "newest.h"
@@ -37,7 +38,12 @@ static void check_outcome(const struct api_request *request, const struct outcom
         return; /* answered with the whole cluster */
     }
     api_answer_init(&answer);
-    api_render_outcome(request, outcome, &answer);
+    if (request->route == API_HEARTBEAT && outcome->code == OUTCOME_DONE) {
+        const struct api_triggers none = {0};
+        api_render_heartbeat(request, &outcome->fleet, &none, &answer);
+    } else {
+        api_render_outcome(request, outcome, &answer);
+    }
     check_answer(&answer, 0);
     api_answer_close(&answer);
 }
@@ -54,12 +60,37 @@ static void check_applied(const struct api_request *request, const struct comman
     lock_table_close(table);
 }
 
-static void check_proposed(struct api_request *request)
+static void fill_in(struct slice *text)
+{
+    *text = slice_is_present(*text) ? *text : slice_of("made-by-the-node");
+}
+
+/* Does what the service does before it proposes. Whatever the parser accepts of a heartbeat, the table must accept too. */
+static void complete(struct api_request *request, struct arena *arena)
 {
     struct command *command = &request->command;
-    if (command->kind == COMMAND_ACQUIRE && !slice_is_present(command->acquire.idempotency_key)) {
-        command->acquire.idempotency_key = slice_of("made-by-the-node");
+    if (command->kind == COMMAND_ACQUIRE) {
+        fill_in(&command->acquire.idempotency_key);
+    } else if (command->kind == COMMAND_PUT_DRAIN) {
+        fill_in(&command->put_drain.actor);
+        fill_in(&command->put_drain.reason);
+    } else if (command->kind == COMMAND_TRIGGER) {
+        fill_in(&command->trigger.idempotency_key);
+    } else if (request->route == API_STOP) {
+        fill_in(&command->revoke.actor);
+        fill_in(&command->revoke.reason);
+    } else if (command->kind == COMMAND_HEARTBEAT && command->heartbeat.revision == 0) {
+        const struct slice prefix = slice_of("a");
+        const struct permit permit = {.role = PERMIT_LOCK, .prefixes = &prefix, .n_prefixes = 1};
+        CHECK(agent_report_field_out_of_range(&command->heartbeat.report) == NULL);
+        CHECK(api_heartbeat_narrow(request, &permit, arena));
+        CHECK(agent_report_field_out_of_range(&command->heartbeat.report) == NULL);
     }
+}
+
+static void check_proposed(const struct api_request *request)
+{
+    const struct command *command = &request->command;
     const struct entry entry = {.rules_version = rules_version_newest(), .commands = command, .n_commands = 1};
     struct arena arena;
     struct buffer bytes;
@@ -99,6 +130,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         CHECK(answer.status >= 400 && answer.status < 500);
         check_answer(&answer, JSON_ALLOW_NUL); /* it quotes what it refuses */
     } else if (api_route_kind(request.route) == API_KIND_WRITE) {
+        complete(&request, &arena);
         check_proposed(&request);
     }
     api_answer_close(&answer);

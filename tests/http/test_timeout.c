@@ -59,13 +59,15 @@ static void half_a_request_and_silence_is_closed(void **state)
     assert_closed_without_an_answer("\r\n\r\n");
 }
 
-/* Sends `start`, then one byte a turn, which keeps any clock of inactivity from running out. */
+/* Sends `start`, then about one byte per millisecond: often enough that no inactivity timeout expires, and slowly enough that the
+ * request timeout expires long before the request reaches a size limit. */
 static void assert_drip_is_closed(struct client *client, const char *start)
 {
     size_t before = client->received.len;
     client_send(client, start);
     for (size_t i = 0; i < 20000 && client_try_send(client, "a", 1) && !client_ended(client); i++) {
         harness_turn(&harness);
+        uv_sleep(1);
     }
     assert_true(client_ended(client));
     assert_int_equal(client->received.len, before);

@@ -8,7 +8,7 @@ baton_test(test_node_event_ring SOURCES test_event_ring.c LINK baton_events PkgC
 baton_test(test_node_tokens SOURCES test_tokens.c LINK baton_auth PkgConfig::CMOCKA LABELS node)
 add_library(service_rig OBJECT service_rig.c fake_world.c)
 target_link_libraries(service_rig PUBLIC baton_service PkgConfig::CMOCKA)
-foreach(part authorize covered service routes health metrics events firings waiting wait_denial groups schedule_metrics backup stale_write)
+foreach(part authorize covered service routes health metrics events firings hosts waiting wait_denial groups schedule_metrics backup stale_write)
     baton_test(test_node_${part} SOURCES test_${part}.c LINK baton_service service_rig)
 endforeach()
 set_property(TEST test_node_covered APPEND PROPERTY LABELS auth)

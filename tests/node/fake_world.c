@@ -240,6 +240,12 @@ void replica_cancel(struct replica *replica, struct operation *operation)
     replica->cancels++;
 }
 
+int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_image *agent)
+{
+    (void)replica;
+    return agent->seen_wall_ms;
+}
+
 uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
 {
     CHECK(slice_is_present(schedule_id));

@@ -239,10 +239,41 @@ static void events_about_firings_are_copied(void **state)
     event_ring_close(ring);
 }
 
+static void events_about_hosts_are_copied(void **state)
+{
+    (void)state;
+    struct event_ring *ring = event_ring_open();
+    char text[] = "original";
+    struct slice mine = slice_of(text);
+    const struct freeze_view view = {
+        .scope = mine, .actor = mine, .reason = mine, .created_wall_ms = 5, .is_endless = true};
+    const struct event events[] = {
+        {.kind = EVENT_HOST, .index = 1, .host = {.host = mine, .job = mine, .agent = mine, .state = AGENT_DOWN}},
+        {.kind = EVENT_DRAIN, .index = 2, .is_gone = true, .drain = {.host = mine, .view = view}},
+        {.kind = EVENT_TIMETABLE, .index = 3, .is_gone = true, .is_unused = true},
+    };
+    struct event got[3];
+    for (size_t i = 0; i < 3; i++) {
+        event_ring_record(ring, &events[i]);
+        event_ring_get(ring, i, &got[i]);
+    }
+    text[0] = 'X';
+    const struct slice copies[] = {got[0].host.host,        got[0].host.job,         got[0].host.agent,
+                                   got[1].drain.host,       got[1].drain.view.scope, got[1].drain.view.actor,
+                                   got[1].drain.view.reason};
+    for (size_t i = 0; i < sizeof copies / sizeof copies[0]; i++) {
+        assert_slice(copies[i], "original");
+    }
+    assert_true(got[0].host.state == AGENT_DOWN && got[1].is_gone && !slice_is_present(got[1].drain.job));
+    assert_true(got[1].drain.view.created_wall_ms == 5 && got[1].drain.view.is_endless && got[2].is_unused);
+    event_ring_close(ring);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(events_about_firings_are_copied),
+        cmocka_unit_test(events_about_hosts_are_copied),
         cmocka_unit_test(every_kind_comes_back_as_it_was),
         cmocka_unit_test(an_id_is_found_by_what_follows_it),
         cmocka_unit_test(past_the_bound_of_events_the_oldest_is_dropped),

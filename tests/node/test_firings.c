@@ -154,6 +154,23 @@ static void only_a_leader_that_has_caught_up_counts_misses(void **state)
     rig_close(&rig);
 }
 
+static void a_skipped_firing_is_no_warning(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_open(&rig, LIMIT_REQUESTS);
+    become(&rig, REPLICA_LEADER, true);
+    const struct event event = {
+        .kind = EVENT_MISSED,
+        .index = 1,
+        .firing.view = {.schedule_id = slice_of("a"),
+                        .record = {.count = 1, .state = FIRING_MISSED, .reason = FIRING_REASON_SKIPPED}},
+    };
+    service_record_event(rig.service, &event);
+    assert_false(fake_loop_logged(&rig.world, "firing missed"));
+    rig_close(&rig);
+}
+
 static void warnings_are_limited_and_the_rest_is_counted(void **state)
 {
     (void)state;
@@ -266,6 +283,7 @@ int main(void)
         cmocka_unit_test(the_query_is_copied_into_the_command),
         cmocka_unit_test(without_tokens_a_host_is_no_admin),
         cmocka_unit_test(only_a_leader_that_has_caught_up_counts_misses),
+        cmocka_unit_test(a_skipped_firing_is_no_warning),
         cmocka_unit_test(warnings_are_limited_and_the_rest_is_counted),
         cmocka_unit_test(further_prefixes_share_one_allowance),
         cmocka_unit_test(a_token_prefix_is_one_team),

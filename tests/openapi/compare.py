@@ -70,11 +70,11 @@ def compare_routes(server, contract):
     for method, path in sorted(built.keys() ^ described.keys()):
         yield f"{method} {path} is only {'built' if (method, path) in built else 'described'}"
     for key in sorted(built.keys() & described.keys()):
-        for text in compare_route(built[key], described[key]):
+        for text in compare_route(built[key], described[key], built["PUT", "/schedules/{schedule_id}/timetable"]["items"]):
             yield f"{key[0]} {key[1]}: {text}"
 
 
-def compare_route(route, operation):
+def compare_route(route, operation, constraints):
     parameters = set(route["parameters"].split())
     for name in sorted(parameters ^ operation.query.keys()):
         yield f"query parameter {name} is only {'built' if name in parameters else 'described'}"
@@ -92,7 +92,7 @@ def compare_route(route, operation):
     nested = {name: field.get("items", field) for name, field in operation.fields.items()}
     nested = {name: schema for name, schema in nested.items() if "properties" in schema}
     for name, schema in nested.items():
-        yield from compare_fields(route["items"], schema, f"{name}.")
+        yield from compare_fields(constraints if name == "constraints" else route["items"], schema, f"{name}.")
     if route["items"] and not nested:
         yield "nested fields are built, but not described"
 
@@ -110,6 +110,7 @@ def compare_fields(built, schema, place):
 
 BOUNDS = {
     "integer": ("minimum", "maximum", None),
+    "integer string": ("minimum", "maximum", None),
     "string": ("minLength", "maxLength", 0),
     "array": ("minItems", "maxItems", 0),
 }
@@ -117,9 +118,9 @@ BOUNDS = {
 
 def compare_field(field, schema, required):
     nullable = "null" in schema.get("type", [])
-    pairs = [("type", {field["type"]}, types_of(schema)), ("required", field["required"], required)]
+    pairs = [("type", set(field["type"].split()), types_of(schema)), ("required", field["required"], required)]
     pairs.append(("null", field["nullable"], nullable))
-    if field["type"] in BOUNDS:
+    if field["type"] in BOUNDS and "enum" not in schema:
         least, most, unsaid = BOUNDS[field["type"]]
         pairs += [(least, field["min"], schema.get(least, unsaid)), (most, field["max"], schema.get(most))]
     if "default" in schema:

@@ -128,7 +128,7 @@ static void print_events(void)
     struct buffer text;
     buffer_init(&text);
     printf("\"events\": {");
-    for (int kind = EVENT_GRANTED; kind <= EVENT_MISMATCH; kind++) {
+    for (int kind = EVENT_GRANTED; kind <= EVENT_HALT; kind++) {
         const struct event event = {.kind = (enum event_kind)kind};
         buffer_clear(&text);
         api_render_event(1, &event, &text);

@@ -203,6 +203,23 @@ static void test_a_link_that_takes_nothing_is_closed(void **state)
     members_close(members, 2);
 }
 
+/* A vote blocks the loop until it is on the disk. */
+static void test_a_blocked_loop_is_no_stall_of_the_link(void **state)
+{
+    (void)state;
+    struct world world;
+    struct member members[2];
+    blocked_open(&world, members, NULL);
+    assert_true(member_send_vote(&members[0], 2, 1));
+    world_run(&world);
+    world.now_ns += 2000 * UINT64_C(1000000);
+    world_advance(&world, 1);
+    blocked_let_go(&world);
+    expect_events(&members[1], "n1 request_vote 1\n");
+    assert_true(peer_is_up(members[0].peers[2]));
+    members_close(members, 2);
+}
+
 static void test_a_slow_link_is_not_closed(void **state)
 {
     (void)state;
@@ -250,6 +267,7 @@ int main(void)
         cmocka_unit_test(test_the_longest_chunks_of_a_transfer_fit_and_arrive),
         cmocka_unit_test(test_what_was_queued_dies_with_its_stream),
         cmocka_unit_test(test_a_link_that_takes_nothing_is_closed),
+        cmocka_unit_test(test_a_blocked_loop_is_no_stall_of_the_link),
         cmocka_unit_test(test_a_slow_link_is_not_closed),
         cmocka_unit_test(test_a_link_with_nothing_to_send_is_not_closed),
     };

@@ -391,7 +391,7 @@ void world_advance(struct world *world, uint64_t ms)
                 next_ns = at->give_up_ns;
             }
         }
-        world->now_ns = next_ns;
+        world->now_ns = next_ns > world->now_ns ? next_ns : world->now_ns;
         if (timer != NULL && timer->due_ns == next_ns) {
             timer->due_ns = 0;
             timer->fired(timer->arg);

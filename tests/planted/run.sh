@@ -23,6 +23,8 @@ limited() {
 seed() {
     limited "$1/contract" --seed "$2" --seeds 1 >/dev/null 2>&1 || { echo contract && return 1; }
     limited "$1/sim" --no-shrink --from "$2" --seeds 1 >/dev/null 2>&1 || { echo sim && return 1; }
+    limited "$1/contract" --rolling --seed "$2" --steps 5000 >/dev/null 2>&1 || { echo contract && return 1; }
+    limited "$1/sim" --rolling --no-shrink --from "$2" --seeds 1 --steps 50000 >/dev/null 2>&1 || { echo sim && return 1; }
 }
 
 # One search: how many seeds it took, who found it, and the first seed.

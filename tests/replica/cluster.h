@@ -22,7 +22,7 @@ struct cluster;
 struct told {             /* what a process told of its table */
     uint64_t fingerprint; /* of all events, in order */
     uint64_t events;
-    uint64_t kinds[EVENT_MISMATCH + 1];
+    uint64_t kinds[EVENT_HALT + 1];
     unsigned skips;
 };
 

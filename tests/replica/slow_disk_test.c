@@ -215,6 +215,41 @@ static void a_voter_that_repeats_its_vote_keeps_its_pre_vote_round(void **state)
     cluster_close(&cluster);
 }
 
+/* Without a reachable majority a candidate answers pre-votes, including those of the round that it has just won. */
+static void a_candidate_that_answers_a_late_pre_vote_still_counts_its_votes(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    cluster_open(&cluster, 3, 1);
+    cluster_start_all(&cluster);
+    struct node *voter = cluster_wait_leader(&cluster);
+    struct node *candidate = cluster_other(&cluster, voter);
+    const struct raft *raft = &candidate->replica->raft;
+    for (unsigned i = 0; i < cluster.n; i++) {
+        sim_network_block(&cluster.world, i, candidate->sim->index, i != candidate->sim->index);
+    }
+    cluster_run(&cluster, 10000);
+    assert_false(member_reachable(member_by_id(candidate->replica, voter->replica->raft.id)));
+    raft_term term = raft->current_term + 1;
+    struct frame grant = {
+        .kind = FRAME_REQUEST_VOTE_RESULT,
+        .request_vote_result = {.term = term, .vote_granted = true, .pre_vote = true},
+    };
+    const struct frame late = {
+        .kind = FRAME_REQUEST_VOTE,
+        .request_vote = {.term = term,
+                         .last_log_index = raft->last_stored,
+                         .last_log_term = term - 1,
+                         .pre_vote = true},
+    };
+    deliver(candidate, voter, &grant);
+    deliver(candidate, voter, &late);
+    grant.request_vote_result.pre_vote = false;
+    deliver(candidate, voter, &grant);
+    assert_int_equal(raft->state, RAFT_LEADER);
+    cluster_close(&cluster);
+}
+
 static void the_status_names_a_slow_disk_until_it_recovers(void **state)
 {
     (void)state;
@@ -245,6 +280,7 @@ int main(void)
         cmocka_unit_test(slow_disks_elect_at_a_cold_start),
         cmocka_unit_test(a_still_slower_voter_is_waited_for_longer),
         cmocka_unit_test(a_voter_that_repeats_its_vote_keeps_its_pre_vote_round),
+        cmocka_unit_test(a_candidate_that_answers_a_late_pre_vote_still_counts_its_votes),
         cmocka_unit_test(the_status_names_a_slow_disk_until_it_recovers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -125,7 +125,7 @@ void again_print_command(const struct scenario_options *scenario)
     if (scenario->choice != NULL) {
         print_choice(scenario->choice);
     }
-    (void)printf(" --verbose\n");
+    (void)printf("%s --verbose\n", scenario->is_rolling ? " --rolling" : "");
     (void)fflush(stdout);
 }
 

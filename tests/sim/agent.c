@@ -1,15 +1,19 @@
 /* Agents: hosts that run the firings of one job each, as `baton run --attempts` does. An agent declares the timetable, asks for a
  * provisional grant, stands by while it is refused, confirms, runs the job and reports. At each step it may die or stall. What it
- * really did, it tells the audit. */
+ * really did, it tells the audit.
+ *
+ * In some runs timetables change meanwhile: a new file reaches the hosts one by one, a job is taken off all hosts and comes back, or
+ * an admin enforces, replaces or deletes the timetable. */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "cluster.h"
 #include "contract_core.h"
 
-#define PATIENCE_NS (4 * SIM_S)
-#define SENDS       10u /* of one request */
-#define YEAR_MS     (365 * (int64_t)CONTRACT_DAY_MS)
+#define PATIENCE_NS      (4 * SIM_S)
+#define SENDS            10u  /* of one request */
+#define LONGEST_SLEEP_MS 4000 /* so that it notices a new file */
+#define YEAR_MS          (365 * (int64_t)CONTRACT_DAY_MS)
 
 #define WRITE(text, ...) ((void)snprintf(text, CONTRACT_TEXT, __VA_ARGS__))
 
@@ -25,6 +29,13 @@ static int64_t clock_ms(const struct agent *agent)
     return true_wall_ms(&agent->client.cluster->world) + agent->skew_ms;
 }
 
+/* NULL: it sends no heartbeats. */
+static struct process *process_of(const struct agent *agent)
+{
+    struct cluster *cluster = agent->client.cluster;
+    return cluster->n_processes > 0 && agent->skew_ms < YEAR_MS ? &cluster->processes[agent->client.index] : NULL;
+}
+
 static void wake_in(struct agent *agent, uint64_t ms)
 {
     struct client *client = &agent->client;
@@ -33,7 +44,7 @@ static void wake_in(struct agent *agent, uint64_t ms)
 }
 
 /* Takes `sending` over, and sends it after a while. */
-static void plan(struct agent *agent, enum agent_state state, struct sending *sending, uint64_t in_ms)
+static void plan(struct agent *agent, enum agent_phase state, struct sending *sending, uint64_t in_ms)
 {
     sending_drop(agent->client.current);
     agent->client.current = sending;
@@ -45,12 +56,13 @@ static void plan(struct agent *agent, enum agent_state state, struct sending *se
 /* A clock that is a year ahead also runs fast, so that its instants soon fill the occurrence memory. */
 static void await_next_firing(struct agent *agent)
 {
-    int64_t period_ms = agent->job->period_s * 1000;
+    int64_t period_ms = agent->timetable.period_s * 1000;
     int64_t in_ms = period_ms - clock_ms(agent) % period_ms;
     if (agent->skew_ms >= YEAR_MS) {
         agent->skew_ms += in_ms;
         in_ms = 0;
     }
+    in_ms = in_ms > LONGEST_SLEEP_MS ? LONGEST_SLEEP_MS : in_ms;
     plan(agent, AGENT_IDLE, NULL, (uint64_t)in_ms + rng_below(rng_of(agent), 200));
 }
 
@@ -63,18 +75,21 @@ static struct sending *about_job(const struct agent *agent, enum contract_kind k
     return sending;
 }
 
-static void declare(const struct agent *agent, struct contract_command *command)
+static void declare(const struct job_timetable *timetable, bool is_enforced, struct contract_command *command)
 {
-    const struct job *job = agent->job;
     struct contract_definition *definition = &command->declaration.definition;
-    *definition = (struct contract_definition){.every_ms = (uint64_t)job->period_s * 1000,
-                                               .timezone = "UTC",
-                                               .window_ms = job->window_ms,
-                                               .retry_delay_ms = job->retry_delay_ms,
-                                               .max_attempts = job->max_attempts,
-                                               .is_enforced = job->is_enforced};
+    *definition = (struct contract_definition){.timezone = "UTC",
+                                               .window_ms = timetable->window_ms,
+                                               .retry_delay_ms = timetable->retry_delay_ms,
+                                               .max_attempts = timetable->max_attempts,
+                                               .is_enforced = is_enforced};
+    if (timetable->period_s == 60) {
+        WRITE(definition->cron, JOB_CRON);
+    } else {
+        definition->every_ms = (uint64_t)timetable->period_s * 1000;
+    }
     definition->rule = contract_core_rule(definition);
-    command->declaration.is_admin = job->is_enforced;
+    command->declaration.is_admin = is_enforced;
 }
 
 static struct sending *make_policy(const struct agent *agent)
@@ -92,7 +107,16 @@ static struct sending *make_declaration(const struct agent *agent)
 {
     struct sending *sending = about_job(agent, CONTRACT_PUT_TIMETABLE);
     WRITE(sending->command.body.holder, "host-%u", agent->client.index);
-    declare(agent, &sending->command);
+    declare(&agent->timetable, agent->job->is_enforced, &sending->command);
+    return sending;
+}
+
+static struct sending *make_withdrawal(const struct agent *agent)
+{
+    struct sending *sending = about_job(agent, CONTRACT_DELETE_TIMETABLE);
+    const struct process *process = process_of(agent);
+    WRITE(sending->command.body.holder, "host-%u", agent->client.index);
+    WRITE(sending->command.presence.agent, "%s", process != NULL && process->epoch != 0 ? process->presence.agent : "");
     return sending;
 }
 
@@ -118,7 +142,7 @@ static struct sending *make_ask(const struct agent *agent, uint64_t wait_ms)
     command->is_provisional = true;
     command->is_standby = wait_ms > 0;
     command->has_declaration = true;
-    declare(agent, command);
+    declare(&agent->timetable, false, command);
     command->body.wants_firing = agent->lets_service_name;
     if (!agent->lets_service_name) {
         contract_firing_name(&(struct contract_firing){.planned_s = agent->planned_s}, command->body.occurrence);
@@ -146,19 +170,118 @@ static struct sending *make_report(const struct agent *agent, enum contract_resu
     return sending;
 }
 
+/* ---- changes ---- */
+
+/* One thing changes at a time. */
+static struct job_timetable draw_timetable(struct rng *rng, struct job_timetable timetable)
+{
+    static const int64_t periods_s[] = {1, 1, 2, 2, 2, 3, 3, 60};
+    static const uint64_t windows_ms[] = {0, 0, 700, 3000, 9000};
+    uint64_t die = rng_below(rng, 10);
+    if (die < 6 || timetable.period_s == 60) {
+        timetable.period_s = periods_s[rng_below(rng, sizeof periods_s / sizeof periods_s[0])];
+    } else if (die < 8) {
+        timetable.window_ms = windows_ms[rng_below(rng, sizeof windows_ms / sizeof windows_ms[0])];
+    } else {
+        timetable.max_attempts = (uint32_t)rng_between(rng, 1, 3);
+        timetable.retry_delay_ms = 200 * rng_below(rng, 2);
+    }
+    return timetable;
+}
+
+static struct sending *make_admin_change(const struct agent *agent)
+{
+    struct rng *rng = rng_of(agent);
+    struct sending *sending =
+        about_job(agent, rng_chance(rng, 400) ? CONTRACT_DELETE_TIMETABLE : CONTRACT_PUT_TIMETABLE);
+    if (sending->command.kind == CONTRACT_PUT_TIMETABLE) {
+        const struct job_timetable timetable = draw_timetable(rng, agent->timetable);
+        declare(&timetable, rng_chance(rng, 400), &sending->command);
+    }
+    sending->command.declaration.is_admin = true;
+    return sending;
+}
+
+static void take_job_off_hosts(struct cluster *cluster, const struct job *job)
+{
+    for (unsigned i = 0; i < cluster->n_agents; i++) {
+        cluster->agents[i].withdraws |= cluster->agents[i].job == job;
+    }
+}
+
+/* Returns how long the agent waits for its heartbeat, which should precede the declaration or the withdrawal. */
+static uint64_t report_job(struct agent *agent, bool has_job)
+{
+    struct process *process = process_of(agent);
+    if (process != NULL) {
+        process_report(process, has_job);
+    }
+    return process != NULL ? rng_below(rng_of(agent), 150) : 0;
+}
+
+/* Otherwise an acquire nearly always replaces an orphaned timetable before a heartbeat's response tells of it. */
+static void hasten_heartbeats(struct cluster *cluster, const struct job *job)
+{
+    for (struct agent *agent = cluster->agents; agent < cluster->agents + cluster->n_agents; agent++) {
+        if (agent->job == job && agent->has_declared) {
+            (void)report_job(agent, true);
+        }
+    }
+}
+
+/* True: the agent is busy with a change. */
+static bool begin_change(struct agent *agent)
+{
+    struct cluster *cluster = agent->client.cluster;
+    struct rng *rng = rng_of(agent);
+    struct job_timetable *rolled_out = &cluster->rolled_out[agent->job - jobs];
+    bool changes = agent->skew_ms < YEAR_MS && rng_chance(rng, cluster->changes_per_mille);
+    uint64_t die = changes ? rng_below(rng, 10) : 10;
+    if (die < 4) {
+        *rolled_out = draw_timetable(rng, *rolled_out);
+    } else if (die < 6) { /* a canary, which is withdrawn or rolled back */
+        agent->timetable = draw_timetable(rng, *rolled_out);
+        agent->withdraws = rng_chance(rng, 600);
+        plan(agent, AGENT_DECLARING, make_declaration(agent), report_job(agent, true));
+        return true;
+    } else if (die < 8) {
+        take_job_off_hosts(cluster, agent->job);
+    } else if (die < 10) {
+        plan(agent, AGENT_OPERATING, make_admin_change(agent), 0);
+        return true;
+    }
+    if (agent->withdraws) {
+        agent->withdraws = agent->has_declared = false;
+        plan(agent, AGENT_WITHDRAWING, make_withdrawal(agent), report_job(agent, false));
+        return true;
+    }
+    if (rng_chance(rng, 500)) {
+        agent->timetable = *rolled_out;
+    }
+    return false;
+}
+
 /* ---- one firing ---- */
 
 static void begin_firing(struct agent *agent)
 {
     struct rng *rng = rng_of(agent);
-    if (agent->client.cluster->quiet || rng_chance(rng, 100)) { /* the host is down */
+    struct process *process = process_of(agent);
+    bool is_down = process != NULL ? !process->is_running : rng_chance(rng, 100);
+    if (agent->client.cluster->quiet || is_down) {
         await_next_firing(agent);
-    } else if (!agent->has_declared || rng_chance(rng, 30)) {
+    } else if (process != NULL && process->redeclares && agent->has_declared) {
+        process->redeclares = false;
         plan(agent, AGENT_DECLARING, make_declaration(agent), 0);
+        agent->client.current->command.declaration.keeps_existing = true;
+    } else if (begin_change(agent)) {
+        return;
+    } else if (!agent->has_declared || rng_chance(rng, 30)) {
+        plan(agent, AGENT_DECLARING, make_declaration(agent), report_job(agent, true));
     } else if (rng_chance(rng, 20)) {
         plan(agent, AGENT_OPERATING, make_trigger(agent), 0);
     } else {
-        agent->planned_s = clock_ms(agent) / 1000 / agent->job->period_s * agent->job->period_s;
+        agent->planned_s = clock_ms(agent) / 1000 / agent->timetable.period_s * agent->timetable.period_s;
         agent->lets_service_name = agent->skew_ms < YEAR_MS && rng_chance(rng, 150);
         agent->ttl_ms = rng_between(rng, 300, 1500);
         plan(agent, AGENT_ASKING, make_ask(agent, 0), 0);
@@ -168,8 +291,8 @@ static void begin_firing(struct agent *agent)
 /* Waits for the same firing for a part of what is left of its window. */
 static void stand_by(struct agent *agent)
 {
-    const struct job *job = agent->job;
-    int64_t window_ms = job->window_ms != 0 ? (int64_t)job->window_ms : job->period_s * 1000;
+    const struct job_timetable *timetable = &agent->timetable;
+    int64_t window_ms = timetable->window_ms != 0 ? (int64_t)timetable->window_ms : timetable->period_s * 1000;
     int64_t left_ms = agent->planned_s * 1000 + window_ms - clock_ms(agent);
     if (left_ms <= 0 || agent->skew_ms >= YEAR_MS || agent->client.cluster->quiet || rng_chance(rng_of(agent), 150)) {
         await_next_firing(agent);
@@ -238,8 +361,13 @@ static void agent_answered(struct client *client, enum operation_status status, 
         run_job(agent);
     } else if (agent->state == AGENT_CONFIRMING || client->current->command.outcome == CONTRACT_FAILED) {
         stand_by(agent);
+    } else if (agent->state == AGENT_WITHDRAWING) {
+        hasten_heartbeats(client->cluster, agent->job);
+        plan(agent, AGENT_IDLE, NULL, rng_between(rng_of(agent), 2000, 8000));
+    } else if (agent->state == AGENT_DECLARING && agent->withdraws) {
+        plan(agent, AGENT_IDLE, NULL, rng_below(rng_of(agent), 300));
     } else {
-        agent->has_declared |= agent->state == AGENT_DECLARING && outcome->code == OUTCOME_DONE;
+        agent->has_declared |= agent->state == AGENT_DECLARING && outcome->code != OUTCOME_CAPACITY;
         await_next_firing(agent);
     }
 }
@@ -280,25 +408,32 @@ static void agent_wake(void *arg)
 
 /* ---- all of them ---- */
 
-void agents_open(struct cluster *cluster)
+void job_agents_open(struct cluster *cluster)
 {
     static const unsigned job_of[AGENTS] = {0, 0, 0, 1, 1, 2, 2, 0};
     struct rng *rng = &cluster->rng;
     bool has_future_host = rng_chance(rng, 300);
-    cluster->n_agents = rng_chance(rng, 400) ? 0 : AGENTS - !has_future_host;
+    cluster->n_agents = cluster->options->is_rolling || rng_chance(rng, 400) ? 0 : AGENTS - !has_future_host;
+    cluster->changes_per_mille = rng_chance(rng, 400) ? 0 : 25u << rng_below(rng, 3);
+    for (unsigned i = 0; i < JOBS; i++) {
+        cluster->rolled_out[i] = jobs[i].first;
+    }
     for (unsigned i = 0; i < cluster->n_agents; i++) {
         struct agent *agent = &cluster->agents[i];
         *agent = (struct agent){.client = {.cluster = cluster, .index = i, .answered = agent_answered},
                                 .job = &jobs[job_of[i]],
+                                .timetable = jobs[job_of[i]].first,
                                 .skew_ms = i == AGENTS - 1 ? YEAR_MS : (int64_t)rng_below(rng, 600) - 300};
         await_next_firing(agent);
     }
 }
 
-void agents_close(struct cluster *cluster)
+void job_agents_close(struct cluster *cluster)
 {
     for (unsigned i = 0; i < cluster->n_agents; i++) {
         client_close(&cluster->agents[i].client);
     }
     cluster->n_agents = 0;
+    processes_close(cluster);
+    runners_close(cluster);
 }

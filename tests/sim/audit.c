@@ -32,6 +32,9 @@ struct audit *audit_open(struct sim_world *world, struct counts *counts)
     audit->next_member_id = 1;
     audit->rules_version = rules_version_newest(); /* no node runs yet, so it is that of this program */
     contract_model_set_rules(audit->model, 1);     /* a new cluster raises them */
+    for (unsigned i = 0; i < JOBS; i++) {
+        audit->jobs[i] = (struct followed_job){.job = &jobs[i], .timetable = {.max_attempts = 1}};
+    }
     rng_seed(&audit->rng, world->seed, 13);
     buffer_init(&audit->encoded);
     return audit;
@@ -42,6 +45,10 @@ void audit_close(struct audit *audit)
     for (size_t i = 0; i < audit->n_grants; i++) {
         free(audit->grants[i].unheard);
     }
+    for (unsigned i = 0; i < JOBS; i++) {
+        free(audit->jobs[i].due);
+    }
+    contract_promise_close(audit->promise);
     contract_model_close(audit->model);
     buffer_close(&audit->encoded);
     free(audit->asks);
@@ -146,6 +153,9 @@ uint64_t audit_asked(struct audit *audit, const struct contract_command *command
     ask->attempts++;
     ask->waits = ask->waits || waits;
     audit_believe_asked(audit, command);
+    if (command->kind == CONTRACT_HEARTBEAT) {
+        audit_heartbeat_sent(audit, command);
+    }
     return (uint64_t)(ask - audit->asks);
 }
 

@@ -64,9 +64,12 @@ void audit_read(struct audit *audit, const char *node, uint64_t floor, struct lo
 void audit_begins(struct audit *audit, struct lock_table *table, const struct apply_context *context);
 /* A command of it was applied. */
 void audit_came_out(struct audit *audit, const struct command *command, const struct outcome *outcome);
-/* A node refuses an acquire from its table, without an entry. */
-void audit_refused(struct audit *audit, struct lock_table *table, const struct apply_context *context,
-                   const struct acquire_command *command, const struct outcome *outcome);
+/* Likewise; `before` is what the table counted before the command. */
+void audit_check_presence(struct audit *audit, const struct lock_table *table, const struct command *command,
+                          const struct lock_table_counts *before);
+/* A node refuses an acquire, or answers a heartbeat, from its table. `context` NULL: at the table's own time. */
+void audit_unlogged(struct audit *audit, const struct lock_table *table, const struct apply_context *context,
+                    const struct command *command, const struct outcome *outcome);
 /* The entry is over, or a snapshot was installed. */
 void audit_applied(struct audit *audit, const char *node, struct lock_table *table);
 /* Nothing happens any more. */
@@ -84,12 +87,21 @@ struct audit_content audit_content_at(const struct audit *audit, uint64_t index)
 /* A disk is full somewhere, so that capacity is an honest answer for a while. */
 void audit_allow_capacity(struct audit *audit);
 
-/* ---- firings ---- */
+/* ---- firings and agents ---- */
 
 /* Whether at most a minority of the voters' wall clocks is wrong, and always was. */
 void audit_trust_clocks(struct audit *audit, bool are_sound);
 /* An agent has started the job under this token. CONTRACT_NOTHING: its host dies before there is a result. */
 void audit_job_ran(struct audit *audit, uint64_t token, enum contract_result result);
+
+/* One of process_names dies, or begins to stop. */
+void audit_agent_ends(struct audit *audit, unsigned process);
+
+/* ---- rolling jobs ---- */
+
+void audit_watch_promise(struct audit *audit); /* before the first entry */
+/* Whether the leader may end this member's wait now, or not let it wait at all. */
+bool audit_window_may_be_over(const struct audit *audit, const struct contract_command *acquire);
 
 /* ---- what must happen soon ---- */
 

@@ -34,6 +34,12 @@ static const struct unlogged_refusal *find_refusal(const struct audit *audit, co
 void audit_answered(struct audit *audit, const struct audit_answer *answer)
 {
     const struct unlogged_refusal *refusal = find_refusal(audit, answer);
+    bool is_heartbeat = audit->asks[answer->ask].command.kind == CONTRACT_HEARTBEAT;
+    if (refusal != NULL && is_heartbeat) { /* which promises no more than a stale read */
+        audit->counts->heartbeats_unlogged++;
+        audit_heartbeat_answered(audit, answer, refusal->index);
+        return;
+    }
     if (refusal != NULL && refusal->index >= answer->times.index) {
         audit->counts->refusals_unlogged++;
         audit->floor = refusal->index > audit->floor ? refusal->index : audit->floor;
@@ -43,6 +49,11 @@ void audit_answered(struct audit *audit, const struct audit_answer *answer)
     bool is_declaration = audit->asks[answer->ask].command.kind == CONTRACT_PUT_TIMETABLE;
     if (number == 0 && is_declaration && answer->outcome->repeated) {
         audit->counts->declarations_unlogged++; /* the leader answered from its table */
+        return;
+    }
+    if (number == 0 && answer->outcome->code == OUTCOME_OUTSIDE_WINDOW && audit->asks[answer->ask].waits &&
+        audit_window_may_be_over(audit, &audit->asks[answer->ask].command)) {
+        audit->counts->windows_closed++;
         return;
     }
     if (number == 0 && refusal != NULL) {
@@ -59,6 +70,9 @@ void audit_answered(struct audit *audit, const struct audit_answer *answer)
     struct application *application = &audit->applications[number];
     application->answered = true;
     audit->floor = application->index > audit->floor ? application->index : audit->floor;
+    if (is_heartbeat) {
+        audit_heartbeat_answered(audit, answer, application->index);
+    }
     if (answer->heard) {
         audit_believe_heard(audit, answer, number);
     }

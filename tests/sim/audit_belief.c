@@ -165,12 +165,28 @@ static void check_exclusive(const struct audit *audit, const struct contract_run
     }
 }
 
+/* The same for the hosts of a rolling job. */
+static void check_parallel(const struct audit *audit, const struct contract_run *run)
+{
+    uint32_t parallel = contract_model_in_force(audit->model, run->schedule).parallel;
+    uint32_t n_running = 0;
+    for (size_t i = 0; i < audit->n_grants && parallel != CONTRACT_PARALLEL_ALL; i++) {
+        n_running +=
+            is_believed(audit, &audit->grants[i]) && audit_is_same_job(audit->grants[i].schedule, run->schedule);
+    }
+    if (n_running >= parallel && audit->world->rate_ppm <= SIM_RATE_PPM) {
+        sim_fail(audit->world, "%s is granted while %" PRIu32 " hosts may be running its job", run->schedule,
+                 n_running);
+    }
+}
+
 static void add_grant(struct audit *audit, const struct ask *ask, const struct contract_run *run)
 {
     if (audit->n_grants > 0 && run->token <= audit->grants[audit->n_grants - 1].token) {
         sim_fail(audit->world, "token %" PRIu64 " isn't above all that were granted before", run->token);
     }
     check_exclusive(audit, run);
+    check_parallel(audit, run);
     audit->grants = audit_grow(audit->grants, audit->n_grants, &audit->grants_capacity, sizeof *audit->grants);
     struct grant *grant = &audit->grants[audit->n_grants++];
     *grant = (struct grant){

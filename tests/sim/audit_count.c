@@ -23,6 +23,7 @@ void audit_count_refusal(struct counts *counts, const char *code, bool is_below_
     COUNT(unknown_group);
     COUNT(group_in_use);
     COUNT(capacity);
+    COUNT(unknown_revision);
 #undef COUNT
 }
 
@@ -96,6 +97,12 @@ static void count_model(struct audit *audit)
     audit->counts->grants_superseded = counts.superseded;
     audit->counts->futures_forgotten = counts.futures_forgotten;
     audit->counts->outages = counts.outages;
+    audit->counts->agents_down = counts.agents_down;
+    audit->counts->agents_forgotten = counts.agents_forgotten;
+    audit->counts->orphans_replaced = counts.orphans_replaced;
+    audit->counts->halts = counts.halts;
+    audit->counts->halts_recovered = counts.recoveries;
+    audit->counts->members_forgotten = counts.members_forgotten;
 }
 
 void audit_count_answer(struct audit *audit, const struct contract_command *command,

@@ -28,6 +28,7 @@ void audit_watch(struct audit *audit, bool is_undisturbed)
     if (now_ns >= audit->lives_ns + ROOM_NS) {
         audit->capacity_allowed = false;
     }
+    audit_watch_hosts(audit, since_ns);
     struct contract_counts counts;
     contract_model_count(audit->model, &counts);
     /* Cluster time can't be earlier than that: by the last entry, and a slow clock since. */
@@ -42,12 +43,11 @@ void audit_watch(struct audit *audit, bool is_undisturbed)
 /* 0: none. */
 static uint64_t newest_grant_beside(const struct audit *audit, const char *schedule)
 {
-    struct contract_policy_answer policy = {.has_success = false};
-    (void)contract_model_policy(audit->model, schedule, &policy);
-    const char *group = policy.policy.group;
+    char group[CONTRACT_TEXT];
+    contract_model_group_of(audit->model, schedule, group);
     for (size_t i = audit->n_grants; i > 0; i--) {
         const struct grant *grant = &audit->grants[i - 1];
-        if (strcmp(grant->schedule, schedule) == 0 || (group[0] != '\0' && strcmp(grant->group, group) == 0)) {
+        if (audit_is_same_job(grant->schedule, schedule) || (group[0] != '\0' && strcmp(grant->group, group) == 0)) {
             return grant->token;
         }
     }
@@ -63,9 +63,10 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     uint64_t token = newest_grant_beside(audit, ask->command.name);
     /* Of what was asked before, the answer may be lost with the leader that had it: then it is unknown when its time is over. */
     bool is_settled = audit->lives_ns != 0 && arrived_ns >= audit->lives_ns + SETTLED_NS;
-    bool is_named = ask->command.body.wants_firing ||
+    bool is_named = ask->command.body.wants_firing || ask->command.constraints.after[0] != '\0' ||
                     strcmp(ask->command.name, jobs[JOBS - 1].name) == 0; /* only the leader knows how */
-    if (!is_settled || is_named || audit_may_be_waited_out(code)) {
+    bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* it is refused when its turn comes */
+    if (!is_settled || is_named || is_drained || audit_may_be_waited_out(code)) {
         patience->since_ns = 0;
     } else if (patience->since_ns == 0 || patience->token != token) { /* somebody else was first */
         *patience = (struct audit_patience){.since_ns = now_ns, .index = audit->index, .token = token};

@@ -1,6 +1,7 @@
 /* audit_private: what the files of the audit share. audit.c keeps the account of what is asked, audit_state.c holds what
  * nodes do and show against the model of the contract, audit_answer.c what clients are told; audit_belief.c knows who may
- * believe in real time that he has a lock, audit_living.c what must happen soon, and audit_firings.c what really ran. */
+ * believe in real time that he has a lock, audit_living.c what must happen soon, audit_firings.c what really ran,
+ * audit_ledger.c which firings need a record, and audit_hosts.c which agents live. */
 #ifndef BATON_SIM_AUDIT_PRIVATE_H
 #define BATON_SIM_AUDIT_PRIVATE_H
 
@@ -10,6 +11,8 @@
 #include "contract_core_private.h"
 #include "contract_shown.h"
 #include "jobs.h"
+
+#define AUDIT_CLOCK_ERROR_MS 3000 /* the tolerance between voters, and the error of a correct clock */
 
 /* A renewal whose answer nobody has heard. It may take effect at any time from when it was asked for, and under rules before 4 it
  * may set an earlier deadline than the one that the holder knows. */
@@ -39,9 +42,41 @@ struct grant {
     size_t unheard_capacity;
 };
 
+struct due {
+    int64_t planned_s;
+    int64_t window_ms; /* at most */
+};
+
+/* What is known of a job from the commands that were applied. */
+struct followed_job {
+    const struct job *job;
+    struct job_timetable timetable; /* in force; none has a period of 0 */
+    int64_t next_s;                 /* its cursor */
+    int64_t longest_window_ms;      /* so far */
+    int64_t ticked_wall_ms;         /* of the last tick */
+    int64_t closed_wall_ms;         /* … before the current entry */
+    struct due *due;
+    size_t n_due;
+    size_t due_capacity;
+    bool may_add;    /* the current entry may have made a record that no tick will open */
+    bool may_drop;   /* … or has changed the expression */
+    bool is_trimmed; /* its ledger has been full */
+};
+
+/* What happened to one firing, over all its grants. */
+struct truth {
+    uint32_t allowed;   /* the most attempts that were in force at one of them */
+    uint32_t confirmed; /* and not abandoned: those that may have started */
+    uint32_t started;
+    uint32_t succeeded;
+    uint32_t failed;
+    bool is_closed; /* the service has recorded a success */
+};
+
 /* One grant of a firing of a job. */
 struct attempt {
-    const struct job *job;
+    const struct followed_job *job;
+    uint32_t allowed; /* attempts, at its grant */
     uint64_t token;
     uint64_t granted_ms;
     char occurrence[CONTRACT_TEXT];
@@ -50,6 +85,19 @@ struct attempt {
     bool has_closed;  /* its success was recorded */
     bool has_started; /* in truth, like its result */
     enum contract_result result;
+};
+
+struct followed_agent {       /* in real time */
+    uint64_t sent_ns;         /* its last heartbeat */
+    uint64_t acknowledged_ns; /* when the last one that was acknowledged was sent */
+    uint64_t ended_ns;        /* its last process */
+    uint64_t down_index;      /* of the entry that last marked it as down */
+    char jobs[CONTRACT_TEXT]; /* by the log, while it is up there; else "" */
+};
+
+struct followed_drain {
+    char holder[CONTRACT_TEXT]; /* "": this place is free */
+    uint64_t until_ms;          /* in cluster time */
 };
 
 struct ask {
@@ -88,6 +136,7 @@ struct hearing { /* the entry that some node is at */
     const struct lock_table *table;
     uint64_t index;
     uint64_t fingerprint;
+    int64_t wall_ms;
     uint64_t now_ms; /* state time; only of the first */
     bool is_first;   /* nobody has applied it before */
 };
@@ -97,7 +146,8 @@ struct audit {
     struct counts *counts;
     struct rng rng; /* of what is looked at */
     struct contract_model *model;
-    uint64_t next_member_id; /* the model knows no members */
+    struct contract_promise *promise; /* NULL: it is no rolling run */
+    uint64_t next_member_id;          /* the model knows no members */
     uint32_t rules_in_force;
     uint32_t rules_version; /* that fingerprints are made with, whatever build the node has that runs */
 
@@ -118,7 +168,12 @@ struct audit {
     struct attempt *attempts; /* tokens ascend */
     size_t n_attempts;
     size_t attempts_capacity;
-    int64_t first_planned_s[JOBS]; /* the first instant that its ledger must have; 0: no tick yet */
+    struct followed_job jobs[JOBS];
+    struct followed_agent agents[PROCESSES];
+    struct followed_drain drains[CONTRACT_DRAINS];
+    uint64_t host_written_ns; /* when a command about any agent was last applied */
+    uint64_t leader_index;    /* of the first entry of the newest leader */
+    uint64_t leader_ms;       /* … and its cluster time */
     bool clocks_are_sound;
     int64_t agreed_wall_ms; /* of the newest entry that had one */
 
@@ -164,8 +219,37 @@ void audit_count_refusal(struct counts *counts, const char *code, bool is_below_
 
 void audit_check_wall_clock(struct audit *audit, const struct apply_context *context);
 void audit_follow_jobs(struct audit *audit, const struct command *command, const struct outcome *outcome);
+struct truth audit_truth_of(const struct audit *audit, const struct followed_job *job, struct slice occurrence);
+
+/* ---- audit_ledger.c: likewise ---- */
+
+void audit_hear_tick(struct audit *audit, struct followed_job *job, const struct tick_command *tick);
+/* It was put in force. */
+void audit_hear_declaration(struct audit *audit, struct followed_job *job, const struct declaration *declaration,
+                            const struct firing_facts *facts);
+void audit_hear_deletion(struct audit *audit, struct followed_job *job, bool is_withdrawal);
+void audit_hear_request(struct followed_job *job, const struct firing_facts *facts);
+/* After each entry. */
+void audit_follow_ledgers(struct audit *audit, struct lock_table *table);
 /* `table` has the newest index, and the cluster is at rest. */
 void audit_check_ledgers(struct audit *audit, struct lock_table *table);
+
+/* ---- audit_hosts.c ---- */
+
+void audit_heartbeat_sent(struct audit *audit, const struct contract_command *heartbeat);
+/* `index` is that of the table that the answer came from. */
+void audit_heartbeat_answered(struct audit *audit, const struct audit_answer *answer, uint64_t index);
+/* Of the first node to apply an index, after the model has applied the command. */
+void audit_follow_hosts(struct audit *audit, const struct contract_command *command, const struct outcome *outcome);
+/* A leader has served undisturbed since `healthy_ns`. */
+void audit_watch_hosts(struct audit *audit, uint64_t healthy_ns);
+
+/* ---- audit_rolling.c ---- */
+
+/* Of the first node to apply an index, after the model has applied the command. */
+void audit_follow_rolling(struct audit *audit, const struct contract_command *command, const struct outcome *outcome);
+bool audit_is_same_job(const char *a, const char *b); /* by the names of two schedules */
+struct contract_parent_facts audit_parent_facts(const struct parent_facts *facts, const struct outcome *outcome);
 
 /* ---- audit_belief.c ---- */
 

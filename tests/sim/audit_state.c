@@ -84,6 +84,9 @@ static void move_time(struct audit *audit, const struct contract_entry *entry)
 {
     const struct contract_event *events;
     contract_model_advance(audit->model, entry);
+    if (audit->promise != NULL) {
+        contract_promise_advance(audit->promise, entry->now_ms);
+    }
     size_t n_events = contract_model_events(audit->model, &events);
     for (size_t i = 0; i < n_events; i++) {
         if (events[i].kind == CONTRACT_EVENT_EXPIRED) {
@@ -96,12 +99,15 @@ static void move_time(struct audit *audit, const struct contract_entry *entry)
 
 void audit_begins(struct audit *audit, struct lock_table *table, const struct apply_context *context)
 {
-    const struct contract_entry entry = {.now_ms = context->now_ms,
+    const struct contract_entry entry = {.index = context->index,
+                                         .now_ms = context->now_ms,
                                          .wall_ms = context->wall_ms,
                                          .no_growth = context->no_growth,
                                          .wall_is_agreed = context->wall_is_agreed};
-    audit->hearing =
-        (struct hearing){.table = table, .index = context->index, .is_first = context->index > audit->index};
+    audit->hearing = (struct hearing){.table = table,
+                                      .index = context->index,
+                                      .wall_ms = context->wall_ms,
+                                      .is_first = context->index > audit->index};
     hear(audit, entry.now_ms);
     hear(audit, (uint64_t)entry.wall_ms);
     hear(audit, entry.no_growth);
@@ -151,6 +157,8 @@ static void came_out_of_cluster(struct audit *audit, const struct command *comma
     audit->counts->refused_would_lose_quorum += outcome->code == OUTCOME_WOULD_LOSE_QUORUM;
     audit->counts->replacements += command->kind == COMMAND_END_CHANGE;
     if (command->kind == COMMAND_LEADER) {
+        audit->leader_index = audit->hearing.index;
+        audit->leader_ms = audit->hearing.now_ms;
         struct contract_answer answer;
         contract_model_apply(audit->model, &(struct contract_command){.kind = CONTRACT_LEADER}, &answer);
     }
@@ -194,17 +202,19 @@ static const char *apply_to_model(struct audit *audit, const struct ask *ask)
     return code;
 }
 
-/* A tick is the leader's own: the model only has to agree on what comes of it. */
-static void came_out_of_tick(struct audit *audit, const struct tick_command *tick)
+/* Ticks and time-outs are the leader's own: the model only has to agree on what comes of them. */
+static void came_out_of_leader(struct audit *audit, const struct command *command, const struct outcome *outcome)
 {
-    const struct ask own = {.command = core_tick(tick)};
+    const struct ask own = {.command = command->kind == COMMAND_TICK ? core_tick(&command->tick)
+                                                                     : core_agent_timeout(&command->agent_timeout)};
     (void)apply_to_model(audit, &own);
+    audit_follow_hosts(audit, &own.command, outcome);
     compare(audit, "the first to apply", audit_tell(audit, &own));
 }
 
 /* What the client asked for, with the leader's changes: it adds facts, and a waiter's later tries keep an existing timetable.
- * No simulated client sets keeps_existing itself. */
-static struct ask *find_ask(struct audit *audit, const struct command *command)
+ * No simulated client sets keeps_existing in an acquire. */
+static struct ask *find_ask(struct audit *audit, const struct command *command, const struct outcome *outcome)
 {
     struct command asked = *command;
     struct firing_facts *added = asked.kind == COMMAND_ACQUIRE         ? &asked.acquire.facts
@@ -214,6 +224,9 @@ static struct ask *find_ask(struct audit *audit, const struct command *command)
     if (added != NULL) {
         facts = core_facts(added);
         *added = (struct firing_facts){0};
+    }
+    if (asked.kind == COMMAND_ACQUIRE) {
+        asked.acquire.parents = (struct parent_facts){0};
     }
     struct declaration declaration;
     bool is_later_try =
@@ -228,7 +241,10 @@ static struct ask *find_ask(struct audit *audit, const struct command *command)
         return NULL;
     }
     ask->command.facts = facts;
-    ask->command.declaration.keeps_existing = is_later_try;
+    if (asked.kind == COMMAND_ACQUIRE) {
+        ask->command.declaration.keeps_existing = is_later_try;
+        ask->command.parents = audit_parent_facts(&command->acquire.parents, outcome);
+    }
     return ask;
 }
 
@@ -246,17 +262,19 @@ void audit_came_out(struct audit *audit, const struct command *command, const st
         return;
     }
     audit_follow_jobs(audit, command, outcome);
-    if (command->kind == COMMAND_TICK) {
-        came_out_of_tick(audit, &command->tick);
+    if (command->kind == COMMAND_TICK || command->kind == COMMAND_AGENT_TIMEOUT) {
+        came_out_of_leader(audit, command, outcome);
         return;
     }
-    struct ask *ask = find_ask(audit, command);
+    struct ask *ask = find_ask(audit, command, outcome);
     if (ask == NULL) {
         sim_fail(audit->world, "index %" PRIu64 " has a command of kind %d that nobody asked for", audit->hearing.index,
                  (int)command->kind);
         return;
     }
     const char *code = apply_to_model(audit, ask);
+    audit_follow_rolling(audit, &ask->command, outcome);
+    audit_follow_hosts(audit, &ask->command, outcome);
     compare(audit, "the first to apply", audit_tell(audit, ask));
     note_application(audit, ask, code, audit_fingerprint(audit, outcome));
 }
@@ -267,8 +285,11 @@ void audit_came_out(struct audit *audit, const struct command *command, const st
 static void judge_refusal(struct audit *audit, const struct apply_context *context, const struct ask *ask,
                           const struct outcome *outcome)
 {
-    const struct contract_entry entry = {
-        .now_ms = context->now_ms, .wall_ms = context->wall_ms, .wall_is_agreed = context->wall_is_agreed};
+    struct contract_entry entry = contract_model_time(audit->model);
+    if (context != NULL) {
+        entry = (struct contract_entry){
+            .now_ms = context->now_ms, .wall_ms = context->wall_ms, .wall_is_agreed = context->wall_is_agreed};
+    }
     const struct contract_event *events;
     struct contract_answer answer;
     struct contract_model *model = contract_model_copy(audit->model);
@@ -286,14 +307,14 @@ static void judge_refusal(struct audit *audit, const struct apply_context *conte
     }
 }
 
-void audit_refused(struct audit *audit, struct lock_table *table, const struct apply_context *context,
-                   const struct acquire_command *command, const struct outcome *outcome)
+void audit_unlogged(struct audit *audit, const struct lock_table *table, const struct apply_context *context,
+                    const struct command *command, const struct outcome *outcome)
 {
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
-    struct ask *ask = find_ask(audit, &(struct command){.kind = COMMAND_ACQUIRE, .acquire = *command});
+    struct ask *ask = find_ask(audit, command, outcome);
     if (ask == NULL) {
-        sim_fail(audit->world, "an acquire that nobody asked for was refused at index %" PRIu64, counts.index);
+        sim_fail(audit->world, "a command that nobody asked for was answered at index %" PRIu64, counts.index);
         return;
     }
     size_t number = ++audit->n_refusals;
@@ -337,6 +358,7 @@ static void move_on(struct audit *audit, const char *node, uint64_t index, struc
                                           .content = content_of(audit)};
     audit->index = index;
     audit->counts->entries++;
+    audit_follow_ledgers(audit, table);
     look(audit, node, table);
 }
 

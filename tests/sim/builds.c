@@ -28,7 +28,7 @@ void builds_leave(struct member *member)
 
 void builds_open(struct cluster *cluster)
 {
-    bool are_old = rng_chance(&cluster->rng, 250);
+    bool are_old = !cluster->options->is_rolling && rng_chance(&cluster->rng, 250);
     uint32_t old = cluster->world.seed % 2 == 0 ? RULES_VERSION_FIRST : __real_rules_version_newest() - 1;
     running = &cluster->world;
     cluster->upgrades = are_old;

@@ -122,6 +122,8 @@ static void begin_something(struct client *client)
     uint64_t die = rng_below(&client->cluster->rng, 1000);
     if (client->cluster->quiet) {
         wake_in(client, 100 * SIM_MS);
+    } else if (client->cluster->only_agents || client->cluster->options->is_rolling) {
+        wake_in(client, SIM_S);
     } else if (die < 100) {
         begin(client, CLIENT_IDLE, NULL); /* a read */
     } else if (die < 180) {

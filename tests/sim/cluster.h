@@ -1,5 +1,5 @@
 /* cluster: what scenario.c (the story), member.c (processes), roster.c (who is a member), comers.c (how one becomes it),
- * builds.c (an upgrade), clocks.c, client.c and agent.c (who use them), workload.c (what is asked for), request.c (what is under way),
+ * builds.c (an upgrade), clocks.c, client.c, agent.c, rolling.c and heartbeats.c (who use them), workload.c (what is asked for), request.c (what is under way),
  * tap.c (what is applied), nemesis.c (the faults), flip.c (damaged disks) and rebirth.c (a new cluster from a backup or
  * from what is left) share. */
 #ifndef BATON_SIM_CLUSTER_H
@@ -19,6 +19,7 @@
 #define MEMBERS         5u  /* machines; some may stand by with an empty disk */
 #define CLIENTS         16u /* the model has room for as many slots */
 #define AGENTS          8u
+#define RUNNERS         10u
 #define SCHEDULES       12u
 #define RAFT_PORT       7421u
 #define COMMIT_LIMIT_MS 5000u
@@ -138,10 +139,11 @@ struct client {
     bool hangs_up; /* when it wakes up, and has no answer by then */
 };
 
-enum agent_state {
+enum agent_phase {
     AGENT_IDLE, /* until the next firing */
     AGENT_DECLARING,
-    AGENT_OPERATING, /* it sets the policy, or triggers a firing */
+    AGENT_OPERATING, /* it sets the policy, triggers a firing, or changes the timetable as an admin */
+    AGENT_WITHDRAWING,
     AGENT_ASKING,
     AGENT_CONFIRMING,
     AGENT_REPORTING,
@@ -150,12 +152,29 @@ enum agent_state {
 struct agent {
     struct client client; /* first, because requests know only this */
     const struct job *job;
-    enum agent_state state;
+    struct job_timetable timetable; /* in its own file, which may be outdated */
+    enum agent_phase state;
     int64_t skew_ms; /* of its clock */
     bool has_declared;
+    bool withdraws;    /* before its next firing */
     int64_t planned_s; /* the firing that it is about */
     bool lets_service_name;
     uint64_t ttl_ms;
+};
+
+struct runner {           /* of a rolling job on one host */
+    struct client client; /* first, because requests know only this */
+    struct contract_constraints constraints;
+    char schedule[CONTRACT_TEXT]; /* of its current turn */
+};
+
+struct process {          /* of an agent */
+    struct client client; /* first, because requests know only this */
+    struct contract_presence presence;
+    bool is_running;
+    uint64_t ends_ns;
+    uint64_t epoch;  /* the last declare_epoch; 0: no heartbeat was accepted yet */
+    bool redeclares; /* it has changed */
 };
 
 /* What clients have learnt about a schedule, be it out of date. */
@@ -187,7 +206,13 @@ struct cluster {
     struct client clients[CLIENTS];
     struct agent agents[AGENTS];
     unsigned n_agents;
-    bool has_wrong_clock; /* exactly one member has */
+    unsigned n_runners; /* 0 unless it is a rolling run */
+    struct runner runners[RUNNERS];
+    struct process processes[PROCESSES];
+    unsigned n_processes;                  /* 0: the agents send no heartbeats, like those of 0.4.0 */
+    struct job_timetable rolled_out[JOBS]; /* what the agents' files have, or will have soon */
+    unsigned changes_per_mille;            /* of an agent's firings; 0: timetables stay as they are */
+    bool has_wrong_clock;                  /* exactly one member has */
     struct terms terms[SCHEDULES];
     struct seen seen[SEEN];
     uint64_t n_seen;
@@ -200,9 +225,11 @@ struct cluster {
     unsigned think_ms;  /* a client's pause, about */
     unsigned strike_ms; /* the nemesis's, at most */
     unsigned n_clients;
-    unsigned n_founders; /* the first ones; 1: whoever has an empty disk must join */
-    bool reborn;         /* it is another cluster by now, which the audit knows nothing of */
-    bool quiet;          /* clients start nothing new */
+    unsigned n_founders;    /* the first ones; 1: whoever has an empty disk must join */
+    bool reborn;            /* it is another cluster by now, which the audit knows nothing of */
+    bool quiet;             /* clients start nothing new */
+    bool only_agents;       /* … but the agents do */
+    uint64_t outage_end_ns; /* of the last long one */
     bool calm;
     bool disks_are_slow; /* in an otherwise calm stretch */
     bool lagging;        /* the nemesis likes to leave one member behind */
@@ -303,8 +330,18 @@ void client_open(struct client *client, struct cluster *cluster, unsigned index)
 void client_close(struct client *client);
 
 /* ---- agent.c ---- */
-void agents_open(struct cluster *cluster); /* some runs have none */
-void agents_close(struct cluster *cluster);
+void job_agents_open(struct cluster *cluster); /* some runs have none */
+void job_agents_close(struct cluster *cluster);
+
+/* ---- heartbeats.c ---- */
+void processes_open(struct cluster *cluster); /* after job_agents_open */
+/* Puts its agent's job on its list or takes it off, and sends a heartbeat at once. */
+void process_report(struct process *process, bool has_job);
+void processes_close(struct cluster *cluster);
+
+/* ---- rolling.c ---- */
+void runners_open(struct cluster *cluster); /* after processes_open */
+void runners_close(struct cluster *cluster);
 
 /* ---- workload.c: each result has one user ---- */
 void workload_open(struct cluster *cluster);
@@ -316,7 +353,7 @@ struct sending *make_renew(struct client *client);
 struct sending *make_release(struct client *client);
 /* Gives back what nobody has: it changes nothing, but has to get into the log. */
 struct sending *make_nothing(void);
-/* A policy, a timetable, a group or a freeze is set or deleted, or grants are revoked. */
+/* A policy, a timetable, a group, a freeze or a drain is set or deleted, a host is forgotten, or grants are revoked. */
 struct sending *make_order(struct client *client);
 struct sending *sending_use(struct sending *sending);
 void sending_drop(struct sending *sending); /* NULL is allowed */
@@ -345,6 +382,8 @@ void tap_close(void);
 /* ---- nemesis.c ---- */
 void nemesis_begin(struct cluster *cluster);
 void nemesis_end(struct cluster *cluster); /* no new faults; heals what can heal */
+/* For so long no majority can meet, or all members stand still. nemesis_end follows. */
+void nemesis_outage(struct cluster *cluster, uint64_t ns);
 /* Somebody is about to become a member: much can go wrong then. */
 void nemesis_greet(struct member *comer);
 

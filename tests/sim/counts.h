@@ -34,6 +34,22 @@
     X(outages, 3900)                                                                                                   \
     X(ticks, 37000)                                                                                                    \
     X(ticks_with_gap, 23)                                                                                              \
+    X(expressions_changed, 1700) /* of the agents' jobs, like the next six */                                          \
+    X(terms_changed, 1400)       /* window, attempts or enforcement */                                                 \
+    X(timetables_enforced, 80)                                                                                         \
+    X(timetables_withdrawn, 30)                                                                                        \
+    X(timetables_kept, 400) /* for an agent that is up, when another withdrew */                                       \
+    X(timetables_deleted, 150)                                                                                         \
+    X(firings_dropped, 1200) /* by a change */                                                                         \
+    X(orphans_replaced, 3)                                                                                             \
+    X(heartbeats_unlogged, 9000)                                                                                       \
+    X(agents_down, 120)                                                                                                \
+    X(agents_stopped, 450)                                                                                             \
+    X(agents_forgotten, 200)                                                                                           \
+    X(long_outages, 50) /* longer than an agent's time-out */                                                          \
+    X(drains, 900)                                                                                                     \
+    X(refused_drained, 2500)                                                                                           \
+    X(refused_unknown_revision, 80)                                                                                    \
     X(triggers, 1300)                                                                                                  \
     X(refusals_unlogged, 100000)                                                                                       \
     X(declarations_unlogged, 2600)                                                                                     \
@@ -153,9 +169,27 @@
     X(long_pauses, 2900)                                                                                               \
     X(wild_clocks, 40) /* runs in which rates are worse than promised */
 
+/* What rolling runs must reach in place of the above. */
+#define ROLLING_COUNTS_TABLE(X)                                                                                        \
+    X(turns, 70000)                                                                                                    \
+    X(turns_awaited, 11000)                                                                                            \
+    X(turns_of_plain_job, 7000)                                                                                        \
+    X(turns_after_parent, 10000)                                                                                       \
+    X(halts, 6000)                                                                                                     \
+    X(halts_recovered, 3500)                                                                                           \
+    X(halts_resumed, 2200)                                                                                             \
+    X(firings_stopped, 15000)                                                                                          \
+    X(members_forgotten, 3000)                                                                                         \
+    X(blocked_by_parallel, 30000)                                                                                      \
+    X(blocked_by_pause, 5000)                                                                                          \
+    X(blocked_by_halt, 35000)                                                                                          \
+    X(blocked_by_host_down, 600)                                                                                       \
+    X(windows_closed, 600)
+
 struct counts {
 #define X(name, least) uint64_t name;
     COUNTS_TABLE(X)
+    ROLLING_COUNTS_TABLE(X)
 #undef X
 };
 

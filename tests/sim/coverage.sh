@@ -16,4 +16,5 @@ cmake --preset release -B "$build" -DCMAKE_C_FLAGS= -DBATON_SIM_COVERED="$(IFS='
 cmake --build "$build" -j "$jobs" --target sim >/dev/null
 tests/coverage.py "$build" clear
 "$build/tests/sim/sim" --seeds "$seeds" --from 1 --jobs "$jobs"
+"$build/tests/sim/sim" --rolling --seeds "$((seeds / 4 + 1))" --from 1 --jobs "$jobs"
 tests/coverage.py "$build" branches tests/sim/unreached.txt "$@"

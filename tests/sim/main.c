@@ -1,7 +1,7 @@
 /* sim: runs seeds, and says which one failed and how to see it again.
  *
  *   sim --seeds N [--from SEED | --fresh] [--steps N] [--jobs N] [--without-guard N] [--verbose]
- *       [--without FAULTS | --only FAULTS] [--no-shrink]
+ *       [--without FAULTS | --only FAULTS] [--no-shrink] [--rolling]
  *
  * When seeds fail, the first of them is run again with fewer and fewer faults, and the shortest list that still fails is
  * printed (not with --verbose, --no-shrink or chosen faults). FAULTS are numbers from such a list, as in 2000,5000-7999.
@@ -25,6 +25,7 @@
 #include "scenario.h"
 
 #define DEFAULT_STEPS 130000u
+#define ROLLING_STEPS 50000u /* of one seed, for its counts to apply */
 #define JOBS_MAX      64u
 #define FAILURES_MAX  5u /* then the run ends early */
 #define TWICE_EVERY   8u
@@ -41,6 +42,7 @@ struct options {
     unsigned guards_off;
     bool verbose;
     bool shrinks;
+    bool is_rolling;
     const struct fault_choice *choice; /* NULL: with all faults */
 };
 
@@ -63,7 +65,7 @@ static void usage(void)
 {
     (void)fprintf(stderr, "usage: sim --seeds N [--from SEED | --fresh] [--steps N] [--jobs N] "
                           "[--without-guard N] [--verbose]\n"
-                          "           [--without FAULTS | --only FAULTS] [--no-shrink]\n");
+                          "           [--without FAULTS | --only FAULTS] [--no-shrink] [--rolling]\n");
     exit(64);
 }
 
@@ -107,6 +109,7 @@ static void parse(int argc, char **argv, struct options *options)
         {"without", required_argument, NULL, 'w'},
         {"only", required_argument, NULL, 'o'},
         {"no-shrink", no_argument, NULL, 'k'},
+        {"rolling", no_argument, NULL, 'l'},
         {NULL, 0, NULL, 0},
     };
     *options = (struct options){.seeds = 1, .from = 1, .steps = DEFAULT_STEPS, .jobs = 1, .shrinks = true};
@@ -139,6 +142,9 @@ static void parse(int argc, char **argv, struct options *options)
             options->verbose = true;
             options->shrinks = false;
             break;
+        case 'l':
+            options->is_rolling = true;
+            break;
         case 'k':
             options->shrinks = false;
             break;
@@ -158,6 +164,7 @@ static struct scenario_options scenario_of(const struct options *options, uint64
     return (struct scenario_options){.seed = seed,
                                      .steps = options->steps,
                                      .guards_off = options->guards_off,
+                                     .is_rolling = options->is_rolling,
                                      .verbose = options->verbose,
                                      .choice = options->choice};
 }
@@ -302,6 +309,7 @@ static struct worker sum(const struct options *options, const struct worker *wor
         }
 #define X(name, least) all.counts.name += worker->counts.name;
         COUNTS_TABLE(X)
+        ROLLING_COUNTS_TABLE(X)
 #undef X
     }
     return all;
@@ -335,10 +343,15 @@ static int verdict(const struct options *options, const struct worker *workers)
         options->from, options->from + options->seeds - 1, all.passed, all.failed, all.steps, all.virtual_ms / 1000,
         all.slowest_recovery_ms, all.slowest_seed, all.slowest_failover_ms, all.slowest_failover_seed);
     /* Short lives see less of each other thing than long ones. */
-    bool is_counted = options->steps >= DEFAULT_STEPS && all.steps >= COUNTED_STEPS;
+    bool is_counted = options->is_rolling ? options->steps >= ROLLING_STEPS && all.steps >= COUNTED_STEPS / 10
+                                          : options->steps >= DEFAULT_STEPS && all.steps >= COUNTED_STEPS;
     (void)printf("how often it happened%s:\n", is_counted ? "" : " (too short a run to ask for more)");
 #define X(name, least) good = enough(#name, all.counts.name, is_counted ? least : 0, all.steps) && good;
-    COUNTS_TABLE(X)
+    if (options->is_rolling) {
+        ROLLING_COUNTS_TABLE(X)
+    } else {
+        COUNTS_TABLE(X)
+    }
 #undef X
     return good ? 0 : 1;
 }

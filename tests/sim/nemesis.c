@@ -413,6 +413,24 @@ static void strike(void *arg)
     fault_end(&cluster->faults);
 }
 
+void nemesis_outage(struct cluster *cluster, uint64_t ns)
+{
+    const struct member *leader = cluster_leader(cluster);
+    uint64_t die = rng_below(&cluster->rng, 3);
+    cluster->calm = false;
+    cluster->outage_end_ns = cluster->world.now_ns + ns;
+    say(cluster, die == 0 ? "stops all for long" : die == 1 ? "isolates all" : "stops all but the leader", NULL);
+    for (unsigned i = 0; i < MEMBERS; i++) {
+        struct member *member = &cluster->members[i];
+        if (die == 1) {
+            isolate(cluster, member, ns);
+        } else if (die == 0 || member != leader) {
+            sim_node_pause(member->node, ns);
+        }
+    }
+    cluster->counts.long_outages++;
+}
+
 void nemesis_begin(struct cluster *cluster)
 {
     cluster->calm = false;

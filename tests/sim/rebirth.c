@@ -148,7 +148,7 @@ static void end_all(struct rebirth *rebirth)
         client_close(&cluster->clients[i]);
     }
     cluster->n_clients = 0;
-    agents_close(cluster);
+    job_agents_close(cluster);
     for (unsigned i = 0; i < MEMBERS; i++) {
         struct member *member = &cluster->members[i];
         if (member->state == MEMBER_UP || member->state == MEMBER_CLOSING) {

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "cluster.h"
+#include "core/model/feature_version.h"
 
 /* An operation is answered within two election time-outs and the commit time-out; a repeat is bounded. */
 #define FORGOTTEN_NS (20 * SIM_S)
@@ -59,8 +60,10 @@ static void count_wait(const struct request *request)
     counts->cancels += request->cancelled_ns != 0;
     counts->cancels_taken += request->status == OPERATION_CANCELLED;
     counts->cancels_crossed += request->cancelled_ns != 0 && applied;
-    counts->waits_granted += applied && request->outcome.code == OUTCOME_DONE && !request->outcome.repeated &&
-                             request->answered_ns - request->submitted_ns >= WAITED_NS;
+    bool was_awaited = applied && request->outcome.code == OUTCOME_DONE && !request->outcome.repeated &&
+                       request->answered_ns - request->submitted_ns >= WAITED_NS;
+    counts->waits_granted += was_awaited;
+    counts->turns_awaited += was_awaited && request->sending->command.has_constraints;
     counts->waits_ended += applied && may_be_waited_out(request->outcome.code);
     counts->waits_answered += applied && request->outcome.code != OUTCOME_DONE &&
                               !may_be_waited_out(request->outcome.code) &&
@@ -73,6 +76,7 @@ static void count_wait(const struct request *request)
     uint64_t wait_ns = request->sending->wait_ms * SIM_MS;
     if (applied && may_be_waited_out(request->outcome.code) && request->cancelled_ns == 0 &&
         !request->outcome.notes.is_surplus_standby &&
+        !audit_window_may_be_over(cluster->audit, &request->sending->command) &&
         request->answered_ns + 2 * SIM_MS <
             request->submitted_ns + wait_ns - wait_ns / 1000000 * 2 * (unsigned)cluster->world.rate_ppm) {
         sim_fail(&cluster->world, "%s answered %s before the wait was over", request->member->node->name,
@@ -184,6 +188,9 @@ static void request_arrives(void *arg)
     bool is_dropped = request->is_delayed && member->cluster->quiet; /* the final checks need a state at rest */
     if (member->state != MEMBER_UP || member->replica == NULL || is_dropped) {
         request_answer(request, OPERATION_NO_LEADER, NULL); /* it takes nothing more */
+    } else if (request->sending != NULL && request->sending->command.kind >= CONTRACT_HEARTBEAT &&
+               member->node->build < RULES_VERSION_FLEET) {
+        request_answer(request, OPERATION_NOT_READY, NULL); /* its API has no such route */
     } else if (request->sending == NULL) {
         request->read.done = read_done;
         request->read.data = request;
@@ -288,6 +295,9 @@ void requests_check(struct member *member)
         uint64_t until_ns = request->submitted_ns + wait_ns + wait_ns / 10 + FORGOTTEN_NS;
         if (request->cancelled_ns != 0 && until_ns > request->cancelled_ns + FORGOTTEN_NS) {
             until_ns = request->cancelled_ns + FORGOTTEN_NS;
+        }
+        if (until_ns < cluster->outage_end_ns + FORGOTTEN_NS) {
+            until_ns = cluster->outage_end_ns + FORGOTTEN_NS;
         }
         if (request->submitted && !request->answered && world->now_ns > until_ns &&
             member->node->busy_until < world->now_ns && member->state == MEMBER_UP) {

@@ -15,8 +15,9 @@
 #define HANDOVER_NS      (15 * SIM_S)  /* a full leader may still pause after handovers that failed during the faults */
 #define FULL_FREE_BYTES  (16u * 1024u) /* less than the reserve */
 #define PROBE_NS         (20 * SIM_MS)
-#define ASKED_NS         (5 * SIM_S) /* by then whoever asks for it has found it */
-#define CHECK_EVERY      512u        /* steps between two looks at old requests */
+#define ASKED_NS         (5 * SIM_S)  /* by then whoever asks for it has found it */
+#define HEALTHY_NS       (38 * SIM_S) /* by then a silent agent must be down */
+#define CHECK_EVERY      512u         /* steps between two looks at old requests */
 
 void cluster_step(struct cluster *cluster)
 {
@@ -153,6 +154,23 @@ static void fill_leader(struct cluster *cluster)
     sim_disk_set_capacity(leader->node->disk, cluster->disk_bytes);
 }
 
+/* Either the cluster stays healthy for longer than an agent's time-out, or it is gone for longer. */
+static void outlast_agents(struct cluster *cluster, bool is_outage, uint64_t *slowest_ms)
+{
+    cluster->only_agents = true;
+    if (is_outage) {
+        uint64_t ns = rng_between(&cluster->rng, 31, 40) * SIM_S;
+        nemesis_outage(cluster, ns);
+        audit_watch(cluster->audit, false);
+        cluster_run_for(cluster, ns);
+        nemesis_end(cluster);
+        wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
+    } else {
+        cluster_run_for(cluster, HEALTHY_NS);
+    }
+    cluster->only_agents = false;
+}
+
 /* Whoever has an empty disk asks the founders that it was told of, and waits for them when all have left the cluster. */
 static bool has_founder_to_ask(const struct cluster *cluster, const struct member *asker)
 {
@@ -267,7 +285,12 @@ static void cluster_open(struct cluster *cluster, const struct scenario_options 
     for (unsigned i = 0; i < cluster->n_clients; i++) {
         client_open(&cluster->clients[i], cluster, i);
     }
-    agents_open(cluster);
+    job_agents_open(cluster);
+    processes_open(cluster);
+    if (options->is_rolling) {
+        audit_watch_promise(cluster->audit);
+        runners_open(cluster);
+    }
 }
 
 static void cluster_close(struct cluster *cluster)
@@ -275,7 +298,7 @@ static void cluster_close(struct cluster *cluster)
     for (unsigned i = 0; i < cluster->n_clients; i++) {
         client_close(&cluster->clients[i]);
     }
-    agents_close(cluster);
+    job_agents_close(cluster);
     for (unsigned i = 0; i < MEMBERS; i++) {
         struct member *member = &cluster->members[i];
         if (member->state == MEMBER_UP || member->state == MEMBER_CLOSING) {
@@ -305,6 +328,7 @@ static void collect(struct cluster *cluster, struct scenario_result *result)
     counts->cuts = world->cuts;
 #define X(name, least) result->counts.name += counts->name;
     COUNTS_TABLE(X)
+    ROLLING_COUNTS_TABLE(X)
 #undef X
     result->failed = cluster->world.failed;
     result->kind = cluster->world.failure_kind;
@@ -332,6 +356,8 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
             fail_over_slowly(&cluster, &result->slowest_recovery_ms);
         } else if (rng_chance(&cluster.plan, 200)) {
             fill_leader(&cluster);
+        } else if (cluster.n_processes > 0 && rng_chance(&cluster.plan, 700)) {
+            outlast_agents(&cluster, rng_chance(&cluster.plan, 400), &result->slowest_recovery_ms);
         }
         cluster_run_for(&cluster, rng_between(&cluster.plan, 1, 10) * SIM_S);
         check_refused(&cluster);

@@ -14,6 +14,7 @@ struct scenario_options {
     uint64_t seed;
     uint64_t steps;                    /* events, about: the last stretch is finished */
     unsigned guards_off;               /* bit N − 1: guard N of docs/internals/libraft.md is off */
+    bool is_rolling;                   /* the clients run rolling jobs, and nothing else */
     bool verbose;                      /* every member's log on standard error */
     const struct fault_choice *choice; /* NULL: with all faults */
     struct fault_list *faults;         /* added to, also when the process then dies; NULL: not wanted */

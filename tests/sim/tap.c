@@ -1,6 +1,7 @@
 /* Hears each entry and command that a node applies, and what came out of it: the linker's --wrap (CMakeLists.txt) lets
  * replica's calls of core pass through here. */
 #include "cluster.h"
+#include "core/hosts.h"
 
 static struct cluster *tapped; /* the one that runs: functions of the linker's making have no argument of ours */
 
@@ -49,8 +50,11 @@ void __real_lock_table_apply(struct lock_table *table, const struct apply_contex
 void __wrap_lock_table_apply(struct lock_table *table, const struct apply_context *context,
                              const struct command *command, struct outcome *outcome)
 {
+    struct lock_table_counts before;
+    lock_table_count(table, &before);
     __real_lock_table_apply(table, context, command, outcome);
     if (is_heard(table)) {
+        audit_check_presence(tapped->audit, table, command, &before);
         audit_came_out(tapped->audit, command, outcome);
     }
 }
@@ -64,7 +68,23 @@ bool __wrap_lock_table_refuses(struct lock_table *table, const struct apply_cont
 {
     bool is_refused = __real_lock_table_refuses(table, context, command, outcome);
     if (is_refused && outcome != NULL && is_heard(table)) {
-        audit_refused(tapped->audit, table, context, command, outcome);
+        audit_unlogged(tapped->audit, table, context, &(struct command){.kind = COMMAND_ACQUIRE, .acquire = *command},
+                       outcome);
     }
     return is_refused;
+}
+
+bool __wrap_lock_table_heartbeat_is_unchanged(const struct lock_table *table, const struct heartbeat_command *command,
+                                              struct outcome *outcome);
+bool __real_lock_table_heartbeat_is_unchanged(const struct lock_table *table, const struct heartbeat_command *command,
+                                              struct outcome *outcome);
+bool __wrap_lock_table_heartbeat_is_unchanged(const struct lock_table *table, const struct heartbeat_command *command,
+                                              struct outcome *outcome)
+{
+    bool is_unchanged = __real_lock_table_heartbeat_is_unchanged(table, command, outcome);
+    if (is_unchanged && is_heard(table)) {
+        audit_unlogged(tapped->audit, table, NULL, &(struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = *command},
+                       outcome);
+    }
+    return is_unchanged;
 }

@@ -150,6 +150,7 @@ struct sending *make_acquire(struct client *client)
     struct rng *rng = &cluster->rng;
     char occurrence[CONTRACT_TEXT] = "";
     unsigned schedule = draw_firing(cluster, occurrence);
+    schedule = cluster->options->is_rolling ? schedule % 2 : schedule; /* the model needs its room for the members */
     struct sending *sending = sending_about(CONTRACT_ACQUIRE, schedule);
     struct contract_body *body = &sending->command.body;
     memcpy(body->occurrence, occurrence, sizeof occurrence);
@@ -341,7 +342,7 @@ static struct sending *make_revoke(struct client *client)
     return sending;
 }
 
-/* Timetables that change, conflict and go, unlike those of the agents' jobs. */
+/* Timetables that no agent runs. Unlike the agents' jobs they are also cleared and purged. */
 static struct sending *make_timetable_order(struct client *client)
 {
     static const uint64_t kinds[] = {CONTRACT_PUT_TIMETABLE,     CONTRACT_PUT_TIMETABLE,    CONTRACT_PUT_TIMETABLE,
@@ -358,8 +359,32 @@ static struct sending *make_timetable_order(struct client *client)
     } else if (rng_chance(rng, 700)) {
         WRITE(command->body.holder, "agent-%u", client->index);
     }
+    if (kind == CONTRACT_DELETE_TIMETABLE && command->body.holder[0] != '\0' &&
+        client->cluster->processes[0].epoch != 0) {
+        WRITE(command->presence.agent, "main"); /* from feature version 5: it counts without a declaration */
+    }
     *definition = (struct contract_definition){.every_ms = PICK(rng, periods_ms), .timezone = "UTC", .max_attempts = 2};
     definition->rule = contract_core_rule(definition);
+    return sending;
+}
+
+/* About the host of an agent, or about a holder without one. */
+static struct sending *make_host_order(struct client *client)
+{
+    static const uint64_t kinds[] = {CONTRACT_PUT_DRAIN, CONTRACT_PUT_DRAIN, CONTRACT_DELETE_DRAIN,
+                                     CONTRACT_FORGET_HOST};
+    static const uint64_t ttls_ms[] = {0, 1, 300, 1500, 1500, 4000, 4000, 15000};
+    struct cluster *cluster = client->cluster;
+    struct rng *rng = &cluster->rng;
+    struct sending *sending = sending_new((enum contract_kind)PICK(rng, kinds));
+    struct contract_command *command = &sending->command;
+    bool is_host = rng_chance(rng, 750);
+    WRITE(command->name, "%s-%u", is_host ? "host" : "agent", (unsigned)rng_below(rng, is_host ? AGENTS : 2));
+    if (command->kind == CONTRACT_PUT_DRAIN) {
+        command->ttl_ms = PICK(rng, ttls_ms);
+        WRITE(command->actor, "operator-%u", client->index);
+        write_text(cluster, command->reason, "drain");
+    }
     return sending;
 }
 
@@ -367,6 +392,9 @@ struct sending *make_order(struct client *client)
 {
     if (rng_chance(&client->cluster->rng, 40)) {
         return make_timetable_order(client);
+    }
+    if (client->cluster->n_agents > 0 && rng_chance(&client->cluster->rng, 100)) {
+        return make_host_order(client);
     }
     uint64_t die = rng_below(&client->cluster->rng, 100);
     if (die < 35) {
@@ -395,7 +423,8 @@ void workload_learn(struct cluster *cluster, const struct sending *sending, cons
 {
     enum contract_kind kind = sending->command.kind;
     bool too_short_or_long = outcome->code == OUTCOME_TTL_TOO_SHORT || outcome->code == OUTCOME_TTL_TOO_LONG;
-    if ((kind == CONTRACT_ACQUIRE || kind == CONTRACT_PUT_SCHEDULE) && schedule_of(sending) >= SCHEDULES) {
+    if (cluster->options->is_rolling ||
+        ((kind == CONTRACT_ACQUIRE || kind == CONTRACT_PUT_SCHEDULE) && schedule_of(sending) >= SCHEDULES)) {
         return; /* a job: its locks are its agents' alone */
     }
     if (kind == CONTRACT_ACQUIRE && outcome->code == OUTCOME_DONE && !outcome->repeated) {

@@ -7,13 +7,14 @@
 
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
+#include "core/ledger/members.h"
 #include "core/model/feature_version.h"
 #include "core/store/event.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
-#include "core/store/index.h"
+#include "core/store/job.h"
 #include "core/store/retention.h"
-#include "core/store/slab.h"
 #include "core/store/view.h"
 
 /* ---- the firing ---- */
@@ -26,9 +27,20 @@ static struct firing_request request_of(const struct acquisition *acquisition)
 
 static enum firing_reason reason_of_refusal(const struct acquisition *acquisition)
 {
+    static const enum firing_reason of_obstacle[OBSTACLES] = {
+        [OBSTACLE_PARALLEL] = FIRING_REASON_GROUP_FULL,   [OBSTACLE_PAUSE] = FIRING_REASON_GROUP_FULL,
+        [OBSTACLE_HALT] = FIRING_REASON_HALTED,           [OBSTACLE_HOST_DOWN] = FIRING_REASON_HALTED,
+        [OBSTACLE_DEPENDENCY] = FIRING_REASON_DEPENDENCY, [OBSTACLE_PARENT_SKIPPED] = FIRING_REASON_SKIPPED,
+        [OBSTACLE_PARENT_FROZEN] = FIRING_REASON_FROZEN,
+    };
+    if (acquisition->obstacle != OBSTACLE_NONE) {
+        return acquisition->obstacle == OBSTACLE_DECLINED ? acquisition->command->decline
+                                                          : of_obstacle[acquisition->obstacle];
+    }
     switch (acquisition->code) {
     case OUTCOME_FROZEN:
-        return FIRING_REASON_FROZEN;
+        return acquisition->freeze != NULL ? FIRING_REASON_FROZEN : FIRING_REASON_DRAINED;
+    case OUTCOME_INVALID_FIELD: /* after the occurrence was checked: two groups */
     case OUTCOME_GROUP_FULL:
         return FIRING_REASON_GROUP_FULL;
     case OUTCOME_COOLING_DOWN:
@@ -40,17 +52,26 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     }
 }
 
-/* What a new request leaves in the draft, granted or not. */
-struct traces {
-    bool is_mismatch;
-    bool is_refusal;
-};
+static struct slice message_of_refusal(const struct acquisition *acquisition)
+{
+    if (acquisition->code == OUTCOME_INVALID_FIELD) {
+        return slice_of("the policy and the job name different groups");
+    }
+    if (reason_of_refusal(acquisition) == FIRING_REASON_HALTED &&
+        !slice_equal(acquisition->obstacle_job, schedule_job(&acquisition->draft->image))) {
+        return slice_of("halted by another job of its group"); /* which may be another team's */
+    }
+    return acquisition->obstacle == OBSTACLE_DECLINED ? acquisition->command->decline_message
+                                                      : acquire_obstacle_text(acquisition);
+}
 
-static struct traces leave_traces(const struct acquisition *acquisition)
+struct traces acquire_leave_traces(const struct acquisition *acquisition)
 {
     struct traces traces = {0};
     if (slice_is_present(acquisition->key.name) && acquisition->draft->image.has_timetable) {
-        const struct firing_request request = request_of(acquisition);
+        struct firing_request request = request_of(acquisition);
+        request.message = message_of_refusal(acquisition);
+        request.is_of_parent = acquisition->obstacle == OBSTACLE_PARENT_SKIPPED;
         enum firing_reason reason = reason_of_refusal(acquisition);
         traces.is_mismatch = firing_note_unplanned(acquisition->draft, &request);
         traces.is_refusal = reason != FIRING_REASON_NONE && firing_note_refusal(acquisition->table, &request, reason);
@@ -68,11 +89,16 @@ static void tell_unplanned(const struct acquisition *acquisition)
 }
 
 /* Before anything changes: a grant that is about to be made is one attempt more. */
-static struct acquire_notes notes_of(const struct acquisition *acquisition)
+struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
     enum outcome_code code = acquisition->code;
-    struct acquire_notes notes = {.next_s = acquisition->next_s, .is_ahead = acquisition->is_too_early};
+    struct acquire_notes notes = {
+        .next_s = acquisition->next_s, .is_ahead = acquisition->is_too_early, .obstacle = acquisition->obstacle};
+    if (code == OUTCOME_DONE) {
+        notes.planned_s = acquisition->trigger.planned_s;
+        notes.is_rerun = acquisition->trigger.is_rerun;
+    }
     struct occurrence_key key = acquisition->key;
     uint32_t attempts = acquisition->history.attempts + (code == OUTCOME_DONE ? 1 : 0);
     if (acquisition->repeated && slice_is_present(acquisition->run->occurrence)) {
@@ -82,7 +108,7 @@ static struct acquire_notes notes_of(const struct acquisition *acquisition)
     if (!slice_is_present(key.name)) {
         return notes;
     }
-    uint32_t allowed = schedule_max_attempts(&acquisition->draft->image, numbers->rules_version);
+    uint32_t allowed = acquisition->history.is_barred ? 0 : job_max_attempts(acquisition->table);
     notes.has_attempts_left = code == OUTCOME_DONE || code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN;
     notes.attempts_left = notes.has_attempts_left && allowed > attempts ? allowed - attempts : 0;
     notes.is_same_occurrence = code == OUTCOME_LOCK_HELD && acquisition->history.is_running;
@@ -134,6 +160,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
         .late_outcome = RUN_OUTCOME_NONE,
         .attempt = count_attempt(acquisition, token),
         .is_unconfirmed = command->is_provisional,
+        .may_overlap = command->may_overlap,
         .is_named =
             slice_is_present(acquisition->key.name) && !slice_is_present(command->occurrence) && !command->wants_firing,
     };
@@ -147,8 +174,10 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
         .margin_ms = acquisition->policy->margin_ms,
         .max_ttl_ms = acquisition->policy->max_ttl_ms,
         .metadata = command->metadata,
-        .group = acquisition->policy->group,
+        .group = acquisition->in_force.group,
     };
+    draft->image.rolling.rest_end_ms = 0;
+    draft->image.rolling.rest_group = (struct slice){0};
     draft_add_run(draft, &run);
     draft_add_grant(draft, &grant);
     draft_set_forgetting(draft, table->numbers.now_ms);
@@ -172,7 +201,16 @@ static void show_ttl(const struct acquisition *acquisition, struct outcome *outc
     outcome->margin_ms = acquisition->policy->margin_ms;
 }
 
-static void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
+static struct freeze_view view_of_freeze(const struct acquisition *acquisition)
+{
+    if (acquisition->obstacle != OBSTACLE_NONE) {
+        return acquire_obstacle_view(acquisition);
+    }
+    return acquisition->freeze != NULL ? freeze_view_of(acquisition->table, acquisition->freeze)
+                                       : drain_view_of(acquisition->table, acquisition->drain);
+}
+
+void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
 {
     struct lock_table *table = acquisition->table;
     struct schedule_draft *draft = acquisition->draft;
@@ -197,7 +235,7 @@ static void acquire_show(struct acquisition *acquisition, struct outcome *outcom
         break;
     case OUTCOME_FROZEN:
         outcome->has_freeze = true;
-        outcome->freeze = freeze_view_of(table, acquisition->freeze);
+        outcome->freeze = view_of_freeze(acquisition);
         break;
     case OUTCOME_LOCK_HELD:
         outcome_set_holders(outcome, table, draft);
@@ -206,25 +244,32 @@ static void acquire_show(struct acquisition *acquisition, struct outcome *outcom
         outcome->remaining_ms = acquisition->remaining_ms;
         break;
     case OUTCOME_GROUP_FULL:
-        outcome_set_group_holders(outcome, table, acquisition->group);
+        if (acquisition->obstacle == OBSTACLE_PARALLEL) {
+            acquire_show_full_job(acquisition, outcome);
+        } else {
+            outcome_set_group_holders(outcome, table, acquisition->group);
+        }
         break;
     default: /* a conflict or want of room has nothing to show */
         break;
     }
 }
 
-static struct put_timetable_command declaration_of(const struct acquire_command *command)
+struct put_timetable_command acquire_as_put(const struct acquire_command *command)
 {
+    static const struct declaration none = {0};
     return (struct put_timetable_command){.schedule_id = command->schedule_id,
                                           .holder = command->holder,
-                                          .declaration = *command->declaration,
+                                          .declaration = command->declaration != NULL ? *command->declaration : none,
                                           .facts = command->facts,
                                           .needs_policy = command->needs_policy,
                                           .quota_prefixes = command->quota_prefixes,
-                                          .max_schedules = command->max_schedules};
+                                          .max_schedules = command->max_schedules,
+                                          .has_constraints = command->has_constraints,
+                                          .constraints = command->constraints};
 }
 
-static bool declares_as_admin(const struct acquire_command *command)
+bool acquire_declares_as_admin(const struct acquire_command *command)
 {
     return command->declaration->is_admin || command->declaration->definition.is_enforced;
 }
@@ -235,23 +280,55 @@ static enum declaration_status acquire_declare(struct lock_table *table, bool no
     if (command->declaration == NULL || !acquire_is_well_formed(command)) {
         return DECLARATION_NONE;
     }
-    if (declares_as_admin(command)) {
+    if (acquire_declares_as_admin(command)) {
         return DECLARATION_INVALID;
     }
-    const struct put_timetable_command put = declaration_of(command);
+    const struct put_timetable_command put = acquire_as_put(command);
     return timetable_declare(table, no_growth, &put).status;
+}
+
+/* The constraints, then the declaration. If the former cannot be stored, `outcome` is the refusal. */
+static enum declaration_status acquire_state(struct lock_table *table, bool no_growth,
+                                             const struct acquire_command *command, struct outcome *outcome)
+{
+    if (!command->has_constraints || !acquire_is_well_formed(command)) {
+        return acquire_declare(table, no_growth, command);
+    }
+    const struct put_timetable_command put = acquire_as_put(command);
+    (void)statement_apply(table, no_growth, &put, outcome);
+    if (outcome->code != OUTCOME_DONE) {
+        return DECLARATION_NONE;
+    }
+    enum declaration_status declared = acquire_declare(table, no_growth, command);
+    (void)statement_record_declarer(table, &put);
+    return declared;
+}
+
+/* Only with a grant, so that hosts with different descriptions don't turn each refusal into a write. */
+static bool may_inform(const struct acquisition *acquisition, enum declaration_status declared)
+{
+    return acquisition->code == OUTCOME_DONE && !acquisition->repeated && declared != DECLARATION_NONE &&
+           declared != DECLARATION_INVALID && declared != DECLARATION_CAPACITY;
 }
 
 void apply_acquire(struct lock_table *table, bool no_growth, const struct acquire_command *command,
                    struct outcome *outcome)
 {
-    enum declaration_status declared = acquire_declare(table, no_growth, command);
+    enum declaration_status declared = acquire_state(table, no_growth, command, outcome);
+    if (outcome->code != OUTCOME_DONE) {
+        return;
+    }
     struct acquisition acquisition = {.table = table, .command = command};
     acquire_decide(&acquisition, no_growth);
-    if (table->numbers.rules_version >= RULES_VERSION_FIRINGS) {
-        outcome->notes = notes_of(&acquisition);
+    if (may_inform(&acquisition, declared) &&
+        timetable_inform(table, acquisition.node, no_growth, command->declaration)) {
+        acquisition = (struct acquisition){.table = table, .command = command};
+        acquire_decide(&acquisition, no_growth);
     }
-    const struct traces traces = leave_traces(&acquisition);
+    if (table->numbers.rules_version >= RULES_VERSION_FIRINGS) {
+        outcome->notes = acquire_notes_of(&acquisition);
+    }
+    const struct traces traces = acquire_leave_traces(&acquisition);
     if (traces.is_mismatch) {
         tell_unplanned(&acquisition);
     }
@@ -266,109 +343,4 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
     if (declared != DECLARATION_NONE) {
         outcome_set_declaration(outcome, table, declared);
     }
-}
-
-/* ---- the same, but only asked ---- */
-
-static uint64_t rest_of(uint64_t all, uint64_t taken)
-{
-    return all > taken ? all - taken : 0;
-}
-
-static uint64_t count_free_slots(const struct acquisition *acquisition)
-{
-    uint64_t slots = rest_of(acquisition->policy->slots, acquisition->draft->image.n_grants);
-    const struct slice name = acquisition->policy->group; /* a repeat is decided before the group is looked for */
-    const struct table_group *group = slice_is_present(name) ? groups_find(acquisition->table, name) : NULL;
-    uint64_t of_group = group == NULL ? UINT64_MAX : rest_of(group->slots, group->use->held);
-    return slots < of_group ? slots : of_group;
-}
-
-/* The draft is changed, but never kept. */
-static bool needs_entry(const struct acquisition *acquisition)
-{
-    const struct acquire_command *command = acquisition->command;
-    const struct traces traces = leave_traces(acquisition);
-    return traces.is_mismatch || traces.is_refusal ||
-           (command->declaration != NULL &&
-            timetable_would_change(acquisition->table, command->holder, command->declaration,
-                                   acquisition->table->numbers.wall_ms));
-}
-
-void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe)
-{
-    struct acquisition acquisition = {.table = table, .command = command};
-    acquire_decide(&acquisition, false);
-    *probe = (struct probe){.code = acquisition.code, .remaining_ms = acquisition.remaining_ms};
-    probe->is_repeat = acquisition.code == OUTCOME_DONE && acquisition.repeated;
-    if (acquisition.policy != NULL) { /* or the form was refused */
-        probe->group = acquisition.policy->group;
-        probe->free_slots = acquisition.code == OUTCOME_DONE ? count_free_slots(&acquisition) : 0;
-        probe->is_full =
-            acquisition.code == OUTCOME_LOCK_HELD && acquisition.draft->image.n_grants >= acquisition.policy->slots;
-        probe->needs_entry = needs_entry(&acquisition);
-    }
-}
-
-/* ---- a refusal without an entry ---- */
-
-/* Spares most grants a second decision: a schedule that is about to be forgotten has no lock, policy or timetable. */
-static bool is_likely_granted(struct lock_table *table, const struct acquire_command *command)
-{
-    if (slice_is_present(command->occurrence) || command->wants_firing || table->freezes.by_scope.count > 0) {
-        return false;
-    }
-    const struct table_node *node = table_find(table, command->schedule_id);
-    return node == NULL || schedule_forget_ms(table_schedule(table, node)) != 0;
-}
-
-/* The declaration changes nothing, and the draft is open. */
-static void show_declaration(const struct acquisition *acquisition, struct outcome *outcome)
-{
-    const struct put_timetable_command put = declaration_of(acquisition->command);
-    enum declaration_status status = timetable_judge_command(acquisition->table, acquisition->node, &put).status;
-    if (status != DECLARATION_NONE) {
-        outcome_set_declaration(outcome, acquisition->table, status);
-    }
-}
-
-static bool refuses_now(struct lock_table *table, const struct acquire_command *command, struct outcome *outcome)
-{
-    struct acquisition acquisition = {.table = table, .command = command};
-    acquire_decide(&acquisition, false);
-    if (acquisition.code == OUTCOME_DONE || acquisition.code == OUTCOME_CAPACITY || needs_entry(&acquisition)) {
-        return false;
-    }
-    if (outcome == NULL) {
-        return true;
-    }
-    *outcome = (struct outcome){0};
-    if (table->numbers.rules_version >= RULES_VERSION_FIRINGS) {
-        outcome->notes = notes_of(&acquisition);
-    }
-    acquire_show(&acquisition, outcome);
-    if (command->declaration != NULL) {
-        show_declaration(&acquisition, outcome);
-    }
-    return true;
-}
-
-bool acquire_changes_nothing(struct lock_table *table, const struct apply_context *context,
-                             const struct acquire_command *command, struct outcome *outcome)
-{
-    if (!acquire_is_well_formed(command) || (command->declaration != NULL && declares_as_admin(command)) ||
-        is_likely_granted(table, command)) {
-        return false;
-    }
-    struct table_image *numbers = &table->numbers;
-    const struct apply_context before = {
-        .now_ms = numbers->now_ms, .wall_ms = numbers->wall_ms, .wall_is_agreed = numbers->wall_is_agreed};
-    numbers->now_ms = context->now_ms;
-    numbers->wall_ms = context->wall_ms;
-    numbers->wall_is_agreed = context->wall_is_agreed && numbers->rules_version >= RULES_VERSION_FIRINGS;
-    bool is_refused = refuses_now(table, command, outcome);
-    numbers->now_ms = before.now_ms;
-    numbers->wall_ms = before.wall_ms;
-    numbers->wall_is_agreed = before.wall_is_agreed;
-    return is_refused;
 }

@@ -5,26 +5,45 @@
 #include "core/ledger/settle.h"
 #include "core/store/table.h"
 
-/* The first two are given, the others found. What the checks didn't get to is 0. */
+/* Of the trigger that an occurrence names. All zero: it names none. */
+struct asked_trigger {
+    int64_t planned_s; /* its rerun_of_s, or else its instant */
+    bool is_rerun;
+    bool is_forced;
+};
+
+/* The first three are given, the others found. What the checks didn't get to is 0. */
 struct acquisition {
     struct lock_table *table;
     const struct acquire_command *command;
+    /* Decides as if the command's constraints had been stored. The draft must not be kept then. */
+    bool is_preview;
 
     /* What was decided: DONE means that it is granted, unless it is a repeat. */
     enum outcome_code code;
     bool repeated;
     const char *field;           /* INVALID_FIELD */
     const struct run_image *run; /* what the answer shows: the key's, the occurrence's newest; NULL: none is kept */
-    const struct table_freeze *freeze; /* FROZEN */
-    uint64_t minimum_ms;               /* TTL_TOO_SHORT, TTL_TOO_LONG */
-    uint64_t remaining_ms;             /* COOLING_DOWN */
-    bool is_retry_delay;               /* COOLING_DOWN */
-    bool is_below_floor;               /* OCCURRENCE_DONE */
-    bool is_too_early;                 /* OUTSIDE_WINDOW: the client's instant is far ahead */
-    int64_t next_s;                    /* OUTSIDE_WINDOW */
+    const struct table_freeze *freeze; /* FROZEN: one of these two, or an obstacle */
+    const struct table_drain *drain;
+    enum obstacle obstacle;
+    struct slice obstacle_job; /* FROZEN by an obstacle: scope and actor of the freeze that stands for it */
+    struct slice obstacle_host;
+    bool is_own_rest;
+    bool restates;         /* the previewed constraints are invalid, or would change something */
+    uint64_t minimum_ms;   /* TTL_TOO_SHORT, TTL_TOO_LONG */
+    uint64_t remaining_ms; /* COOLING_DOWN */
+    bool is_retry_delay;   /* COOLING_DOWN */
+    bool is_below_floor;   /* OCCURRENCE_DONE */
+    bool is_too_early;     /* OUTSIDE_WINDOW: the client's instant is far ahead */
+    int64_t next_s;        /* OUTSIDE_WINDOW */
 
-    const struct policy *policy;     /* the schedule's own, or the one by default */
-    const struct table_group *group; /* the policy's; NULL: none */
+    const struct policy *policy; /* `stored_policy`, or the one by default */
+    struct policy stored_policy;
+    struct constraints in_force; /* with the policy's group, if that has one */
+    bool has_two_groups;
+    struct asked_trigger trigger;
+    const struct table_group *group; /* in force; NULL: none */
     struct table_node *node;         /* NULL: the schedule isn't remembered */
     struct schedule_draft *draft;
     struct digest128 fingerprint;
@@ -40,5 +59,38 @@ bool acquire_is_well_formed(const struct acquire_command *command);
 
 /* Unpacks the schedule into the table's draft, and changes nothing else. */
 void acquire_decide(struct acquisition *acquisition, bool no_growth);
+/* How many grants the schedule may have, for this request. Overlap needs the consent of every live grant, and yields to a policy. */
+uint32_t acquire_count_own_slots(const struct acquisition *acquisition);
+/* Only its first step: the draft, the policy and the constraints in force. The command needs no more than a schedule id. */
+void acquire_open(struct acquisition *acquisition);
+
+/* ---- acquire.c: shared with previews ---- */
+
+struct put_timetable_command
+acquire_as_put(const struct acquire_command *command);                 /* its declaration and constraints */
+bool acquire_declares_as_admin(const struct acquire_command *command); /* it has a declaration */
+struct acquire_notes acquire_notes_of(const struct acquisition *acquisition);
+void acquire_show(struct acquisition *acquisition, struct outcome *outcome); /* a refusal or a repeat */
+
+/* What a new request leaves in the draft, granted or not. */
+struct traces {
+    bool is_mismatch;
+    bool is_refusal;
+};
+struct traces acquire_leave_traces(const struct acquisition *acquisition);
+
+/* ---- acquire_constraints.c: each check returns true if it has refused ---- */
+
+bool acquire_refuses_request(struct acquisition *acquisition, bool applies,
+                             enum obstacle obstacle); /* DECLINED, RERUN */
+bool acquire_refuses_halt(struct acquisition *acquisition);
+bool acquire_refuses_parents(struct acquisition *acquisition);
+bool acquire_refuses_shared_slots(struct acquisition *acquisition);
+
+bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query); /* false: it has none */
+uint64_t acquire_count_shared_slots(const struct acquisition *acquisition); /* free ones; UINT64_MAX: no job or group */
+struct slice acquire_obstacle_text(const struct acquisition *acquisition);  /* absent unless it is FROZEN by one */
+struct freeze_view acquire_obstacle_view(const struct acquisition *acquisition);
+void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome);
 
 #endif

@@ -4,12 +4,15 @@
 #include <string.h>
 
 #include "core/commands/acquire.h"
+#include "core/ledger/members.h"
 #include "core/model/feature_version.h"
+#include "core/model/ledger.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
-#include "core/store/group.h"
 #include "core/store/index.h"
+#include "core/store/job.h"
 
 /* For the end of a check: always true. */
 static bool refuse(struct acquisition *acquisition, enum outcome_code code)
@@ -56,12 +59,45 @@ static const char *field_out_of_bounds(const struct acquire_command *command)
     if (command->is_provisional && command->is_endless) {
         return "provisional";
     }
+    if (command->decline != FIRING_REASON_NONE &&
+        (!firing_reason_is_decline(command->decline) || command->is_endless)) {
+        return "decline";
+    }
+    if (slice_is_present(command->decline_message) && !is_within(command->decline_message, LIMIT_REASON_BYTES)) {
+        return "message";
+    }
     return command->metadata.len > LIMIT_METADATA_BYTES ? "metadata" : NULL;
 }
 
 bool acquire_is_well_formed(const struct acquire_command *command)
 {
     return field_out_of_bounds(command) == NULL;
+}
+
+/* ---- triggers ---- */
+
+static void find_trigger(struct acquisition *acquisition, struct slice occurrence)
+{
+    if (acquisition->table->numbers.rules_version < RULES_VERSION_ROLLING ||
+        !slice_begins(occurrence, slice_of(FIRING_TRIGGER_PREFIX))) {
+        return;
+    }
+    size_t position = ledger_find(acquisition->draft, &(struct occurrence_key){.name = occurrence});
+    if (position != LEDGER_NONE) {
+        const struct firing_image *record = &acquisition->draft->firings[position];
+        acquisition->trigger =
+            (struct asked_trigger){.planned_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s,
+                                   .is_rerun = record->rerun_of_s != 0,
+                                   .is_forced = record->is_forced && !firing_is_closed(record)};
+    }
+}
+
+/* A client that doesn't know `rerun_of` would do today's work in its name. */
+static bool acquire_refuses_rerun(struct acquisition *acquisition)
+{
+    find_trigger(acquisition, acquisition->key.name);
+    return acquire_refuses_request(acquisition, acquisition->trigger.is_rerun && !acquisition->command->knows_reruns,
+                                   OBSTACLE_RERUN);
 }
 
 /* ---- the repeat of a key ---- */
@@ -130,7 +166,7 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
     const struct run_image *run = draft_find_run_by_key(acquisition->draft, command->idempotency_key);
     bool has_lapsed =
         run != NULL && run->is_unconfirmed && !schedule_image_has_grant(&acquisition->draft->image, run->token);
-    if (run == NULL || (has_lapsed && command->is_provisional)) {
+    if (run == NULL || (has_lapsed && command->is_provisional) || command->decline != FIRING_REASON_NONE) {
         acquisition->fingerprint = fingerprint_of(command, command->occurrence);
         return false;
     }
@@ -141,6 +177,7 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
     if (run->outcome != RUN_RUNNING) {
         return refuse(acquisition, OUTCOME_GRANT_ENDED);
     }
+    find_trigger(acquisition, run->occurrence);
     acquisition->repeated = true;
     return true;
 }
@@ -149,8 +186,22 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
 
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
 {
-    acquisition->freeze = freezes_find_over(acquisition->table, acquisition->command->schedule_id);
+    if (schedule_is_notifier(&acquisition->draft->image)) {
+        return false;
+    }
+    acquisition->freeze = acquisition->trigger.is_forced
+                              ? freezes_find_of_restore(acquisition->table)
+                              : freezes_find_over(acquisition->table, acquisition->command->schedule_id);
     return refuse_if(acquisition->freeze != NULL, acquisition, OUTCOME_FROZEN);
+}
+
+static bool acquire_refuses_drain(struct acquisition *acquisition)
+{
+    if (schedule_is_notifier(&acquisition->draft->image)) {
+        return false;
+    }
+    acquisition->drain = drains_find(acquisition->table, acquisition->command->holder);
+    return refuse_if(acquisition->drain != NULL, acquisition, OUTCOME_FROZEN);
 }
 
 /* ---- the repeat without a key ---- */
@@ -249,7 +300,7 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
         return false;
     }
     acquisition->run = draft_find_run(draft, history->newest->run_token);
-    return refuse_if(history->attempts >= schedule_max_attempts(&draft->image, numbers->rules_version), acquisition,
+    return refuse_if(history->is_barred || history->attempts >= job_max_attempts(acquisition->table), acquisition,
                      OUTCOME_ATTEMPTS_EXHAUSTED);
 }
 
@@ -310,7 +361,7 @@ static bool acquire_refuses_naming(struct acquisition *acquisition)
     if (!acquire_refuses_planned(acquisition)) {
         return false;
     }
-    const struct firing_image *trigger = firing_waiting_trigger(acquisition->table);
+    const struct firing_image *trigger = firing_waiting_trigger(acquisition->table, acquisition->command->knows_reruns);
     if (acquisition->code == OUTCOME_LOCK_HELD || trigger == NULL) {
         return true;
     }
@@ -355,20 +406,32 @@ static bool acquire_refuses_firing(struct acquisition *acquisition)
 
 /* ---- lock_held ---- */
 
-static bool holder_has_slot(struct schedule_draft *draft, struct slice holder)
+static bool holder_has_slot(struct schedule_draft *draft, const struct acquire_command *command)
 {
     for (size_t i = 0; i < draft->image.n_grants; i++) {
-        if (slice_equal(draft_find_run(draft, draft->grants[i].token)->holder, holder)) {
+        const struct run_image *run = draft_find_run(draft, draft->grants[i].token);
+        if (slice_equal(run->holder, command->holder) && !(run->may_overlap && command->may_overlap)) {
             return true;
         }
     }
     return false;
 }
 
+uint32_t acquire_count_own_slots(const struct acquisition *acquisition)
+{
+    struct schedule_draft *draft = acquisition->draft;
+    bool overlaps = acquisition->command->may_overlap &&
+                    acquisition->policy == rules_default_policy(acquisition->table->numbers.rules_version);
+    for (size_t i = 0; overlaps && i < draft->image.n_grants; i++) {
+        overlaps = draft_find_run(draft, draft->grants[i].token)->may_overlap;
+    }
+    return overlaps ? LIMIT_SLOTS : acquisition->policy->slots;
+}
+
 static bool acquire_refuses_slot(struct acquisition *acquisition)
 {
     struct schedule_draft *draft = acquisition->draft;
-    if (draft->image.n_grants < acquisition->policy->slots && !holder_has_slot(draft, acquisition->command->holder)) {
+    if (draft->image.n_grants < acquire_count_own_slots(acquisition) && !holder_has_slot(draft, acquisition->command)) {
         return false;
     }
     return refuse(acquisition, OUTCOME_LOCK_HELD);
@@ -413,19 +476,6 @@ static bool acquire_refuses_hurry(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_COOLING_DOWN);
 }
 
-/* ---- group_full ---- */
-
-static bool acquire_refuses_group(struct acquisition *acquisition)
-{
-    const struct slice name = acquisition->policy->group;
-    if (!slice_is_present(name)) {
-        return false;
-    }
-    acquisition->group = groups_find(acquisition->table, name);
-    CHECK(acquisition->group != NULL);
-    return refuse_if(acquisition->group->use->held >= acquisition->group->slots, acquisition, OUTCOME_GROUP_FULL);
-}
-
 /* ---- capacity ---- */
 
 static bool acquire_refuses_quota(struct acquisition *acquisition)
@@ -446,7 +496,7 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
     bool is_new = acquisition->node == NULL;
     const struct grant_growth grant = {.command = command,
                                        .occurrence = acquisition->key.name,
-                                       .group = acquisition->policy->group,
+                                       .group = acquisition->in_force.group,
                                        .has_new_schedule = is_new,
                                        .has_new_occurrence = slice_is_present(acquisition->key.name) &&
                                                              acquisition->history.newest == NULL};
@@ -467,25 +517,76 @@ static bool acquire_refuses_form(struct acquisition *acquisition)
 
 static bool acquire_refuses_unknown(struct acquisition *acquisition)
 {
-    return refuse_if(acquisition->command->needs_policy && !acquisition->draft->image.has_policy, acquisition,
-                     OUTCOME_FORBIDDEN);
+    return refuse_if(acquisition->command->needs_policy && acquisition->policy != &acquisition->stored_policy,
+                     acquisition, OUTCOME_FORBIDDEN);
+}
+
+/* Its run would pass for that of the member's host. */
+static bool acquire_refuses_other_host(struct acquisition *acquisition)
+{
+    const struct schedule_image *image = &acquisition->draft->image;
+    const struct slice host = member_host(image->id, image->rolling.constraints.job);
+    if (!slice_is_present(host) || slice_equal(host, acquisition->command->holder)) {
+        return false;
+    }
+    acquisition->field = "holder";
+    return refuse(acquisition, OUTCOME_INVALID_FIELD);
+}
+
+/* A notifier has no job to stop before its lock ends, so it needs no margin, and another one takes over sooner. */
+static const struct policy *policy_of(struct acquisition *acquisition)
+{
+    static const struct policy of_notifier = {.max_ttl_ms = LIMIT_TTL_MS, .slots = 1, .max_attempts = 1};
+    const struct lock_table *table = acquisition->table;
+    const struct schedule_image *image = &table->draft.image;
+    if (job_policy(table, image->rolling.constraints.job, &acquisition->stored_policy)) {
+        return &acquisition->stored_policy;
+    }
+    return schedule_is_notifier(image) ? &of_notifier : rules_default_policy(table->numbers.rules_version);
+}
+
+void acquire_open(struct acquisition *acquisition)
+{
+    acquisition->draft = &acquisition->table->draft;
+    acquisition->node = table_open_draft(acquisition->table, acquisition->command->schedule_id);
+    struct schedule_image *image = &acquisition->draft->image;
+    if (acquisition->is_preview && acquisition->command->has_constraints) {
+        const struct put_timetable_command put = acquire_as_put(acquisition->command);
+        const struct statement statement = statement_judge(acquisition->table, &put);
+        image->rolling.constraints = statement.constraints;
+        acquisition->restates = !statement.has_no_effect;
+    }
+    acquisition->policy = policy_of(acquisition);
+    acquisition->in_force = job_constraints(acquisition->table, schedule_job(image), &image->rolling.constraints);
+    const struct slice declared = acquisition->in_force.group;
+    if (slice_is_present(acquisition->policy->group)) {
+        acquisition->in_force.group = acquisition->policy->group;
+        acquisition->has_two_groups = slice_is_present(declared) && !slice_equal(declared, acquisition->policy->group);
+    }
+}
+
+/* A skip is on purpose, so nothing that would have blocked the firing matters. For another decline that is the better reason. */
+static bool acquire_refuses_conditions(struct acquisition *acquisition)
+{
+    enum firing_reason decline = acquisition->command->decline;
+    return acquire_refuses_request(acquisition, decline == FIRING_REASON_SKIPPED, OBSTACLE_DECLINED) ||
+           acquire_refuses_halt(acquisition) || acquire_refuses_parents(acquisition) ||
+           acquire_refuses_request(acquisition, decline != FIRING_REASON_NONE, OBSTACLE_DECLINED);
 }
 
 void acquire_decide(struct acquisition *acquisition, bool no_growth)
 {
-    struct lock_table *table = acquisition->table;
     if (acquire_refuses_form(acquisition)) {
         return;
     }
-    acquisition->draft = &table->draft;
-    acquisition->node = table_open_draft(table, acquisition->command->schedule_id);
-    acquisition->policy = table->draft.image.has_policy ? &table->draft.image.policy.policy
-                                                        : rules_default_policy(table->numbers.rules_version);
+    acquire_open(acquisition);
     bool is_decided = acquire_refuses_unknown(acquisition) || acquire_is_held_already(acquisition) ||
-                      acquire_is_repeat(acquisition) || acquire_refuses_ttl(acquisition) ||
-                      acquire_refuses_firing(acquisition) || acquire_refuses_freeze(acquisition) ||
+                      acquire_is_repeat(acquisition) || acquire_refuses_other_host(acquisition) ||
+                      acquire_refuses_ttl(acquisition) || acquire_refuses_firing(acquisition) ||
+                      acquire_refuses_rerun(acquisition) || acquire_refuses_freeze(acquisition) ||
+                      acquire_refuses_drain(acquisition) || acquire_refuses_conditions(acquisition) ||
                       acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
-                      acquire_refuses_group(acquisition) || acquire_refuses_quota(acquisition) ||
+                      acquire_refuses_shared_slots(acquisition) || acquire_refuses_quota(acquisition) ||
                       acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

@@ -16,6 +16,12 @@ void apply_put_schedule(struct lock_table *table, bool no_growth, const struct p
 void apply_delete_schedule(struct lock_table *table, const struct delete_schedule_command *command,
                            struct outcome *outcome);
 void apply_revoke(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
+const char *revoke_field_out_of_bounds(const struct revoke_command *command); /* NULL: none */
+/* Revokes all grants of the open draft, keeps it, and appends their runs to the outcome's as far as they fit. */
+void revoke_all(struct lock_table *table, struct table_node *node, const struct revoke_command *command,
+                struct outcome *outcome);
+void apply_stop(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
+void apply_resume(struct lock_table *table, struct slice schedule_id, struct outcome *outcome);
 void apply_renew_batch(struct lock_table *table, const struct renew_batch_command *command, struct outcome *outcome);
 void apply_put_group(struct lock_table *table, bool no_growth, const struct put_group_command *command,
                      struct outcome *outcome);
@@ -39,6 +45,16 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
                    struct outcome *outcome);
 void apply_clear_occurrences(struct lock_table *table, struct slice schedule_id, struct outcome *outcome);
 void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, struct outcome *outcome);
+void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
+                     struct outcome *outcome);
+void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command,
+                         struct outcome *outcome);
+void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome);
+void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_drain_command *command,
+                     struct outcome *outcome);
+void apply_delete_drain(struct lock_table *table, struct slice host, struct outcome *outcome);
+void apply_put_notifier(struct lock_table *table, bool no_growth, const struct put_notifier_command *command,
+                        struct outcome *outcome);
 bool member_change_is_sound(const struct table_image *numbers);
 
 #endif

@@ -1,5 +1,6 @@
 /* An admin's repairs: clearing a schedule's occurrence memory, and purging all of a schedule. */
 #include "core/commands/apply.h"
+#include "core/ledger/members.h"
 #include "core/ledger/view.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -33,7 +34,7 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     struct schedule_draft *draft = &table->draft;
     struct table_node *node = table_open_draft(table, schedule_id);
     if (node == NULL) {
-        outcome->code = OUTCOME_NOT_FOUND;
+        outcome->code = members_drop_ghost(table, schedule_id) ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
         return;
     }
     if (draft->image.n_grants > 0) {
@@ -49,5 +50,13 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
         const struct timetable_plan plan = timetable_plan_of(draft);
         event_tell_timetable(table, &plan, true);
     }
+    if (draft->image.rolling.halt.token != 0) {
+        event_tell_halt(table, true);
+    }
+    bool was_enforced = draft->image.timetable.definition.is_enforced;
     table_drop(table, node);
+    (void)members_drop_ghost(table, schedule_id);
+    if (was_enforced) {
+        members_follow_timetable(table, true, schedule_id);
+    }
 }

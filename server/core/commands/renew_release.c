@@ -1,6 +1,7 @@
 /* renew and release: what is done with a lock by the token that it was granted under. Both are idempotent by that token,
  * so neither has a key. Neither is ever refused for want of room. */
 #include "core/commands/apply.h"
+#include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
@@ -111,6 +112,9 @@ static const char *malformed_field(const struct release_command *command, const 
     if (command->has_outcome ? !outcome_can_be_reported(command->outcome) : needs_outcome) {
         return "outcome";
     }
+    if (firing_reason_is_decline(command->report.failure) && reported_by(command) != RUN_ABANDONED) {
+        return "reason";
+    }
     return run_report_field_out_of_range(&command->report, reported_by(command) == RUN_FAILED);
 }
 
@@ -147,7 +151,7 @@ static void release_grant(struct lock_table *table, struct grant_image *grant, e
     }
     const struct run_view view = run_view_of(draft, run);
     event_tell_run(table, EVENT_RELEASED, &view, grant->group);
-    table_free_slot(table, draft, grant);
+    halt_free_slot(table, grant);
     firing_follow(table, run->occurrence);
 }
 
@@ -195,6 +199,7 @@ static void record_late_outcome(struct lock_table *table, struct run_image *run,
     table_record_outcome(table, draft, run, reported, counted);
     const struct run_view view = run_view_of(draft, run);
     event_tell_run(table, EVENT_RELEASED, &view, (struct slice){0});
+    (void)halt_end_by_run(table, run);
     if (outcome_closes(reported) && abandon_unconfirmed(table, run->occurrence)) {
         draft_trim(draft, command->token, &table->numbers);
     } else {
@@ -227,6 +232,7 @@ static void release_late(struct lock_table *table, struct table_node *node, stru
     if (run != NULL && takes_late_outcome(table, run, reported_by(command))) {
         record_late_outcome(table, run, command);
         table_keep(table, node, &table->draft);
+        halt_share_success(table, command->schedule_id, command->token);
     } else if (run == NULL && command->has_outcome && outcome_closes(command->outcome) &&
                table->numbers.rules_version >= RULES_VERSION_GROUPS) {
         record_forgotten_success(table, node, command);
@@ -247,6 +253,7 @@ static void release_endless(struct lock_table *table, const struct release_comma
     release_grant(table, grant, RUN_SUCCEEDED);
     draft_trim(draft, token, &table->numbers);
     table_keep(table, node, draft);
+    halt_share_success(table, command->schedule_id, token);
     outcome_set_run(outcome, draft, draft_find_run(draft, token));
 }
 
@@ -275,6 +282,7 @@ void apply_release(struct lock_table *table, const struct release_command *comma
         release_grant(table, grant, reported);
         draft_trim(draft, command->token, &table->numbers);
         table_keep(table, node, draft);
+        halt_share_success(table, command->schedule_id, command->token);
         outcome_set_run(outcome, draft, draft_find_run(draft, command->token));
     } else if (run != NULL && is_repeated_release(run, reported)) {
         outcome->repeated = true;

@@ -5,6 +5,7 @@
  * the runs are revoked all the same, but that is not kept. And since its answer shows all the runs that it ended, it
  * forgets none: that is left to the next grant or end. */
 #include "core/commands/apply.h"
+#include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -29,7 +30,7 @@ struct revocation {
     size_t n_grants;
 };
 
-static const char *field_out_of_bounds(const struct revoke_command *command)
+const char *revoke_field_out_of_bounds(const struct revoke_command *command)
 {
     if (command->actor.len < 1 || command->actor.len > LIMIT_NAME_BYTES) {
         return "actor";
@@ -68,7 +69,7 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
     const struct run_view view = view_revoked(revocation, run, revoked);
     event_tell_run(revocation->table, EVENT_REVOKED, &view, grant->group);
     if (revoked->is_newly_freed) {
-        table_free_slot(revocation->table, revocation->draft, grant);
+        halt_free_slot(revocation->table, grant);
     }
     firing_follow(revocation->table, run->occurrence);
 }
@@ -113,20 +114,37 @@ static void choose_texts(struct revocation *revocation)
 static void answer_revoked(const struct revocation *revocation, struct outcome *outcome)
 {
     struct lock_table *table = revocation->table;
-    for (size_t i = 0; i < revocation->n_grants; i++) {
+    for (size_t i = 0; i < revocation->n_grants && outcome->n_runs < LIMIT_SLOTS; i++) {
         const struct revoked_grant *revoked = &revocation->grants[i];
         const struct run_image *run = draft_find_run(revocation->draft, revoked->token);
-        table->outcome_runs[i] = view_revoked(revocation, run, revoked);
+        table->outcome_runs[outcome->n_runs++] = view_revoked(revocation, run, revoked);
     }
     outcome->runs = table->outcome_runs;
-    outcome->n_runs = revocation->n_grants;
-    outcome->repeated = revocation->n_grants > 0 && !revocation->has_changed;
+}
+
+static void revoke_chosen(struct revocation *revocation)
+{
+    choose_grants(revocation);
+    choose_texts(revocation);
+    for (size_t i = 0; i < revocation->n_grants; i++) {
+        revoke_grant(revocation, &revocation->grants[i]);
+    }
+}
+
+void revoke_all(struct lock_table *table, struct table_node *node, const struct revoke_command *command,
+                struct outcome *outcome)
+{
+    struct revocation revocation = {.table = table, .draft = &table->draft, .command = command};
+    revoke_chosen(&revocation);
+    table_keep(table, node, &table->draft);
+    table_reopen_draft(table, node);
+    answer_revoked(&revocation, outcome);
 }
 
 void apply_revoke(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome)
 {
     struct revocation revocation = {.table = table, .draft = &table->draft, .command = command};
-    const char *field = field_out_of_bounds(command);
+    const char *field = revoke_field_out_of_bounds(command);
     if (field != NULL) {
         outcome_refuse_field(outcome, field);
         return;
@@ -136,13 +154,10 @@ void apply_revoke(struct lock_table *table, const struct revoke_command *command
         answer_ended(&revocation, outcome);
         return;
     }
-    choose_grants(&revocation);
-    choose_texts(&revocation);
-    for (size_t i = 0; i < revocation.n_grants; i++) {
-        revoke_grant(&revocation, &revocation.grants[i]);
-    }
+    revoke_chosen(&revocation);
     if (revocation.has_changed) {
         table_keep(table, node, &table->draft);
     }
     answer_revoked(&revocation, outcome);
+    outcome->repeated = revocation.n_grants > 0 && !revocation.has_changed;
 }

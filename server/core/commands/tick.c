@@ -8,6 +8,8 @@
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/fleet.h"
+#include "core/store/job.h"
 #include "core/store/retention.h"
 
 #define DOWN_AT_LEAST_MS 1000 /* after an instant, for the outage to be the reason why it was missed */
@@ -58,13 +60,27 @@ struct ticking {
     bool is_abandoned; /* nobody has asked for LIMIT_FORGET_MS */
 };
 
+/* Why nobody asked, where that is no fault. */
+static enum firing_reason reason_of_silence(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (image->rolling.membership != MEMBERSHIP_NONE &&
+        drains_find(table, member_host(image->id, schedule_job(image))) != NULL) {
+        return FIRING_REASON_DRAINED;
+    }
+    return job_runs_only_on_members(table, image->id) ? FIRING_REASON_SKIPPED : FIRING_REASON_NOBODY_ASKED;
+}
+
 static void close_record(struct ticking *ticking, size_t position)
 {
     struct timetable_image *timetable = &ticking->table->draft.image.timetable;
-    const struct firing_image *record = &ticking->table->draft.firings[position];
+    struct firing_image *record = &ticking->table->draft.firings[position];
     if (record->reason == FIRING_REASON_NOBODY_ASKED && record->trigger == 0) {
         timetable->idle_since_s = timetable->idle_since_s != 0 ? timetable->idle_since_s : record->planned_s;
         ticking->is_abandoned |= (record->planned_s - timetable->idle_since_s) * 1000 >= (int64_t)LIMIT_FORGET_MS;
+    }
+    if (record->reason == FIRING_REASON_NOBODY_ASKED) {
+        record->reason = reason_of_silence(ticking->table);
     }
     ticking->has_closed = true;
     firing_close(ticking->table, position);
@@ -231,10 +247,10 @@ void apply_tick(struct lock_table *table, const struct tick_command *command, st
     cursor_advance(draft, command->next_s);
     close_due(&ticking);
     outcome->repeated = !ticking.has_closed && command->next_s == command->expected_next_s;
-    if (ticking.is_abandoned && !image->has_policy && image->n_grants == 0 &&
+    if (ticking.is_abandoned && !image->has_policy && image->n_grants == 0 && image->rolling.halt.token == 0 &&
         !image->timetable.definition.is_enforced) {
         const struct timetable_plan plan = timetable_plan_of(draft);
-        event_tell_timetable(table, &plan, true);
+        event_tell_unused(table, &plan);
         table_drop(table, node);
     } else if (!outcome->repeated) {
         table_keep(table, node, draft);

@@ -1,8 +1,11 @@
 /* Setting and deleting a timetable. */
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
+#include "core/ledger/declarers.h"
+#include "core/ledger/members.h"
 #include "core/ledger/view.h"
 #include "core/store/draft.h"
+#include "core/store/fleet.h"
 #include "core/store/index.h"
 #include "core/store/retention.h"
 #include "core/store/slab.h"
@@ -19,8 +22,11 @@ static const char *field_out_of_bounds(const struct put_timetable_command *comma
     if (command->schedule_id.len < 1 || command->schedule_id.len > LIMIT_NAME_BYTES) {
         return "schedule_id";
     }
-    return command->holder.len > LIMIT_NAME_BYTES ? "holder"
-                                                  : timetable_field_out_of_range(&command->declaration.definition);
+    if (command->holder.len > LIMIT_NAME_BYTES) {
+        return "holder";
+    }
+    const char *field = timetable_field_out_of_range(&command->declaration.definition);
+    return field != NULL ? field : job_info_field_out_of_range(&command->declaration.info);
 }
 
 /* Opens the draft. */
@@ -31,7 +37,7 @@ static bool put_is_forbidden(struct lock_table *table, const struct put_timetabl
     (void)table_open_draft(table, command->schedule_id);
     bool repeats_enforced = image->has_timetable && image->timetable.definition.is_enforced &&
                             timetable_judge(table, command->holder, declaration) == DECLARATION_UNCHANGED;
-    return (command->needs_policy && !image->has_policy) ||
+    return timetable_lacks_policy(table, command) ||
            (declaration->definition.is_enforced && !declaration->is_admin && !repeats_enforced);
 }
 
@@ -63,6 +69,32 @@ static void answer_put(struct lock_table *table, struct declared declared, struc
     }
 }
 
+/* The draft is open. */
+static void put_timetable(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
+                          struct outcome *outcome)
+{
+    bool was_enforced = table->draft.image.timetable.definition.is_enforced;
+    bool states = command->has_constraints &&
+                  !timetable_judge_command(table, table_find(table, command->schedule_id), command).is_rejected;
+    bool has_changed = states && statement_apply(table, no_growth, command, outcome);
+    if (outcome->code != OUTCOME_DONE) {
+        return;
+    }
+    struct declared declared = timetable_declare(table, no_growth, command);
+    if (!declared.is_rejected && declared.status != DECLARATION_CAPACITY &&
+        declaration_informs(&command->declaration)) {
+        struct table_node *node = table_open_draft(table, command->schedule_id);
+        has_changed |= timetable_inform(table, node, no_growth, &command->declaration);
+    }
+    has_changed |= states && statement_record_declarer(table, command);
+    if (declared.status == DECLARATION_DECLARED && (was_enforced || command->declaration.definition.is_enforced)) {
+        members_follow_timetable(table, no_growth, command->schedule_id);
+        (void)table_open_draft(table, command->schedule_id);
+    }
+    declared.has_changed |= has_changed;
+    answer_put(table, declared, outcome);
+}
+
 void apply_put_timetable(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
                          struct outcome *outcome)
 {
@@ -72,7 +104,7 @@ void apply_put_timetable(struct lock_table *table, bool no_growth, const struct 
     } else if (put_is_forbidden(table, command)) {
         outcome->code = OUTCOME_FORBIDDEN;
     } else {
-        answer_put(table, timetable_declare(table, no_growth, command), outcome);
+        put_timetable(table, no_growth, command, outcome);
     }
 }
 
@@ -80,7 +112,8 @@ bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_time
                                  struct outcome *outcome)
 {
     if (field_out_of_bounds(command) != NULL || !table_wall_is_sound(wall_ms) || put_is_forbidden(table, command) ||
-        timetable_would_change(table, command->holder, &command->declaration, wall_ms)) {
+        timetable_would_change(table, command->holder, &command->declaration, wall_ms) ||
+        timetable_would_inform(table, &command->declaration) || !statement_judge(table, command).has_no_effect) {
         return false;
     }
     answer_put(table, (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)},
@@ -104,6 +137,17 @@ static void open_copy(struct lock_table *table, const struct table_node *node)
     schedule_unpack((const void *)copy->base, &table->draft);
 }
 
+/* False: it does nothing. */
+static bool withdraw(struct lock_table *table, const struct delete_timetable_command *command)
+{
+    bool is_of_agent = slice_is_present(command->agent);
+    if (is_of_agent && agents_tally(table, command->holder, command->schedule_id, command->agent).n_up > 0) {
+        return false;
+    }
+    return declarers_withdraw(table, command->holder) ||
+           (is_of_agent && timetable_is_abandoned(table, command->holder));
+}
+
 void apply_delete_timetable(struct lock_table *table, const struct delete_timetable_command *command,
                             struct outcome *outcome)
 {
@@ -119,14 +163,20 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
         outcome->code = OUTCOME_FORBIDDEN;
         return;
     }
-    outcome->repeated = withdraws && !timetable_withdraw(table, command->holder);
+    outcome->repeated = withdraws && !withdraw(table, command);
     show_timetable(table, outcome);
     if (outcome->repeated) {
         return;
     }
-    outcome->is_timetable_gone = !withdraws || timetable_is_abandoned(timetable);
+    bool was_enforced = timetable->definition.is_enforced;
+    outcome->is_timetable_gone = !withdraws || timetable_is_abandoned(table, command->holder);
     if (outcome->is_timetable_gone) {
         timetable_delete(table);
+    } else {
+        declarers_recall(table);
     }
     table_keep_unless_empty(table, node, &table->draft);
+    if (was_enforced && outcome->is_timetable_gone) {
+        members_follow_timetable(table, true, command->schedule_id);
+    }
 }

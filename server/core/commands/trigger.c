@@ -6,6 +6,7 @@
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/job.h"
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
@@ -30,46 +31,96 @@ static const struct firing_image *find_by_key(struct schedule_draft *draft, uint
     return NULL;
 }
 
-static bool refuses(const struct lock_table *table, bool no_growth, struct outcome *outcome)
+static bool is_unfinished(const struct schedule_image *image, int64_t instant_s)
+{
+    for (size_t i = 0; instant_s != 0 && i < image->n_firings; i++) {
+        const struct firing_image *record = &image->firings[i];
+        if ((!firing_is_closed(record) || record->is_claimed) &&
+            (record->trigger == 0 ? record->planned_s : record->rerun_of_s) == instant_s) {
+            return true;
+        }
+    }
+    return instant_s != 0 && instant_s == image->timetable.next_s; /* its tick is on the way */
+}
+
+/* For the open draft, which is the `n`th to get the trigger. */
+static void check_target(const struct lock_table *table, bool no_growth, const struct trigger_command *command,
+                         uint64_t n, struct outcome *outcome)
 {
     const struct table_image *numbers = &table->numbers;
-    const struct table_growth growth = {.bytes = COUNTED_FIRING_BYTES, .has_policy = table->draft.image.has_policy};
+    const struct table_growth growth = {.bytes = n * COUNTED_FIRING_BYTES, .has_policy = table->draft.image.has_policy};
     if (!numbers->wall_is_agreed || numbers->wall_ms < 0 || numbers->wall_ms >= FIRING_NEVER_S * 1000) {
         outcome->code = OUTCOME_NOT_READY;
+    } else if (command->rerun_of_s < 0 || command->rerun_of_s > numbers->wall_ms / 1000) {
+        outcome_refuse_field(outcome, "rerun_of");
+    } else if (is_unfinished(&table->draft.image, command->rerun_of_s)) {
+        outcome->code = OUTCOME_FIRING_OPEN;
     } else if (ledger_count_triggers(&table->draft.image) >= LIMIT_TRIGGERS) {
         outcome->code = OUTCOME_CAPACITY;
         outcome->field = "triggers";
     } else if (no_growth || !table_has_room(table, growth) || numbers->next_token > LIMIT_NUMBER_MAX) {
         outcome->code = OUTCOME_CAPACITY;
     }
-    return outcome->code != OUTCOME_DONE;
 }
 
-static void show_firing(struct lock_table *table, const struct firing_image *record, struct outcome *outcome)
+/* Opens the next schedule that gets the trigger. NULL: no more. */
+static struct table_node *next_target(struct lock_table *table, struct job_walk *walk)
+{
+    struct table_node *node = job_walk_next(table, walk);
+    while (node != NULL &&
+           (!table->draft.image.has_timetable || job_runs_only_on_members(table, table->draft.image.id))) {
+        node = job_walk_next(table, walk);
+    }
+    return node;
+}
+
+static void show_firing(struct lock_table *table, const struct trigger_command *command,
+                        const struct firing_image *record, struct outcome *outcome)
 {
     table->outcome_firing = firing_view_of(&table->draft, record);
+    table->outcome_firing.schedule_id = text_keep(table->deleted.id, command->schedule_id);
     outcome->firing = &table->outcome_firing;
 }
 
+/* Finds the first copy of a repeat, or else the first refusal. */
+static void check_targets(struct lock_table *table, bool no_growth, const struct trigger_command *command, uint64_t key,
+                          struct outcome *outcome)
+{
+    uint32_t n = 0;
+    bool is_rolling = false;
+    for (struct job_walk walk = job_walk_begin(command->schedule_id); next_target(table, &walk) != NULL;) {
+        const struct firing_image *first = outcome->repeated ? NULL : find_by_key(&table->draft, key);
+        is_rolling = !slice_equal(table->draft.image.id, command->schedule_id);
+        n++;
+        if (first != NULL) {
+            *outcome = (struct outcome){.repeated = true};
+            show_firing(table, command, first, outcome);
+        } else if (!outcome->repeated && outcome->code == OUTCOME_DONE) {
+            check_target(table, no_growth, command, n, outcome);
+        }
+    }
+    outcome->code = n == 0 ? OUTCOME_NO_TIMETABLE : outcome->code;
+    outcome->n_affected = is_rolling && outcome->code == OUTCOME_DONE ? n : 0;
+}
+
 /* Tokens can be predicted, and a host may use any name as an occurrence. */
-static bool name_is_used(struct lock_table *table, const struct firing_image *trigger)
+static bool name_is_used(struct lock_table *table, uint64_t number)
 {
     char name[FIRING_NAME_BYTES];
-    const struct occurrence_key key = {.name = firing_name(trigger, name)};
+    const struct occurrence_key key = {.name = firing_name(&(struct firing_image){.trigger = number}, name)};
     return table->numbers.rules_version >= RULES_VERSION_GUARDED_FUTURE &&
            draft_find_history(&table->draft, &key, table->numbers.rules_version).newest != NULL;
 }
 
-static struct firing_image new_trigger(struct lock_table *table, uint64_t key)
+/* One pass, so that its cost is bounded. A member that has used up a later number in advance only loses the trigger itself. */
+static uint64_t choose_number(struct lock_table *table, struct slice job)
 {
-    int64_t wall_ms = table->numbers.wall_ms;
-    struct firing_image record =
-        firing_new(wall_ms / 1000, firing_trigger_window_end_ms(&table->draft.image.timetable.definition, wall_ms));
-    do {
-        record.trigger = table->numbers.next_token++;
-    } while (record.trigger < LIMIT_NUMBER_MAX && name_is_used(table, &record));
-    record.trigger_key = key;
-    return record;
+    for (struct job_walk walk = job_walk_begin(job); next_target(table, &walk) != NULL;) {
+        while (table->numbers.next_token < LIMIT_NUMBER_MAX && name_is_used(table, table->numbers.next_token)) {
+            table->numbers.next_token++;
+        }
+    }
+    return table->numbers.next_token++;
 }
 
 void apply_trigger(struct lock_table *table, bool no_growth, const struct trigger_command *command,
@@ -81,26 +132,27 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
         outcome_refuse_field(outcome, field);
         return;
     }
-    struct table_node *node = table_open_draft(table, command->schedule_id);
-    if (!draft->image.has_timetable) {
-        outcome->code = OUTCOME_NO_TIMETABLE;
-        return;
-    }
     uint64_t key = checksum_64(command->idempotency_key.base, command->idempotency_key.len);
-    const struct firing_image *first = find_by_key(draft, key);
-    if (first != NULL) {
-        outcome->repeated = true;
-        show_firing(table, first, outcome);
+    check_targets(table, no_growth, command, key, outcome);
+    if (outcome->repeated || outcome->code != OUTCOME_DONE) {
         return;
     }
-    if (refuses(table, no_growth, outcome)) {
-        return;
+    struct firing_image record = firing_new(table->numbers.wall_ms / 1000, 0);
+    record.trigger = choose_number(table, command->schedule_id);
+    record.trigger_key = key;
+    record.rerun_of_s = command->rerun_of_s;
+    record.is_forced = command->is_forced;
+    struct job_walk walk = job_walk_begin(command->schedule_id);
+    for (struct table_node *node; (node = next_target(table, &walk)) != NULL;) {
+        record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, table->numbers.wall_ms);
+        (void)ledger_insert(draft, &record);
+        draft->image.timetable.idle_since_s = 0;
+        table_keep(table, node, draft);
+        const struct firing_event event = {
+            .view = firing_view_of(draft, &record), .actor = command->actor, .reason = command->reason};
+        event_tell_firing(table, EVENT_TRIGGERED, &event);
+        if (outcome->firing == NULL) {
+            show_firing(table, command, &record, outcome);
+        }
     }
-    const struct firing_image record = new_trigger(table, key);
-    (void)ledger_insert(draft, &record);
-    draft->image.timetable.idle_since_s = 0;
-    table_keep(table, node, draft);
-    show_firing(table, &record, outcome);
-    const struct firing_event event = {.view = *outcome->firing, .actor = command->actor, .reason = command->reason};
-    event_tell_firing(table, EVENT_TRIGGERED, &event);
 }

@@ -1,9 +1,7 @@
 #include "core/ledger/declare.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include "core/ledger/cursor.h"
+#include "core/ledger/declarers.h"
 #include "core/ledger/local_time.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
@@ -11,10 +9,8 @@
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/index.h"
+#include "core/store/job.h"
 #include "core/store/retention.h"
-
-#define SEEN_EVERY_MS (24 * 3600 * 1000LL)
-#define NO_DECLARER   SIZE_MAX
 
 /* What the declaration says about the schedule in the draft. */
 static struct timetable_definition definition_of(const struct lock_table *table, const struct declaration *declaration)
@@ -23,99 +19,56 @@ static struct timetable_definition definition_of(const struct lock_table *table,
                                   table->numbers.rules_version);
 }
 
-/* ---- declarers ---- */
-
-static struct slice declarer_name(struct slice holder)
-{
-    return slice_is_present(holder) ? holder : slice_of("");
-}
-
-static struct declarer_image declarer_of(const struct lock_table *table, struct slice holder,
-                                         const struct declaration *declaration, int64_t wall_ms)
+static struct declarer_image declarer_of_declaration(const struct lock_table *table, struct slice holder,
+                                                     const struct declaration *declaration, int64_t wall_ms)
 {
     const struct timetable_definition definition = definition_of(table, declaration);
-    return (struct declarer_image){
-        .name = declarer_name(holder), .hash = timetable_definition_hash(&definition), .seen_wall_ms = wall_ms};
+    return declarer_of(table, holder, timetable_definition_hash(&definition), wall_ms);
 }
 
-static size_t find_declarer(const struct timetable_image *timetable, struct slice name)
+/* ---- descriptions ---- */
+
+static struct slice text_after(struct slice stored, struct slice declared)
 {
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        if (slice_equal(timetable->declarers[i].name, name)) {
-            return i;
-        }
+    if (!slice_is_present(declared)) {
+        return stored;
     }
-    return NO_DECLARER;
+    const struct slice cleared = {0};
+    return declared.len == 0 ? cleared : declared;
 }
 
-/* Also when the clock has gone back by as much. */
-static bool was_seen_long_ago(const struct declarer_image *declarer, int64_t wall_ms)
+static struct job_info info_after(const struct job_info *stored, const struct declaration *declaration)
 {
-    return llabs(wall_ms - declarer->seen_wall_ms) >= SEEN_EVERY_MS;
+    return (struct job_info){.estimate_ms =
+                                 declaration->has_estimate ? declaration->info.estimate_ms : stored->estimate_ms,
+                             .description = text_after(stored->description, declaration->info.description),
+                             .source = text_after(stored->source, declaration->info.source)};
 }
 
-/* Where the declarer is to be written; NO_DECLARER: nowhere. */
-static size_t place_of(const struct timetable_image *timetable, const struct declarer_image *declarer)
+bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration)
 {
-    size_t place = find_declarer(timetable, declarer->name);
-    if (place == NO_DECLARER && timetable->n_declarers < LIMIT_DECLARERS) {
-        return timetable->n_declarers;
-    }
-    if (place == NO_DECLARER) {
-        place = 0;
-        for (size_t i = 1; i < timetable->n_declarers; i++) {
-            place = timetable->declarers[i].seen_wall_ms < timetable->declarers[place].seen_wall_ms ? i : place;
-        }
-    } else if (timetable->declarers[place].hash != declarer->hash) {
-        return place;
-    }
-    return was_seen_long_ago(&timetable->declarers[place], declarer->seen_wall_ms) ? place : NO_DECLARER;
+    const struct job_info *stored = &table->draft.image.timetable.info;
+    const struct job_info info = info_after(stored, declaration);
+    return table->draft.image.has_timetable && job_info_field_out_of_range(&info) == NULL &&
+           (info.estimate_ms != stored->estimate_ms || !slice_equal(info.description, stored->description) ||
+            !slice_equal(info.source, stored->source));
 }
 
-enum recorded { RECORDED_NOTHING, RECORDED_SEEN, RECORDED_DEFINITION };
-
-static enum recorded record_declarer(struct lock_table *table, const struct table_node *node, bool no_growth,
-                                     const struct declarer_image *declarer)
+bool timetable_inform(struct lock_table *table, struct table_node *node, bool no_growth,
+                      const struct declaration *declaration)
 {
-    struct schedule_draft *draft = &table->draft;
-    struct timetable_image *timetable = &draft->image.timetable;
-    size_t n_before = timetable->n_declarers;
-    size_t place = place_of(timetable, declarer);
-    if (place == NO_DECLARER) {
-        return RECORDED_NOTHING;
-    }
-    const struct declarer_image before = place < n_before ? draft->declarers[place] : (struct declarer_image){0};
-    draft->declarers[place] = *declarer;
-    timetable->n_declarers += place < n_before ? 0 : 1;
-    if (!table_draft_fits(table, node, no_growth)) {
-        draft->declarers[place] = before;
-        timetable->n_declarers = n_before;
-        return RECORDED_NOTHING;
-    }
-    bool is_same = place < n_before && before.hash == declarer->hash && slice_equal(before.name, declarer->name);
-    return is_same ? RECORDED_SEEN : RECORDED_DEFINITION;
-}
-
-bool timetable_withdraw(struct lock_table *table, struct slice holder)
-{
-    struct schedule_draft *draft = &table->draft;
-    size_t place = find_declarer(&draft->image.timetable, holder);
-    if (place == NO_DECLARER) {
+    struct job_info *stored = &table->draft.image.timetable.info;
+    const struct job_info before = *stored;
+    if (!timetable_would_inform(table, declaration)) {
         return false;
     }
-    size_t after = --draft->image.timetable.n_declarers - place;
-    memmove(&draft->declarers[place], &draft->declarers[place + 1], after * sizeof draft->declarers[0]);
-    return true;
-}
-
-bool timetable_is_abandoned(const struct timetable_image *timetable)
-{
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        if (!declarer_is_stale(timetable, &timetable->declarers[i])) {
-            return false;
-        }
+    *stored = info_after(&before, declaration);
+    if (!table_draft_fits(table, node, no_growth)) {
+        *stored = before;
+        return false;
     }
-    return !timetable->definition.is_enforced;
+    table_keep(table, node, &table->draft);
+    return true;
 }
 
 /* ---- definitions ---- */
@@ -124,11 +77,11 @@ bool timetable_is_abandoned(const struct timetable_image *timetable)
 static bool is_marker_shared(const struct timetable_image *timetable, struct slice holder)
 {
     uint64_t hash = timetable_definition_hash(&timetable->definition);
-    size_t own = find_declarer(timetable, declarer_name(holder));
+    const struct declarer_image *own = declarers_find(timetable, holder);
     bool retracts = false;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         const struct declarer_image *declarer = &timetable->declarers[i];
-        if (declarer->hash == hash && i == own) {
+        if (declarer->hash == hash && declarer == own) {
             retracts = true;
         } else if (declarer->hash == hash && !declarer_is_stale(timetable, declarer)) {
             return true;
@@ -166,7 +119,9 @@ enum declaration_status timetable_judge(const struct lock_table *table, struct s
     if (in_force->is_enforced && !declaration->is_admin) {
         return DECLARATION_ENFORCED;
     }
-    return declaration->keeps_existing ? DECLARATION_DIFFERS : DECLARATION_DECLARED;
+    bool keeps = declaration->keeps_existing &&
+                 !(timetable_is_orphaned(&image->timetable) && declarer_of(table, holder, hash, 0).is_agent);
+    return keeps ? DECLARATION_DIFFERS : DECLARATION_DECLARED;
 }
 
 bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
@@ -175,9 +130,9 @@ bool timetable_would_change(const struct lock_table *table, struct slice holder,
     if (timetable_field_out_of_range(&declaration->definition) != NULL) {
         return false;
     }
-    const struct declarer_image declarer = declarer_of(table, holder, declaration, wall_ms);
+    const struct declarer_image declarer = declarer_of_declaration(table, holder, declaration, wall_ms);
     return timetable_judge(table, holder, declaration) == DECLARATION_DECLARED ||
-           place_of(&table->draft.image.timetable, &declarer) != NO_DECLARER;
+           declarers_would_record(table, &declarer);
 }
 
 /* Hosts that have the new timetable, or none, will never ask for these. */
@@ -213,9 +168,8 @@ static bool has_other_times(const struct timetable_definition *a, const struct t
     return timetable_instants_hash(&plain_a) != timetable_instants_hash(&plain_b);
 }
 
-/* False: there is no room, and the draft must not be kept. */
-static bool install(struct lock_table *table, const struct table_node *node, bool no_growth,
-                    const struct put_timetable_command *command)
+bool timetable_install(struct lock_table *table, const struct table_node *node, bool no_growth,
+                       const struct put_timetable_command *command)
 {
     struct schedule_image *image = &table->draft.image;
     const struct timetable_definition definition = definition_of(table, &command->declaration);
@@ -261,19 +215,26 @@ static const char *invalid_field(const struct put_timetable_command *command)
 
 static void tell_conflict(struct lock_table *table, struct slice holder)
 {
-    struct slice names[LIMIT_DECLARERS];
-    if (timetable_conflicts(&table->draft.image.timetable, names) > 0) {
+    if (declarers_disagree(table)) {
         const struct mismatch_event mismatch = {
             .kind = MISMATCH_CONFLICT, .schedule_id = table->draft.image.id, .holder = holder};
         event_tell_mismatch(table, &mismatch);
     }
 }
 
+bool timetable_lacks_policy(const struct lock_table *table, const struct put_timetable_command *command)
+{
+    const struct slice stored = table->draft.image.rolling.constraints.job;
+    struct policy policy;
+    return command->needs_policy &&
+           !job_policy(table, slice_is_present(stored) || !command->has_constraints ? stored : command->constraints.job,
+                       &policy);
+}
+
 struct declared timetable_judge_command(struct lock_table *table, const struct table_node *node,
                                         const struct put_timetable_command *command)
 {
-    const struct schedule_image *image = &table->draft.image;
-    if (command->needs_policy && !image->has_policy) {
+    if (timetable_lacks_policy(table, command)) {
         return (struct declared){.status = DECLARATION_NONE, .is_rejected = true};
     }
     const char *field = invalid_field(command);
@@ -296,13 +257,13 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
     }
     enum declaration_status status = judged.status;
     uint64_t hash_before = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
-    if (status == DECLARATION_DECLARED && !install(table, node, no_growth, command)) {
+    if (status == DECLARATION_DECLARED && !timetable_install(table, node, no_growth, command)) {
         (void)table_open_draft(table, command->schedule_id);
         return (struct declared){.status = DECLARATION_CAPACITY};
     }
     const struct declarer_image declarer =
-        declarer_of(table, command->holder, &command->declaration, table->numbers.wall_ms);
-    enum recorded recorded = record_declarer(table, node, no_growth, &declarer);
+        declarer_of_declaration(table, command->holder, &command->declaration, table->numbers.wall_ms);
+    enum recorded recorded = declarers_record(table, node, no_growth, &declarer, status == DECLARATION_DECLARED);
     if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING) {
         return (struct declared){.status = status};
     }
@@ -321,6 +282,7 @@ void timetable_delete(struct lock_table *table)
     event_tell_timetable(table, &plan, true);
     drop_unasked(table);
     draft->image.has_timetable = false;
+    draft->image.rolling.membership = MEMBERSHIP_NONE;
     draft->image.timetable = (struct timetable_image){.declarers = draft->declarers};
     for (size_t i = draft->image.n_firings; i-- > 0;) {
         if (firing_is_waiting(&draft->firings[i])) {
@@ -333,7 +295,7 @@ void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, 
 {
     outcome->notes.declaration = status;
     if (table->draft.image.has_timetable) {
-        outcome->notes.n_conflicts = timetable_conflicts(&table->draft.image.timetable, table->outcome_conflicts);
+        outcome->notes.n_conflicts = timetable_conflicts(table, &table->draft.image, table->outcome_conflicts);
         outcome->notes.conflicts = outcome->notes.n_conflicts > 0 ? table->outcome_conflicts : NULL;
     }
 }

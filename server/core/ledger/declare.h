@@ -1,4 +1,4 @@
-/* declare: installs, replaces and deletes timetables, and keeps their declarers. Private to core. The rules are in timetable.h. */
+/* declare: installs, replaces and deletes timetables. Private to core. The rules are in timetable.h. */
 #ifndef BATON_CORE_LEDGER_DECLARE_H
 #define BATON_CORE_LEDGER_DECLARE_H
 
@@ -18,15 +18,24 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth,
 struct declared timetable_judge_command(struct lock_table *table, const struct table_node *node,
                                         const struct put_timetable_command *command);
 
+/* Whether the command needs a policy, and neither the open draft nor its job has one. */
+bool timetable_lacks_policy(const struct lock_table *table, const struct put_timetable_command *command);
+
 /* What a declaration within its ranges comes to in the open draft, room aside; and whether it or its declarer would be stored. */
 enum declaration_status timetable_judge(const struct lock_table *table, struct slice holder,
                                         const struct declaration *declaration);
 bool timetable_would_change(const struct lock_table *table, struct slice holder, const struct declaration *declaration,
                             int64_t wall_ms);
 
+/* Whether the declaration changes the job's description in the open draft; and doing so, if there is room, and keeping the draft. */
+bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration);
+bool timetable_inform(struct lock_table *table, struct table_node *node, bool no_growth,
+                      const struct declaration *declaration);
+
 /* These work on the table's draft, and leave it to the caller to keep it. */
-bool timetable_withdraw(struct lock_table *table, struct slice holder); /* false: it is no declarer */
-bool timetable_is_abandoned(const struct timetable_image *timetable);   /* no declarer keeps it alive */
+/* Installs the command's definition in `node` (NULL: new). False: there is no room, and the draft must not be kept. */
+bool timetable_install(struct lock_table *table, const struct table_node *node, bool no_growth,
+                       const struct put_timetable_command *command);
 void timetable_delete(struct lock_table *table);
 void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, enum declaration_status status);
 

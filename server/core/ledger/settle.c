@@ -6,12 +6,9 @@
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/store/draft.h"
 #include "core/store/event.h"
-
-int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s)
-{
-    return definition->window_ms != 0 ? planned_s * 1000 + (int64_t)definition->window_ms : next_s * 1000;
-}
+#include "core/store/job.h"
 
 int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms)
 {
@@ -79,7 +76,7 @@ static void show_run(struct firing_image *record, const struct run_image *run)
     record->exit_code = run->report.exit_code;
 }
 
-static enum firing_reason reason_of_failure(const struct run_image *run)
+enum firing_reason firing_reason_of_failure(const struct run_image *run)
 {
     if (run->outcome == RUN_REVOKED) {
         return FIRING_REASON_REVOKED;
@@ -111,12 +108,43 @@ static void settle_failure(struct lock_table *table, size_t position, const stru
     struct firing_image *record = &table->draft.firings[position];
     if (run != NULL) {
         show_run(record, run);
-        record->reason = reason_of_failure(run);
+        record->reason = firing_reason_of_failure(run);
     } else if (!firing_reason_is_failure(record->reason)) {
         record->reason = FIRING_REASON_HOLDER_LOST;
     }
-    bool is_exhausted = record->attempts >= schedule_max_attempts(&table->draft.image, table->numbers.rules_version);
+    bool is_exhausted = record->attempts >= job_max_attempts(table);
     move(table, position, is_exhausted || window_is_over(table, record) ? FIRING_FAILED : FIRING_OPEN);
+}
+
+static void settle_barred(struct lock_table *table, size_t position, const struct run_image *run)
+{
+    struct firing_image *record = &table->draft.firings[position];
+    if (run != NULL || record->attempts == 0) {
+        show_run(record, record->attempts > 0 ? run : &(struct run_image){0});
+    }
+    record->reason = record->attempts > 0 ? FIRING_REASON_STOPPED : FIRING_REASON_CANCELLED;
+    firing_close(table, position);
+}
+
+/* Sets the reason of a record that has no attempt. */
+static void explain(struct lock_table *table, struct firing_image *record, enum firing_reason reason,
+                    struct slice message)
+{
+    record->reason = reason;
+    if (slice_is_present(message) && table->draft.image.has_timetable &&
+        table_has_room(table, (struct table_growth){.bytes = message.len})) {
+        table->draft.image.timetable.note = (struct refusal_note){message, record->planned_s, record->trigger, reason};
+    }
+}
+
+/* The host had its turn, so whatever it waited for is no longer the reason. But a skip hides no problem of another host. */
+static void explain_decline(struct lock_table *table, struct firing_image *record, const struct run_report *report)
+{
+    bool hides_problem = report->failure == FIRING_REASON_SKIPPED &&
+                         (record->reason == FIRING_REASON_DECLINED || record->reason == FIRING_REASON_SERVICE_DOWN);
+    if (!hides_problem && record->reason != FIRING_REASON_COULD_NOT_START) {
+        explain(table, record, report->failure, report->message);
+    }
 }
 
 /* Cluster time stands still while there is no leader, and the wall clock goes on. */
@@ -132,7 +160,8 @@ static enum firing_reason reason_of_abandonment(const struct firing_image *recor
     if (!firing_reason_is_miss(record->reason) || (run != NULL && !run_report_is_empty(&run->report))) {
         return FIRING_REASON_COULD_NOT_START;
     }
-    if (record->reason != FIRING_REASON_NOBODY_ASKED) {
+    if (record->reason != FIRING_REASON_NOBODY_ASKED && record->reason != FIRING_REASON_DRAINED &&
+        record->reason != FIRING_REASON_SKIPPED) {
         return record->reason;
     }
     return run != NULL && outage_outlasted_window(record, run) ? FIRING_REASON_SERVICE_DOWN
@@ -144,10 +173,6 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
 {
     struct schedule_draft *draft = &table->draft;
     struct firing_image *record = &draft->firings[position];
-    if (record->is_unplanned || (record->is_ahead && record->planned_s >= draft->image.timetable.next_s)) {
-        ledger_remove(draft, position);
-        return;
-    }
     show_run(record, &(struct run_image){0});
     bool was_missed = firing_has_been_missed(record);
     bool is_late = was_missed || (run != NULL && run->acquired_wall_ms >= record->window_end_ms);
@@ -156,7 +181,11 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
         move(table, position, was_missed || !draft->image.has_timetable ? FIRING_MISSED : FIRING_OPEN);
         return;
     }
-    record->reason = keeps_reasons(table) ? reason_of_abandonment(record, run) : FIRING_REASON_COULD_NOT_START;
+    if (run != NULL && firing_reason_is_decline(run->report.failure)) {
+        explain_decline(table, record, &run->report);
+    } else {
+        record->reason = keeps_reasons(table) ? reason_of_abandonment(record, run) : FIRING_REASON_COULD_NOT_START;
+    }
     move(table, position, was_missed || window_is_over(table, record) ? FIRING_MISSED : FIRING_OPEN);
 }
 
@@ -188,6 +217,11 @@ void firing_settle(struct lock_table *table, size_t position)
         return;
     } else if (runs.running != NULL) {
         settle_started(table, position, runs.running, FIRING_RUNNING);
+    } else if (record->attempts == 0 &&
+               (record->is_unplanned || (record->is_ahead && record->planned_s >= draft->image.timetable.next_s))) {
+        ledger_remove(draft, position); /* nothing was due, so nothing was missed */
+    } else if (history.is_barred) {
+        settle_barred(table, position, runs.counted);
     } else if (record->attempts > 0) {
         settle_failure(table, position, runs.counted);
     } else {
@@ -249,15 +283,25 @@ const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft
     return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : NULL;
 }
 
-const struct firing_image *firing_waiting_trigger(const struct lock_table *table)
+const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns)
 {
     for (size_t i = table->draft.image.n_firings; i-- > 0;) {
         const struct firing_image *record = &table->draft.firings[i];
-        if (record->trigger != 0 && firing_is_waiting(record) && !window_is_over(table, record)) {
+        if (record->trigger != 0 && firing_is_waiting(record) && (record->rerun_of_s == 0 || knows_reruns) &&
+            !window_is_over(table, record)) {
             return record;
         }
     }
     return NULL;
+}
+
+/* A leader's own clock may be far behind. The cursor was set by the agreed one. */
+static int64_t ahead_reference_ms(const struct lock_table *table)
+{
+    const struct table_image *numbers = &table->numbers;
+    int64_t cursor_ms = table->draft.image.timetable.next_s * 1000;
+    bool is_doubtful = !numbers->wall_is_agreed && numbers->rules_version >= RULES_VERSION_GUARDED_FUTURE;
+    return is_doubtful && cursor_ms > numbers->wall_ms ? cursor_ms : numbers->wall_ms;
 }
 
 /* False: the request gets no record. */
@@ -272,7 +316,7 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
                          firing_window_end_ms(&image->timetable.definition, facts->instant_s, facts->next_s));
     record->local_s = facts->local_s;
     record->is_unplanned = !facts->is_planned;
-    record->is_ahead = firing_is_ahead(request->key, table->numbers.wall_ms);
+    record->is_ahead = firing_is_ahead(request->key, ahead_reference_ms(table));
     return true;
 }
 
@@ -327,6 +371,15 @@ static bool open_for_refusal(struct lock_table *table, const struct firing_reque
     return true;
 }
 
+static bool refusal_replaces(const struct firing_request *request, enum firing_reason reason,
+                             enum firing_reason pending)
+{
+    if (reason == FIRING_REASON_DRAINED || reason == FIRING_REASON_SKIPPED) {
+        return pending == FIRING_REASON_NOBODY_ASKED || (request->is_of_parent && pending == FIRING_REASON_DEPENDENCY);
+    }
+    return reason != pending && !(firing_reason_is_decline(reason) && pending == FIRING_REASON_COULD_NOT_START);
+}
+
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -335,9 +388,9 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     bool has_changed = position == LEDGER_NONE && open_for_refusal(table, request);
     position = has_changed ? ledger_find(draft, request->key) : position;
     struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
-    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason &&
-        !(keeps_reasons(table) && window_is_over(table, record))) {
-        record->reason = reason;
+    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
+        refusal_replaces(request, reason, record->reason) && !(keeps_reasons(table) && window_is_over(table, record))) {
+        explain(table, record, reason, request->message);
         has_changed = true;
     }
     if (has_changed) {

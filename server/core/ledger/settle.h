@@ -6,10 +6,12 @@
 
 #include "core/store/table.h"
 
-int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s);
 int64_t firing_trigger_window_end_ms(const struct timetable_definition *definition, int64_t wall_ms);
 /* An open record that nobody has asked for. */
 struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms);
+
+/* Why a run that counts as an attempt did not succeed. */
+enum firing_reason firing_reason_of_failure(const struct run_image *run);
 
 /* Both may remove or merge records. */
 void firing_settle(struct lock_table *table, size_t position);
@@ -24,6 +26,8 @@ struct firing_request {
     const struct occurrence_key *key; /* its name is absent without an occurrence */
     const struct firing_facts *facts;
     struct slice holder;
+    struct slice message; /* of a refusal; absent: none */
+    bool is_of_parent;    /* the reason of the refusal is passed on from a parent */
 };
 
 /* They were resolved against the schedule's timetable, and are plausible. */
@@ -36,7 +40,7 @@ bool firing_is_unplanned(const struct schedule_image *image, const struct occurr
 const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft, const struct occurrence_key *key,
                                                     const struct firing_facts *facts, bool is_named_by_service);
 /* The trigger that an acquire named by the service may take; NULL: none. */
-const struct firing_image *firing_waiting_trigger(const struct lock_table *table);
+const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns);
 
 /* The draft has the new run already. */
 void firing_note_grant(struct lock_table *table, const struct firing_request *request);

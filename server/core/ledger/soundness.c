@@ -53,12 +53,38 @@ static bool unplanned_is_sound(const struct timetable_image *timetable)
            is_within(timetable->unplanned_holder, LIMIT_NAME_BYTES);
 }
 
+/* What rules 5 add to a timetable. */
+static bool presence_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
+{
+    const struct job_info *info = &timetable->info;
+    bool is_used = slice_is_present(timetable->unlisted) || timetable->hostless_wall_ms != 0 ||
+                   info->estimate_ms != 0 || slice_is_present(info->description) || slice_is_present(info->source);
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        is_used = is_used || timetable->declarers[i].is_agent || timetable->declarers[i].is_superseded ||
+                  timetable->declarers[i].constraints_hash != 0;
+    }
+    return !is_used ||
+           (numbers->rules_version >= RULES_VERSION_FLEET && job_info_field_out_of_range(info) == NULL &&
+            timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
+            timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms));
+}
+
+static bool note_is_sound(const struct refusal_note *note, const struct table_image *numbers)
+{
+    if (!slice_is_present(note->message)) {
+        return note->planned_s == 0 && note->trigger == 0 && note->reason == FIRING_REASON_NONE;
+    }
+    return numbers->rules_version >= RULES_VERSION_ROLLING && is_within(note->message, LIMIT_REASON_BYTES) &&
+           is_instant(note->planned_s) && note->trigger < numbers->next_token && firing_reason_is_miss(note->reason);
+}
+
 static bool timetable_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
     return timetable_field_out_of_range(&timetable->definition) == NULL && timetable->next_s >= 0 &&
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
-           unplanned_is_sound(timetable) && declarers_are_sound(timetable);
+           unplanned_is_sound(timetable) && declarers_are_sound(timetable) && presence_is_sound(timetable, numbers) &&
+           note_is_sound(&timetable->note, numbers);
 }
 
 /* ---- records ---- */
@@ -69,6 +95,9 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     bool is_miss = firing_reason_is_miss(record->reason);
     bool keeps_reasons = numbers->rules_version >= RULES_VERSION_KEPT_REASONS;
     if (record->was_missed && (!keeps_reasons || record->state == FIRING_MISSED || record->state == FIRING_SUCCEEDED)) {
+        return false;
+    }
+    if (record->reason >= FIRING_REASON_DRAINED && numbers->rules_version < RULES_VERSION_FLEET) {
         return false;
     }
     switch (record->state) {
@@ -100,6 +129,10 @@ static bool shown_run_is_sound(const struct firing_image *record, const struct t
 static bool subject_is_sound(const struct firing_image *record, const struct table_image *numbers)
 {
     bool is_marked = record->is_ahead || record->is_unplanned;
+    if ((record->is_forced || record->rerun_of_s != 0) &&
+        (record->trigger == 0 || !is_instant(record->rerun_of_s) || numbers->rules_version < RULES_VERSION_ROLLING)) {
+        return false;
+    }
     if (firing_is_range(record)) {
         return record->state == FIRING_MISSED && record->count >= 1 && record->count <= FIRING_NEVER_S &&
                record->trigger == 0 && record->trigger_key == 0 && !is_marked && !record->is_claimed;
@@ -148,4 +181,32 @@ bool firings_are_sound(const struct schedule_image *image, const struct table_im
     }
     return (!image->has_timetable || timetable_is_sound(&image->timetable, numbers)) &&
            image->n_firings <= FIRINGS_MAX && ledger_is_sound(image, numbers);
+}
+
+/* ---- constraints, halt and rest ---- */
+
+static bool is_group(struct slice name)
+{
+    return !slice_is_present(name) || is_within(name, LIMIT_NAME_BYTES);
+}
+
+static bool halt_is_sound(const struct halt_image *halt, const struct table_image *numbers)
+{
+    if (halt->token == 0) {
+        return !slice_is_present(halt->holder) && !slice_is_present(halt->group) && halt->since_wall_ms == 0 &&
+               halt->reason == FIRING_REASON_NONE;
+    }
+    return halt->token < numbers->next_token && is_within(halt->holder, LIMIT_NAME_BYTES) && is_group(halt->group) &&
+           table_wall_is_sound(halt->since_wall_ms) && firing_reason_is_failure(halt->reason);
+}
+
+bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)
+{
+    const struct rolling_image *rolling = &image->rolling;
+    const struct slice host = member_host(image->id, rolling->constraints.job);
+    return (!rolling_is_used(rolling) || numbers->rules_version >= RULES_VERSION_ROLLING) &&
+           constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
+           rolling->membership <= (slice_is_present(host) ? MEMBERSHIP_GHOST : MEMBERSHIP_NONE) &&
+           halt_is_sound(&rolling->halt, numbers) && rolling->rest_end_ms <= numbers->now_ms + LIMIT_TTL_MS &&
+           (rolling->rest_end_ms != 0 ? is_group(rolling->rest_group) : !slice_is_present(rolling->rest_group));
 }

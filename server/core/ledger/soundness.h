@@ -6,5 +6,6 @@
 
 /* Records aren't compared with runs and occurrences, which are forgotten sooner. Apply never relies on their agreement. */
 bool firings_are_sound(const struct schedule_image *image, const struct table_image *numbers);
+bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers);
 
 #endif

@@ -1,12 +1,11 @@
 #include "core/ledger/view.h"
 
+#include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"
 #include "core/store/index.h"
 #include "core/store/slab.h"
-
-#define STALE_MS (2 * 24 * 3600 * 1000LL)
 
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record)
 {
@@ -16,6 +15,11 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
                                .message = run == NULL ? slice_of(NULL) : run->report.message};
     if (record->state == FIRING_RUNNING) {
         view.record.reason = FIRING_REASON_NONE;
+    }
+    const struct refusal_note *note = &draft->image.timetable.note;
+    if (run == NULL && note->planned_s == record->planned_s && note->trigger == record->trigger &&
+        note->reason == view.record.reason) {
+        view.message = note->message;
     }
     return view;
 }
@@ -28,37 +32,6 @@ struct timetable_plan timetable_plan_of(const struct schedule_draft *draft)
                                    .hash = timetable_instants_hash(&timetable->definition),
                                    .next_s = timetable->next_s,
                                    .due_s = ledger_due_s(&draft->image)};
-}
-
-/* By firings rather than by the clock: `baton run` declares a monthly job once a month. */
-bool declarer_is_stale(const struct timetable_image *timetable, const struct declarer_image *declarer)
-{
-    return timetable->last_closed_s != 0 && declarer->seen_wall_ms < timetable->last_closed_s * 1000 - STALE_MS;
-}
-
-size_t timetable_conflicts(const struct timetable_image *timetable, struct slice names[LIMIT_DECLARERS])
-{
-    uint64_t hash = timetable_definition_hash(&timetable->definition);
-    size_t n = 0;
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        if (!timetable_hashes_agree(timetable->declarers[i].hash, hash) &&
-            !declarer_is_stale(timetable, &timetable->declarers[i])) {
-            names[n++] = timetable->declarers[i].name;
-        }
-    }
-    return n;
-}
-
-static void view_declarers(const struct timetable_image *timetable, struct timetable_view *view)
-{
-    uint64_t hash = timetable_definition_hash(&timetable->definition);
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        const struct declarer_image *declarer = &timetable->declarers[i];
-        if (!declarer_is_stale(timetable, declarer)) {
-            view->declarers[view->n_declarers++] =
-                (struct declarer_view){declarer->name, !timetable_hashes_agree(declarer->hash, hash)};
-        }
-    }
 }
 
 static bool needs_older(const struct schedule_draft *draft, const struct timetable_view *view)
@@ -88,6 +61,8 @@ void timetable_view_of(const struct lock_table *table, struct schedule_draft *dr
 {
     const struct timetable_image *timetable = &draft->image.timetable;
     *view = (struct timetable_view){.plan = timetable_plan_of(draft),
+                                    .info = timetable->info,
+                                    .constraints = draft->image.rolling.constraints,
                                     .has_changed = timetable->has_changed,
                                     .unplanned_occurrence = timetable->unplanned_occurrence,
                                     .unplanned_holder = timetable->unplanned_holder};
@@ -95,7 +70,7 @@ void timetable_view_of(const struct lock_table *table, struct schedule_draft *dr
         view->changed_ms =
             (int64_t)timetable->changed_ms - (int64_t)downtime_since_ms(&table->numbers, timetable->changed_ms);
     }
-    view_declarers(timetable, view);
+    declarers_view(table, &draft->image, view);
     view_firings(draft, view);
 }
 

@@ -10,7 +10,4 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
 struct timetable_plan timetable_plan_of(const struct schedule_draft *draft);
 void timetable_view_of(const struct lock_table *table, struct schedule_draft *draft, struct timetable_view *view);
 
-bool declarer_is_stale(const struct timetable_image *timetable, const struct declarer_image *declarer);
-size_t timetable_conflicts(const struct timetable_image *timetable, struct slice names[LIMIT_DECLARERS]); /* how many */
-
 #endif

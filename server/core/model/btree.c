@@ -68,6 +68,15 @@ void ordered_close(struct ordered *set)
     ordered_init(set, set->order, set->argument);
 }
 
+void ordered_close_and_free(struct ordered *set)
+{
+    struct ordered_cursor at = ordered_first(set);
+    for (uint64_t address; ordered_next(&at, &address);) {
+        free((void *)(uintptr_t)address);
+    }
+    ordered_close(set);
+}
+
 /* ---- looking ---- */
 
 static int compare(const struct ordered *set, const struct target *target, uint64_t value)

@@ -29,7 +29,8 @@ struct ordered {
 };
 
 void ordered_init(struct ordered *set, const struct ordered_order *order, const void *argument);
-void ordered_close(struct ordered *set); /* looks at no value */
+void ordered_close(struct ordered *set);          /* looks at no value */
+void ordered_close_and_free(struct ordered *set); /* for a set of addresses: frees each of them too */
 
 bool ordered_insert(struct ordered *set, uint64_t value); /* false: one that is equal is there already and stays */
 bool ordered_remove(struct ordered *set, uint64_t value); /* false: it isn't there */

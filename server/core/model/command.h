@@ -11,6 +11,7 @@
 
 #include "base/checksum.h"
 #include "base/slice.h"
+#include "core/model/fleet.h"
 #include "core/model/timetable.h"
 
 enum run_outcome {
@@ -51,6 +52,14 @@ enum command_kind {
     COMMAND_TRIGGER,
     COMMAND_CLEAR_OCCURRENCES,
     COMMAND_PURGE_SCHEDULE,
+    /* Since rules 5. See fleet.h for the first five, and constraints.h for the last. */
+    COMMAND_HEARTBEAT,
+    COMMAND_AGENT_TIMEOUT,
+    COMMAND_FORGET_HOST,
+    COMMAND_PUT_DRAIN,
+    COMMAND_DELETE_DRAIN,
+    COMMAND_PUT_NOTIFIER,
+    COMMAND_RESUME,
 };
 
 struct rules_command {
@@ -101,6 +110,15 @@ struct acquire_command {
     bool is_standby;                       /* for the leader's waiting room; the table ignores it */
     const struct declaration *declaration; /* by `holder`; NULL: none */
     struct firing_facts facts;
+
+    /* Since rules 5, and no part of the fingerprint. See constraints.h. */
+    bool has_constraints; /* false: the stored ones stay */
+    bool knows_reruns;
+    bool may_overlap;             /* with other grants that may, also of its own holder; see acquire_count_own_slots */
+    enum firing_reason decline;   /* NONE, or a decline: the holder does not want the lock */
+    struct slice decline_message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
+    struct constraints constraints;
+    struct parent_facts parents;
 };
 
 /* `bound_holder`, here and below: whoever asks may do so for runs of this holder only, another's is FORBIDDEN; absent: for
@@ -168,6 +186,7 @@ struct revoke_command {
     struct slice reason; /* why; 1 to LIMIT_REASON_BYTES of UTF-8 */
     uint64_t token;      /* 0: every live grant of the schedule */
     bool force;          /* free the slot now: the caller states that the job is dead */
+    bool is_stop;        /* see constraints.h; token and force are ignored. Since rules 5 */
 };
 
 /* At most `slots` grants at once over all schedules whose policies name the group. */
@@ -243,6 +262,8 @@ struct put_timetable_command {
     bool needs_policy;         /* these three as in an acquire */
     struct slice quota_prefixes;
     uint64_t max_schedules;
+    bool has_constraints; /* as in an acquire; since rules 5 */
+    struct constraints constraints;
 };
 
 /* NOT_FOUND without a timetable. */
@@ -250,6 +271,7 @@ struct delete_timetable_command {
     struct slice schedule_id;
     struct slice holder; /* withdraws this declarer; absent: deletes the timetable */
     bool is_admin;       /* or deleting an enforced one is FORBIDDEN */
+    struct slice agent;  /* the holder's agent that withdraws; absent: the whole host does. Since rules 5 */
 };
 
 /* See firing.h. The gap comes before the instants, these ascend, and next_s lies behind them all; a tick that breaks this, or has
@@ -277,6 +299,22 @@ struct trigger_command {
     struct slice idempotency_key; /* always present */
     struct slice actor;           /* for the event; both may be absent */
     struct slice reason;
+    int64_t rerun_of_s; /* 0: none. Both since rules 5 */
+    bool is_forced;
+};
+
+/* Without a token it makes the schedule a notifier's lock, which no freeze or drain blocks while it has no timetable, and whose
+ * default margin is 0: NAME_IN_USE if
+ * it has a timetable, runs or a ledger; `repeated` if it is one already. With a token it stores the state: LOCK_LOST unless the
+ * schedule is a notifier's and has that live grant; FORBIDDEN if that is not `bound_holder`'s. */
+struct put_notifier_command {
+    struct slice schedule_id;
+    uint64_t token;
+    struct slice state; /* up to LIMIT_NOTIFIER_BYTES of UTF-8; present exactly with a token */
+    struct slice bound_holder;
+    bool needs_policy; /* these three as in an acquire */
+    struct slice quota_prefixes;
+    uint64_t max_schedules;
 };
 
 struct command {
@@ -305,6 +343,13 @@ struct command {
         struct trigger_command trigger;
         struct delete_schedule_command clear_occurrences;
         struct delete_schedule_command purge_schedule;
+        struct heartbeat_command heartbeat;
+        struct agent_timeout_command agent_timeout;
+        struct host_command forget_host;
+        struct put_drain_command put_drain;
+        struct host_command delete_drain;
+        struct put_notifier_command put_notifier;
+        struct delete_schedule_command resume;
     };
 };
 

@@ -19,6 +19,9 @@ enum event_kind {
     EVENT_TRIGGERED, /* firing, with actor and reason */
     EVENT_TIMETABLE, /* timetable; `is_gone`: deleted, withdrawn, lapsed or purged */
     EVENT_MISMATCH,  /* mismatch */
+    EVENT_HOST,      /* host; `is_gone`: the agent is forgotten */
+    EVENT_DRAIN,     /* drain; `is_gone`: deleted, or its time is over */
+    EVENT_HALT,      /* halt; `is_gone`: it has ended */
 };
 
 struct firing_event {
@@ -38,14 +41,35 @@ struct mismatch_event {
     struct slice occurrence; /* UNPLANNED; else absent */
 };
 
+/* `job` decides which API tokens see the event: the first job of the agent, or of the host's first agent. Absent: there is none. */
+struct host_event {
+    struct slice host;
+    struct slice job;
+    struct slice agent;
+    enum agent_state state;
+};
+struct drain_event {
+    struct slice host;
+    struct slice job;
+    struct freeze_view view;
+};
+
+struct halt_event {
+    struct slice schedule_id;
+    struct halt_image image;
+};
+
 struct event {
     enum event_kind kind;
     uint64_t index;  /* of the entry … */
     uint32_t number; /* … and which of its events, from 0: equal on every node */
     int64_t wall_ms; /* of the entry */
     bool is_gone;
+    bool is_unused; /* TIMETABLE: it is gone because it has lapsed */
     /* That the grant or run takes, or took until now, a slot of; absent: none. Of what is reported late that isn't known. */
     struct slice group;
+    /* Of a grant, run, firing, timetable or halt: the job that the schedule's constraints name; absent: none. */
+    struct slice job;
     union {
         struct grant_view grant; /* without metadata */
         struct run_view run;
@@ -56,6 +80,9 @@ struct event {
         struct firing_event firing;
         struct timetable_plan timetable;
         struct mismatch_event mismatch;
+        struct host_event host;
+        struct drain_event drain;
+        struct halt_event halt;
     };
 };
 

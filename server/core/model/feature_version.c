@@ -13,7 +13,8 @@
  * Rules 5 are not released yet, so they may still change. They add the DST marker in expressions. They keep the reason of a miss
  * when a grant is abandoned or a refusal comes after the window. They refuse an instant that is far ahead under an enforced
  * timetable, and give no trigger a name that has been used. They identify a firing by its local time across different rules of a
- * time zone, and ignore the letter case of a zone's name. */
+ * time zone, and ignore the letter case of a zone's name. They add agents, drains and notifiers, and declarers follow presence.
+ * They add rolling jobs, dependencies, declines and overlapping grants. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -45,11 +46,24 @@ static uint32_t version_needed_by_holder(struct slice bound_holder)
 
 static uint32_t version_needed_by_declaration(const struct declaration *declaration)
 {
+    if (!timetable_repeats(&declaration->definition)) {
+        return RULES_VERSION_ROLLING;
+    }
+    if (declaration_informs(declaration)) {
+        return RULES_VERSION_FLEET;
+    }
     return timetable_has_marker(&declaration->definition) ? RULES_VERSION_DST_MARKER : RULES_VERSION_FIRINGS;
 }
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->may_overlap) {
+        return RULES_VERSION_OVERLAP;
+    }
+    if (acquire->has_constraints || acquire->knows_reruns || acquire->decline != FIRING_REASON_NONE ||
+        acquire->parents.hash != 0) {
+        return RULES_VERSION_ROLLING;
+    }
     if (acquire->facts.local_s != 0) {
         return RULES_VERSION_LOCAL_TIMES;
     }
@@ -70,6 +84,9 @@ static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 
 static uint32_t version_needed_by_release(const struct release_command *release)
 {
+    if (firing_reason_is_decline(release->report.failure)) {
+        return RULES_VERSION_ROLLING;
+    }
     if ((release->has_outcome && release->outcome == RUN_ENDED) || !run_report_is_empty(&release->report)) {
         return RULES_VERSION_FIRINGS;
     }
@@ -88,8 +105,9 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_NOOP:
     case COMMAND_LEADER:
     case COMMAND_DELETE_SCHEDULE:
-    case COMMAND_REVOKE:
         return RULES_VERSION_FIRST;
+    case COMMAND_REVOKE:
+        return command->revoke.is_stop ? RULES_VERSION_ROLLING : RULES_VERSION_FIRST;
     case COMMAND_RULES:
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
@@ -105,14 +123,28 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_TRANSFER:
         return RULES_VERSION_GROUPS;
     case COMMAND_PUT_TIMETABLE:
-        return version_needed_by_declaration(&command->put_timetable.declaration);
+        return command->put_timetable.has_constraints
+                   ? RULES_VERSION_ROLLING
+                   : version_needed_by_declaration(&command->put_timetable.declaration);
     case COMMAND_TICK:
         return command->tick.locals_s != NULL ? RULES_VERSION_LOCAL_TIMES : RULES_VERSION_FIRINGS;
     case COMMAND_DELETE_TIMETABLE:
+        return slice_is_present(command->delete_timetable.agent) ? RULES_VERSION_FLEET : RULES_VERSION_FIRINGS;
+    case COMMAND_RESUME:
+        return RULES_VERSION_ROLLING;
     case COMMAND_TRIGGER:
+        return command->trigger.is_forced || command->trigger.rerun_of_s != 0 ? RULES_VERSION_ROLLING
+                                                                              : RULES_VERSION_FIRINGS;
     case COMMAND_CLEAR_OCCURRENCES:
     case COMMAND_PURGE_SCHEDULE:
         return RULES_VERSION_FIRINGS;
+    case COMMAND_HEARTBEAT:
+    case COMMAND_AGENT_TIMEOUT:
+    case COMMAND_FORGET_HOST:
+    case COMMAND_PUT_DRAIN:
+    case COMMAND_DELETE_DRAIN:
+    case COMMAND_PUT_NOTIFIER:
+        return RULES_VERSION_FLEET;
     }
     CHECK(!"a command of a known kind");
 }

@@ -32,6 +32,12 @@
 #define RULES_VERSION_GUARDED_FUTURE     5u
 /* … and since when records have local times, and the letter case of a zone's name doesn't matter. */
 #define RULES_VERSION_LOCAL_TIMES        5u
+/* … and since when there are agents, drains and notifiers, and declarers follow presence. */
+#define RULES_VERSION_FLEET              5u
+/* … and since when there are constraints, declines, stops, reruns, and timetables that don't repeat. */
+#define RULES_VERSION_ROLLING            5u
+/* … and since when grants may overlap. */
+#define RULES_VERSION_OVERLAP            5u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

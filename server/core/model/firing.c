@@ -20,6 +20,14 @@ static const char *const reason_names[FIRING_REASONS] = {
     "cooling_down",
     "could_not_start",
     "service_down",
+    "drained",
+    "halted",
+    "declined",
+    "skipped",
+    "hosts_busy",
+    "dependency",
+    "cancelled",
+    "stopped",
 };
 
 const char *firing_state_name(enum firing_state state)
@@ -55,7 +63,8 @@ const char *run_report_field_out_of_range(const struct run_report *report, bool 
         return "exit_code";
     }
     bool may_be_reported =
-        has_failed && firing_reason_is_failure(report->failure) && report->failure != FIRING_REASON_REVOKED;
+        has_failed ? report->failure <= FIRING_REASON_MAX_RUNTIME && report->failure != FIRING_REASON_REVOKED
+                   : firing_reason_is_decline(report->failure);
     return report->failure == FIRING_REASON_NONE || may_be_reported ? NULL : "reason";
 }
 

@@ -11,7 +11,8 @@
  *  - by a tick, for each of its instants that has none and is remembered or above the floor: open, with the
  *    reason service_down if outage_from ≤ planned and outage_to ≥ min(planned + 1 s, end of window), else nobody_asked;
  *  - by a grant whose facts have the timetable's hash. It is marked `unplanned` by the facts, and `ahead` when it lies more than
- *    LIMIT_AHEAD_MS after the wall. A planned instant within a range takes one off its count, and starts as missed;
+ *    LIMIT_AHEAD_MS after the wall; since rules 5, while the wall is not agreed, only if it also lies that far after the cursor.
+ *    A planned instant within a range takes one off its count, and starts as missed;
  *  - by a recorded refusal (below) of a planned instant that is not ahead, lies in no range and whose window is not over, while
  *    fewer than LIMIT_OPEN_FIRINGS are open;
  *  - by a trigger. Its number is the table's next token, which is used up. Since rules 5 so are the tokens before it whose
@@ -41,7 +42,7 @@
  *
  * A refusal is *recorded* as the reason of an open record without attempts or claim: frozen, group_full, cooling_down, and
  * previous_running for lock_held while that occurrence itself is not running. The last one wins. Since rules 5 none is
- * recorded once the window is over.
+ * recorded once the window is over; and a drain is recorded as drained, which replaces only nobody_asked and counts as that in c.
  *
  * A tick does nothing unless the wall is agreed, and its hash and expected cursor are the timetable's. In this order it
  *  - places the cursor if that was 0, or rewinds if its cursor is below the old one;
@@ -125,8 +126,17 @@ enum firing_reason {
     FIRING_REASON_COOLING_DOWN,
     FIRING_REASON_COULD_NOT_START,
     FIRING_REASON_SERVICE_DOWN,
+    FIRING_REASON_DRAINED, /* from here on since rules 5; see constraints.h for the others */
+    FIRING_REASON_HALTED,
+    FIRING_REASON_DECLINED,
+    FIRING_REASON_SKIPPED,
+    FIRING_REASON_HOSTS_BUSY,
+    FIRING_REASON_DEPENDENCY,
+    FIRING_REASON_CANCELLED,
+    /* Failed. */
+    FIRING_REASON_STOPPED,
 };
-#define FIRING_REASONS (FIRING_REASON_SERVICE_DOWN + 1)
+#define FIRING_REASONS (FIRING_REASON_STOPPED + 1)
 
 const char *firing_state_name(enum firing_state state);    /* "open", … */
 const char *firing_reason_name(enum firing_reason reason); /* "exit_code", …; "" for NONE */
@@ -134,12 +144,19 @@ bool firing_reason_parse(struct slice name, enum firing_reason *reason);
 
 static inline bool firing_reason_is_failure(enum firing_reason reason)
 {
-    return reason >= FIRING_REASON_EXIT_CODE && reason <= FIRING_REASON_MAX_RUNTIME;
+    return (reason >= FIRING_REASON_EXIT_CODE && reason <= FIRING_REASON_MAX_RUNTIME) ||
+           reason == FIRING_REASON_STOPPED;
 }
 
 static inline bool firing_reason_is_miss(enum firing_reason reason)
 {
-    return reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_SERVICE_DOWN;
+    return reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_CANCELLED;
+}
+
+/* A host may give it for not running a firing. */
+static inline bool firing_reason_is_decline(enum firing_reason reason)
+{
+    return reason >= FIRING_REASON_DECLINED && reason <= FIRING_REASON_HOSTS_BUSY;
 }
 
 /* What a release says besides its outcome. All zero: nothing. */
@@ -147,7 +164,9 @@ struct run_report {
     struct slice message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     int32_t exit_code;    /* 0 unless has_exit_code */
     bool has_exit_code;
-    enum firing_reason failure; /* NONE; with the outcome `failed` also a reason of failure other than REVOKED */
+    /* NONE. With the outcome `failed` also a reason of failure other than REVOKED and STOPPED; with `abandoned`, since rules 5, a
+     * decline. */
+    enum firing_reason failure;
 };
 
 static inline bool run_report_is_empty(const struct run_report *report)
@@ -155,7 +174,8 @@ static inline bool run_report_is_empty(const struct run_report *report)
     return !slice_is_present(report->message) && !report->has_exit_code && report->failure == FIRING_REASON_NONE;
 }
 
-/* The first field, by its name in the contract, that is out of its range; NULL: none is. */
+/* The first field, by its name in the contract, that is out of its range; NULL: none is. That a decline comes with `abandoned` is left
+ * to apply. */
 const char *run_report_field_out_of_range(const struct run_report *report, bool has_failed);
 
 /* One record, as it is stored. A range stands for `count` missed firings from first_s to planned_s. */
@@ -167,12 +187,14 @@ struct firing_image {
     int64_t local_s;       /* since rules 5; 0: none */
     uint64_t trigger;      /* its number; 0: it is about an instant */
     uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; else 0 */
+    int64_t rerun_of_s;    /* of a trigger, since rules 5; 0: none */
     enum firing_state state;
     enum firing_reason reason; /* while it is open or running: the pending one */
     uint32_t attempts;
     bool is_ahead;
     bool is_unplanned;
     bool is_claimed;
+    bool is_forced;  /* of a trigger, since rules 5: it passes freezes */
     bool was_missed; /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
     bool has_exit_code;
@@ -191,7 +213,7 @@ static inline bool firing_has_been_missed(const struct firing_image *record)
 struct firing_view {
     struct slice schedule_id;
     struct firing_image record;
-    struct slice message; /* of the run, while that is kept; absent: none */
+    struct slice message; /* of the run, while that is kept, or of the newest refusal; absent: none */
 };
 
 /* The occurrence of a record, written into `name`. */

@@ -1,4 +1,4 @@
-/* The packed form of a timetable and of a ledger; see schedule_pack.c for the rest of a schedule.
+/* The packed form of a timetable, of constraints and of a ledger; see schedule_pack.c for the rest of a schedule.
  *
  * A ledger is the number of its hot records, the sums of the cold ones, and then all records, newest first. No record refers to
  * another one, so the cold ones are copied as they are. Each ends with its length, so the oldest is found from the end. */
@@ -25,12 +25,23 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
     put_signed(out, timetable->idle_since_s);
     put_slice(out, &timetable->unplanned_occurrence);
     put_slice(out, &timetable->unplanned_holder);
+    put_slice(out, &timetable->unlisted);
+    put_signed(out, timetable->hostless_wall_ms);
+    put_number(out, timetable->info.estimate_ms);
+    put_slice(out, &timetable->info.description);
+    put_slice(out, &timetable->info.source);
+    put_slice(out, &timetable->note.message);
+    put_signed(out, timetable->note.planned_s);
+    put_number(out, timetable->note.trigger);
+    put_number(out, timetable->note.reason);
     for (struct declarer_image *declarer = draft->declarers; declarer < draft->declarers + timetable->n_declarers;
          declarer++) {
         declarer->name = slice_is_present(declarer->name) ? declarer->name : slice_of("");
         put_slice(out, &declarer->name);
         put_number(out, declarer->hash);
         put_signed(out, declarer->seen_wall_ms);
+        put_number(out, (declarer->is_agent ? 1u : 0u) | (declarer->is_superseded ? 2u : 0u) |
+                            (uint64_t)declarer->constraints_hash << 2);
     }
 }
 
@@ -61,11 +72,58 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     timetable->idle_since_s = take_signed(in);
     timetable->unplanned_occurrence = take_slice(in);
     timetable->unplanned_holder = take_slice(in);
+    timetable->unlisted = take_slice(in);
+    timetable->hostless_wall_ms = take_signed(in);
+    timetable->info.estimate_ms = take_number(in);
+    timetable->info.description = take_slice(in);
+    timetable->info.source = take_slice(in);
+    timetable->note.message = take_slice(in);
+    timetable->note.planned_s = take_signed(in);
+    timetable->note.trigger = take_number(in);
+    timetable->note.reason = (enum firing_reason)take_number(in);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         draft->declarers[i].name = take_slice(in);
         draft->declarers[i].hash = take_number(in);
         draft->declarers[i].seen_wall_ms = take_signed(in);
+        uint64_t flags = take_number(in);
+        draft->declarers[i].is_agent = (flags & 1) != 0;
+        draft->declarers[i].is_superseded = (flags & 2) != 0;
+        draft->declarers[i].constraints_hash = (uint32_t)(flags >> 2);
     }
+}
+
+/* ---- constraints, halt and rest ---- */
+
+void pack_rolling(struct packing *out, struct rolling_image *rolling)
+{
+    struct slice *texts[] = ROLLING_TEXTS(rolling);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        put_slice(out, texts[i]);
+    }
+    put_number(out, rolling->constraints.pause_ms);
+    put_number(out, rolling->constraints.parallel);
+    put_number(out, rolling->constraints.halts);
+    put_number(out, rolling->membership);
+    put_number(out, rolling->halt.token);
+    put_signed(out, rolling->halt.since_wall_ms);
+    put_number(out, rolling->halt.reason);
+    put_number(out, rolling->rest_end_ms);
+}
+
+void unpack_rolling(struct packed *in, struct rolling_image *rolling)
+{
+    struct slice *texts[] = ROLLING_TEXTS(rolling);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        *texts[i] = take_slice(in);
+    }
+    rolling->constraints.pause_ms = take_number(in);
+    rolling->constraints.parallel = (uint32_t)take_number(in);
+    rolling->constraints.halts = take_number(in) != 0;
+    rolling->membership = (enum membership)take_number(in);
+    rolling->halt.token = take_number(in);
+    rolling->halt.since_wall_ms = take_signed(in);
+    rolling->halt.reason = (enum firing_reason)take_number(in);
+    rolling->rest_end_ms = take_number(in);
 }
 
 /* ---- records ---- */
@@ -110,6 +168,8 @@ static void pack_record(struct packing *out, struct firing_image *record)
     if ((flags & RECORD_IS_TRIGGER) != 0) {
         put_number(out, record->trigger);
         put_number(out, record->trigger_key);
+        put_signed(out, record->rerun_of_s);
+        put_number(out, record->is_forced);
     }
     if ((flags & RECORD_HAS_RUN) != 0) {
         put_number(out, record->token);
@@ -149,6 +209,8 @@ static void unpack_record(struct packed *in, struct firing_image *record)
     if ((flags & RECORD_IS_TRIGGER) != 0) {
         record->trigger = take_number(in);
         record->trigger_key = take_number(in);
+        record->rerun_of_s = take_signed(in);
+        record->is_forced = take_number(in) != 0;
     }
     if ((flags & RECORD_HAS_RUN) != 0) {
         record->token = take_number(in);

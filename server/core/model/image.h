@@ -85,6 +85,7 @@ struct run_image {
     /* Since rules 4. */
     bool is_unconfirmed; /* granted provisionally, and never confirmed; its grant, if it has one, is provisional */
     bool is_named;       /* an enforced timetable named its occurrence, so its release needs no outcome */
+    bool may_overlap;    /* as its acquire said; since rules 5 */
     struct run_report report;
 };
 /* Since rules 4, LIMIT_OCCURRENCES_PER_SCHEDULE bounds three kinds apart, by the wall clock of the entry that trims them: past
@@ -98,6 +99,7 @@ struct occurrence_image {
     uint32_t instant_ns;
     uint32_t attempts; /* counted ones */
     bool succeeded;
+    bool is_barred;     /* by a stop; since rules 5 */
     uint64_t run_token; /* of the newest run for it, 0: none; it may be kept no longer */
     uint64_t order;     /* age among the schedule's occurrences: smaller is older */
 };
@@ -117,7 +119,8 @@ struct schedule_image {
     int64_t floor_s;
     uint32_t floor_ns;
     uint64_t next_order;
-    uint64_t forget_ms; /* state time at which it may be forgotten; 0 while it has a lock, a policy or a timetable */
+    uint64_t
+        forget_ms; /* state time at which it may be forgotten; 0 while it has a lock, a policy, a timetable or a halt */
     const struct grant_image *grants;
     size_t n_grants;
     const struct run_image *runs; /* oldest first */
@@ -129,11 +132,28 @@ struct schedule_image {
     struct timetable_image timetable;
     const struct firing_image *firings; /* newest first; FIRINGS_MAX at most */
     size_t n_firings;
+    /* Since rules 5. */
+    bool is_notifier;
+    struct slice notifier_state; /* absent: none was stored */
+    struct rolling_image rolling;
 };
+
+/* The job that its constraints name, or else its own id. */
+static inline struct slice schedule_job(const struct schedule_image *image)
+{
+    return slice_is_present(image->rolling.constraints.job) ? image->rolling.constraints.job : image->id;
+}
+
+/* Its lock is a notifier's: no freeze or drain blocks it, and it is no job. */
+static inline bool schedule_is_notifier(const struct schedule_image *image)
+{
+    return image->is_notifier && !image->has_timetable;
+}
 
 struct group_image {
     struct slice name;
     uint32_t slots;
+    bool is_implicit; /* created by constraints; since rules 5 */
 };
 struct freeze_image {
     struct slice scope;

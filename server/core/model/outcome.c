@@ -46,10 +46,13 @@ static bool policy_answers(const struct outcome *outcome, struct slice schedule_
     return outcome->has_policy && slice_equal(outcome->policy.schedule_id, schedule_id);
 }
 
-static bool runs_answer(const struct outcome *outcome, struct slice schedule_id)
+static bool runs_answer(const struct outcome *outcome, const struct revoke_command *revoke)
 {
     for (size_t i = 0; i < outcome->n_runs; i++) {
-        if (outcome->runs[i].outcome != RUN_REVOKED || !slice_equal(outcome->runs[i].schedule_id, schedule_id)) {
+        const struct slice id = outcome->runs[i].schedule_id;
+        bool is_covered = slice_equal(id, revoke->schedule_id) ||
+                          (revoke->is_stop && slice_is_present(member_host(id, revoke->schedule_id)));
+        if (outcome->runs[i].outcome != RUN_REVOKED || !is_covered) {
             return false;
         }
     }
@@ -117,7 +120,7 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     case COMMAND_DELETE_SCHEDULE:
         return policy_answers(outcome, command->delete_schedule.schedule_id);
     case COMMAND_REVOKE:
-        return runs_answer(outcome, command->revoke.schedule_id);
+        return runs_answer(outcome, &command->revoke);
     case COMMAND_RENEW_BATCH:
         return results_answer(outcome, &command->renew_batch);
     case COMMAND_PUT_GROUP:
@@ -140,6 +143,15 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
         return timetable_answers(outcome, command->delete_timetable.schedule_id);
     case COMMAND_TRIGGER:
         return outcome->firing != NULL && slice_equal(outcome->firing->schedule_id, command->trigger.schedule_id);
+    case COMMAND_HEARTBEAT:
+        return outcome->fleet.revision != 0;
+    case COMMAND_PUT_DRAIN:
+    case COMMAND_DELETE_DRAIN:
+        return outcome->has_freeze && outcome->freeze.is_drain;
+    case COMMAND_AGENT_TIMEOUT:
+    case COMMAND_FORGET_HOST:
+    case COMMAND_PUT_NOTIFIER:
+    case COMMAND_RESUME:
     case COMMAND_TICK:
     case COMMAND_CLEAR_OCCURRENCES:
     case COMMAND_PURGE_SCHEDULE:

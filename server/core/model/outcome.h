@@ -31,7 +31,10 @@
     X(WOULD_LOSE_QUORUM, "would_lose_quorum")                                                                          \
     X(NO_TIMETABLE, "no_timetable")                                                                                    \
     X(OUTSIDE_WINDOW, "outside_window")                                                                                \
-    X(NOT_READY, "not_ready")
+    X(NOT_READY, "not_ready")                                                                                          \
+    X(UNKNOWN_REVISION, "unknown_revision")                                                                            \
+    X(HOST_IS_UP, "host_is_up")                                                                                        \
+    X(FIRING_OPEN, "firing_open")
 
 enum outcome_code {
 #define X(name, text) OUTCOME_##name,
@@ -99,7 +102,7 @@ struct group_view {
     struct slice name;
     uint32_t slots;
     uint64_t held;      /* live grants that take its slots; may be above `slots` after these were lowered */
-    uint64_t schedules; /* whose policies name it */
+    uint64_t schedules; /* whose policies or constraints name it */
 };
 
 struct freeze_view {
@@ -110,6 +113,9 @@ struct freeze_view {
     uint64_t remaining_ms; /* rounded down */
     int64_t created_wall_ms;
     int64_t expires_wall_ms; /* wall clock of the last entry + remaining_ms */
+    /* A drain is shown as a freeze of "*". One without an end has LIMIT_FREEZE_MS left. */
+    bool is_drain;
+    bool is_endless;
 };
 
 /* What becomes of a member, as events tell it. */
@@ -140,6 +146,10 @@ struct acquire_notes {
     enum declaration_status declaration; /* also of PUT_TIMETABLE */
     const struct slice *conflicts;       /* with a declaration: declarers, LIMIT_DECLARERS at most */
     size_t n_conflicts;
+    /* Since rules 5. */
+    enum obstacle obstacle;
+    int64_t planned_s; /* DONE of a trigger: its rerun_of_s, or else its instant; otherwise 0 */
+    bool is_rerun;
 };
 
 /* What apply answers. Slices and `holders` point into the table and are valid until its next change; an outcome that was
@@ -159,7 +169,8 @@ struct outcome {
         has_run; /* DONE of release, but for one without a token that found nothing; GRANT_ENDED, LOCK_LOST, OCCURRENCE_DONE, ATTEMPTS_EXHAUSTED when kept */
     struct run_view run;
 
-    /* DONE of revoke: the runs of the grants that are revoked now, in the order of their tokens; maybe none. */
+    /* DONE of revoke: the runs of the grants that are revoked now, in the order of their tokens; maybe none. Of a
+     * stop, LIMIT_SLOTS at most, by schedule. */
     const struct run_view *runs;
     size_t n_runs;
 
@@ -174,7 +185,7 @@ struct outcome {
     bool has_group;
     struct group_view group;
 
-    /* FROZEN: the freeze in scope that ends last. DONE of put and delete of a freeze. */
+    /* FROZEN: the freeze in scope that ends last, or else the drain. DONE of put and delete of either. */
     bool has_freeze;
     struct freeze_view freeze;
 
@@ -188,8 +199,11 @@ struct outcome {
     size_t n_results;
 
     uint64_t remaining_ms; /* COOLING_DOWN */
+    /* DONE: the firings that a stop has barred, the halts that RESUME has ended, the schedules of a rolling job's trigger. */
+    uint32_t n_affected;
 
     struct acquire_notes notes;
+    struct fleet_notes fleet;
     /* DONE of put and delete of a timetable; else NULL. `repeated`: nothing changed. */
     const struct timetable_view *timetable;
     bool is_timetable_gone;           /* the delete removed it, and `timetable` is what it was */

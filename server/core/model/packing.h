@@ -113,6 +113,8 @@ static inline struct slice take_slice(struct packed *in)
  * every schedule a third slower. */
 void pack_timetable(struct packing *out, struct schedule_draft *draft);
 void pack_ledger(struct packing *out, struct schedule_draft *draft);
+void pack_rolling(struct packing *out, struct rolling_image *rolling);
+void unpack_rolling(struct packed *in, struct rolling_image *rolling);
 void unpack_timetable(struct packed *in, struct schedule_draft *draft);
 void unpack_ledger(struct packed *in, struct schedule_draft *draft);
 void unpack_definition(struct packed *in, struct timetable_definition *definition, int64_t *next_s); /* its beginning */

@@ -56,6 +56,28 @@ static const char *refuse_lock(const struct permit *permit, struct slice schedul
     return slice_is_present(permit->holder) && !slice_equal(permit->holder, holder) ? not_its_holder : NULL;
 }
 
+static const char *refuse_constrained(const struct permit *permit, struct slice schedule_id, struct slice holder,
+                                      const struct constraints *constraints)
+{
+    const char *refused = refuse_lock(permit, schedule_id, holder);
+    if (refused != NULL) {
+        return refused;
+    }
+    if (slice_is_present(constraints->job) && !permit_covers(permit, constraints->job)) {
+        return "The token's prefixes don't cover constraints.job. Use a token that covers the whole job.";
+    }
+    if (slice_is_present(constraints->group) && !permit_covers(permit, constraints->group)) {
+        return "The token's prefixes don't cover constraints.group. Give the group a name within them.";
+    }
+    struct slice parent;
+    for (struct slice rest = constraints->after; lines_next(&rest, &parent);) {
+        if (!permit_covers(permit, parent)) {
+            return "The token's prefixes don't cover every job in constraints.after. Use a token that covers them.";
+        }
+    }
+    return NULL;
+}
+
 static const char *refuse_batch(const struct permit *permit, const struct renew_batch_command *batch)
 {
     const char *refused = NULL;
@@ -63,6 +85,23 @@ static const char *refuse_batch(const struct permit *permit, const struct renew_
         refused = refuse_lock(permit, batch->renewals[i].schedule_id, batch->bound_holder);
     }
     return refused;
+}
+
+/* The table compares the command's prefixes with the jobs that the agent had before. */
+static const char *refuse_heartbeat(const struct permit *permit, const struct heartbeat_command *heartbeat)
+{
+    bool is_covered = permit_covers_all(permit) || slice_is_present(heartbeat->prefixes);
+    struct slice name;
+    for (struct slice prefixes = heartbeat->prefixes; is_covered && prefixes_next(&prefixes, &name);) {
+        is_covered = permit_covers(permit, name);
+    }
+    for (struct slice jobs = heartbeat->report.jobs; is_covered && lines_next(&jobs, &name);) {
+        is_covered = permit_covers(permit, name);
+    }
+    if (!is_covered) {
+        return not_covered;
+    }
+    return slice_is_present(permit->holder) && !slice_equal(permit->holder, heartbeat->host) ? not_its_holder : NULL;
 }
 
 const char *permit_refuse(const struct permit *permit, const struct command *command)
@@ -75,7 +114,8 @@ const char *permit_refuse(const struct permit *permit, const struct command *com
     }
     switch (command->kind) {
     case COMMAND_ACQUIRE:
-        return refuse_lock(permit, command->acquire.schedule_id, command->acquire.holder);
+        return refuse_constrained(permit, command->acquire.schedule_id, command->acquire.holder,
+                                  &command->acquire.constraints);
     case COMMAND_RENEW:
         return refuse_lock(permit, command->renew.schedule_id, command->renew.bound_holder);
     case COMMAND_RELEASE:
@@ -85,11 +125,16 @@ const char *permit_refuse(const struct permit *permit, const struct command *com
     case COMMAND_PUT_TIMETABLE:
         return command->put_timetable.declaration.is_admin
                    ? too_weak
-                   : refuse_lock(permit, command->put_timetable.schedule_id, command->put_timetable.holder);
+                   : refuse_constrained(permit, command->put_timetable.schedule_id, command->put_timetable.holder,
+                                        &command->put_timetable.constraints);
     case COMMAND_DELETE_TIMETABLE:
         return command->delete_timetable.is_admin
                    ? too_weak
                    : refuse_lock(permit, command->delete_timetable.schedule_id, command->delete_timetable.holder);
+    case COMMAND_HEARTBEAT:
+        return refuse_heartbeat(permit, &command->heartbeat);
+    case COMMAND_PUT_NOTIFIER:
+        return refuse_lock(permit, command->put_notifier.schedule_id, command->put_notifier.bound_holder);
     default:
         return too_weak;
     }

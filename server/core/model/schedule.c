@@ -210,15 +210,6 @@ struct occurrence_runs draft_find_runs(const struct schedule_draft *draft, const
     return runs;
 }
 
-uint32_t schedule_max_attempts(const struct schedule_image *image, uint32_t rules_version)
-{
-    uint32_t of_policy =
-        (image->has_policy ? &image->policy.policy : rules_default_policy(rules_version))->max_attempts;
-    const struct timetable_definition *timetable = &image->timetable.definition;
-    bool timetable_decides = image->has_timetable && (timetable->is_enforced || timetable->max_attempts > of_policy);
-    return timetable_decides ? timetable->max_attempts : of_policy;
-}
-
 struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,
                                              uint32_t rules_version)
 {
@@ -235,6 +226,7 @@ struct occurrence_history draft_find_history(struct schedule_draft *draft, const
         history.success = record->succeeded ? record : history.success;
         history.attempts += record->attempts;
         history.is_running |= schedule_image_has_grant(&draft->image, record->run_token);
+        history.is_barred |= record->is_barred;
         history.has_instant_record |= record->is_instant;
     }
     return history;
@@ -290,12 +282,14 @@ void draft_trim(struct schedule_draft *draft, uint64_t token, const struct table
 
 bool draft_is_empty(const struct schedule_draft *draft)
 {
-    return draft->image.n_runs == 0 && !draft->image.has_policy && !draft->image.has_timetable && !ledger_exists(draft);
+    return draft->image.n_runs == 0 && !draft->image.has_policy && !draft->image.has_timetable &&
+           !ledger_exists(draft) && !draft->image.is_notifier && !rolling_is_used(&draft->image.rolling);
 }
 
 void draft_set_forgetting(struct schedule_draft *draft, uint64_t now_ms)
 {
-    bool stays = draft->image.n_grants > 0 || draft->image.has_policy || draft->image.has_timetable;
+    bool stays = draft->image.n_grants > 0 || draft->image.has_policy || draft->image.has_timetable ||
+                 draft->image.rolling.halt.token != 0;
     draft->image.forget_ms = stays ? 0 : now_ms + LIMIT_FORGET_MS;
 }
 
@@ -342,7 +336,9 @@ static uint64_t count_group_bytes(struct slice group)
 
 static size_t count_timetable_bytes(const struct timetable_image *timetable)
 {
-    size_t bytes = COUNTED_TIMETABLE_BYTES + timetable->definition.cron.len + timetable->definition.timezone.len;
+    size_t bytes = COUNTED_TIMETABLE_BYTES + timetable->definition.cron.len + timetable->definition.timezone.len +
+                   timetable->unlisted.len + timetable->info.description.len + timetable->info.source.len +
+                   timetable->note.message.len;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         bytes += COUNTED_DECLARER_BYTES + timetable->declarers[i].name.len;
     }
@@ -351,7 +347,11 @@ static size_t count_timetable_bytes(const struct timetable_image *timetable)
 
 uint32_t schedule_image_count_bytes(const struct schedule_image *image)
 {
-    size_t bytes = COUNTED_SCHEDULE_BYTES + image->id.len;
+    size_t bytes = COUNTED_SCHEDULE_BYTES + image->id.len + image->notifier_state.len;
+    const struct constraints *constraints = &image->rolling.constraints;
+    if (!constraints_are_empty(constraints)) {
+        bytes += COUNTED_CONSTRAINTS_BYTES + constraints->job.len + constraints->group.len + constraints->after.len;
+    }
     if (image->has_policy) {
         bytes += COUNTED_POLICY_BYTES + image->policy.policy.description.len + image->policy.policy.group.len;
     }

@@ -34,8 +34,9 @@ static inline struct slice schedule_id(const struct schedule *schedule)
     struct slice id = {.base = schedule->bytes, .len = schedule->id_len};
     return id;
 }
-uint64_t schedule_forget_ms(const struct schedule *schedule); /* 0: it has a lock, a policy or a timetable */
+uint64_t schedule_forget_ms(const struct schedule *schedule);                     /* 0: it is not to be forgotten */
 void schedule_plan(const struct schedule *schedule, struct timetable_plan *plan); /* it has a timetable */
+bool schedule_policy(const struct schedule *schedule, struct policy *policy);     /* false: it has none */
 
 /* ---- unpacked ---- */
 
@@ -44,6 +45,8 @@ void schedule_plan(const struct schedule *schedule, struct timetable_plan *plan)
 #define DRAFT_KEY_BYTES   32u /* what a node makes for a client that brings none: lower-case hexadecimal */
 #define DRAFT_OCCURRENCES (OCCURRENCES_MAX + 1)
 #define DRAFT_FIRINGS     (FIRINGS_MAX + LIMIT_TICK_INSTANTS + 1 + OCCURRENCES_MAX) /* a tick with a gap adds the most */
+
+#define DRAFT_UNLISTED_BYTES ((size_t)(LIMIT_UNLISTED + 1) * UNLISTED_BYTES)
 
 /* The older records of a ledger, which stay packed until somebody needs them (ledger.h). None is open, running or claimed. */
 struct cold_firings {
@@ -72,6 +75,7 @@ struct schedule_draft {
     struct occurrence_image occurrences[DRAFT_OCCURRENCES];
     uint8_t keys[DRAFT_RUNS][DRAFT_KEY_BYTES]; /* of unpacked runs, which the block has as half as many bytes */
     struct declarer_image declarers[LIMIT_DECLARERS];
+    uint8_t unlisted[DRAFT_UNLISTED_BYTES]; /* once they were changed */
     struct firing_image firings[DRAFT_FIRINGS];
 };
 
@@ -144,6 +148,7 @@ struct occurrence_history {
     const struct occurrence_image *success; /* NULL: none */
     uint32_t attempts;
     bool is_running;
+    bool is_barred;
     bool has_instant_record; /* one was stored as an instant, and so was checked against the floor */
 };
 struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,
@@ -152,9 +157,6 @@ struct occurrence_history draft_find_history(struct schedule_draft *draft, const
 /* An instant at or below the floor that isn't remembered may have run. */
 bool schedule_is_below_floor(const struct schedule_image *image, struct instant instant,
                              const struct table_image *numbers);
-
-/* Starts of one occurrence that policy and timetable allow. */
-uint32_t schedule_max_attempts(const struct schedule_image *image, uint32_t rules_version);
 
 /* Adds at the end what a new grant brings. There must be room: grants are within the slots, and the other two are
  * brought back within their limits after each addition. */
@@ -201,6 +203,7 @@ struct schedule_due schedule_image_due(const struct schedule_image *image);
 #define COUNTED_OCCURRENCE_BYTES  48u
 #define COUNTED_TIMETABLE_BYTES   512u /* with its last unplanned instant and holder, whatever their lengths */
 #define COUNTED_DECLARER_BYTES    24u
+#define COUNTED_CONSTRAINTS_BYTES 1024u /* with their index */
 #define COUNTED_FIRING_BYTES      48u
 uint32_t schedule_image_count_bytes(const struct schedule_image *image);
 uint32_t draft_count_bytes(const struct schedule_draft *draft); /* with its cold firings */

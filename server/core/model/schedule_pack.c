@@ -110,12 +110,14 @@ static inline bool key_to_bytes(const struct schedule_draft *draft, struct slice
 #define RUN_IS_UNCONFIRMED 128u
 #define RUN_IS_NAMED       256u
 #define RUN_HAS_REPORT     512u
+#define RUN_MAY_OVERLAP    1024u
 
 static unsigned run_flags(const struct run_image *run)
 {
     return (run->is_released ? RUN_IS_RELEASED : 0) | (slice_is_present(run->occurrence) ? RUN_HAS_OCCURRENCE : 0) |
            (slice_is_present(run->actor) ? RUN_HAS_REVOKER : 0) | (run->is_unconfirmed ? RUN_IS_UNCONFIRMED : 0) |
-           (run->is_named ? RUN_IS_NAMED : 0) | (run_report_is_empty(&run->report) ? 0 : RUN_HAS_REPORT);
+           (run->is_named ? RUN_IS_NAMED : 0) | (run_report_is_empty(&run->report) ? 0 : RUN_HAS_REPORT) |
+           (run->may_overlap ? RUN_MAY_OVERLAP : 0);
 }
 
 /* What a run's numbers are near: those of the run before. For the first it is the token of the first grant, since mostly
@@ -180,7 +182,8 @@ static void pack_run(struct packing *out, struct schedule_draft *draft, size_t p
 static void pack_occurrence(struct packing *out, struct occurrence_image *occurrence)
 {
     put_slice(out, &occurrence->name);
-    put_number(out, (occurrence->is_instant ? 1u : 0u) | (occurrence->succeeded ? 2u : 0u));
+    put_number(out, (occurrence->is_instant ? 1u : 0u) | (occurrence->succeeded ? 2u : 0u) |
+                        (occurrence->is_barred ? 4u : 0u));
     if (occurrence->is_instant) {
         put_signed(out, occurrence->instant_s);
         put_number(out, occurrence->instant_ns);
@@ -234,6 +237,10 @@ static void pack_policy(struct packing *out, struct policy_image *image)
 static void pack_rest(struct packing *out, struct schedule_draft *draft)
 {
     struct schedule_image *image = &draft->image;
+    bool is_rolling = rolling_is_used(&image->rolling);
+    if (image->has_policy) {
+        pack_policy(out, &image->policy);
+    }
     if (image->has_timetable) {
         struct packing copy = *out;
         pack_timetable(&copy, draft);
@@ -241,9 +248,15 @@ static void pack_rest(struct packing *out, struct schedule_draft *draft)
     } else if (image->n_grants == 0 && !image->has_policy) {
         put_number(out, image->forget_ms);
     }
-    put_number(out, (uint64_t)image->n_runs << 2 | (image->has_success ? 2u : 0u) | (image->has_floor ? 1u : 0u));
-    if (image->has_policy) {
-        pack_policy(out, &image->policy);
+    put_number(out, (uint64_t)image->n_runs << 4 | (is_rolling ? 8u : 0u) | (image->is_notifier ? 4u : 0u) |
+                        (image->has_success ? 2u : 0u) | (image->has_floor ? 1u : 0u));
+    if (image->is_notifier) {
+        put_slice(out, &image->notifier_state);
+    }
+    if (is_rolling) {
+        struct packing copy = *out;
+        pack_rolling(&copy, &image->rolling);
+        *out = copy;
     }
     if (image->has_success) {
         put_number(out, image->last_success_ms);
@@ -273,15 +286,16 @@ static void pack_rest(struct packing *out, struct schedule_draft *draft)
 
 /* More than the fields of one item of a schedule can take, but for its strings: at most thirteen numbers of at
  * most ten bytes, a fingerprint, and the lengths. */
-#define PACKED_ITEM_BYTES 160u
+#define PACKED_ITEM_BYTES    160u
+#define UNCOUNTED_TEXT_BYTES ((size_t)3 * LIMIT_NAME_BYTES) /* of a halt and a rest */
 
 struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch)
 {
     struct schedule_image *image = &draft->image;
     uint32_t counted_bytes = draft_count_bytes(draft); /* all strings are in there */
     size_t items =
-        4 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings + image->timetable.n_declarers;
-    size_t room = counted_bytes + draft->cold.bytes.len + items * PACKED_ITEM_BYTES;
+        6 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings + image->timetable.n_declarers;
+    size_t room = counted_bytes + draft->cold.bytes.len + items * PACKED_ITEM_BYTES + UNCOUNTED_TEXT_BYTES;
     buffer_clear(scratch);
     uint8_t *begin = buffer_extend(scratch, room);
     struct packing out = {.at = begin};
@@ -332,6 +346,7 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     run->outcome = (int)(head >> RUN_OUTCOME_SHIFT & RUN_OUTCOME_MASK);
     run->is_unconfirmed = (head & RUN_IS_UNCONFIRMED) != 0;
     run->is_named = (head & RUN_IS_NAMED) != 0;
+    run->may_overlap = (head & RUN_MAY_OVERLAP) != 0;
     run->is_released = (head & RUN_IS_RELEASED) != 0;
     const struct near near = near_of(draft, position);
     run->token = take_difference(in, near.token);
@@ -364,6 +379,7 @@ static void unpack_occurrence(struct packed *in, struct occurrence_image *occurr
     uint64_t flags = take_number(in);
     occurrence->is_instant = (flags & 1) != 0;
     occurrence->succeeded = (flags & 2) != 0;
+    occurrence->is_barred = (flags & 4) != 0;
     occurrence->instant_s = occurrence->is_instant ? take_signed(in) : 0;
     occurrence->instant_ns = occurrence->is_instant ? (uint32_t)take_number(in) : 0;
     occurrence->attempts = (uint32_t)take_number(in);
@@ -418,22 +434,7 @@ uint64_t schedule_forget_ms(const struct schedule *schedule)
     return head.n_grants > 0 || head.has_policy || head.has_timetable ? 0 : take_number(&in);
 }
 
-void schedule_plan(const struct schedule *schedule, struct timetable_plan *plan)
-{
-    struct packed in = packed_of(schedule);
-    const struct schedule_head head = unpack_head(&in);
-    CHECK(head.has_timetable);
-    for (size_t i = 0; i < head.n_grants; i++) {
-        struct slice group;
-        (void)unpack_token(&in, &group);
-    }
-    unpack_definition(&in, &plan->definition, &plan->next_s);
-    plan->schedule_id = schedule_id(schedule);
-    plan->hash = timetable_instants_hash(&plan->definition);
-    plan->due_s = head.due_s;
-}
-
-static void unpack_policy(struct packed *in, struct policy_image *image)
+static inline void unpack_policy(struct packed *in, struct policy_image *image)
 {
     image->policy.estimate_ms = take_number(in);
     image->policy.margin_ms = take_number(in);
@@ -446,16 +447,58 @@ static void unpack_policy(struct packed *in, struct policy_image *image)
     image->created_ms = take_number(in);
 }
 
+/* The timetable follows. */
+static struct schedule_head unpack_through_policy(struct packed *in, struct policy_image *policy)
+{
+    const struct schedule_head head = unpack_head(in);
+    for (size_t i = 0; i < head.n_grants; i++) {
+        struct slice group;
+        (void)unpack_token(in, &group);
+    }
+    *policy = (struct policy_image){.policy.group = head.policy_group};
+    if (head.has_policy) {
+        unpack_policy(in, policy);
+    }
+    return head;
+}
+
+bool schedule_policy(const struct schedule *schedule, struct policy *policy)
+{
+    struct packed in = packed_of(schedule);
+    struct policy_image image;
+    bool has_policy = unpack_through_policy(&in, &image).has_policy;
+    *policy = image.policy;
+    return has_policy;
+}
+
+void schedule_plan(const struct schedule *schedule, struct timetable_plan *plan)
+{
+    struct packed in = packed_of(schedule);
+    struct policy_image policy;
+    const struct schedule_head head = unpack_through_policy(&in, &policy);
+    CHECK(head.has_timetable);
+    unpack_definition(&in, &plan->definition, &plan->next_s);
+    plan->schedule_id = schedule_id(schedule);
+    plan->hash = timetable_instants_hash(&plan->definition);
+    plan->due_s = head.due_s;
+}
+
 /* All but the arrays. */
 static void unpack_image(struct packed *in, struct schedule_image *image)
 {
     image->forget_ms = image->n_grants > 0 || image->has_policy || image->has_timetable ? 0 : take_number(in);
     uint64_t flags = take_number(in);
-    image->n_runs = (size_t)(flags >> 2);
+    image->n_runs = (size_t)(flags >> 4);
+    image->is_notifier = (flags & 4) != 0;
     image->has_floor = (flags & 1) != 0;
     image->has_success = (flags & 2) != 0;
-    if (image->has_policy) {
-        unpack_policy(in, &image->policy);
+    if (image->is_notifier) {
+        image->notifier_state = take_slice(in);
+    }
+    if ((flags & 8) != 0) {
+        struct packed copy = *in;
+        unpack_rolling(&copy, &image->rolling);
+        *in = copy;
     }
     if (image->has_success) {
         image->last_success_ms = take_number(in);
@@ -493,6 +536,9 @@ void schedule_unpack(const struct schedule *schedule, struct schedule_draft *dra
     image->policy.policy.group = head.policy_group;
     for (size_t i = 0; i < image->n_grants; i++) {
         draft->grants[i].token = unpack_token(&in, &draft->grants[i].group);
+    }
+    if (head.has_policy) {
+        unpack_policy(&in, &image->policy);
     }
     if (head.has_timetable) {
         struct packed copy = in;

@@ -29,6 +29,17 @@ const char *timetable_field_out_of_range(const struct timetable_definition *defi
     return definition->retry_delay_ms > LIMIT_WINDOW_MS ? "retry_delay_ms" : NULL;
 }
 
+const char *job_info_field_out_of_range(const struct job_info *info)
+{
+    if (info->estimate_ms > LIMIT_TTL_MS) {
+        return "estimated_duration_ms";
+    }
+    if (info->description.len > LIMIT_REASON_BYTES) {
+        return "description";
+    }
+    return info->source.len > LIMIT_NAME_BYTES ? "source" : NULL;
+}
+
 bool timetable_has_marker(const struct timetable_definition *definition)
 {
     return slice_begins(definition->cron, slice_of(TIMETABLE_DST_MARKER));
@@ -93,4 +104,15 @@ const char *declaration_status_name(enum declaration_status status)
     static const char *const names[] = {"", "unchanged", "declared", "differs", "enforced", "capacity", "invalid"};
     CHECK((size_t)status < sizeof names / sizeof names[0]);
     return names[status];
+}
+
+int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s)
+{
+    return definition->window_ms != 0 ? planned_s * 1000 + (int64_t)definition->window_ms : next_s * 1000;
+}
+
+bool timetable_repeats(const struct timetable_definition *definition)
+{
+    const struct slice cron = timetable_without_marker(definition).cron;
+    return !slice_begins(cron, slice_of("@manual")) && !slice_begins(cron, slice_of("@at "));
 }

@@ -36,12 +36,35 @@
  * Withdrawing a declarer deletes the timetable if it is not enforced and all remaining declarers are stale. Deleting it drops
  * open records as in 4 and closes the other open ones.
  *
+ * Since rules 5 declarers follow presence (fleet.h). A declarer is an *agent* if, when it last declared, an agent of that host was
+ * up and listed the schedule. An agent is *active* while that holds, and any other declarer while it is not stale.
+ *  - In 3, an agent's `keeps_existing` is ignored if the timetable is *orphaned*: it is not enforced, and no declarer, stale or not,
+ *    has the definition in force. When a withdrawal or a forgotten agent leaves it so, its job lists get a new orphan_index.
+ *    When a declarer with the definition in force, which is not enforced, withdraws or is forgotten, the others with that definition lose
+ *    their entries too if none of them is active and an active agent has an entry with another.
+ *  - In 5, an entry is also rewritten when it becomes or ceases to be an agent, or is superseded. The author of a new definition always
+ *    gets an entry. A full list gives up its longest unseen one, but not the last with the definition in force to a declarer with
+ *    another. A declarer that is no agent and gets no entry, or loses it and is not stale, is *unlisted*: its name's hash is kept with
+ *    the day on which it was seen. It is stale like a declarer that was seen at the end of that day, and is dropped then when
+ *    the unlisted are next written. Beyond LIMIT_UNLISTED they share the hash 0, which nobody can withdraw. An unlisted declarer that
+ *    declares as an agent is no longer unlisted, even if it gets no entry.
+ *  - An author that is new or had declared something else *supersedes* all other declarers that are no agents. In 6, a conflict is
+ *    active and not superseded. So two hosts that keep overwriting each other conflict, and a change that is being rolled out does not.
+ *  - A withdrawal with `agent` does nothing while another agent of that host is up and lists the schedule. Otherwise it counts even
+ *    if the holder has no entry. It deletes a timetable that is not enforced if no declarer is active, all unlisted ones are stale, and
+ *    no agent of another host is up and lists the schedule.
+ *  - Forgetting an agent withdraws its host where that is an agent and no other agent of it lists the schedule. It deletes no timetable.
+ *    If its job list goes with it, `hostless_wall_ms` keeps the list's lost_wall_ms, until a declarer that is no agent is recorded.
+ *  - The description of a job (struct job_info) is updated by every PUT that is not INVALID or CAPACITY, and by an acquire that is
+ *    granted; in both cases only if there is room.
+ *
  * A schedule with a timetable is not forgotten. `idle_since_s` is the first firing that was missed as nobody_asked since the
  * last grant, trigger, recorded refusal or change by a declaration. A tick that closes such a miss LIMIT_FORGET_MS or more
  * after it deletes the whole schedule, unless that has a policy, a live grant or an enforced timetable. */
 #ifndef BATON_CORE_MODEL_TIMETABLE_H
 #define BATON_CORE_MODEL_TIMETABLE_H
 
+#include "core/model/constraints.h"
 #include "core/model/firing.h"
 
 #define TIMETABLE_DST_MARKER "DST=cron " /* the start of a normalized expression */
@@ -66,6 +89,8 @@ uint64_t timetable_definition_hash(const struct timetable_definition *definition
 /* Whether two such hashes are of definitions that differ at most in the DST marker. */
 bool timetable_hashes_agree(uint64_t a, uint64_t b);
 
+int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s);
+bool timetable_repeats(const struct timetable_definition *definition); /* false: @manual or @at */
 bool timetable_has_marker(const struct timetable_definition *definition);
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition);
 
@@ -73,13 +98,30 @@ struct timetable_definition timetable_without_marker(const struct timetable_defi
 struct timetable_definition timetable_spelled_like(const struct timetable_definition *definition,
                                                    const struct timetable_definition *in_force, uint32_t rules_version);
 
+/* Informs, and never conflicts. Since rules 5. Stored, 0 and absent mean none. In a declaration an absent text keeps the stored
+ * one, and an empty one clears it. */
+struct job_info {
+    uint64_t estimate_ms;     /* up to LIMIT_TTL_MS */
+    struct slice description; /* up to LIMIT_REASON_BYTES of UTF-8 */
+    struct slice source;      /* up to LIMIT_NAME_BYTES of UTF-8 */
+};
+const char *job_info_field_out_of_range(const struct job_info *info);
+
 struct declaration {
     struct timetable_definition definition;
+    struct job_info info;
+    bool has_estimate;   /* false: info.estimate_ms is 0, and the stored one stays */
     bool keeps_existing; /* "replace": false */
     /* May set `is_enforced`, and change an enforced timetable. Never set for the declaration of an acquire. The API should leave it
      * unset for a PUT that names a holder and omits `enforced`, so that agents change no enforced timetable without auth. */
     bool is_admin;
 };
+
+static inline bool declaration_informs(const struct declaration *declaration)
+{
+    return declaration->has_estimate || slice_is_present(declaration->info.description) ||
+           slice_is_present(declaration->info.source);
+}
 
 enum declaration_status {
     DECLARATION_NONE, /* the command had none, or was refused before it was looked at */
@@ -123,9 +165,11 @@ struct declarer_view {
     bool is_conflict;
 };
 
-/* Stale declarers are left out. */
+/* Stale declarers are left out, unless they are active. */
 struct timetable_view {
     struct timetable_plan plan;
+    struct constraints constraints; /* as stored in this schedule */
+    struct job_info info;
     bool has_changed;   /* expression or zone, since it was installed */
     int64_t changed_ms; /* state time, less the downtime since; may be negative. Its age is now_ms − changed_ms */
     struct declarer_view declarers[LIMIT_DECLARERS];
@@ -146,7 +190,21 @@ struct declarer_image {
     struct slice name; /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
     uint64_t hash;     /* timetable_definition_hash */
     int64_t seen_wall_ms;
+    bool is_agent; /* from here on since rules 5 */
+    bool is_superseded;
+    uint32_t constraints_hash; /* of what it last stated */
 };
+
+/* The message of the newest recorded refusal. Views show it with that record, while it has this reason. */
+struct refusal_note {
+    struct slice message; /* 1 … LIMIT_REASON_BYTES; absent: there is no note, and the rest is zero */
+    int64_t planned_s;
+    uint64_t trigger;
+    enum firing_reason reason;
+};
+
+/* An unlisted declarer: 32 bits of its name's checksum_64 with the lowest one set, and the day since 1970; both little-endian. */
+#define UNLISTED_BYTES 8u
 
 struct timetable_image {
     struct timetable_definition definition;
@@ -160,6 +218,11 @@ struct timetable_image {
     struct slice unplanned_holder;          /* both present or both absent */
     const struct declarer_image *declarers; /* in the order in which they came */
     size_t n_declarers;
+    /* Since rules 5. */
+    struct slice unlisted; /* up to LIMIT_UNLISTED + 1 entries, in the order in which they were written; absent: none */
+    int64_t hostless_wall_ms;
+    struct job_info info;
+    struct refusal_note note;
 };
 
 #endif

@@ -18,6 +18,11 @@ struct table_node *table_open_draft(struct lock_table *table, struct slice sched
     return node;
 }
 
+void table_reopen_draft(struct lock_table *table, const struct table_node *node)
+{
+    schedule_unpack(table_schedule(table, node), &table->draft);
+}
+
 void table_date_success(const struct lock_table *table, struct schedule_draft *draft)
 {
     draft->image.has_success = true;

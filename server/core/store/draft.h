@@ -6,6 +6,8 @@
 
 /* Fills the draft with the schedule; NULL when it isn't remembered, and then the draft is empty. */
 struct table_node *table_open_draft(struct lock_table *table, struct slice schedule_id);
+/* Fills it anew with a schedule that was kept, so that its slices outlive the changes of other schedules. */
+void table_reopen_draft(struct lock_table *table, const struct table_node *node);
 
 /* The two doors through which a grant goes: its run ends, and its slot becomes free. Mostly they are one; between a
  * revocation and the release or the deadline the first has closed and the second hasn't. */

@@ -21,18 +21,25 @@ static void tell(struct lock_table *table, struct event *event)
     }
 }
 
+/* For an event of the schedule in the table's draft. */
+static void tell_of_draft(struct lock_table *table, struct event *event)
+{
+    event->job = table->draft.image.rolling.constraints.job;
+    tell(table, event);
+}
+
 void event_tell_grant(struct lock_table *table, enum event_kind kind, const struct grant_view *grant,
                       struct slice group)
 {
     struct event event = {.kind = kind, .group = group, .grant = *grant};
     event.grant.metadata = (struct slice){0};
-    tell(table, &event);
+    tell_of_draft(table, &event);
 }
 
 void event_tell_run(struct lock_table *table, enum event_kind kind, const struct run_view *run, struct slice group)
 {
     struct event event = {.kind = kind, .group = group, .run = *run};
-    tell(table, &event);
+    tell_of_draft(table, &event);
 }
 
 void event_tell_policy(struct lock_table *table, const struct policy_view *policy, bool is_gone)
@@ -62,17 +69,42 @@ void event_tell_member(struct lock_table *table, const struct member_view *membe
 void event_tell_firing(struct lock_table *table, enum event_kind kind, const struct firing_event *firing)
 {
     struct event event = {.kind = kind, .firing = *firing};
-    tell(table, &event);
+    tell_of_draft(table, &event);
 }
 
 void event_tell_timetable(struct lock_table *table, const struct timetable_plan *plan, bool is_gone)
 {
     struct event event = {.kind = EVENT_TIMETABLE, .is_gone = is_gone, .timetable = *plan};
-    tell(table, &event);
+    tell_of_draft(table, &event);
 }
 
 void event_tell_mismatch(struct lock_table *table, const struct mismatch_event *mismatch)
 {
     struct event event = {.kind = EVENT_MISMATCH, .mismatch = *mismatch};
     tell(table, &event);
+}
+
+void event_tell_unused(struct lock_table *table, const struct timetable_plan *plan)
+{
+    struct event event = {.kind = EVENT_TIMETABLE, .is_gone = true, .is_unused = true, .timetable = *plan};
+    tell_of_draft(table, &event);
+}
+
+void event_tell_host(struct lock_table *table, const struct host_event *host, bool is_gone)
+{
+    struct event event = {.kind = EVENT_HOST, .is_gone = is_gone, .host = *host};
+    tell(table, &event);
+}
+
+void event_tell_drain(struct lock_table *table, const struct drain_event *drain, bool is_gone)
+{
+    struct event event = {.kind = EVENT_DRAIN, .is_gone = is_gone, .drain = *drain};
+    tell(table, &event);
+}
+
+void event_tell_halt(struct lock_table *table, bool is_gone)
+{
+    const struct schedule_image *image = &table->draft.image;
+    struct event event = {.kind = EVENT_HALT, .is_gone = is_gone, .halt = {image->id, image->rolling.halt}};
+    tell_of_draft(table, &event);
 }

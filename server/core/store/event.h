@@ -15,5 +15,9 @@ void event_tell_freeze(struct lock_table *table, const struct freeze_view *freez
 void event_tell_firing(struct lock_table *table, enum event_kind kind, const struct firing_event *firing);
 void event_tell_timetable(struct lock_table *table, const struct timetable_plan *plan, bool is_gone);
 void event_tell_mismatch(struct lock_table *table, const struct mismatch_event *mismatch);
+void event_tell_unused(struct lock_table *table, const struct timetable_plan *plan);
+void event_tell_host(struct lock_table *table, const struct host_event *host, bool is_gone);
+void event_tell_drain(struct lock_table *table, const struct drain_event *drain, bool is_gone);
+void event_tell_halt(struct lock_table *table, bool is_gone); /* that of the table's draft */
 
 #endif

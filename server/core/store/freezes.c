@@ -6,12 +6,12 @@
 #include "core/store/freezes.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "core/model/feature_version.h"
 #include "core/store/event.h"
 #include "core/store/paging.h"
+#include "core/store/pools.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
@@ -69,12 +69,7 @@ void freezes_open(struct lock_table *table)
 
 void freezes_close(struct lock_table *table)
 {
-    uint64_t address;
-    struct ordered_cursor at = ordered_first(&table->freezes.by_scope);
-    while (ordered_next(&at, &address)) {
-        free(freeze_at(address));
-    }
-    ordered_close(&table->freezes.by_scope);
+    ordered_close_and_free(&table->freezes.by_scope);
     ordered_close(&table->freezes.by_deadline);
 }
 
@@ -103,7 +98,7 @@ static const struct table_freeze *later_of(const struct table_freeze *wider, con
     return is_later ? narrower : wider;
 }
 
-const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id)
+static const struct table_freeze *find_over_id(const struct lock_table *table, struct slice schedule_id)
 {
     const struct table_freezes *freezes = &table->freezes;
     const struct table_freeze *last = NULL;
@@ -121,6 +116,20 @@ const struct table_freeze *freezes_find_over(const struct lock_table *table, str
         }
     }
     return later_of(last, freezes_find(table, schedule_id));
+}
+
+const struct table_freeze *freezes_find_of_restore(const struct lock_table *table)
+{
+    const struct table_freeze *freeze = freezes_find(table, slice_of("*"));
+    return freeze != NULL && slice_equal(freeze_image_of(freeze).actor, slice_of(REVIVAL_ACTOR)) ? freeze : NULL;
+}
+
+const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id)
+{
+    const struct table_freeze *own = find_over_id(table, schedule_id);
+    const struct pool_entry *entry =
+        own == NULL && table->freezes.by_scope.count > 0 ? pools_find(table, schedule_id) : NULL;
+    return entry == NULL ? own : find_over_id(table, entry->job);
 }
 
 /* ---- one freeze ---- */

@@ -7,9 +7,10 @@
 void freezes_open(struct lock_table *table);
 void freezes_close(struct lock_table *table);
 struct table_freeze *freezes_find(const struct lock_table *table, struct slice scope); /* NULL: there is none */
-/* The freeze in whose scope the id lies; of several the one that ends last, and of these the widest. NULL: none. */
+/* The freeze in whose scope the id lies, or else its job; of several the one that ends last, and of these the widest. NULL: none. */
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id);
-void freezes_add(struct lock_table *table, const struct freeze_image *image); /* there is none of its scope */
+const struct table_freeze *freezes_find_of_restore(const struct lock_table *table); /* NULL: none */
+void freezes_add(struct lock_table *table, const struct freeze_image *image);       /* there is none of its scope */
 void freezes_remove(struct lock_table *table, struct table_freeze *freeze);
 /* In the place of one of its scope, or, when there are too many, of the one that would end first. Of two of one scope the later
  * deadline counts. */

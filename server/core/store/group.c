@@ -13,6 +13,7 @@
 #include "core/model/feature_version.h"
 #include "core/store/index.h"
 #include "core/store/paging.h"
+#include "core/store/pools.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
 #include "core/store/view.h"
@@ -89,12 +90,8 @@ void groups_close(struct lock_table *table)
         free(group_at(address)->use);
         free(group_at(address));
     }
-    at = ordered_first(&table->groups.grants);
-    while (ordered_next(&at, &address)) {
-        free(grant_at(address));
-    }
     ordered_close(&table->groups.by_name);
-    ordered_close(&table->groups.grants);
+    ordered_close_and_free(&table->groups.grants);
 }
 
 /* ---- one group ---- */
@@ -107,7 +104,7 @@ struct table_group *groups_find(const struct lock_table *table, struct slice nam
 
 struct group_image group_image_of(const struct table_group *group)
 {
-    struct group_image image = {.name = group_name(group), .slots = group->slots};
+    struct group_image image = {.name = group_name(group), .slots = group->slots, .is_implicit = group->is_implicit};
     return image;
 }
 
@@ -135,6 +132,7 @@ static void insert_group(struct lock_table *table, const struct group_image *ima
     group->use = use != NULL ? use : calloc(1, sizeof *use);
     CHECK(group->use != NULL);
     group->slots = image->slots;
+    group->is_implicit = image->is_implicit;
     group->name_len = (uint16_t)image->name.len;
     memcpy(group->name, image->name.base, image->name.len);
     CHECK(ordered_insert(&table->groups.by_name, (uintptr_t)group));
@@ -177,6 +175,14 @@ static struct group_use *use_of(const struct lock_table *table, struct slice nam
     return group->use;
 }
 
+static void remove_if_unused(struct lock_table *table, struct slice name)
+{
+    struct table_group *group = groups_find(table, name);
+    if (group->is_implicit && group->use->held == 0 && group->use->schedules == 0) {
+        groups_remove(table, group);
+    }
+}
+
 void groups_add_grant(struct lock_table *table, const struct group_share *share)
 {
     if (!slice_is_present(share->group)) {
@@ -202,6 +208,7 @@ void groups_remove_grant(struct lock_table *table, const struct group_share *sha
     CHECK(grant_at(address)->slot == share->slot && ordered_remove(&table->groups.grants, address));
     free(grant_at(address));
     use->held--;
+    remove_if_unused(table, share->group);
 }
 
 void groups_change_policy(struct lock_table *table, struct slice before, struct slice after)
@@ -211,6 +218,7 @@ void groups_change_policy(struct lock_table *table, struct slice before, struct 
     }
     if (slice_is_present(before)) {
         use_of(table, before)->schedules--;
+        remove_if_unused(table, before);
     }
     if (slice_is_present(after)) {
         use_of(table, after)->schedules++;
@@ -220,7 +228,9 @@ void groups_change_policy(struct lock_table *table, struct slice before, struct 
 bool groups_are_there(const struct lock_table *table, const struct schedule_image *image)
 {
     const struct slice of_policy = image->has_policy ? image->policy.policy.group : (struct slice){0};
-    if (slice_is_present(of_policy) && groups_find(table, of_policy) == NULL) {
+    const struct slice declared = image->rolling.constraints.group;
+    if ((slice_is_present(of_policy) && groups_find(table, of_policy) == NULL) ||
+        (slice_is_present(declared) && groups_find(table, declared) == NULL)) {
         return false;
     }
     for (size_t i = 0; i < image->n_grants; i++) {
@@ -266,6 +276,16 @@ void outcome_set_group(struct outcome *outcome, const struct table_group *group)
     outcome->group = group_view_of(group);
 }
 
+void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table, uint64_t token)
+{
+    const struct grant_image *grant = draft_find_grant(&table->other, token);
+    CHECK(grant != NULL);
+    struct grant_view *view = &table->outcome_holders[outcome->n_holders++];
+    *view = grant_view_of(table, &table->other, grant);
+    view->metadata = (struct slice){0};
+    outcome->holders = table->outcome_holders;
+}
+
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group)
 {
     const struct group_grant probe = {.use = group->use};
@@ -281,11 +301,7 @@ void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table
             schedule_unpack(table_schedule(table, node), &table->other);
             unpacked = node;
         }
-        const struct grant_image *grant = draft_find_grant(&table->other, grant_at(address)->token);
-        CHECK(grant != NULL);
-        struct grant_view *view = &table->outcome_holders[outcome->n_holders++];
-        *view = grant_view_of(table, &table->other, grant);
-        view->metadata = (struct slice){0};
+        outcome_add_group_holder(outcome, table, grant_at(address)->token);
     }
 }
 
@@ -364,7 +380,7 @@ static int compare_uses(const void *left, const void *right)
     return ((uintptr_t)*a > (uintptr_t)*b) - ((uintptr_t)*a < (uintptr_t)*b);
 }
 
-/* The groups that policies name, one entry for each policy, so that those of one group stand together. */
+/* The groups that policies and constraints name, one entry for each, so that those of one group stand together. */
 static size_t collect_policies(const struct lock_table *table, const struct group_use **uses)
 {
     static_assert(sizeof(struct schedule_glance) < 16u * 1024u, "it is small enough for the stack");
@@ -375,6 +391,10 @@ static size_t collect_policies(const struct lock_table *table, const struct grou
         schedule_glance(table_schedule(table, node), &glance);
         if (slice_is_present(glance.head.policy_group)) {
             uses[n++] = use_of(table, glance.head.policy_group);
+        }
+        const struct pool_entry *entry = pools_find(table, schedule_id(table_schedule(table, node)));
+        if (entry != NULL && slice_is_present(entry->rolling.constraints.group)) {
+            uses[n++] = use_of(table, entry->rolling.constraints.group);
         }
     }
     qsort(uses, n, sizeof uses[0], compare_uses);
@@ -419,7 +439,7 @@ uint64_t groups_check(const struct lock_table *table)
 {
     const struct table_groups *groups = &table->groups;
     struct schedule_draft *draft = malloc(sizeof *draft);
-    const struct group_use **uses = malloc((table->n_schedules + 1) * sizeof(const struct group_use *));
+    const struct group_use **uses = malloc((2 * table->n_schedules + 1) * sizeof(const struct group_use *));
     CHECK(draft != NULL && uses != NULL);
     ordered_check(&groups->by_name);
     ordered_check(&groups->grants);

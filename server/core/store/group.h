@@ -24,7 +24,7 @@ bool groups_are_there(const struct lock_table *table, const struct schedule_imag
 bool groups_have_grants(const struct lock_table *table, const struct schedule_image *image);
 bool groups_are_within_limits(const struct lock_table *table, const struct schedule_image *image);
 
-/* What index.c tells. The group is there; an absent name is no matter. */
+/* What the indexes tell. The group is there; an absent name is no matter. An implicit group goes with its last use. */
 struct group_share {
     struct slice group;
     uint64_t token;
@@ -35,6 +35,8 @@ void groups_remove_grant(struct lock_table *table, const struct group_share *sha
 void groups_change_policy(struct lock_table *table, struct slice before, struct slice after);
 
 void outcome_set_group(struct outcome *outcome, const struct table_group *group);
+/* Appends this grant of table->other, without its metadata. */
+void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table, uint64_t token);
 /* Fills `outcome_holders`, without metadata: the first LIMIT_GROUP_HOLDERS. */
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group);
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "core/model/fleet.h"
 #include "core/model/ledger.h"
 #include "core/store/group.h"
 #include "core/store/slab.h"
@@ -338,12 +339,8 @@ static uint64_t count_prefix(const struct lock_table *table, struct slice prefix
 bool table_quota_is_reached(const struct lock_table *table, struct slice prefixes, uint64_t max_schedules)
 {
     uint64_t count = 0;
-    for (size_t begin = 0, end = 0; end < prefixes.len && count < max_schedules; end++) {
-        if (prefixes.base[end] == '*') {
-            const struct slice prefix = {.base = prefixes.base + begin, .len = end - begin};
-            count += count_prefix(table, prefix);
-            begin = end + 1;
-        }
+    for (struct slice prefix, rest = prefixes; count < max_schedules && prefixes_next(&rest, &prefix);) {
+        count += count_prefix(table, prefix);
     }
     return slice_is_present(prefixes) && count >= max_schedules;
 }

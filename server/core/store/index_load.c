@@ -9,6 +9,7 @@
 
 #include "core/store/group.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
@@ -87,6 +88,7 @@ static size_t add_schedule(struct lock_table *table, const struct loaded_schedul
 {
     const struct schedule_image *image = &table->draft.image;
     index_add_schedule(table, table_node(table, loaded->slot), image);
+    pools_update(table, loaded->slot, &table->draft);
     for (size_t i = 0; i < image->n_grants; i++) {
         const struct slice holder = schedule_image_find_run(image, image->grants[i].token)->holder;
         grants[i] = (struct loaded_grant){.hash = index_holder_hash(table, holder), .slot = loaded->slot, .rank = rank};

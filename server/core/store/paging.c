@@ -55,30 +55,16 @@ static bool page_add_grant(struct lock_page *page, const struct grant_image *gra
     return true;
 }
 
-/* NULL: the index led here for another holder with the same hash. */
-static struct grant_image *find_grant_of(struct schedule_draft *draft, struct slice holder)
-{
-    for (size_t i = draft->image.n_runs; i-- > 0;) {
-        const struct run_image *run = &draft->runs[i];
-        struct grant_image *grant = slice_equal(run->holder, holder) ? draft_find_grant(draft, run->token) : NULL;
-        if (grant != NULL) {
-            return grant;
-        }
-    }
-    return NULL;
-}
-
 static bool page_add_schedule(struct lock_page *page, const struct schedule *schedule)
 {
     struct schedule_draft *draft = &page->table->draft;
     schedule_unpack(schedule, draft);
     bool is_after_id = slice_equal(draft->image.id, page->query->after_id);
-    if (slice_is_present(page->query->holder)) {
-        const struct grant_image *grant = find_grant_of(draft, page->query->holder);
-        return grant == NULL || page_add_grant(page, grant, is_after_id);
-    }
+    const struct slice holder = page->query->holder;
     for (size_t i = 0; i < draft->image.n_grants; i++) {
-        if (!page_add_grant(page, &draft->grants[i], is_after_id)) {
+        const struct grant_image *grant = &draft->grants[i];
+        bool is_wanted = !slice_is_present(holder) || slice_equal(draft_find_run(draft, grant->token)->holder, holder);
+        if (is_wanted && !page_add_grant(page, grant, is_after_id)) {
             return false;
         }
     }

@@ -6,6 +6,7 @@
 
 #include "core/store/deadline_heap.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/table.h"
 
 /* ---- what was replaced ---- */
@@ -119,6 +120,7 @@ static void set_slot(struct lock_table *table, uint32_t slot, struct schedule *s
         *at = copy;
     }
     (*at)->schedules[slot % TABLE_CHUNK_SLOTS] = schedule;
+    status_cache_drop_slot(&table->status, slot);
 }
 
 static void *grown(void *memory, size_t count, size_t size)
@@ -207,15 +209,18 @@ static void table_replace(struct lock_table *table, struct table_node *node, str
 struct table_node *table_commit(struct lock_table *table, struct table_node *node, struct schedule_draft *draft)
 {
     if (node == NULL) {
-        return table_add(table, draft);
+        node = table_add(table, draft);
+    } else {
+        table_replace(table, node, draft);
     }
-    table_replace(table, node, draft);
+    pools_update(table, node->slot, draft);
     return node;
 }
 
 void table_remove(struct lock_table *table, struct table_node *node)
 {
     struct schedule *schedule = table_schedule(table, node);
+    pools_remove(table, schedule_id(schedule));
     index_remove(table, node); /* so it has no grant, and isn't in the heap */
     set_slot(table, node->slot, NULL);
     table->state_bytes -= schedule->counted_bytes;

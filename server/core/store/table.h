@@ -33,6 +33,9 @@
 #include "core/lock_table.h"
 #include "core/model/btree.h"
 #include "core/model/schedule.h"
+#include "core/store/blocks.h"
+#include "core/store/fleet_sets.h"
+#include "core/store/status_cache.h"
 
 #define TABLE_CHUNK_SLOTS      64u
 #define TABLE_NO_SLOT          UINT32_MAX
@@ -67,14 +70,6 @@ struct table_chunk {
     struct schedule *schedules[TABLE_CHUNK_SLOTS];
 };
 
-/* How the blocks of groups and freezes begin, as those of schedules do. */
-struct table_block {
-    union {
-        uint64_t epoch;
-        struct table_block *next_dead;
-    };
-};
-
 /* Replaced blocks and chunks, newest first; the last ones let all that is doomed be put before what is dead at once, and of
  * the dead they say nothing. */
 struct table_graveyard {
@@ -84,57 +79,6 @@ struct table_graveyard {
     struct table_chunk *last_chunk;
     struct table_block *blocks;
     struct table_block *last_block;
-};
-
-/* ---- groups ---- */
-
-/* Of one group, as long as it exists, however often its slots are set. Its grants are those in table_groups.grants with
- * its address. */
-struct group_use {
-    uint64_t held;      /* grants */
-    uint64_t schedules; /* whose policies name it */
-};
-
-struct table_group {
-    struct table_block block;
-    struct group_use *use; /* not the reader's */
-    uint32_t slots;
-    uint16_t name_len;
-    uint8_t name[];
-};
-
-/* `by_name` has the addresses of groups; `grants` those of struct group_grant (group.c), by the use and then by token, which
- * is the order in which they were granted. */
-struct table_groups {
-    struct ordered by_name;
-    struct ordered grants;
-};
-
-static inline struct slice group_name(const struct table_group *group)
-{
-    struct slice name = {.base = group->name, .len = group->name_len};
-    return name;
-}
-
-/* ---- freezes ---- */
-
-struct table_freeze {
-    struct table_block block;
-    uint64_t ttl_ms;
-    uint64_t deadline_ms;
-    int64_t created_wall_ms;
-    uint16_t scope_len;
-    uint16_t actor_len;
-    uint16_t reason_len;
-    uint8_t texts[]; /* scope, actor, reason */
-};
-
-/* Both sets have the addresses of freezes. `prefixes` says how many scopes are the beginning of ids, by its length ("*":
- * 0), so that only such as there are are looked for. */
-struct table_freezes {
-    struct ordered by_scope;
-    struct ordered by_deadline;
-    uint16_t prefixes[LIMIT_NAME_BYTES];
 };
 
 /* Kept in the table and used again; `chunks` has room for n_chunks at least. */
@@ -152,6 +96,7 @@ struct lock_table_frozen {
     const struct table_freeze *freezes[LIMIT_FREEZES];
     size_t n_freezes;
     size_t next_freeze;
+    struct frozen_fleet fleet;
 };
 
 /* When a live grant ends, and below that its slot; see deadline_heap.c. */
@@ -174,6 +119,12 @@ struct table_index {
     struct ordered holdings;
     uint32_t *recent;     /* a cache of `by_id`: slot + 1 by the hash of an id; may be stale */
     uint64_t holder_seed; /* the table's address, so that clients can't choose colliding names; affects no result */
+};
+
+/* Addresses of struct pool_entry, by schedule id, and of their marks; see pools.h. */
+struct table_pools {
+    struct ordered entries;
+    struct ordered marks;
 };
 
 /* Whoever listens, and the number of the entry's next event. */
@@ -212,6 +163,8 @@ struct lock_table {
     struct table_index index;
     struct table_groups groups;
     struct table_freezes freezes;
+    struct table_fleet fleet;
+    struct table_pools pools;
     struct table_node **nodes; /* arrays of TABLE_CHUNK_SLOTS, as many as there are chunks */
     struct table_chunk **chunks;
     size_t n_chunks;
@@ -244,6 +197,7 @@ struct lock_table {
     struct table_deleted deleted;
     struct table_batch *batch; /* its memory is touched as far as batches go */
     struct table_listener listener;
+    struct status_cache status;
 };
 
 #endif

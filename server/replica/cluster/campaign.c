@@ -61,7 +61,7 @@ static bool can_still_win(struct replica *replica)
 
 static bool waits_for_votes(struct replica *replica)
 {
-    return asks_for_votes(&replica->raft) && can_still_win(replica);
+    return asks_for_votes(&replica->raft) && !replica->campaign->yields && can_still_win(replica);
 }
 
 static void give_up_waiting(struct replica *replica)
@@ -241,6 +241,9 @@ static void note_grant(struct replica *replica, const struct member *to, const s
             replica->raft.follower_state.current_leader.id = 0;
         }
         return;
+    }
+    if (asks_for_votes(&replica->raft) && result->term <= replica->raft.current_term) {
+        return; /* a late pre-vote for the term in which this candidate has already voted for itself */
     }
     campaign->yields = true;
     if (result->term == replica->raft.current_term + 1) {

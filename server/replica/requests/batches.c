@@ -12,11 +12,14 @@
 
 #include "core/model/feature_version.h"
 #include "replica/cluster/reconfigure.h"
+#include "replica/presence/timeouts.h"
 #include "replica/requests/forward.h"
 #include "replica/requests/operations.h"
 #include "replica/requests/read_index.h"
 #include "replica/requests/refusals.h"
 #include "replica/requests/wait_ops.h"
+#include "replica/requests/wait_wakeup.h"
+#include "replica/requests/wait_window.h"
 #include "replica/state/cluster_time.h"
 #include "replica/state/feature_version.h"
 #include "replica/state/state.h"
@@ -91,6 +94,7 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
     }
     unchanged_note_packed(replica, &command);
     refusals_note_packed(replica, &command);
+    wait_wakeup_packed(replica, &command);
     return true;
 }
 
@@ -121,6 +125,11 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
         return false;
     }
     struct waiter *waiter = OWNER_OF(called->first, struct waiter, turn);
+    struct outcome outcome;
+    if (wait_window_refuses(replica, packing->stamp.wall, waiter, &outcome)) {
+        wait_ops_answer(replica, waiter, OPERATION_APPLIED, &outcome);
+        return true;
+    }
     const struct command command = {.kind = COMMAND_ACQUIRE, .acquire = waiter->command};
     if (!packing_add(replica, packing, &command, &(struct item){.waiter = waiter})) {
         return false;
@@ -316,20 +325,25 @@ static bool needs_entry(const struct replica *replica, struct stamp stamp)
            (stamp.wall.is_agreed && !replica->clock.told_agreed);
 }
 
-/* False: there was nothing to do. Ticks are few, and go first so that they always fit. */
+/* False: there was nothing to do. Ticks and time-outs are few, and go first so that they always fit. */
 static bool propose(struct replica *replica)
 {
     struct packing packing = {.stamp = stamp_now(replica)};
     const struct command *ticks = NULL;
     size_t n_ticks = ticks_collect(replica, packing.stamp.wall, &ticks);
+    const struct command *timeouts = NULL;
+    size_t n_timeouts = timeouts_collect(replica, packing.stamp.wall, ticks_serving_since_ns(replica), &timeouts);
     bool is_needed = needs_entry(replica, packing.stamp);
-    if (n_ticks == 0 && !is_needed && !has_requests(replica)) {
+    if (n_ticks + n_timeouts == 0 && !is_needed && !has_requests(replica)) {
         return false;
     }
     packing.batch = batch_new(replica);
     packing.commands.limit_bytes = storage_entry_limit(replica->options.storage);
     for (size_t i = 0; i < n_ticks; i++) {
         CHECK(packing_add(replica, &packing, &ticks[i], &(struct item){0}));
+    }
+    for (size_t i = 0; i < n_timeouts; i++) {
+        CHECK(packing_add(replica, &packing, &timeouts[i], &(struct item){0}));
     }
     pack_requests(replica, &packing);
     if (packing.batch->n_items > 0) {

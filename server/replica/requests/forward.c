@@ -65,6 +65,7 @@ static bool send_frame(struct replica *replica, struct member *leader)
     bool sent = n > 0 && peer_send(leader->peer, &frame);
     if (sent) {
         operations->next_sequence++;
+        operations->forwarded_ns = replica_now_ns(replica);
         for (size_t i = 0; i < n; i++) {
             struct operation *operation = operation_of(operations->queued.first);
             chain_remove(&operation->link);
@@ -82,10 +83,24 @@ static bool send_frame(struct replica *replica, struct member *leader)
     return sent;
 }
 
+/* Idle agents send many heartbeats, one by one, and none is urgent. A frame for each would wake the leader for each. So they wait
+ * until a tick has passed since the last frame, or for any other operation. */
+static bool may_linger(const struct replica *replica)
+{
+    const struct operations *operations = replica->operations;
+    const struct operation *operation = operation_of(operations->queued.first);
+    while (operation != NULL && operation->command.kind == COMMAND_HEARTBEAT &&
+           operation->command.heartbeat.revision != 0) {
+        operation = operation_of(operation->link.next);
+    }
+    return operation == NULL && replica_now_ns(replica) - operations->forwarded_ns < REPLICA_TICK_MS * NS_PER_MS;
+}
+
 void forward_send(struct replica *replica)
 {
     struct member *leader = replica_leader(replica);
-    if (leader == NULL || !member_reachable(leader) || replica_now_ns(replica) < replica->operations->hold_ns) {
+    if (leader == NULL || !member_reachable(leader) || replica_now_ns(replica) < replica->operations->hold_ns ||
+        may_linger(replica)) {
         return;
     }
     while (replica->operations->queued.first != NULL && send_frame(replica, leader)) {
@@ -249,7 +264,8 @@ static bool may_be_passed(const struct frame_operations *frame)
 {
     for (size_t i = 0; i < frame->n_operations; i++) {
         enum command_kind kind = frame->operations[i].command.kind;
-        if (kind == COMMAND_LEADER || kind == COMMAND_RULES || kind == COMMAND_END_CHANGE || kind == COMMAND_TICK) {
+        if (kind == COMMAND_LEADER || kind == COMMAND_RULES || kind == COMMAND_END_CHANGE || kind == COMMAND_TICK ||
+            kind == COMMAND_AGENT_TIMEOUT) {
             return false; /* only a leader's own entry carries it */
         }
     }

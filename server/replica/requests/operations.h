@@ -24,6 +24,7 @@ struct operations {
     uint32_t rules_proposed; /* what this leadership has proposed to raise the rules to; 0: nothing */
     uint64_t leaderless_ns;  /* since when there is nobody to propose to; 0: there is somebody */
     uint64_t hold_ns;        /* a member answered that it doesn't lead: don't pass on before this */
+    uint64_t forwarded_ns;   /* when the last frame of operations went to the leader */
 };
 
 /* NULL for NULL, the end of a list. */

@@ -13,6 +13,7 @@
 #include "replica/requests/operations.h"
 #include "replica/requests/wait_cancel.h"
 #include "replica/requests/wait_scheduler.h"
+#include "replica/requests/wait_window.h"
 #include "replica/state/feature_version.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
@@ -46,8 +47,8 @@ uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
 {
     const struct waiters *waiters = replica->waiters;
     if (replica_running(replica) && replica->raft.state == RAFT_LEADER) {
-        const struct wait_queue *queue = waiters_queue(waiters, schedule_id);
-        return queue == NULL ? 0 : queue->n_waiting;
+        const struct duplicates *all = waiters_of_schedule(waiters, schedule_id);
+        return all == NULL ? 0 : all->n_waiting;
     }
     return waiters_passed(waiters, schedule_id);
 }
@@ -112,10 +113,15 @@ void wait_ops_forget(struct replica *replica, struct waiter *waiter)
 static void arrive(struct replica *replica, struct waiter *waiter)
 {
     struct waiters *waiters = replica->waiters;
-    facts_refresh(replica, replica_wall_time(replica), &waiter->command);
+    const struct replica_wall_time now = replica_wall_time(replica);
+    facts_refresh(replica, now, &waiter->command);
     waiter->arrived_ns = replica_now_ns(replica);
     waiter_arrive(waiters, waiter, replica->table);
-    waiter->is_last |= waiter->is_surplus;
+    uint64_t window_ms = wait_window_left_ms(replica, now, waiter);
+    if (window_ms < wait_ops_left_ms(replica, waiter)) {
+        waiter->until_ns = waiter->arrived_ns + (window_ms + 1) * NS_PER_MS;
+    }
+    waiter->is_last |= waiter->is_surplus || window_ms == 0;
     min_heap_put(&waiters->ends, &waiter->end, waiter->until_ns);
     if (waiter->own != NULL) {
         waiter->own->state = OPERATION_WAITING;

@@ -6,8 +6,9 @@
  * that are called already and not decided; when one of them is refused the next one is looked at. So of ten thousand that
  * wait for one schedule a release looks at one. What needs more looks than a turn may have goes on in the next turn.
  *
- * Two things may happen without a mark: a schedule that forgets an old occurrence raises its floor, and the window of a running
- * firing ends. Ticks look at a few of those that have an occurrence, in turn. */
+ * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
+ * ends, a host goes down, or constraints change in a schedule without a timetable. Ticks look at a few of the members and of those
+ * that have an occurrence, in turn. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>
@@ -20,6 +21,19 @@
 #include "replica/wait/queue.h"
 
 #define TICK_LOOKS 16u
+
+static struct slice job_of(const struct wait_queue *queue)
+{
+    return (struct slice){.base = (const uint8_t *)queue->id, .len = queue->id_len};
+}
+
+static struct slice name_of(const struct wait_group *group)
+{
+    if (group == NULL) {
+        return (struct slice){0};
+    }
+    return (struct slice){.base = (const uint8_t *)group->name, .len = group->name_len};
+}
 
 /* ---- one look ---- */
 
@@ -52,25 +66,34 @@ static bool group_has_room(const struct replica *replica, const struct wait_grou
     if (group == NULL) {
         return true;
     }
-    struct slice name = {.base = (const uint8_t *)group->name, .len = group->name_len};
-    return !lock_table_group(replica->table, name, &view) || view.held + group->n_hopes < view.slots + ending;
+    return !lock_table_group(replica->table, name_of(group), &view) || view.held + group->n_hopes < view.slots + ending;
 }
 
 enum verdict {
     CALLED,
+    MOVED,         /* it or its queue was in the wrong place */
     PASSED_OVER,   /* what is in its way is its own business */
     QUEUE_BLOCKED, /* nobody behind it would be granted either */
     GROUP_BLOCKED, /* … in the whole group */
 };
 
-static enum verdict call_if_room(struct replica *replica, struct waiter *waiter, uint64_t free_slots, uint64_t ending)
+static enum verdict schedule_blocked(const struct waiter *waiter)
+{
+    return waiter->queue->is_rolling ? PASSED_OVER : QUEUE_BLOCKED;
+}
+
+static enum verdict call_if_room(struct replica *replica, struct waiter *waiter, uint64_t free_slots,
+                                 uint64_t free_job_slots, uint64_t ending)
 {
     const struct wait_queue *queue = waiter->queue;
     if (!group_has_room(replica, queue->group, ending)) {
         return GROUP_BLOCKED;
     }
-    if (free_slots <= queue->n_hopes) {
+    if (free_job_slots <= queue->n_hopes) {
         return QUEUE_BLOCKED;
+    }
+    if (free_slots <= waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes) {
+        return schedule_blocked(waiter);
     }
     if (!standby_dismiss_after_lapse(replica->waiters, waiter)) {
         waiter_call(replica->waiters, waiter, CALL_HOPEFUL);
@@ -103,25 +126,33 @@ static bool may_be_retry_delay(const struct replica *replica, const struct waite
     return lock_table_plan(replica->table, waiter->command.schedule_id, &plan) && plan.definition.retry_delay_ms > 0;
 }
 
-static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, uint64_t remaining_ms)
+static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, const struct probe *said)
 {
-    uint64_t over_ms = state_time_ms(replica) + remaining_ms;
-    if (clock_now_ms(replica) >= over_ms) {
-        return call_if_room(replica, waiter, 1, 0);
+    struct wait_queue *queue = waiter->queue;
+    bool is_shared = said->obstacle == OBSTACLE_PAUSE && !said->is_own_rest;
+    queue->has_paused |= is_shared;
+    if (queue->group != NULL) {
+        queue->group->has_paused |= is_shared;
     }
-    look_again_at(replica, waiter->queue, over_ms);
-    return may_be_retry_delay(replica, waiter) ? PASSED_OVER : QUEUE_BLOCKED;
+    uint64_t over_ms = state_time_ms(replica) + said->remaining_ms;
+    if (clock_now_ms(replica) >= over_ms) {
+        return call_if_room(replica, waiter, 1, 1, 0);
+    }
+    look_again_at(replica, queue, over_ms);
+    if (is_shared) {
+        return QUEUE_BLOCKED;
+    }
+    return may_be_retry_delay(replica, waiter) ? PASSED_OVER : schedule_blocked(waiter);
 }
 
 /* How many locks of the schedule end with the next entry; when none does, the queue is looked at again when the first one
  * does. A lapse is noted here already, because the next waiter goes into the very entry that causes its event. */
-static uint64_t count_ending(struct replica *replica, struct wait_queue *queue)
+static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, struct slice id)
 {
     struct schedule_view view;
     uint64_t state_ms = state_time_ms(replica);
     uint64_t now_ms = clock_now_ms(replica);
     uint64_t ending = 0;
-    struct slice id = {.base = (const uint8_t *)queue->id, .len = queue->id_len};
     lock_table_view(replica->table, id, &view);
     for (size_t i = 0; i < view.n_holders; i++) {
         const struct grant_view *grant = &view.holders[i];
@@ -139,8 +170,32 @@ static uint64_t count_ending(struct replica *replica, struct wait_queue *queue)
 
 static enum verdict wait_until_free(struct replica *replica, struct waiter *waiter)
 {
-    uint64_t ending = count_ending(replica, waiter->queue);
-    return ending == 0 ? QUEUE_BLOCKED : call_if_room(replica, waiter, ending, ending);
+    uint64_t ending = count_ending(replica, waiter->queue, waiter->command.schedule_id);
+    return ending == 0 ? schedule_blocked(waiter) : call_if_room(replica, waiter, ending, ending, ending);
+}
+
+/* Members may name different groups, so a queue follows the waiter whose turn it is. One whose schedule has joined a job, or was
+ * purged, is in the wrong queue and has to ask again. Returns whether it did either. */
+static bool correct_place(struct replica *replica, struct waiter *waiter, struct slice group)
+{
+    struct wait_queue *queue = waiter->queue;
+    const struct slice id = waiter->command.schedule_id;
+    if (slice_equal(group, name_of(queue->group)) && memchr(id.base, '@', id.len) == NULL) {
+        return false;
+    }
+    const struct queue_names names = lock_table_queue_of(replica->table, &waiter->command);
+    if (!slice_equal(names.job, job_of(queue))) {
+        waiter_dismiss(replica->waiters, waiter);
+        return true;
+    }
+    if (slice_equal(names.group, name_of(queue->group))) {
+        return false;
+    }
+    wait_queue_set_group(replica->waiters, queue, names.group);
+    if (queue->group != NULL) {
+        wait_group_mark(replica->waiters, queue->group);
+    }
+    return true;
 }
 
 static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsigned *left)
@@ -149,13 +204,16 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
     if (call_if_decided(replica, waiter, &said)) {
         return CALLED;
     }
+    if (correct_place(replica, waiter, said.group)) {
+        return MOVED;
+    }
     switch (said.code) {
     case OUTCOME_DONE:
-        return call_if_room(replica, waiter, said.free_slots, 0);
+        return call_if_room(replica, waiter, said.free_slots, said.free_job_slots, 0);
     case OUTCOME_COOLING_DOWN:
-        return wait_until_cool(replica, waiter, said.remaining_ms);
+        return wait_until_cool(replica, waiter, &said);
     case OUTCOME_GROUP_FULL:
-        return GROUP_BLOCKED;
+        return said.obstacle == OBSTACLE_PARALLEL ? QUEUE_BLOCKED : GROUP_BLOCKED;
     default:
         return said.is_full ? wait_until_free(replica, waiter) : PASSED_OVER;
     }
@@ -247,12 +305,10 @@ static void end_sweep(struct replica *replica, struct wait_queue *queue)
 
 static void begin_sweep(struct replica *replica, struct wait_queue *queue)
 {
-    struct policy_view view;
-    struct slice id = {.base = (const uint8_t *)queue->id, .len = queue->id_len};
     if (queue->is_moved) {
         queue->is_moved = false;
-        bool has_policy = lock_table_policy(replica->table, id, &view);
-        wait_queue_set_group(replica->waiters, queue, has_policy ? view.policy.group : (struct slice){0});
+        const struct waiter *first = OWNER_OF(queue->waiters.first, struct waiter, place);
+        wait_queue_set_group(replica->waiters, queue, lock_table_queue_of(replica->table, &first->command).group);
     }
 }
 
@@ -282,10 +338,9 @@ static void look_for_frozen(struct replica *replica, unsigned *left)
     struct waiters *waiters = replica->waiters;
     while (*left > 0 && waiters->scan != NULL) {
         struct wait_queue *queue = OWNER_OF(waiters->scan, struct wait_queue, all);
-        struct slice id = {.base = (const uint8_t *)queue->id, .len = queue->id_len};
         waiters->scan = waiters->scan->next;
         --*left;
-        if (lock_table_is_frozen(replica->table, id)) {
+        if (lock_table_is_frozen(replica->table, job_of(queue))) {
             wait_queue_sweep(waiters, queue);
         }
     }
@@ -293,10 +348,52 @@ static void look_for_frozen(struct replica *replica, unsigned *left)
 
 /* ---- who has arrived ---- */
 
-static bool others_wait(const struct wait_queue *queue)
+static bool others_wait(const struct waiter *waiter)
 {
+    const struct wait_queue *queue = waiter->queue;
+    if (queue->is_rolling && queue->waiters.first != &waiter->place) {
+        return true;
+    }
     const struct wait_group *group = queue->group;
     return queue->n_parked + queue->n_hopes > 0 || (group != NULL && group->n_parked + group->n_hopes > 0);
+}
+
+/* The try that records a member's refusal would take a slot that is freed just before it. So it is put off until that can't happen. */
+static void park_unrecorded(struct waiters *waiters, struct waiter *waiter)
+{
+    struct wait_queue *queue = waiter->queue;
+    waiter_park(waiters, waiter);
+    chain_append(&queue->unrecorded, &waiter->turn);
+    if (queue->recording.chain == NULL) {
+        chain_append(&waiters->recording, &queue->recording);
+    }
+}
+
+/* Whoever could have a slot has it, and none is being freed. */
+static bool is_settled(struct replica *replica, const struct wait_queue *queue)
+{
+    const struct wait_group *group = queue->group;
+    uint64_t applied = replica->raft.last_applied;
+    if (group != NULL && (group->n_hopes > 0 || group->ready.chain != NULL || group->freeing_index > applied)) {
+        return false;
+    }
+    return queue->n_hopes == 0 && queue->ready.chain == NULL && queue->freeing_index <= applied &&
+           lock_table_next_lock_deadline(replica->table) > clock_now_ms(replica);
+}
+
+static void record_refusals(struct replica *replica)
+{
+    struct waiters *waiters = replica->waiters;
+    for (struct chain_link *link = waiters->recording.first, *next; link != NULL; link = next) {
+        struct wait_queue *queue = OWNER_OF(link, struct wait_queue, recording);
+        next = link->next;
+        if (is_settled(replica, queue)) {
+            chain_remove(link);
+            while (queue->unrecorded.first != NULL) {
+                waiter_call(waiters, OWNER_OF(queue->unrecorded.first, struct waiter, turn), CALL_RECORD);
+            }
+        }
+    }
 }
 
 /* Proposed like anything else, unless others are before it: then it waits behind them, unless its answer is no matter of
@@ -308,13 +405,18 @@ static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned
         wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
     } else if (waiter->is_last) {
         waiter_call(waiters, waiter, CALL_LAST);
-    } else if (!others_wait(waiter->queue)) {
+    } else if (!others_wait(waiter)) {
         waiter_call(waiters, waiter, CALL_NEW);
     } else {
         struct probe said = probe(replica, waiter, left);
-        if (said.needs_entry && said.code != OUTCOME_DONE) { /* a grant must not overtake the queue */
+        if (call_if_decided(replica, waiter, &said)) {
+            return;
+        }
+        if (waiter->queue->is_rolling && (said.needs_entry || said.code == OUTCOME_DONE)) {
+            park_unrecorded(waiters, waiter);
+        } else if (said.needs_entry && said.code != OUTCOME_DONE) { /* a grant must not overtake the queue */
             waiter_call(waiters, waiter, CALL_LAST);
-        } else if (!call_if_decided(replica, waiter, &said)) {
+        } else {
             waiter_park(waiters, waiter);
         }
     }
@@ -334,8 +436,7 @@ static void look_at_fresh(struct replica *replica, unsigned *left)
 static bool may_cool_down(struct replica *replica, const struct wait_queue *queue)
 {
     struct policy_view view;
-    struct slice id = {.base = (const uint8_t *)queue->id, .len = queue->id_len};
-    return lock_table_policy(replica->table, id, &view) && view.policy.min_hold_ms > 0;
+    return lock_table_policy(replica->table, job_of(queue), &view) && view.policy.min_hold_ms > 0;
 }
 
 static void arm_queues(struct replica *replica, unsigned *left)
@@ -345,7 +446,8 @@ static void arm_queues(struct replica *replica, unsigned *left)
         struct wait_queue *queue = OWNER_OF(waiters->armed.first, struct wait_queue, armed);
         chain_remove(&queue->armed);
         --*left;
-        if (queue->is_blocked && (count_ending(replica, queue) > 0 || may_cool_down(replica, queue))) {
+        if (queue->is_rolling || queue->has_paused ||
+            (queue->is_blocked && (count_ending(replica, queue, job_of(queue)) > 0 || may_cool_down(replica, queue)))) {
             wait_queue_mark(waiters, queue);
         }
     }
@@ -382,6 +484,7 @@ void wait_scheduler_turn(struct replica *replica)
     wake_in_time(replica);
     look(replica, LIMIT_WAITER_LOOKS / 8, &left);
     look(replica, LIMIT_WAITER_LOOKS, &left);
+    record_refusals(replica);
     if (waiters->armed.n + waiters->fresh.n + waiters->ready_groups.n + waiters->ready_queues.n + waiters->dirty.n +
                 waiters->swept.n >
             0 ||
@@ -390,7 +493,12 @@ void wait_scheduler_turn(struct replica *replica)
     }
 }
 
-/* Everybody with an occurrence in turn, whatever happened. */
+static bool has_missed_change(const struct wait_queue *queue, const struct probe *said)
+{
+    return said->code == OUTCOME_DONE || (said->obstacle == OBSTACLE_PAUSE && queue->cool.place == 0);
+}
+
+/* Every member, and everybody with an occurrence, in turn, whatever happened. */
 void wait_scheduler_tick(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
@@ -403,6 +511,9 @@ void wait_scheduler_tick(struct replica *replica)
         if (waiter->state == WAITER_PARKED) {
             struct probe said = probe(replica, waiter, &left);
             (void)call_if_decided(replica, waiter, &said);
+            if (waiter->is_member && has_missed_change(waiter->queue, &said)) {
+                wait_queue_recheck(waiters, waiter->queue);
+            }
         }
     }
 }

@@ -5,65 +5,122 @@
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
 
+static struct wait_queue *queue_of(const struct waiters *waiters, const struct event *event, struct slice schedule_id)
+{
+    return waiters_queue(waiters, slice_is_present(event->job) ? event->job : schedule_id);
+}
+
+static struct wait_group *group_named(const struct waiters *waiters, struct slice name)
+{
+    return slice_is_present(name) ? waiters_group(waiters, name) : NULL;
+}
+
+static void mark_duplicates(struct waiters *waiters, struct duplicates *duplicates)
+{
+    if (duplicates != NULL) {
+        duplicates_mark(waiters, duplicates);
+    }
+}
+
+static void sweep(struct waiters *waiters, struct wait_queue *queue)
+{
+    if (queue != NULL) {
+        wait_queue_sweep(waiters, queue);
+    }
+}
+
+/* A queue that waits for the end of a pause may get another slot of its group. */
+static void note_room(struct waiters *waiters, struct wait_group *group)
+{
+    if (group == NULL) {
+        return;
+    }
+    for (struct chain_link *link = group->queues.first; group->has_paused && link != NULL; link = link->next) {
+        wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, of_group));
+    }
+    group->has_paused = false;
+    wait_group_mark(waiters, group);
+}
+
+/* Its policy, constraints, attempts, windows or retry delay may have changed, or there is a trigger to take. Of a member, that can
+ * decide only its own waiters, but make room for all of its job. */
+static void note_schedule(struct waiters *waiters, const struct event *event, struct slice schedule_id)
+{
+    struct wait_queue *own = waiters_queue(waiters, schedule_id);
+    struct wait_queue *of_job = queue_of(waiters, event, schedule_id);
+    if (own != NULL) {
+        wait_queue_sweep(waiters, own);
+    } else {
+        mark_duplicates(waiters, waiters_of_schedule(waiters, schedule_id));
+    }
+    if (of_job != NULL) {
+        wait_queue_recheck(waiters, of_job);
+    }
+}
+
 static void note_slot(struct waiters *waiters, const struct event *event, bool is_free)
 {
-    struct wait_queue *queue = waiters_queue(waiters, event->run.schedule_id);
+    const struct run_view *run = &event->run;
+    struct wait_queue *queue = queue_of(waiters, event, run->schedule_id);
+    struct wait_group *group = is_free ? group_named(waiters, event->group) : NULL;
     if (queue != NULL && is_free) {
         wait_queue_mark(waiters, queue);
     }
-    if (queue != NULL && slice_is_present(event->run.occurrence)) {
-        struct duplicates *duplicates = duplicates_find(waiters, queue, DUPLICATE_OCCURRENCE, event->run.occurrence);
-        if (duplicates != NULL) {
-            duplicates_mark(waiters, duplicates);
-        }
+    if (slice_is_present(event->job)) { /* some may wait since before it was a member */
+        sweep(waiters, waiters_queue(waiters, run->schedule_id));
     }
-    struct wait_group *group = is_free && slice_is_present(event->group) ? waiters_group(waiters, event->group) : NULL;
-    if (group != NULL) {
-        wait_group_mark(waiters, group);
+    if (slice_is_present(run->occurrence)) {
+        mark_duplicates(waiters, duplicates_find(waiters, run->schedule_id, DUPLICATE_OCCURRENCE, run->occurrence));
     }
-    if (event->run.has_lapsed) {
-        standbys_note_lapse(queue, group, event->run.token);
+    note_room(waiters, group);
+    if (run->has_lapsed) {
+        standbys_note_lapse(queue, group, run->token);
     }
 }
 
 /* There is another deadline, which may be the first. */
-static void note_deadline(struct waiters *waiters, struct slice schedule_id)
+static void note_deadline(struct waiters *waiters, struct wait_queue *queue)
 {
-    struct wait_queue *queue = waiters_queue(waiters, schedule_id);
     if (queue != NULL && queue->n_parked > 0 && queue->armed.chain == NULL) {
         chain_append(&waiters->armed, &queue->armed);
     }
 }
 
-static void note_policy(struct waiters *waiters, struct slice schedule_id)
+/* Also when it ends: its host may then be kept out by another one. */
+static void note_halt(struct waiters *waiters, const struct event *event)
 {
-    struct wait_queue *queue = waiters_queue(waiters, schedule_id);
-    if (queue != NULL) {
-        queue->is_moved = true;
-        wait_queue_sweep(waiters, queue);
+    const struct wait_group *group = group_named(waiters, event->halt.image.group);
+    sweep(waiters, queue_of(waiters, event, event->halt.schedule_id));
+    for (struct chain_link *link = group != NULL ? group->queues.first : NULL; link != NULL; link = link->next) {
+        wait_queue_sweep(waiters, OWNER_OF(link, struct wait_queue, of_group));
     }
 }
 
-/* Attempts, windows and the retry delay may have changed, or there is a trigger to take. */
-static void note_firings(struct waiters *waiters, struct slice schedule_id)
+/* The scan finds frozen jobs. A scope JOB@HOST or JOB@PREFIX* covers only a part of a queue. */
+static void note_freeze(struct waiters *waiters, struct slice scope)
 {
-    struct wait_queue *queue = waiters_queue(waiters, schedule_id);
-    if (queue != NULL) {
-        wait_queue_sweep(waiters, queue);
+    waiters->scan = waiters->queues.first;
+    if (scope.base[scope.len - 1] != '*') {
+        mark_duplicates(waiters, waiters_of_schedule(waiters, scope));
+        return;
+    }
+    for (size_t i = 1; i < scope.len; i++) {
+        if (scope.base[i] == '@') {
+            sweep(waiters, waiters_queue(waiters, (struct slice){.base = scope.base, .len = i}));
+        }
     }
 }
 
 void wait_wakeup_event(struct replica *replica, const struct event *event)
 {
     struct waiters *waiters = replica->waiters;
-    struct wait_group *group;
     if (waiters->queues.n == 0) {
         return;
     }
     switch (event->kind) {
     case EVENT_GRANTED:
     case EVENT_RENEWED:
-        note_deadline(waiters, event->grant.schedule_id);
+        note_deadline(waiters, queue_of(waiters, event, event->grant.schedule_id));
         break;
     case EVENT_RELEASED:
     case EVENT_EXPIRED:
@@ -73,27 +130,31 @@ void wait_wakeup_event(struct replica *replica, const struct event *event)
         note_slot(waiters, event, event->run.is_newly_freed);
         break;
     case EVENT_POLICY:
-        note_policy(waiters, event->policy.schedule_id);
+        note_schedule(waiters, event, event->policy.schedule_id);
         break;
     case EVENT_GROUP:
-        group = waiters_group(waiters, event->of_group.name);
-        if (group != NULL) {
-            wait_group_mark(waiters, group);
-        }
+        note_room(waiters, waiters_group(waiters, event->of_group.name));
         break;
     case EVENT_FREEZE:
-        waiters->scan = event->is_gone ? waiters->scan : waiters->queues.first;
+        if (!event->is_gone) {
+            note_freeze(waiters, event->freeze.scope);
+        }
+        break;
+    case EVENT_HALT:
+        note_halt(waiters, event);
         break;
     case EVENT_MISSED:
     case EVENT_FAILED:
     case EVENT_TRIGGERED:
-        note_firings(waiters, event->firing.view.schedule_id);
+        note_schedule(waiters, event, event->firing.view.schedule_id);
         break;
     case EVENT_TIMETABLE:
-        note_firings(waiters, event->timetable.schedule_id);
+        note_schedule(waiters, event, event->timetable.schedule_id);
         break;
     case EVENT_MEMBER:
     case EVENT_MISMATCH:
+    case EVENT_HOST:
+    case EVENT_DRAIN: /* a drained waiter is refused when its turn comes */
         return;
     }
     replica_want_turn(replica);
@@ -103,11 +164,28 @@ void wait_wakeup_event(struct replica *replica, const struct event *event)
 void wait_wakeup_granted(struct replica *replica, const struct acquire_command *command)
 {
     struct waiters *waiters = replica->waiters;
-    struct wait_queue *queue = waiters->queues.n == 0 ? NULL : waiters_queue(waiters, command->schedule_id);
-    struct duplicates *duplicates =
-        queue == NULL ? NULL : duplicates_find(waiters, queue, DUPLICATE_KEY, command->idempotency_key);
-    if (duplicates != NULL) {
-        duplicates_mark(waiters, duplicates);
+    if (waiters->queues.n > 0) {
+        mark_duplicates(waiters,
+                        duplicates_find(waiters, command->schedule_id, DUPLICATE_KEY, command->idempotency_key));
+    }
+}
+
+void wait_wakeup_packed(struct replica *replica, const struct command *command)
+{
+    const struct waiters *waiters = replica->waiters;
+    if (waiters->n_rolling == 0 || (command->kind != COMMAND_RELEASE && command->kind != COMMAND_REVOKE)) {
+        return;
+    }
+    const struct acquire_command of_schedule = {
+        .schedule_id = command->kind == COMMAND_RELEASE ? command->release.schedule_id : command->revoke.schedule_id};
+    const struct queue_names names = lock_table_queue_of(replica->table, &of_schedule);
+    struct wait_queue *queue = waiters_queue(waiters, names.job);
+    struct wait_group *group = group_named(waiters, names.group);
+    if (queue != NULL) {
+        queue->freeing_index = raft_last_index(&replica->raft) + 1;
+    }
+    if (group != NULL) {
+        group->freeing_index = raft_last_index(&replica->raft) + 1;
     }
 }
 

@@ -8,5 +8,7 @@
 void wait_wakeup_event(struct replica *replica, const struct event *event);
 void wait_wakeup_granted(struct replica *replica, const struct acquire_command *command);
 void wait_wakeup_downtime(struct replica *replica); /* may have been credited, which shortens cool-downs */
+/* Of every command that goes into the next entry. */
+void wait_wakeup_packed(struct replica *replica, const struct command *command);
 
 #endif

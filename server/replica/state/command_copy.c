@@ -25,10 +25,27 @@ static bool copy_renewals(struct arena *arena, const struct renew_batch_command 
     return true;
 }
 
-static bool copy_definition(struct arena *arena, const struct timetable_definition *from,
-                            struct timetable_definition *to)
+static bool copy_declared(struct arena *arena, const struct declaration *from, struct declaration *to)
 {
-    return copy_slice(arena, from->cron, &to->cron) && copy_slice(arena, from->timezone, &to->timezone);
+    return copy_slice(arena, from->definition.cron, &to->definition.cron) &&
+           copy_slice(arena, from->definition.timezone, &to->definition.timezone) &&
+           copy_slice(arena, from->info.description, &to->info.description) &&
+           copy_slice(arena, from->info.source, &to->info.source);
+}
+
+static bool copy_constraints(struct arena *arena, const struct constraints *from, struct constraints *to)
+{
+    return copy_slice(arena, from->job, &to->job) && copy_slice(arena, from->group, &to->group) &&
+           copy_slice(arena, from->after, &to->after);
+}
+
+static bool copy_heartbeat(struct arena *arena, const struct heartbeat_command *from, struct heartbeat_command *to)
+{
+    return copy_slice(arena, from->host, &to->host) && copy_slice(arena, from->agent, &to->agent) &&
+           copy_slice(arena, from->report.version, &to->report.version) &&
+           copy_slice(arena, from->report.jobs, &to->report.jobs) &&
+           copy_slice(arena, from->report.cannot_start, &to->report.cannot_start) &&
+           copy_slice(arena, from->prefixes, &to->prefixes);
 }
 
 static bool copy_declaration(struct arena *arena, const struct declaration *from, const struct declaration **to)
@@ -42,14 +59,15 @@ static bool copy_declaration(struct arena *arena, const struct declaration *from
     }
     *declaration = *from;
     *to = declaration;
-    return copy_definition(arena, &from->definition, &declaration->definition);
+    return copy_declared(arena, from, declaration);
 }
 
 static bool copy_put_timetable(struct arena *arena, const struct put_timetable_command *from,
                                struct put_timetable_command *to)
 {
     return copy_slice(arena, from->schedule_id, &to->schedule_id) && copy_slice(arena, from->holder, &to->holder) &&
-           copy_definition(arena, &from->declaration.definition, &to->declaration.definition) &&
+           copy_declared(arena, &from->declaration, &to->declaration) &&
+           copy_constraints(arena, &from->constraints, &to->constraints) &&
            copy_slice(arena, from->quota_prefixes, &to->quota_prefixes);
 }
 
@@ -87,6 +105,8 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
                copy_slice(arena, from->acquire.idempotency_key, &to->acquire.idempotency_key) &&
                copy_slice(arena, from->acquire.metadata, &to->acquire.metadata) &&
                copy_slice(arena, from->acquire.quota_prefixes, &to->acquire.quota_prefixes) &&
+               copy_slice(arena, from->acquire.decline_message, &to->acquire.decline_message) &&
+               copy_constraints(arena, &from->acquire.constraints, &to->acquire.constraints) &&
                copy_declaration(arena, from->acquire.declaration, &to->acquire.declaration);
     case COMMAND_RENEW:
         return copy_slice(arena, from->renew.schedule_id, &to->renew.schedule_id) &&
@@ -132,7 +152,8 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
         return copy_tick(arena, &from->tick, &to->tick);
     case COMMAND_DELETE_TIMETABLE:
         return copy_slice(arena, from->delete_timetable.schedule_id, &to->delete_timetable.schedule_id) &&
-               copy_slice(arena, from->delete_timetable.holder, &to->delete_timetable.holder);
+               copy_slice(arena, from->delete_timetable.holder, &to->delete_timetable.holder) &&
+               copy_slice(arena, from->delete_timetable.agent, &to->delete_timetable.agent);
     case COMMAND_TRIGGER:
         return copy_slice(arena, from->trigger.schedule_id, &to->trigger.schedule_id) &&
                copy_slice(arena, from->trigger.idempotency_key, &to->trigger.idempotency_key) &&
@@ -140,8 +161,28 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
                copy_slice(arena, from->trigger.reason, &to->trigger.reason);
     case COMMAND_CLEAR_OCCURRENCES:
         return copy_slice(arena, from->clear_occurrences.schedule_id, &to->clear_occurrences.schedule_id);
+    case COMMAND_RESUME:
+        return copy_slice(arena, from->resume.schedule_id, &to->resume.schedule_id);
     case COMMAND_PURGE_SCHEDULE:
         return copy_slice(arena, from->purge_schedule.schedule_id, &to->purge_schedule.schedule_id);
+    case COMMAND_HEARTBEAT:
+        return copy_heartbeat(arena, &from->heartbeat, &to->heartbeat);
+    case COMMAND_AGENT_TIMEOUT:
+        return copy_slice(arena, from->agent_timeout.host, &to->agent_timeout.host) &&
+               copy_slice(arena, from->agent_timeout.agent, &to->agent_timeout.agent);
+    case COMMAND_FORGET_HOST:
+        return copy_slice(arena, from->forget_host.host, &to->forget_host.host);
+    case COMMAND_PUT_DRAIN:
+        return copy_slice(arena, from->put_drain.host, &to->put_drain.host) &&
+               copy_slice(arena, from->put_drain.actor, &to->put_drain.actor) &&
+               copy_slice(arena, from->put_drain.reason, &to->put_drain.reason);
+    case COMMAND_DELETE_DRAIN:
+        return copy_slice(arena, from->delete_drain.host, &to->delete_drain.host);
+    case COMMAND_PUT_NOTIFIER:
+        return copy_slice(arena, from->put_notifier.schedule_id, &to->put_notifier.schedule_id) &&
+               copy_slice(arena, from->put_notifier.state, &to->put_notifier.state) &&
+               copy_slice(arena, from->put_notifier.bound_holder, &to->put_notifier.bound_holder) &&
+               copy_slice(arena, from->put_notifier.quota_prefixes, &to->put_notifier.quota_prefixes);
     }
     return false;
 }
@@ -264,6 +305,9 @@ static const struct timetable_view *copy_timetable(struct arena *arena, const st
     view->plan.schedule_id = arena_copy(arena, from->plan.schedule_id);
     view->plan.definition.cron = arena_copy(arena, from->plan.definition.cron);
     view->plan.definition.timezone = arena_copy(arena, from->plan.definition.timezone);
+    view->info.description = arena_copy(arena, from->info.description);
+    view->info.source = arena_copy(arena, from->info.source);
+    CHECK(copy_constraints(arena, &from->constraints, &view->constraints));
     for (size_t i = 0; i < from->n_declarers; i++) {
         view->declarers[i].name = arena_copy(arena, from->declarers[i].name);
     }

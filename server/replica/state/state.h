@@ -99,6 +99,8 @@ struct replica {
     struct reconfigure *reconfigure; /* cluster/reconfigure.h */
     struct rollback *rollback;       /* cluster/rollback.h */
     struct timetables *timetables;   /* timetables/timetables.h */
+    struct seen *seen;               /* presence/seen.h */
+    struct timeouts *timeouts;       /* presence/timeouts.h */
     struct receiving *receiving;     /* snapshot/install.c */
 
     /* what replica_after_step saw last */

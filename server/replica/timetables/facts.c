@@ -99,7 +99,7 @@ static bool may_have_facts(const struct replica *replica, const struct acquire_c
            (counts.timetables > 0 || acquire->declaration != NULL);
 }
 
-void facts_refresh(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
+static void refresh_firing(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
 {
     struct firing_facts *facts = &acquire->facts;
     struct timetable_plan plan;
@@ -111,6 +111,41 @@ void facts_refresh(struct replica *replica, struct replica_wall_time now, struct
     if (has_plan) {
         resolve_instant(replica, now, &plan, acquire);
     }
+}
+
+/* Leaves them unknown if this node lacks a parent's zone, so that the acquire is refused. */
+static void resolve_parents(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
+{
+    struct parent_query query;
+    acquire->parents = (struct parent_facts){0};
+    if (feature_version_in_force(replica) < RULES_VERSION_ROLLING ||
+        !lock_table_parents(replica->table, acquire, &query)) {
+        return;
+    }
+    struct parent_facts facts = {.hash = query.hash, .at_s = query.at_s != 0 ? query.at_s : acquire->facts.instant_s};
+    if (facts.at_s == 0) {
+        if (!knows_time(now)) {
+            return;
+        }
+        facts.at_s = now.ms / 1000;
+    }
+    for (size_t i = 0; i < query.n_parents; i++) {
+        struct timetable timetable;
+        if (query.plans[i].hash == 0) {
+            continue;
+        }
+        if (!timetables_load_plan(replica, &query.plans[i], now.ms, &timetable)) {
+            return;
+        }
+        facts.instants_s[i] = timetables_previous_s(&timetable, facts.at_s + 1);
+    }
+    acquire->parents = facts;
+}
+
+void facts_refresh(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
+{
+    refresh_firing(replica, now, acquire);
+    resolve_parents(replica, now, acquire);
 }
 
 void facts_resolve(struct replica *replica, struct replica_wall_time now, struct command *command)

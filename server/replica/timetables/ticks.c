@@ -105,6 +105,11 @@ void ticks_turn(struct replica *replica)
     ticks->turn_ns = now_ns;
 }
 
+uint64_t ticks_serving_since_ns(struct replica *replica)
+{
+    return is_serving(replica) ? replica->timetables->ticks->up_ns : 0;
+}
+
 /* ---- steps ---- */
 
 struct step {

@@ -8,6 +8,8 @@
 void ticks_start(struct replica *replica); /* this node has become the leader */
 void ticks_stop(struct replica *replica);  /* allowed at any time */
 void ticks_turn(struct replica *replica);  /* before anything is proposed in a turn */
+/* Since when this leader has been able to grant without a break. 0: it cannot now. */
+uint64_t ticks_serving_since_ns(struct replica *replica);
 
 /* The ticks for the next entry, which the caller must then propose with this time. They point into the table, and are valid until
  * its next change. Does a bounded amount of work, and asks for another turn if there is more. */

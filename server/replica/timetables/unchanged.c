@@ -1,26 +1,36 @@
 #include "replica/timetables/unchanged.h"
 
 #include "base/checksum.h"
+#include "core/hosts.h"
+#include "replica/presence/seen.h"
 #include "replica/timetables/timetables.h"
 
-/* Schedules that share a slot only cost each other an entry. */
-static raft_index *written_at(const struct replica *replica, struct slice schedule_id)
+/* Schedules and hosts that share a slot only cost each other an entry. */
+static raft_index *written_at(const struct replica *replica, struct slice name)
 {
-    return &replica->timetables->written[checksum_64(schedule_id.base, schedule_id.len) % TIMETABLES_WRITE_SLOTS];
+    return &replica->timetables->written[checksum_64(name.base, name.len) % TIMETABLES_WRITE_SLOTS];
 }
 
-/* Absent: the command changes no timetable. A tick may delete one that has lapsed, but that is a race with time itself. */
-static struct slice timetable_written_by(const struct command *command)
+/* Absent: the command changes no timetable, constraints or agent. A tick may delete a timetable that has lapsed, but that
+ * is a race with time itself. */
+static struct slice name_written_by(const struct command *command)
 {
     switch (command->kind) {
     case COMMAND_ACQUIRE:
-        return command->acquire.declaration != NULL ? command->acquire.schedule_id : (struct slice){0};
+        return command->acquire.declaration != NULL || command->acquire.has_constraints ? command->acquire.schedule_id
+                                                                                        : (struct slice){0};
     case COMMAND_PUT_TIMETABLE:
         return command->put_timetable.schedule_id;
     case COMMAND_DELETE_TIMETABLE:
         return command->delete_timetable.schedule_id;
     case COMMAND_PURGE_SCHEDULE:
         return command->purge_schedule.schedule_id;
+    case COMMAND_HEARTBEAT:
+        return command->heartbeat.host;
+    case COMMAND_AGENT_TIMEOUT:
+        return command->agent_timeout.host;
+    case COMMAND_FORGET_HOST:
+        return command->forget_host.host;
     default:
         return (struct slice){0};
     }
@@ -28,15 +38,30 @@ static struct slice timetable_written_by(const struct command *command)
 
 void unchanged_note_packed(struct replica *replica, const struct command *command)
 {
-    struct slice schedule_id = timetable_written_by(command);
-    if (slice_is_present(schedule_id)) {
-        *written_at(replica, schedule_id) = raft_last_index(&replica->raft) + 1;
+    struct slice name = name_written_by(command);
+    if (slice_is_present(name)) {
+        *written_at(replica, name) = raft_last_index(&replica->raft) + 1;
     }
+}
+
+/* A heartbeat counts when it arrives, whether or not it needs an entry. */
+static bool answer_heartbeat(struct replica *replica, const struct heartbeat_command *heartbeat,
+                             struct outcome *outcome)
+{
+    bool is_unchanged = lock_table_heartbeat_is_unchanged(replica->table, heartbeat, outcome);
+    bool is_current = *written_at(replica, heartbeat->host) <= replica->raft.last_applied;
+    if (outcome->code == OUTCOME_DONE || (!is_current && outcome->code == OUTCOME_UNKNOWN_REVISION)) {
+        seen_note(replica, heartbeat->host, heartbeat->agent);
+    }
+    return is_unchanged && is_current && members_have_majority(replica);
 }
 
 bool unchanged_answer(struct replica *replica, struct replica_wall_time now, const struct command *command,
                       struct outcome *outcome)
 {
+    if (command->kind == COMMAND_HEARTBEAT) {
+        return answer_heartbeat(replica, &command->heartbeat, outcome);
+    }
     if (command->kind != COMMAND_PUT_TIMETABLE) {
         return false;
     }

@@ -1,4 +1,4 @@
-/* unchanged: answers a declaration that changes nothing from the leader's table, without a log entry. A fleet of agents repeats
+/* unchanged: answers a declaration or a heartbeat that changes nothing from the leader's table, without a log entry. A fleet of agents repeats
  * every declaration at each start. */
 #ifndef BATON_REPLICA_TIMETABLES_UNCHANGED_H
 #define BATON_REPLICA_TIMETABLES_UNCHANGED_H

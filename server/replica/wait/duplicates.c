@@ -1,4 +1,4 @@
-/* Waiters of one schedule with the same occurrence, or the same key. */
+/* Waiters of one schedule, and those of them with the same occurrence, or the same key. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -6,14 +6,14 @@
 #include "core/model/instant.h"
 #include "replica/wait/queue.h"
 
-static uint64_t kin_hash(const struct waiters *waiters, const struct wait_queue *queue, enum duplicate_kind kind,
+static uint64_t kin_hash(const struct waiters *waiters, struct slice schedule_id, enum duplicate_kind kind,
                          struct slice text)
 {
     struct {
-        uint64_t queue;
+        uint64_t schedule;
         uint64_t text;
         uint64_t kind;
-    } parts = {.queue = queue->by_id.hash, .kind = (uint64_t)kind};
+    } parts = {.schedule = waiters_hash(waiters, schedule_id), .kind = (uint64_t)kind};
     struct instant instant;
     if (kind == DUPLICATE_OCCURRENCE && instant_parse(text, &instant)) { /* however it is written */
         int64_t numbers[2] = {instant.seconds, instant.nanoseconds};
@@ -26,27 +26,38 @@ static uint64_t kin_hash(const struct waiters *waiters, const struct wait_queue 
 
 static struct slice kin_text(const struct waiter *waiter, enum duplicate_kind kind)
 {
+    if (kind == DUPLICATE_SCHEDULE) {
+        return waiter->command.schedule_id;
+    }
     return kind == DUPLICATE_OCCURRENCE ? waiter_occurrence(waiter) : waiter->command.idempotency_key;
 }
 
-static bool is_kin(const struct duplicates *duplicates, struct slice text)
+static bool is_kin(const struct duplicates *duplicates, struct slice schedule_id, struct slice text)
 {
     const struct waiter *any = OWNER_OF(duplicates->waiters.first, struct waiter, duplicate_links[duplicates->kind]);
+    if (!slice_equal(any->command.schedule_id, schedule_id)) {
+        return false;
+    }
     struct slice own = kin_text(any, duplicates->kind);
     return duplicates->kind == DUPLICATE_OCCURRENCE ? occurrence_is_same(own, text) : slice_equal(own, text);
 }
 
-struct duplicates *duplicates_find(const struct waiters *waiters, const struct wait_queue *queue,
-                                   enum duplicate_kind kind, struct slice text)
+struct duplicates *duplicates_find(const struct waiters *waiters, struct slice schedule_id, enum duplicate_kind kind,
+                                   struct slice text)
 {
-    struct hashed_link *link = hashed_first(&waiters->by_duplicate, kin_hash(waiters, queue, kind, text));
+    struct hashed_link *link = hashed_first(&waiters->by_duplicate, kin_hash(waiters, schedule_id, kind, text));
     for (; link != NULL; link = hashed_next(link)) {
         struct duplicates *duplicates = OWNER_OF(link, struct duplicates, link);
-        if (duplicates->queue == queue && duplicates->kind == kind && is_kin(duplicates, text)) {
+        if (duplicates->kind == kind && is_kin(duplicates, schedule_id, text)) {
             return duplicates;
         }
     }
     return NULL;
+}
+
+struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id)
+{
+    return duplicates_find(waiters, schedule_id, DUPLICATE_SCHEDULE, schedule_id);
 }
 
 void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind)
@@ -55,13 +66,13 @@ void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplic
     if (!slice_is_present(text)) {
         return;
     }
-    struct duplicates *duplicates = duplicates_find(waiters, waiter->queue, kind, text);
+    struct duplicates *duplicates = duplicates_find(waiters, waiter->command.schedule_id, kind, text);
     if (duplicates == NULL) {
         duplicates = calloc(1, sizeof *duplicates);
         CHECK(duplicates != NULL);
-        duplicates->queue = waiter->queue;
         duplicates->kind = kind;
-        hashed_put(&waiters->by_duplicate, &duplicates->link, kin_hash(waiters, waiter->queue, kind, text));
+        hashed_put(&waiters->by_duplicate, &duplicates->link,
+                   kin_hash(waiters, waiter->command.schedule_id, kind, text));
     }
     chain_append(&duplicates->waiters, &waiter->duplicate_links[kind]);
     waiter->duplicates[kind] = duplicates;

@@ -72,12 +72,12 @@ void wait_group_drop(struct waiters *waiters, struct wait_group *group)
 
 /* ---- queues ---- */
 
-struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice schedule_id)
+struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice job)
 {
-    struct hashed_link *link = hashed_first(&waiters->by_id, waiters_hash(waiters, schedule_id));
+    struct hashed_link *link = hashed_first(&waiters->by_id, waiters_hash(waiters, job));
     for (; link != NULL; link = hashed_next(link)) {
         struct wait_queue *queue = OWNER_OF(link, struct wait_queue, by_id);
-        if (is_text(queue->id, queue->id_len, schedule_id)) {
+        if (is_text(queue->id, queue->id_len, job)) {
             return queue;
         }
     }
@@ -113,24 +113,22 @@ void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, str
     chain_append(&queue->group->queues, &queue->of_group);
 }
 
-static struct wait_queue *wait_queue_new(struct waiters *waiters, struct slice id, struct lock_table *table)
+static struct wait_queue *wait_queue_new(struct waiters *waiters, struct slice id, struct slice group)
 {
     struct wait_queue *queue = calloc(1, sizeof *queue + id.len);
-    struct policy_view view;
     CHECK(queue != NULL);
     memcpy(queue->id, id.base, id.len);
     queue->id_len = id.len;
     hashed_put(&waiters->by_id, &queue->by_id, waiters_hash(waiters, id));
     chain_append(&waiters->queues, &queue->all);
-    if (lock_table_policy(table, id, &view)) {
-        wait_queue_set_group(waiters, queue, view.policy.group);
-    }
+    wait_queue_set_group(waiters, queue, group);
     return queue;
 }
 
 static void wait_queue_free(struct waiters *waiters, struct wait_queue *queue)
 {
-    CHECK(queue->n_parked == 0 && queue->n_hopes == 0 && queue->n_waiting == 0);
+    CHECK(queue->n_parked == 0 && queue->n_hopes == 0 && queue->unrecorded.n == 0);
+    waiters->n_rolling -= queue->is_rolling;
     if (waiters->scan == &queue->all) {
         waiters->scan = queue->all.next;
     }
@@ -138,6 +136,7 @@ static void wait_queue_free(struct waiters *waiters, struct wait_queue *queue)
     chain_remove(&queue->ready);
     chain_remove(&queue->armed);
     chain_remove(&queue->swept);
+    chain_remove(&queue->recording);
     chain_remove(&queue->all);
     min_heap_remove(&waiters->cools, &queue->cool);
     hashed_remove(&waiters->by_id, &queue->by_id);
@@ -152,6 +151,7 @@ static struct waiter *waiter_new(struct waiters *waiters, const struct acquire_c
     CHECK(waiter != NULL);
     waiter->command = *command;
     waiter->command.facts = (struct firing_facts){0};
+    waiter->command.parents = (struct parent_facts){0};
     if (command->declaration != NULL) {
         waiter->declaration = *command->declaration;
         waiter->command.declaration = &waiter->declaration;
@@ -169,26 +169,41 @@ struct waiter *waiter_new_own(struct waiters *waiters, struct operation *operati
     return waiter;
 }
 
+/* Returns the size of all texts. Unless `to` is NULL, it copies them there and points the slices to the copies. */
+static size_t move_texts(struct acquire_command *command, struct declaration *declaration, char *to)
+{
+    struct slice *const texts[] = {
+        &command->schedule_id,
+        &command->holder,
+        &command->occurrence,
+        &command->idempotency_key,
+        &command->metadata,
+        &command->quota_prefixes,
+        &command->decline_message,
+        &command->constraints.job,
+        &command->constraints.group,
+        &command->constraints.after,
+        &declaration->definition.cron,
+        &declaration->definition.timezone,
+        &declaration->info.description,
+        &declaration->info.source,
+    };
+    size_t size = 0;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        if (to != NULL && slice_is_present(*texts[i])) {
+            texts[i]->base = memcpy(to + size, texts[i]->base, texts[i]->len);
+        }
+        size += texts[i]->len;
+    }
+    return size;
+}
+
 struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_command *command)
 {
-    size_t bytes = command->schedule_id.len + command->holder.len + command->occurrence.len +
-                   command->idempotency_key.len + command->metadata.len + command->quota_prefixes.len;
-    if (command->declaration != NULL) {
-        bytes += command->declaration->definition.cron.len + command->declaration->definition.timezone.len;
-    }
-    struct waiter *waiter = waiter_new(waiters, command, bytes);
-    struct timetable_definition *declared = &waiter->declaration.definition;
-    struct acquire_command *own = &waiter->command;
-    struct slice *const parts[] = {&own->schedule_id, &own->holder,         &own->occurrence, &own->idempotency_key,
-                                   &own->metadata,    &own->quota_prefixes, &declared->cron,  &declared->timezone};
-    char *at = waiter->bytes;
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        if (slice_is_present(*parts[i])) {
-            memcpy(at, parts[i]->base, parts[i]->len);
-            parts[i]->base = (const uint8_t *)at;
-            at += parts[i]->len;
-        }
-    }
+    struct acquire_command measured = *command;
+    struct declaration declaration = command->declaration != NULL ? *command->declaration : (struct declaration){0};
+    struct waiter *waiter = waiter_new(waiters, command, move_texts(&measured, &declaration, NULL));
+    (void)move_texts(&waiter->command, &waiter->declaration, waiter->bytes);
     chain_append(&waiters->foreign, &waiter->origin);
     return waiter;
 }
@@ -215,14 +230,25 @@ struct slice waiter_occurrence(const struct waiter *waiter)
     return waiter->firing[0] != 0 ? slice_of(waiter->firing) : waiter->command.occurrence;
 }
 
+static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
+{
+    const struct queue_names names = lock_table_queue_of(table, &waiter->command);
+    struct wait_queue *queue = waiters_queue(waiters, names.job);
+    waiter->queue = queue == NULL ? wait_queue_new(waiters, names.job, names.group) : queue;
+    waiter->is_member = !slice_equal(names.job, waiter->command.schedule_id);
+    if (waiter->is_member && !waiter->queue->is_rolling) {
+        waiter->queue->is_rolling = true;
+        waiters->n_rolling++;
+        wait_queue_mark(waiters, waiter->queue);
+    }
+}
+
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
 {
     if (!slice_is_present(waiter->command.occurrence) && waiter->command.facts.is_planned) {
         instant_render(waiter->command.facts.instant_s, waiter->firing);
     }
-    struct slice id = waiter->command.schedule_id;
-    struct wait_queue *queue = waiters_queue(waiters, id);
-    waiter->queue = queue == NULL ? wait_queue_new(waiters, id, table) : queue;
+    choose_queue(waiters, waiter, table);
     waiter->arrival = ++waiters->next_arrival;
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
@@ -231,11 +257,12 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
     for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
         duplicates_join(waiters, waiter, kind);
     }
-    if (slice_is_present(waiter_occurrence(waiter))) {
+    bool has_occurrence = slice_is_present(waiter_occurrence(waiter));
+    if (has_occurrence || waiter->is_member) {
         chain_append(&waiters->rotating, &waiter->rotation);
-        if (waiter->command.is_standby) {
-            standby_admit(waiters, waiter);
-        }
+    }
+    if (has_occurrence && waiter->command.is_standby) {
+        standby_admit(waiters, waiter);
     }
     waiter_move(waiters, waiter, WAITER_NEW);
     chain_append(&waiters->fresh, &waiter->turn);
@@ -254,7 +281,7 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     struct waiter *after = waiter->place.next == NULL ? NULL : OWNER_OF(waiter->place.next, struct waiter, place);
     queue->next = queue->next == waiter ? after : queue->next;
     queue->sweep = queue->sweep == waiter ? after : queue->sweep;
-    queue->n_waiting -= waiter->has_waited;
+    waiter->duplicates[DUPLICATE_SCHEDULE]->n_waiting -= waiter->has_waited;
     waiters->n_waiting -= waiter->has_waited;
     waiter->has_waited = false;
     waiter->queue = NULL;

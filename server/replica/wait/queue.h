@@ -12,9 +12,10 @@
  *   (passed on to this leader) ────────▶ └────────────────────────────────────────▲
  *                                          others wait, and it would be refused
  *
- * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their schedule in the order of arrival, and stay in their
- * places whatever happens to them there; when leadership ends, all leave. Queues whose policies name a group hang
- * together, and so do the waiters of a queue with the same occurrence, or the same key: duplicates. */
+ * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job in the order of arrival, and stay in their
+ * places whatever happens to them there; when leadership ends, all leave. A job is one schedule, or a rolling job with
+ * its members. Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
+ * occurrence, or the same key. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
 
@@ -39,21 +40,23 @@ enum waiter_state {
     WAITER_PARKED,   /* waits */
 };
 
-enum duplicate_kind { DUPLICATE_OCCURRENCE, DUPLICATE_KEY, DUPLICATE_KINDS };
+enum duplicate_kind { DUPLICATE_SCHEDULE, DUPLICATE_OCCURRENCE, DUPLICATE_KEY, DUPLICATE_KINDS };
 
-struct wait_group { /* queues whose schedules' policies name it; lives as long as there are any, or hopes */
+struct wait_group { /* queues that take its slots; lives as long as there are any, or hopes */
     struct hashed_link by_name;
     struct chain queues;
     struct min_heap candidates; /* queues that aren't blocked, by the arrival of who is to be looked at next */
     struct chain_link ready;    /* it wants a look */
     uint64_t n_parked;
-    uint64_t n_hopes;      /* those that are called or proposed because there seemed to be room */
-    uint64_t lapsed_token; /* as in a queue, for all of its schedules */
+    uint64_t n_hopes;       /* those that are called or proposed because there seemed to be room */
+    uint64_t lapsed_token;  /* as in a queue, for all of its schedules */
+    uint64_t freeing_index; /* likewise */
+    bool has_paused;        /* a pause has blocked one of its queues since a slot was last freed */
     size_t name_len;
     char name[];
 };
 
-struct wait_queue { /* of one schedule; lives as long as anybody is in it */
+struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct hashed_link by_id;
     struct chain_link all;
     struct chain waiters; /* in the order of arrival */
@@ -68,22 +71,27 @@ struct wait_queue { /* of one schedule; lives as long as anybody is in it */
     struct chain_link swept;        /* everybody in it is to be looked at … */
     struct waiter *sweep;           /* … from here on */
     bool is_moved;                  /* … after its group was asked for again */
+    bool is_rolling;                /* a member has come to it, so one schedule's locks don't block all */
+    bool has_paused;                /* a pause has blocked it */
+    struct chain unrecorded;        /* PARKED without a try, although their refusal would record something */
+    struct chain_link recording;    /* it may have such waiters */
+    uint64_t freeing_index;         /* of the newest entry proposed that may free one of its slots */
     uint64_t n_parked;
-    uint64_t n_waiting; /* have been parked once */
     uint64_t n_hopes;
     uint64_t lapsed_token; /* of the newest provisional grant that has lapsed; 0: none */
     size_t id_len;
     char id[];
 };
 
-struct duplicates { /* waiters of a queue that one outcome may concern all */
+struct duplicates { /* waiters of a schedule that one outcome may concern all */
     struct hashed_link link;
-    const struct wait_queue *queue;
     enum duplicate_kind kind;
     struct chain waiters;
     struct chain_link dirty; /* everybody is to be looked at … */
     struct waiter *next;     /* … from here on */
     struct chain standbys;   /* of an occurrence: waiters that stand by, without surplus and dismissed ones */
+    uint64_t n_waiting;      /* of a schedule: have been parked once */
+    uint64_t n_hopes;        /* of a schedule */
 };
 
 struct waiter {
@@ -94,13 +102,14 @@ struct waiter {
     bool is_cancelled;        /* its client or its member has gone, or the node stops; a grant is still an answer */
     bool is_surplus;          /* it wants to stand by, but enough others do: it is tried once */
     bool has_declared;        /* an earlier try installed its timetable */
+    bool is_member;           /* its queue is named after its job, not its schedule */
     struct operation *own;    /* NULL: another member's */
     struct chain_link origin; /* in `own` or `foreign` */
     uint64_t member_id;       /* who passed it on, or to whom it was passed on */
     uint8_t run_id[16];       /* of who passed it on */
     uint64_t number;          /* the asker's */
     struct hashed_link by_number;
-    struct chain_link turn; /* in fresh, called_first, called, dismissed or cancelled */
+    struct chain_link turn; /* in fresh, called_first, called, dismissed, cancelled or unrecorded */
     struct chain_link rotation;
     struct min_heap_node end; /* when something becomes of it by itself, by the monotonic clock */
     uint64_t until_ns;        /* the end of its wait */
@@ -135,16 +144,17 @@ struct waiters {
     struct chain called;       /* CALLED: the others, in turn with everything else */
     struct chain dismissed;    /* CALLED: their clients are to be told to ask again */
     struct chain cancelled;    /* PASSED, and the leader is to be told */
-    struct chain rotating;     /* in a queue, and have an occurrence */
+    struct chain rotating;     /* in a queue, and have an occurrence or are members */
     struct chain queues;
-    struct chain ready_queues, ready_groups, armed, swept, dirty;
+    struct chain ready_queues, ready_groups, armed, swept, dirty, recording;
     struct chain_link *scan; /* the next queue to be asked whether it is frozen; NULL: none */
     struct hashed by_id, by_name, by_duplicate, by_number, tallies;
     struct min_heap ends, cools;
     uint64_t next_arrival;
     uint64_t n_states[WAITER_PARKED + 1];
     uint64_t n_waiting;
-    uint64_t n_looks; /* ever */
+    uint64_t n_rolling; /* queues */
+    uint64_t n_looks;   /* ever */
 };
 
 void waiters_close(struct waiters *waiters); /* everybody has been freed */
@@ -160,7 +170,7 @@ uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
 
-/* The end of the queue of its schedule, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
+/* The end of the queue of its job, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
  * NEW. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
 void waiter_leave(struct waiters *waiters, struct waiter *waiter); /* its queue, if it is in one */
@@ -173,14 +183,15 @@ void waiter_count_passed(struct waiters *waiters, struct waiter *waiter);
 void waiter_unpass(struct waiters *waiters, struct waiter *waiter); /* back to QUEUED, without number or count */
 uint64_t waiters_passed(const struct waiters *waiters, struct slice schedule_id);
 
-struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice schedule_id); /* NULL: nobody is in it */
+struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice job); /* NULL: nobody is in it */
 struct wait_group *waiters_group(const struct waiters *waiters, struct slice name);
 uint64_t waiters_hash(const struct waiters *waiters, struct slice text);
 /* When it comes to, and leaves, its queue. */
 void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
 void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
-struct duplicates *duplicates_find(const struct waiters *waiters, const struct wait_queue *queue,
-                                   enum duplicate_kind kind, struct slice text);
+struct duplicates *duplicates_find(const struct waiters *waiters, struct slice schedule_id, enum duplicate_kind kind,
+                                   struct slice text);
+struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id); /* NULL: none */
 void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* if nothing keeps it */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name); /* absent: none */
 
@@ -189,6 +200,8 @@ void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, str
 /* Something happened that may let somebody in it be granted; from the oldest on. */
 void wait_queue_mark(struct waiters *waiters, struct wait_queue *queue);
 void wait_group_mark(struct waiters *waiters, struct wait_group *group);
+/* Its group is asked for again, and then it is marked. */
+void wait_queue_recheck(struct waiters *waiters, struct wait_queue *queue);
 /* Everybody in it may have an answer now, or need it. */
 void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue);
 void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates);
@@ -200,16 +213,18 @@ void wait_queue_block(struct waiters *waiters, struct wait_queue *queue); /* unt
 /* ---- moves at the leader ---- */
 
 void waiter_park(struct waiters *waiters, struct waiter *waiter);
-enum call { CALL_HOPEFUL, CALL_NEW, CALL_LAST };
+enum call { CALL_HOPEFUL, CALL_NEW, CALL_LAST, CALL_RECORD };
 /* HOPEFUL: goes first, and counts as one of those that there is room for; NEW: counts, and goes when it is its turn; LAST:
- * it will be refused, or is to hear what is in its way. */
+ * it will be refused, or is to hear what is in its way; RECORD: it will be refused, and goes before the entry's releases. */
 void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call);
+/* A parked one is told to ask again. */
+void waiter_dismiss(struct waiters *waiters, struct waiter *waiter);
 /* What it hoped for is decided, or won't be: when it took no slot, the next one may. */
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot);
 
 /* ---- standbys that may be unreachable ----
  * A frozen or disconnected host closes no connection. Its standby is dismissed with a response that makes a live client ask
- * again. That is done only to provisional standbys that are parked. */
+ * again. That is done only to provisional standbys and members that are parked. */
 
 /* A provisional grant with this token lapses. The queue and the group may each be NULL. */
 void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token);

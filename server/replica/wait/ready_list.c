@@ -79,6 +79,14 @@ void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue)
     }
 }
 
+void wait_queue_recheck(struct waiters *waiters, struct wait_queue *queue)
+{
+    queue->is_moved = true;
+    if (queue->swept.chain == NULL) {
+        chain_append(&waiters->swept, &queue->swept);
+    }
+}
+
 void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates)
 {
     duplicates->next = OWNER_OF(duplicates->waiters.first, struct waiter, duplicate_links[duplicates->kind]);
@@ -99,6 +107,7 @@ void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slo
     waiter->is_hope = false;
     waiter->hope_of = NULL;
     queue->n_hopes--;
+    waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes--;
     if (!took_slot) {
         wait_queue_mark(waiters, queue);
     }
@@ -119,7 +128,7 @@ void waiter_park(struct waiters *waiters, struct waiter *waiter)
     bool was_proposed = waiter->state == WAITER_PROPOSED;
     if (!waiter->has_waited) {
         waiter->has_waited = true;
-        queue->n_waiting++;
+        waiter->duplicates[DUPLICATE_SCHEDULE]->n_waiting++;
         waiters->n_waiting++;
     }
     waiter_move(waiters, waiter, WAITER_PARKED);
@@ -136,13 +145,15 @@ void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call)
     struct wait_queue *queue = waiter->queue;
     CHECK(waiter->state == WAITER_NEW || waiter->state == WAITER_PARKED);
     waiter_move(waiters, waiter, WAITER_CALLED);
-    chain_append(call == CALL_HOPEFUL ? &waiters->called_first : &waiters->called, &waiter->turn);
-    if (call == CALL_LAST) {
+    chain_append(call == CALL_HOPEFUL || call == CALL_RECORD ? &waiters->called_first : &waiters->called,
+                 &waiter->turn);
+    if (call == CALL_LAST || call == CALL_RECORD) {
         return;
     }
     waiter->is_hope = true;
     waiter->hope_of = queue->group;
     queue->n_hopes++;
+    waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes++;
     if (queue->group != NULL) {
         queue->group->n_hopes++;
     }

@@ -10,10 +10,11 @@ static struct waiter *standby_of(struct chain_link *link)
 
 static bool may_be_dismissed(const struct waiter *waiter)
 {
-    return waiter->state == WAITER_PARKED && waiter->command.is_standby && waiter->command.is_provisional;
+    return waiter->state == WAITER_PARKED && (waiter->command.is_standby || waiter->is_member) &&
+           waiter->command.is_provisional;
 }
 
-static void dismiss(struct waiters *waiters, struct waiter *waiter)
+void waiter_dismiss(struct waiters *waiters, struct waiter *waiter)
 {
     chain_remove(&waiter->standby);
     waiter_move(waiters, waiter, WAITER_CALLED);
@@ -40,7 +41,7 @@ bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter)
     if (!is_older || !may_be_dismissed(waiter)) {
         return false;
     }
-    dismiss(waiters, waiter);
+    waiter_dismiss(waiters, waiter);
     return true;
 }
 
@@ -64,7 +65,7 @@ static void dismiss_all(struct waiters *waiters, const struct chain *standbys)
     for (struct chain_link *link = standbys->first, *next; link != NULL; link = next) {
         next = link->next;
         if (may_be_dismissed(standby_of(link))) {
-            dismiss(waiters, standby_of(link));
+            waiter_dismiss(waiters, standby_of(link));
         }
     }
 }

@@ -1,6 +1,6 @@
 /* suggest: what to tell a client that sent an unknown field or query parameter. */
-#ifndef BATON_API_SUGGEST_H
-#define BATON_API_SUGGEST_H
+#ifndef BATON_API_TEXT_SUGGEST_H
+#define BATON_API_TEXT_SUGGEST_H
 
 #include "base/slice.h"
 

@@ -1,4 +1,4 @@
-#include "api/suggest.h"
+#include "api/text/suggest.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -2,9 +2,11 @@
  *
  * jansson rounds them to doubles, in which 1.00000000000000000001 and 1e-400 look whole too, so the literal decides.
  * jansson keeps the order of members and duplicates are refused: the n-th real of the tree is the n-th of the text. */
+#include "api/text/whole_numbers.h"
+
 #include <string.h>
 
-#include "api/request.h"
+#include "base/check.h"
 #include "base/limits.h"
 
 #define EXPONENT_MAX 1000000000 /* more than a body has digits */
@@ -87,9 +89,10 @@ static void visit(struct walk *walk, json_t *value, bool has_fields)
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
         json_t *member = json_object_iter_value(at);
         if (!has_fields || !json_is_real(member)) {
-            bool is_timetable =
-                has_fields && json_is_object(member) && strcmp(json_object_iter_key(at), "timetable") == 0;
-            visit(walk, member, member == walk->array || is_timetable);
+            const char *key = json_object_iter_key(at);
+            bool is_nested = has_fields && json_is_object(member) &&
+                             (strcmp(key, "timetable") == 0 || strcmp(key, "constraints") == 0);
+            visit(walk, member, member == walk->array || is_nested);
         } else if (is_whole(member, next_real(&walk->rest))) {
             CHECK(json_object_iter_set_new(value, at, json_integer((json_int_t)json_real_value(member))) == 0);
         }

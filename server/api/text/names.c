@@ -1,8 +1,7 @@
-/* names: which bytes a name may have, and how it is read from a path or a query. */
+#include "api/text/names.h"
+
 #include <string.h>
 
-#include "api/request.h"
-#include "base/limits.h"
 #include "base/names.h"
 
 bool prefix_is_valid(struct slice prefix)
@@ -35,6 +34,11 @@ bool text_is_visible(struct slice text, size_t max)
         }
     }
     return true;
+}
+
+bool host_is_valid(struct slice name)
+{
+    return text_is_visible(name, LIMIT_NAME_BYTES);
 }
 
 bool number_parse(struct slice text, uint64_t max, uint64_t *number)

@@ -1,0 +1,73 @@
+/* hosts: requests and responses about agents, hosts, drains and notifiers. */
+#ifndef BATON_API_HOSTS_H
+#define BATON_API_HOSTS_H
+
+#include "api/api.h"
+#include "core/model/permit.h"
+
+/* ---- heartbeat.c ---- */
+
+/* Leaves the jobs that `permit` doesn't cover out of a heartbeat's report, and counts them. False: the arena is full. */
+bool api_heartbeat_narrow(struct api_request *request, const struct permit *permit, struct arena *arena) MUST_CHECK;
+
+/* The id with which a line of a report begins. */
+struct slice api_line_id(struct slice line);
+
+struct api_triggers {
+    const struct timetable_view *timetables; /* each with an open or running trigger */
+    size_t n;
+    bool has_more;
+};
+void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
+                          const struct api_triggers *triggers, struct api_answer *answer);
+
+/* ---- hosts.c ---- */
+
+/* The values of `state` in GET /hosts. A host has exactly one of the first four, and any of the others. */
+enum api_host_state {
+    API_HOST_UP = AGENT_UP,
+    API_HOST_STOPPED = AGENT_STOPPED,
+    API_HOST_DOWN = AGENT_DOWN,
+    API_HOST_UNKNOWN, /* a drained holder without an agent */
+    API_HOST_DRAINED,
+    API_HOST_AGENT_DOWN,
+    API_HOST_STATES,
+};
+extern const char *const api_host_state_names[API_HOST_STATES];
+
+struct api_agent {
+    const struct agent_image *image;
+    int64_t seen_wall_ms;
+    size_t n_jobs;
+};
+
+struct api_cannot_start {
+    struct slice id;
+    struct slice message;
+};
+
+/* The part of a host that one client sees. */
+struct api_host {
+    struct slice name;
+    const struct agent_image *decisive; /* the agent whose state is the host's; NULL: it has none */
+    const struct freeze_view *drain;    /* NULL: none */
+    struct api_agent agents[LIMIT_HOST_AGENTS];
+    size_t n_agents;
+    size_t job_count;
+    const struct slice *jobs; /* the first of them */
+    size_t n_jobs;
+    const struct grant_view *running;
+    size_t n_running;
+    const struct api_cannot_start *cannot_start;
+    size_t n_cannot_start;
+};
+
+void api_render_host(const struct api_host *host, struct api_answer *answer);
+/* Appends one item to `items`, which becomes the content of the page's array. */
+void api_render_host_item(const struct api_host *host, struct buffer *items);
+/* `next` absent: this is the last page. */
+void api_render_hosts(const uint64_t counts[API_HOST_STATES], struct slice items, struct slice next,
+                      struct api_answer *answer);
+void api_render_notifier(struct slice schedule_id, struct slice state, struct api_answer *answer);
+
+#endif

@@ -1,0 +1,31 @@
+/* jobs: the responses of GET /status and GET /status/{schedule_id}. */
+#ifndef BATON_API_STATUS_JOBS_H
+#define BATON_API_STATUS_JOBS_H
+
+#include "api/api.h"
+#include "core/status.h"
+
+struct api_job_detail {
+    struct job_firing recent[STATUS_RECENT];
+    size_t n_recent;
+    int64_t upcoming_s[STATUS_DETAILS];
+    size_t n_upcoming;
+    struct job_host hosts[STATUS_DETAILS];
+    size_t n_hosts;
+};
+
+void api_render_job(const struct job_status *job, const struct api_job_detail *detail, struct api_answer *answer);
+
+/* A page is rendered job by job, over several iterations of the loop. */
+void api_render_jobs_begin(struct api_answer *answer);
+/* `detail` may be NULL. */
+void api_render_jobs_item(const struct job_status *job, const struct api_job_detail *detail, struct api_answer *answer);
+struct api_jobs_summary {
+    const uint64_t *counts; /* by enum job_state */
+    struct slice next;      /* absent: there are no more */
+    int64_t wall_ms;
+    bool is_restored;
+};
+void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answer *answer);
+
+#endif

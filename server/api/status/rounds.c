@@ -1,0 +1,110 @@
+#include "api/status/rounds.h"
+
+#include "api/render.h"
+
+static const char *const result_names[ROUND_RESULTS] = {"succeeded", "skipped", "waiting",
+                                                        "running",   "missed",  "failed"};
+
+/* "db-3 missed: window closed". */
+static void describe_note(const struct round_note *note, struct buffer *text)
+{
+    const struct slice host = name_copy_get(&note->host);
+    const char *reason = note->reason == FIRING_REASON_GROUP_FULL ? "window closed"
+                         : note->reason == FIRING_REASON_FROZEN   ? "paused"
+                                                                  : firing_reason_name(note->reason);
+    buffer_printf(text, "%.*s %s", SLICE_PRINT(host),
+                  note->result == ROUND_SKIPPED ? reason : result_names[note->result]);
+    if (note->reason == FIRING_REASON_EXIT_CODE) {
+        if (note->has_exit_code) {
+            buffer_printf(text, ": exit code %d", (int)note->exit_code);
+        }
+    } else if (note->result != ROUND_SKIPPED && note->reason != FIRING_REASON_NONE) {
+        buffer_printf(text, ": ");
+        for (; *reason != 0; reason++) {
+            buffer_printf(text, "%c", *reason == '_' ? ' ' : *reason);
+        }
+    }
+}
+
+void render_round_text(struct json_writer *json, const char *key, const struct round *round)
+{
+    if (round->n_hosts == 0) {
+        json_put_null(json, key);
+        return;
+    }
+    struct buffer text = {0};
+    buffer_printf(&text, "%zu of %zu", round->counts[ROUND_SUCCEEDED], round->n_hosts);
+    for (size_t i = 0; i < round->n_notable && i < ROUND_NOTES; i++) {
+        buffer_printf(&text, "; ");
+        describe_note(&round->notes[i], &text);
+    }
+    if (round->n_notable > ROUND_NOTES) {
+        buffer_printf(&text, "; and %zu more", round->n_notable - ROUND_NOTES);
+    }
+    json_put_text(json, key, buffer_slice(&text));
+    buffer_close(&text);
+}
+
+static void put_round_members(struct json_writer *json, const struct round *round)
+{
+    const struct firing_image record = {.planned_s = round->key.planned_s, .trigger = round->key.trigger};
+    char name[FIRING_NAME_BYTES];
+    json_put_text(json, "occurrence", firing_name(&record, name));
+    json_put_instant(json, "planned_at", record.planned_s * 1000);
+    json_put_instant_or_null(json, "rerun_of", round->rerun_of_s != 0, round->rerun_of_s * 1000);
+    json_put_word(json, "state", firing_state_name(round_state(round)));
+    json_put_number(json, "total", round->n_hosts);
+    for (size_t result = 0; result < ROUND_RESULTS; result++) {
+        json_put_number(json, result_names[result], round->counts[result]);
+    }
+    render_round_text(json, "text", round);
+}
+
+void render_round(struct json_writer *json, const char *key, const struct round *round)
+{
+    if (round->n_hosts == 0) {
+        json_put_null(json, key);
+        return;
+    }
+    json_begin(json, key, '{');
+    put_round_members(json, round);
+    json_end(json, '}');
+}
+
+/* ---- the list ---- */
+
+void api_render_rounds_begin(struct api_answer *answer)
+{
+    struct json_writer json = answer_begin(answer, 200);
+    json_begin(&json, "rounds", '[');
+}
+
+void api_render_rounds_host(const struct round *round, struct slice host, const struct firing_view *firing,
+                            struct api_answer *answer)
+{
+    struct json_writer json = {.text = &answer->body, .follows = answer->body.base[answer->body.len - 1] != '['};
+    if (round->n_hosts == 1) {
+        json_begin(&json, NULL, '{');
+        json_begin(&json, "hosts", '[');
+    }
+    json_begin(&json, NULL, '{');
+    json_put_text(&json, "host", host);
+    render_firing_members(&json, firing);
+    json_end(&json, '}');
+}
+
+void api_render_rounds_item(const struct round *round, struct api_answer *answer)
+{
+    struct json_writer json = {.text = &answer->body};
+    json_end(&json, ']');
+    put_round_members(&json, round);
+    json_end(&json, '}');
+}
+
+void api_render_rounds_end(bool has_more, struct api_answer *answer)
+{
+    struct json_writer json = {.text = &answer->body};
+    json_end(&json, ']');
+    json_put_flag(&json, "more", has_more);
+    answer_end(&json);
+}

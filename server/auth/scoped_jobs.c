@@ -1,0 +1,130 @@
+#include "auth/scoped_jobs.h"
+
+#include "auth/scoped_list.h"
+
+void job_scope_init(struct job_scope *scope, const struct permit *permit, struct slice prefix)
+{
+    scope->n = 0;
+    for (size_t i = 0; i < (permit == NULL ? 1 : permit->n_prefixes); i++) {
+        scope->n +=
+            prefixes_meet(permit == NULL ? slice_of("") : permit->prefixes[i], prefix, &scope->prefixes[scope->n]);
+    }
+}
+
+bool job_scope_is_whole(const struct job_scope *scope)
+{
+    return scope->n > 0 && scope->prefixes[0].len == 0;
+}
+
+/* The first prefix that covers `id` or sorts behind it; NULL: there is none. */
+static const struct slice *prefix_from(const struct job_scope *scope, struct slice id)
+{
+    for (size_t i = 0; i < scope->n; i++) {
+        if (slice_begins(id, scope->prefixes[i]) || slice_compare(id, scope->prefixes[i]) < 0) {
+            return &scope->prefixes[i];
+        }
+    }
+    return NULL;
+}
+
+bool job_scope_covers(const struct job_scope *scope, struct slice id)
+{
+    const struct slice *prefix = prefix_from(scope, id);
+    return prefix != NULL && slice_begins(id, *prefix);
+}
+
+size_t job_scope_seek(const struct job_scope *scope, const struct job_list *list, size_t position)
+{
+    size_t size = job_list_size(list);
+    while (position < size && !job_scope_is_whole(scope)) {
+        struct slice id = job_list_at(list, position);
+        const struct slice *prefix = prefix_from(scope, id);
+        if (prefix != NULL && slice_begins(id, *prefix)) {
+            break;
+        }
+        position = prefix == NULL ? size : job_list_rank(list, *prefix);
+    }
+    return position;
+}
+
+size_t job_scope_count(const struct job_scope *scope, const struct job_list *list)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < scope->n; i++) {
+        struct slice prefix = scope->prefixes[i];
+        uint8_t behind[LIMIT_NAME_BYTES + 1]; /* sorts behind every id with the prefix */
+        memcpy(behind, prefix.base, prefix.len);
+        behind[prefix.len] = UINT8_MAX;
+        count +=
+            job_list_rank(list, (struct slice){.base = behind, .len = prefix.len + 1}) - job_list_rank(list, prefix);
+    }
+    return count;
+}
+
+/* ---- merging ---- */
+
+struct cursor {
+    const struct job_list *list;
+    size_t position;
+    struct slice id;
+};
+
+struct merge {
+    const struct job_scope *scope;
+    struct cursor cursors[LIMIT_HOST_AGENTS]; /* descending by id: the last one is next */
+    size_t n;
+    size_t n_steps;
+};
+
+/* Adds a cursor at the first covered job from `position` on, if there is one. */
+static void merge_push(struct merge *merge, const struct job_list *list, size_t position)
+{
+    struct cursor cursor = {.list = list, .position = job_scope_seek(merge->scope, list, position)};
+    if (cursor.position == job_list_size(list)) {
+        return;
+    }
+    cursor.id = job_list_at(list, cursor.position);
+    size_t at = merge->n++;
+    for (; at > 0 && slice_compare(merge->cursors[at - 1].id, cursor.id) < 0; at--) {
+        merge->cursors[at] = merge->cursors[at - 1];
+    }
+    merge->cursors[at] = cursor;
+    merge->n_steps += merge->n - at;
+}
+
+static bool is_first_with_its_list(const struct agent_view *agents, size_t i)
+{
+    size_t first = 0;
+    while (agents[first].jobs != agents[i].jobs) {
+        first++;
+    }
+    return first == i;
+}
+
+void job_scope_unite(const struct job_scope *scope, const struct agent_view *agents, size_t n_agents,
+                     struct job_union *jobs)
+{
+    struct merge merge = {.scope = scope};
+    jobs->n = 0;
+    jobs->count = 0;
+    for (size_t i = 0; i < n_agents; i++) {
+        if (is_first_with_its_list(agents, i)) {
+            jobs->count += job_scope_count(scope, agents[i].jobs);
+            merge_push(&merge, agents[i].jobs, 0);
+        }
+    }
+    struct slice last = {0};
+    /* A single list repeats nothing, but for the job that was taken last. */
+    while (merge.n > 0 && merge.n_steps < LIMIT_MERGE_STEPS &&
+           (jobs->n < jobs->max || merge.n > 1 || slice_equal(merge.cursors[0].id, last))) {
+        struct cursor next = merge.cursors[--merge.n];
+        if (slice_equal(next.id, last)) {
+            jobs->count--;
+        } else if (jobs->n < jobs->max) {
+            jobs->ids[jobs->n++] = next.id;
+        }
+        last = next.id;
+        merge_push(&merge, next.list, next.position + 1);
+    }
+    jobs->n_steps = merge.n_steps;
+}

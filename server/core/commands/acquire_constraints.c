@@ -1,0 +1,217 @@
+/* The checks of an acquire that look beyond its own schedule: halts, parents, and the slots of its job and group. The rules are in
+ * model/constraints.h. */
+#include <stdio.h>
+
+#include "core/commands/acquire.h"
+#include "core/ledger/parents.h"
+#include "core/store/group.h"
+#include "core/store/index.h"
+#include "core/store/job.h"
+#include "core/store/slab.h"
+#include "core/store/view.h"
+
+/* The names are copied, since recording the refusal may replace what they point into. */
+static bool refuse_frozen(struct acquisition *acquisition, enum obstacle obstacle, struct slice scope,
+                          struct slice actor)
+{
+    struct table_deleted *texts = &acquisition->table->deleted;
+    acquisition->code = OUTCOME_FROZEN;
+    acquisition->obstacle = obstacle;
+    acquisition->obstacle_job = text_keep(texts->id, scope);
+    acquisition->obstacle_host = text_keep(texts->name, actor);
+    return true;
+}
+
+bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum obstacle obstacle)
+{
+    return applies &&
+           refuse_frozen(acquisition, obstacle, schedule_job(&acquisition->draft->image), acquisition->command->holder);
+}
+
+bool acquire_refuses_halt(struct acquisition *acquisition)
+{
+    const struct job_halt halt = job_find_halt(acquisition->table, schedule_job(&acquisition->draft->image),
+                                               &acquisition->in_force, acquisition->command->holder);
+    return halt.obstacle != OBSTACLE_NONE && refuse_frozen(acquisition, halt.obstacle, halt.entry->job, halt.host);
+}
+
+/* ---- parents ---- */
+
+bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query)
+{
+    if (!slice_is_present(acquisition->in_force.after)) {
+        return false;
+    }
+    const struct occurrence_key *key = &acquisition->key;
+    bool is_recordable = key->is_instant && key->instant.seconds > 0 && key->instant.seconds < FIRING_NEVER_S;
+    parents_find_plans(acquisition->table, acquisition->in_force.after, query);
+    query->at_s = is_recordable ? key->instant.seconds : acquisition->trigger.planned_s;
+    return true;
+}
+
+bool acquire_refuses_parents(struct acquisition *acquisition)
+{
+    const struct parent_facts *facts = &acquisition->command->parents;
+    struct parent_query query;
+    if (!acquire_find_parents(acquisition, &query)) {
+        return false;
+    }
+    if (facts->hash != query.hash || (query.at_s != 0 && facts->at_s != query.at_s)) {
+        acquisition->code = OUTCOME_NOT_READY;
+        return true;
+    }
+    struct slice parent = {0};
+    enum obstacle obstacle = parents_judge(acquisition->table, &query, facts, &parent);
+    return obstacle != OBSTACLE_NONE && refuse_frozen(acquisition, obstacle, parent, acquisition->command->holder);
+}
+
+/* ---- slots ---- */
+
+struct slots {
+    uint64_t limit;
+    uint64_t held;
+    struct pool rests;
+};
+
+static struct slots slots_of_job(const struct acquisition *acquisition)
+{
+    const struct constraints *in_force = &acquisition->in_force;
+    return (struct slots){
+        in_force->parallel, job_count_grants(acquisition->table, in_force->job), {FACET_REST, in_force->job}};
+}
+
+/* Only a preview can name a group that doesn't exist yet. */
+static struct slots slots_of_group(const struct acquisition *acquisition)
+{
+    const struct table_group *group = groups_find(acquisition->table, acquisition->in_force.group);
+    CHECK(group != NULL || acquisition->is_preview);
+    return (struct slots){group == NULL ? 1 : group->slots,
+                          group == NULL ? 0 : group->use->held,
+                          {FACET_GROUP_REST, acquisition->in_force.group}};
+}
+
+static uint64_t count_free(const struct lock_table *table, struct slots slots)
+{
+    uint64_t taken = slots.held + pool_count(table, slots.rests, table->numbers.now_ms + 1);
+    return slots.limit > taken ? slots.limit - taken : 0;
+}
+
+uint64_t acquire_count_shared_slots(const struct acquisition *acquisition)
+{
+    const struct constraints *in_force = &acquisition->in_force;
+    uint64_t of_job =
+        slice_is_present(in_force->job) ? count_free(acquisition->table, slots_of_job(acquisition)) : UINT64_MAX;
+    uint64_t of_group =
+        slice_is_present(in_force->group) ? count_free(acquisition->table, slots_of_group(acquisition)) : UINT64_MAX;
+    return of_job < of_group ? of_job : of_group;
+}
+
+static bool refuse_pause(struct acquisition *acquisition, uint64_t end_ms)
+{
+    acquisition->code = OUTCOME_COOLING_DOWN;
+    acquisition->obstacle = OBSTACLE_PAUSE;
+    acquisition->remaining_ms = end_ms - acquisition->table->numbers.now_ms;
+    return true;
+}
+
+static bool refuses_slots(struct acquisition *acquisition, struct slots slots, enum obstacle if_full)
+{
+    const struct lock_table *table = acquisition->table;
+    if (slots.held >= slots.limit) {
+        acquisition->code = OUTCOME_GROUP_FULL;
+        acquisition->obstacle = if_full;
+        return true;
+    }
+    return count_free(table, slots) == 0 &&
+           refuse_pause(acquisition, pool_first(table, slots.rests, table->numbers.now_ms + 1)->value);
+}
+
+bool acquire_refuses_shared_slots(struct acquisition *acquisition)
+{
+    const struct constraints *in_force = &acquisition->in_force;
+    uint64_t rest_end_ms = acquisition->draft->image.rolling.rest_end_ms;
+    if (rest_end_ms > acquisition->table->numbers.now_ms) {
+        acquisition->is_own_rest = true;
+        return refuse_pause(acquisition, rest_end_ms);
+    }
+    if (slice_is_present(in_force->job) && refuses_slots(acquisition, slots_of_job(acquisition), OBSTACLE_PARALLEL)) {
+        return true;
+    }
+    if (acquisition->has_two_groups) {
+        acquisition->code = OUTCOME_INVALID_FIELD;
+        acquisition->field = "group";
+        return true;
+    }
+    if (!slice_is_present(in_force->group)) {
+        return false;
+    }
+    acquisition->group = groups_find(acquisition->table, in_force->group);
+    return refuses_slots(acquisition, slots_of_group(acquisition), OBSTACLE_NONE);
+}
+
+/* ---- what a refusal says ---- */
+
+struct slice acquire_obstacle_text(const struct acquisition *acquisition)
+{
+    static const struct {
+        const char *before;
+        const char *after;
+    } phrases[OBSTACLES] = {
+        [OBSTACLE_HALT] = {"halted by ", ""},
+        [OBSTACLE_HOST_DOWN] = {"halted by ", ", which is down"},
+        [OBSTACLE_DEPENDENCY] = {"waiting for ", ""},
+        [OBSTACLE_PARENT_SKIPPED] = {"", " was skipped"},
+        [OBSTACLE_PARENT_FROZEN] = {"", " was paused"},
+        [OBSTACLE_DECLINED] = {"declined by ", ""},
+        [OBSTACLE_RERUN] = {"the client on ", " does not know reruns"},
+    };
+    enum obstacle obstacle = acquisition->obstacle;
+    if (phrases[obstacle].before == NULL) {
+        return (struct slice){0};
+    }
+    bool is_of_parent = obstacle >= OBSTACLE_DEPENDENCY && obstacle <= OBSTACLE_PARENT_FROZEN;
+    const struct slice subject = is_of_parent ? acquisition->obstacle_job : acquisition->obstacle_host;
+    char *text = (char *)acquisition->table->deleted.text;
+    (void)snprintf(text, sizeof acquisition->table->deleted.text, "%s%.*s%s", phrases[obstacle].before,
+                   SLICE_PRINT(subject), phrases[obstacle].after);
+    return slice_of(text);
+}
+
+/* Clients that know only freezes may wait this long before they ask again. */
+#define OBSTACLE_SHOWN_MS 5000
+
+struct freeze_view acquire_obstacle_view(const struct acquisition *acquisition)
+{
+    int64_t wall_ms = acquisition->table->numbers.wall_ms;
+    return (struct freeze_view){.scope = acquisition->obstacle_job,
+                                .actor = acquisition->obstacle_host,
+                                .reason = acquire_obstacle_text(acquisition),
+                                .ttl_ms = OBSTACLE_SHOWN_MS,
+                                .remaining_ms = OBSTACLE_SHOWN_MS,
+                                .created_wall_ms = wall_ms,
+                                .expires_wall_ms = wall_ms + OBSTACLE_SHOWN_MS};
+}
+
+/* The grants of plain JOB come first, then the oldest. */
+void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome)
+{
+    struct lock_table *table = acquisition->table;
+    const struct slice job = schedule_job(&acquisition->draft->image);
+    outcome->has_group = true;
+    outcome->group = (struct group_view){.name = job,
+                                         .slots = acquisition->in_force.parallel,
+                                         .held = job_count_grants(table, job),
+                                         .schedules = pool_count(table, (struct pool){FACET_MEMBER, job}, 0)};
+    const struct table_node *plain = table_find(table, job);
+    if (plain != NULL) {
+        schedule_unpack(table_schedule(table, plain), &table->other);
+        for (size_t i = 0; i < table->other.image.n_grants && i < LIMIT_GROUP_HOLDERS; i++) {
+            outcome_add_group_holder(outcome, table, table->other.grants[i].token);
+        }
+    }
+    struct pool_cursor at = pool_seek(table, (struct pool){FACET_GRANT, job}, 0);
+    for (const struct pool_mark *mark; outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != NULL;) {
+        schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
+        outcome_add_group_holder(outcome, table, mark->value);
+    }
+}

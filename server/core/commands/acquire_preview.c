@@ -1,0 +1,143 @@
+/* What an acquire would come to, for the leader: the wait queue, the parents' facts, and refusals without an entry. Nothing is kept. */
+#include "core/commands/acquire.h"
+#include "core/commands/apply.h"
+#include "core/ledger/declare.h"
+#include "core/model/feature_version.h"
+#include "core/store/index.h"
+#include "core/store/pools.h"
+#include "core/store/slab.h"
+
+static uint64_t count_free_slots(const struct acquisition *acquisition)
+{
+    uint64_t held = acquisition->draft->image.n_grants;
+    uint64_t slots = acquire_count_own_slots(acquisition);
+    uint64_t own = slots > held ? slots - held : 0;
+    uint64_t shared = acquire_count_shared_slots(acquisition);
+    return own < shared ? own : shared;
+}
+
+/* The draft is changed, but never kept. */
+static bool needs_entry(const struct acquisition *acquisition)
+{
+    const struct acquire_command *command = acquisition->command;
+    const struct traces traces = acquire_leave_traces(acquisition);
+    return traces.is_mismatch || traces.is_refusal || acquisition->restates ||
+           (command->declaration != NULL &&
+            timetable_would_change(acquisition->table, command->holder, command->declaration,
+                                   acquisition->table->numbers.wall_ms));
+}
+
+void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe)
+{
+    struct acquisition acquisition = {.table = table, .command = command, .is_preview = true};
+    acquire_decide(&acquisition, false);
+    *probe = (struct probe){.code = acquisition.code,
+                            .remaining_ms = acquisition.remaining_ms,
+                            .obstacle = acquisition.obstacle,
+                            .is_own_rest = acquisition.is_own_rest};
+    probe->is_repeat = acquisition.code == OUTCOME_DONE && acquisition.repeated;
+    if (acquisition.policy != NULL) { /* or the form was refused */
+        probe->group = acquisition.in_force.group;
+        probe->free_job_slots =
+            slice_is_present(acquisition.in_force.job) ? acquire_count_shared_slots(&acquisition) : UINT64_MAX;
+        probe->free_slots = acquisition.code == OUTCOME_DONE ? count_free_slots(&acquisition) : 0;
+        probe->is_full = acquisition.code == OUTCOME_LOCK_HELD &&
+                         acquisition.draft->image.n_grants >= acquire_count_own_slots(&acquisition);
+        probe->needs_entry = needs_entry(&acquisition);
+    }
+}
+
+struct queue_names lock_table_queue_of(struct lock_table *table, const struct acquire_command *command)
+{
+    struct acquisition acquisition = {.table = table, .command = command, .is_preview = true};
+    acquire_open(&acquisition);
+    const struct slice job = acquisition.in_force.job;
+    return (struct queue_names){slice_is_present(job) ? job : command->schedule_id, acquisition.in_force.group};
+}
+
+/* Spares most acquires a decision. */
+static bool may_have_parents(const struct lock_table *table, const struct acquire_command *command)
+{
+    if (slice_is_present(command->constraints.after) || pools_are_empty(table)) {
+        return slice_is_present(command->constraints.after);
+    }
+    const struct pool_entry *entry = pools_find(table, command->schedule_id);
+    struct slice job = entry != NULL ? entry->job : command->schedule_id;
+    job = slice_is_present(command->constraints.job) ? command->constraints.job : job;
+    return (entry != NULL && slice_is_present(entry->rolling.constraints.after)) ||
+           pool_first(table, (struct pool){FACET_DEPENDENT, job}, 0) != NULL;
+}
+
+bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query)
+{
+    if (!may_have_parents(table, command)) {
+        return false;
+    }
+    struct acquisition acquisition = {.table = table, .command = command, .is_preview = true};
+    acquire_decide(&acquisition, false);
+    return acquire_find_parents(&acquisition, query);
+}
+
+/* ---- a refusal without an entry ---- */
+
+/* Spares most grants a second decision: a schedule that is about to be forgotten has no lock, policy or timetable. */
+static bool is_likely_granted(struct lock_table *table, const struct acquire_command *command)
+{
+    if (slice_is_present(command->occurrence) || command->wants_firing || table->freezes.by_scope.count > 0 ||
+        table->fleet.drains.count > 0 || command->has_constraints) {
+        return false;
+    }
+    const struct table_node *node = table_find(table, command->schedule_id);
+    return node == NULL || schedule_forget_ms(table_schedule(table, node)) != 0;
+}
+
+/* The declaration changes nothing, and the draft is open. */
+static void show_declaration(const struct acquisition *acquisition, struct outcome *outcome)
+{
+    const struct put_timetable_command put = acquire_as_put(acquisition->command);
+    enum declaration_status status = timetable_judge_command(acquisition->table, acquisition->node, &put).status;
+    if (status != DECLARATION_NONE) {
+        outcome_set_declaration(outcome, acquisition->table, status);
+    }
+}
+
+static bool refuses_now(struct lock_table *table, const struct acquire_command *command, struct outcome *outcome)
+{
+    struct acquisition acquisition = {.table = table, .command = command, .is_preview = true};
+    acquire_decide(&acquisition, false);
+    if (acquisition.code == OUTCOME_DONE || acquisition.code == OUTCOME_CAPACITY || needs_entry(&acquisition)) {
+        return false;
+    }
+    if (outcome == NULL) {
+        return true;
+    }
+    *outcome = (struct outcome){0};
+    if (table->numbers.rules_version >= RULES_VERSION_FIRINGS) {
+        outcome->notes = acquire_notes_of(&acquisition);
+    }
+    acquire_show(&acquisition, outcome);
+    if (command->declaration != NULL) {
+        show_declaration(&acquisition, outcome);
+    }
+    return true;
+}
+
+bool acquire_changes_nothing(struct lock_table *table, const struct apply_context *context,
+                             const struct acquire_command *command, struct outcome *outcome)
+{
+    if (!acquire_is_well_formed(command) || (command->declaration != NULL && acquire_declares_as_admin(command)) ||
+        is_likely_granted(table, command)) {
+        return false;
+    }
+    struct table_image *numbers = &table->numbers;
+    const struct apply_context before = {
+        .now_ms = numbers->now_ms, .wall_ms = numbers->wall_ms, .wall_is_agreed = numbers->wall_is_agreed};
+    numbers->now_ms = context->now_ms;
+    numbers->wall_ms = context->wall_ms;
+    numbers->wall_is_agreed = context->wall_is_agreed && numbers->rules_version >= RULES_VERSION_FIRINGS;
+    bool is_refused = refuses_now(table, command, outcome);
+    numbers->now_ms = before.now_ms;
+    numbers->wall_ms = before.wall_ms;
+    numbers->wall_is_agreed = before.wall_is_agreed;
+    return is_refused;
+}

@@ -1,0 +1,294 @@
+/* Heartbeats, time-outs, and forgetting agents. The rules are in model/fleet.h. */
+#include "core/commands/apply.h"
+#include "core/ledger/declarers.h"
+#include "core/ledger/members.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/fleet.h"
+#include "core/store/pools.h"
+#include "core/store/retention.h"
+#include "core/store/view.h"
+
+static void tell_agent(struct lock_table *table, const struct table_agent *agent, bool is_gone)
+{
+    struct host_event event = {.host = agent->image.host, .agent = agent->image.name, .state = agent->image.state};
+    if (agent->list->n_jobs > 0) {
+        event.job = job_list_at(agent->list, 0);
+    }
+    event_tell_host(table, &event, is_gone);
+}
+
+/* ---- heartbeats ---- */
+
+struct heartbeat {
+    const struct heartbeat_command *command;
+    struct table_agent *agent; /* NULL: it is new */
+    enum agent_state state;
+    uint64_t jobs_hash; /* of the full form */
+    bool has_new_report;
+};
+
+/* Agents without jobs belong to no prefix. They are limited too, but separately, so that they displace no agent with jobs. */
+static bool quota_counts(const struct job_list *list, const struct heartbeat_command *command)
+{
+    if (command->report.jobs.len == 0) {
+        return list->n_jobs == 0;
+    }
+    return slice_is_present(command->prefixes) ? job_list_meets(list, command->prefixes) : list->n_jobs > 0;
+}
+
+static bool quota_is_reached(const struct lock_table *table, const struct heartbeat_command *command)
+{
+    uint64_t n = 0;
+    if (command->max_agents == 0 || table->fleet.agents.count < command->max_agents) {
+        return false;
+    }
+    struct ordered_cursor at = ordered_first(&table->fleet.lists);
+    for (const struct job_list *list; n < command->max_agents && (list = job_lists_next_of_all(&at)) != NULL;) {
+        n += quota_counts(list, command) ? list->agents.n : 0;
+    }
+    return n >= command->max_agents;
+}
+
+/* NULL: a new agent exceeds none. */
+static const char *exceeded_limit(const struct lock_table *table, const struct heartbeat_command *command)
+{
+    if (table->fleet.agents.count >= LIMIT_AGENTS) {
+        return "agents";
+    }
+    if (agents_count_of(table, command->host) >= LIMIT_HOST_AGENTS) {
+        return "host_agents";
+    }
+    return quota_is_reached(table, command) ? "max_agents" : NULL;
+}
+
+/* False: it is refused, and changes nothing. */
+static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *heartbeat, struct outcome *outcome)
+{
+    const struct heartbeat_command *command = heartbeat->command;
+    const char *field = agent_names_bad_field(command->host, command->agent);
+    field = field != NULL || command->revision != 0 ? field : agent_report_field_out_of_range(&command->report);
+    if (field != NULL) {
+        outcome_refuse_field(outcome, field);
+        return false;
+    }
+    const struct table_agent *agent = heartbeat->agent = agents_find(table, command->host, command->agent);
+    heartbeat->state = command->is_stopping ? AGENT_STOPPED : AGENT_UP;
+    if (agent != NULL && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
+        outcome->code = OUTCOME_FORBIDDEN;
+    } else if (command->revision != 0) {
+        bool is_known = agent != NULL && agent->revision == command->revision &&
+                        (agent->image.state != AGENT_STOPPED || command->is_stopping);
+        outcome->code = is_known ? OUTCOME_DONE : OUTCOME_UNKNOWN_REVISION;
+    } else {
+        heartbeat->jobs_hash = job_lines_hash(command->report.jobs);
+        heartbeat->has_new_report =
+            agent == NULL || agent->revision != agent_revision(&command->report, heartbeat->jobs_hash);
+        outcome->field = agent == NULL ? exceeded_limit(table, command) : NULL;
+        outcome->code = outcome->field == NULL ? OUTCOME_DONE : OUTCOME_CAPACITY;
+    }
+    return outcome->code == OUTCOME_DONE;
+}
+
+static bool heartbeat_is_repeat(const struct heartbeat *heartbeat)
+{
+    return !heartbeat->has_new_report && heartbeat->agent->image.state == heartbeat->state;
+}
+
+static void show_agent(const struct lock_table *table, const struct table_agent *agent, struct outcome *outcome)
+{
+    uint64_t orphan_index = agent->list->image.orphan_index;
+    outcome->fleet = (struct fleet_notes){.revision = agent->revision,
+                                          .declare_epoch = orphan_index > agent->image.up_index ? orphan_index
+                                                                                                : agent->image.up_index,
+                                          .is_drained = drains_find(table, agent->image.host) != NULL};
+}
+
+bool lock_table_heartbeat_is_unchanged(const struct lock_table *table, const struct heartbeat_command *command,
+                                       struct outcome *outcome)
+{
+    struct heartbeat heartbeat = {.command = command};
+    *outcome = (struct outcome){0};
+    if (!heartbeat_admit(table, &heartbeat, outcome)) {
+        return true;
+    }
+    outcome->repeated = heartbeat_is_repeat(&heartbeat);
+    if (outcome->repeated) {
+        show_agent(table, heartbeat.agent, outcome);
+    }
+    return outcome->repeated;
+}
+
+/* Whether the agent can become `image`. What it frees counts: its old report, and a list that only it has. */
+static bool report_fits(const struct lock_table *table, bool no_growth, const struct heartbeat *heartbeat,
+                        const struct agent_image *image, struct outcome *outcome)
+{
+    const struct slice jobs = heartbeat->command->report.jobs;
+    const struct job_list *list = job_lists_find(table, image->jobs_hash);
+    const struct table_agent *before = heartbeat->agent;
+    if (before != NULL && !quota_counts(before->list, heartbeat->command) &&
+        quota_is_reached(table, heartbeat->command)) {
+        outcome->field = "max_agents";
+        return false;
+    }
+    size_t n_added = 0;
+    CHECK(list != NULL || job_lines_are_sound(jobs, &n_added));
+    uint64_t added = agent_count_bytes(image) + (list == NULL ? job_list_count_bytes(jobs, n_added) : 0);
+    uint64_t freed = before == NULL ? 0 : agent_count_bytes(&before->image);
+    uint64_t n_listed = table->fleet.listings.count + n_added;
+    if (before != NULL && before->list != list && before->list->agents.n == 1) {
+        freed += job_list_count_bytes(before->list->image.jobs, before->list->n_jobs);
+        n_listed -= before->list->n_jobs;
+    }
+    if (n_listed > LIMIT_LISTED_JOBS || (list != NULL && !slice_equal(list->image.jobs, jobs))) { /* equal hashes */
+        outcome->field = "jobs";
+        return false;
+    }
+    return added <= freed || (!no_growth && table_has_room(table, (struct table_growth){.bytes = added - freed}));
+}
+
+/* False: there is no room for the report, and `image` stays. */
+static bool adopt_report(struct lock_table *table, bool no_growth, const struct heartbeat *heartbeat,
+                         struct agent_image *image, struct outcome *outcome)
+{
+    const struct agent_report *report = &heartbeat->command->report;
+    struct agent_image reported = *image;
+    reported.version = report->version;
+    reported.cannot_start = report->cannot_start;
+    reported.forget_after_ms = report->forget_after_ms;
+    reported.jobs_hash = heartbeat->jobs_hash;
+    if (!report_fits(table, no_growth, heartbeat, &reported, outcome)) {
+        return false;
+    }
+    if (job_lists_find(table, reported.jobs_hash) == NULL) {
+        (void)job_lists_add(table, &(struct job_list_image){.jobs = report->jobs});
+    }
+    *image = reported;
+    return true;
+}
+
+void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
+                     struct outcome *outcome)
+{
+    struct heartbeat heartbeat = {.command = command};
+    if (!heartbeat_admit(table, &heartbeat, outcome)) {
+        return;
+    }
+    struct table_agent *agent = heartbeat.agent;
+    struct agent_image image =
+        agent != NULL ? agent->image : (struct agent_image){.host = command->host, .name = command->agent};
+    bool moves = agent == NULL || image.state != heartbeat.state;
+    bool is_adopted = heartbeat.has_new_report && adopt_report(table, no_growth, &heartbeat, &image, outcome);
+    if (is_adopted || (moves && agent != NULL)) {
+        image.seen_wall_ms = table->numbers.wall_ms;
+        image.since_wall_ms = moves ? table->numbers.wall_ms : image.since_wall_ms;
+        image.up_index = agent == NULL || (moves && !command->is_stopping) ? table->numbers.index : image.up_index;
+        image.state = heartbeat.state;
+        agent = agents_put(table, &image, agent);
+        if (moves) {
+            tell_agent(table, agent, false);
+        }
+    }
+    if (agent == NULL || (heartbeat.has_new_report && !is_adopted)) {
+        outcome->code = OUTCOME_CAPACITY;
+        return;
+    }
+    outcome->repeated = !moves && !is_adopted;
+    show_agent(table, agent, outcome);
+}
+
+/* ---- forgetting ---- */
+
+static void withdraw_job(struct lock_table *table, const struct table_agent *agent, struct slice id)
+{
+    struct timetable_image *timetable = &table->draft.image.timetable;
+    struct table_node *node = table_open_draft(table, id);
+    if (!table->draft.image.has_timetable) {
+        return;
+    }
+    const struct declarer_image *declarer = declarers_find(timetable, agent->image.host);
+    const struct agent_tally others = agents_tally(table, agent->image.host, id, agent->image.name);
+    bool withdraws = declarer != NULL && declarer->is_agent && others.n_up + others.n_down + others.n_stopped == 0;
+    bool dates = agent->list->agents.n == 1 && agent->list->image.lost_wall_ms > timetable->hostless_wall_ms;
+    if (withdraws) {
+        (void)declarers_withdraw(table, agent->image.host);
+        declarers_recall(table);
+    }
+    if (dates) {
+        timetable->hostless_wall_ms = agent->list->image.lost_wall_ms;
+    }
+    if (withdraws || dates) {
+        table_keep(table, node, &table->draft);
+    }
+}
+
+/* Those that only `agent` lists, or all if that is NULL. Returns how many. */
+static uint32_t forget_members(struct lock_table *table, struct slice host, const struct table_agent *agent)
+{
+    uint32_t n = 0;
+    struct pool_walk walk = {.pool = {FACET_HOST, host}};
+    for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
+        const struct agent_tally all = agents_tally(table, host, member->id, (struct slice){0});
+        if (member->rolling.membership == MEMBERSHIP_ACTIVE &&
+            (agent == NULL || (job_list_has(agent->list, member->id) && all.n_up + all.n_down + all.n_stopped == 1))) {
+            member_forget(table, member->id);
+            n++;
+        }
+    }
+    return n;
+}
+
+static void forget_agent(struct lock_table *table, struct table_agent *agent)
+{
+    for (size_t i = 0; i < agent->list->n_jobs; i++) {
+        withdraw_job(table, agent, job_list_at(agent->list, i));
+    }
+    (void)forget_members(table, agent->image.host, agent);
+    tell_agent(table, agent, true);
+    agents_remove(table, agent);
+}
+
+void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command, struct outcome *outcome)
+{
+    struct table_agent *agent = agents_find(table, command->host, command->agent);
+    int64_t wall_ms = table->numbers.wall_ms;
+    if (agent != NULL && command->forgets && agent_may_be_forgotten(&agent->image, wall_ms)) {
+        forget_agent(table, agent);
+    } else if (agent != NULL && !command->forgets && agent->image.state == AGENT_UP) {
+        struct agent_image image = agent->image;
+        image.state = AGENT_DOWN;
+        image.since_wall_ms = image.last_down_wall_ms = wall_ms;
+        if (command->last_seen_wall_ms != 0 && table_wall_is_sound(command->last_seen_wall_ms)) {
+            image.seen_wall_ms = command->last_seen_wall_ms;
+        }
+        tell_agent(table, agents_put(table, &image, agent), false);
+    } else {
+        outcome->repeated = true;
+    }
+}
+
+static struct table_agent *first_absent_agent(const struct lock_table *table, struct slice host)
+{
+    struct ordered_cursor at = agents_seek(table, host);
+    struct table_agent *agent = agents_next_of(&at, host);
+    while (agent != NULL && agent->image.state == AGENT_UP) {
+        agent = agents_next_of(&at, host);
+    }
+    return agent;
+}
+
+void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome)
+{
+    for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != NULL;) {
+        forget_agent(table, agent);
+        outcome->fleet.n_forgotten++;
+    }
+    struct table_drain *drain = drains_find(table, host);
+    bool is_up = agents_count_of(table, host) > 0;
+    uint32_t n_members = is_up ? 0 : forget_members(table, host, NULL);
+    if (drain != NULL && !is_up) {
+        drains_end(table, drain);
+    } else if (outcome->fleet.n_forgotten == 0 && n_members == 0) {
+        outcome->code = is_up ? OUTCOME_HOST_IS_UP : OUTCOME_NOT_FOUND;
+    }
+}

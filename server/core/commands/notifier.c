@@ -1,0 +1,82 @@
+/* Registering a notifier's lock, and storing its state. See struct put_notifier_command. */
+#include "core/commands/apply.h"
+#include "core/model/ledger.h"
+#include "core/store/draft.h"
+#include "core/store/index.h"
+#include "core/store/retention.h"
+#include "core/store/view.h"
+
+static const char *field_out_of_bounds(const struct put_notifier_command *command)
+{
+    if (command->schedule_id.len < 1 || command->schedule_id.len > LIMIT_NAME_BYTES) {
+        return "schedule_id";
+    }
+    bool is_paired = slice_is_present(command->state) == (command->token != 0);
+    return is_paired && command->state.len <= LIMIT_NOTIFIER_BYTES ? NULL : "state";
+}
+
+/* Both change the draft, and return false if there is nothing to keep. */
+static bool register_lock(struct lock_table *table, const struct table_node *node,
+                          const struct put_notifier_command *command, struct outcome *outcome)
+{
+    struct schedule_draft *draft = &table->draft;
+    if (schedule_is_notifier(&draft->image)) {
+        outcome->repeated = true;
+    } else if (draft->image.has_timetable || draft->image.n_runs > 0 || ledger_exists(draft)) {
+        outcome->code = OUTCOME_NAME_IN_USE;
+    } else if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+        outcome->code = OUTCOME_CAPACITY;
+        outcome->field = "max_schedules";
+    } else {
+        draft->image.is_notifier = true;
+        draft_set_forgetting(draft, table->numbers.now_ms);
+        return true;
+    }
+    return false;
+}
+
+static bool store_state(struct schedule_draft *draft, const struct put_notifier_command *command,
+                        struct outcome *outcome)
+{
+    if (!schedule_is_notifier(&draft->image) || draft_find_grant(draft, command->token) == NULL) {
+        outcome->code = OUTCOME_LOCK_LOST;
+    } else if (slice_is_present(command->bound_holder) &&
+               !slice_equal(command->bound_holder, draft_find_run(draft, command->token)->holder)) {
+        outcome->code = OUTCOME_FORBIDDEN;
+    } else {
+        draft->image.notifier_state = command->state;
+        return true;
+    }
+    return false;
+}
+
+void apply_put_notifier(struct lock_table *table, bool no_growth, const struct put_notifier_command *command,
+                        struct outcome *outcome)
+{
+    const char *field = field_out_of_bounds(command);
+    if (field != NULL) {
+        outcome_refuse_field(outcome, field);
+        return;
+    }
+    struct table_node *node = table_open_draft(table, command->schedule_id);
+    if (command->needs_policy && !table->draft.image.has_policy) {
+        outcome->code = OUTCOME_FORBIDDEN;
+        return;
+    }
+    if (command->token == 0 ? !register_lock(table, node, command, outcome)
+                            : !store_state(&table->draft, command, outcome)) {
+        return;
+    }
+    if (table_draft_fits(table, node, no_growth)) {
+        table_keep(table, node, &table->draft);
+    } else {
+        outcome->code = OUTCOME_CAPACITY;
+    }
+}
+
+bool lock_table_notifier(struct lock_table *table, struct slice schedule_id, struct slice *state)
+{
+    (void)table_open_draft(table, schedule_id);
+    *state = table->draft.image.notifier_state;
+    return schedule_is_notifier(&table->draft.image);
+}

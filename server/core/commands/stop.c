@@ -1,0 +1,140 @@
+/* Stopping a job, and ending its halts. The rules are in model/constraints.h. */
+#include "core/commands/apply.h"
+#include "core/ledger/halt.h"
+#include "core/ledger/settle.h"
+#include "core/model/ledger.h"
+#include "core/store/draft.h"
+#include "core/store/job.h"
+#include "core/store/retention.h"
+#include "core/store/view.h"
+
+static uint32_t bar_running(struct lock_table *table)
+{
+    struct schedule_draft *draft = &table->draft;
+    uint32_t n = 0;
+    for (size_t i = 0; i < draft->image.n_grants; i++) {
+        struct occurrence_image *occurrence = draft_find_occurrence(draft, draft->grants[i].token);
+        if (occurrence != NULL && !occurrence->is_barred) {
+            occurrence->is_barred = true;
+            firing_follow(table, occurrence->name); /* its run may have been revoked before */
+            n++;
+        }
+    }
+    return n;
+}
+
+/* False: there is no room. */
+static bool bar(struct lock_table *table, const struct occurrence_key *key)
+{
+    struct schedule_draft *draft = &table->draft;
+    struct occurrence_image *occurrence = draft_find_history(draft, key, table->numbers.rules_version).newest;
+    if (occurrence == NULL) {
+        if (!table_has_room_for(table, COUNTED_OCCURRENCE_BYTES + key->name.len) ||
+            table->numbers.next_token > LIMIT_NUMBER_MAX) {
+            return false;
+        }
+        occurrence = draft_add_occurrence(draft, key);
+        occurrence->run_token = table->numbers.next_token++;
+    }
+    occurrence->is_barred = true;
+    return true;
+}
+
+/* The occurrence of the job's first live grant that has one; absent: none has. */
+static struct slice find_round(struct lock_table *table, struct slice job, uint8_t name[LIMIT_OCCURRENCE_BYTES])
+{
+    struct schedule_draft *draft = &table->draft;
+    for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != NULL;) {
+        for (size_t i = 0; i < draft->image.n_grants; i++) {
+            const struct occurrence_image *occurrence = draft_find_occurrence(draft, draft->grants[i].token);
+            if (occurrence != NULL) {
+                return text_keep(name, occurrence->name);
+            }
+        }
+    }
+    return (struct slice){0};
+}
+
+/* A host must not start the stopped firing even if it has no record of it, or is paused or drained for now. */
+static void bar_round(struct lock_table *table, struct table_node *node, struct slice round)
+{
+    const struct occurrence_key key = occurrence_key_of(round, table->numbers.rules_version);
+    const struct occurrence_history history = draft_find_history(&table->draft, &key, table->numbers.rules_version);
+    if (history.success == NULL && !history.is_running && bar(table, &key)) {
+        draft_trim_occurrences(&table->draft, &table->numbers);
+        table_keep(table, node, &table->draft);
+        table_reopen_draft(table, node);
+    }
+}
+
+static bool is_to_be_barred(const struct firing_image *record)
+{
+    bool is_excused = record->reason == FIRING_REASON_SKIPPED || record->reason == FIRING_REASON_FROZEN ||
+                      record->reason == FIRING_REASON_DRAINED;
+    return firing_is_waiting(record) && !record->is_ahead && (record->trigger != 0 || !is_excused);
+}
+
+/* Bars the oldest open firing, and keeps the draft. False: there is none, or no room. */
+static bool bar_oldest_open(struct lock_table *table, struct table_node *node)
+{
+    struct schedule_draft *draft = &table->draft;
+    size_t end = draft->image.n_firings;
+    while (end > 0 && !is_to_be_barred(&draft->firings[end - 1])) {
+        end--;
+    }
+    if (end == 0) {
+        return false;
+    }
+    char name[FIRING_NAME_BYTES];
+    uint32_t rules_version = table->numbers.rules_version;
+    const struct occurrence_key key = occurrence_key_of(firing_name(&draft->firings[end - 1], name), rules_version);
+    if (!bar(table, &key)) {
+        return false;
+    }
+    firing_settle(table, end - 1);
+    draft_trim_occurrences(draft, &table->numbers);
+    table_keep(table, node, draft);
+    return true;
+}
+
+void apply_stop(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome)
+{
+    const char *field = revoke_field_out_of_bounds(command);
+    if (field != NULL) {
+        outcome_refuse_field(outcome, field);
+        return;
+    }
+    const struct revoke_command soft = {.actor = command->actor, .reason = command->reason};
+    uint8_t name[LIMIT_OCCURRENCE_BYTES];
+    const struct slice round = find_round(table, command->schedule_id, name);
+    struct job_walk walk = job_walk_begin(command->schedule_id);
+    outcome->code = OUTCOME_NOT_FOUND;
+    for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
+        outcome->code = OUTCOME_DONE;
+        if (slice_is_present(round)) {
+            bar_round(table, node, round);
+        }
+        if (table->draft.image.n_grants > 0) {
+            outcome->n_affected += bar_running(table);
+            revoke_all(table, node, &soft, outcome);
+        } else if (!job_runs_only_on_members(table, table->draft.image.id)) {
+            for (; bar_oldest_open(table, node); outcome->n_affected++) {
+                table_reopen_draft(table, node);
+            }
+        }
+    }
+}
+
+void apply_resume(struct lock_table *table, struct slice schedule_id, struct outcome *outcome)
+{
+    struct job_walk walk = job_walk_begin(schedule_id);
+    outcome->code = OUTCOME_NOT_FOUND;
+    for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
+        outcome->code = OUTCOME_DONE;
+        if (table->draft.image.rolling.halt.token != 0) {
+            halt_end(table);
+            table_keep(table, node, &table->draft);
+            outcome->n_affected++;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+#include "core/hosts.h"
+
+#include "core/store/fleet.h"
+#include "core/store/index.h"
+#include "core/store/slab.h"
+
+/* Agents and drains, merged by host. */
+struct host_cursor {
+    struct ordered_cursor agents;
+    struct ordered_cursor drains;
+    const struct table_agent *agent; /* the next of each; NULL: no more */
+    const struct table_drain *drain;
+};
+
+static struct host_cursor hosts_seek(const struct lock_table *table, struct slice name)
+{
+    struct host_cursor at = {.agents = agents_seek(table, name), .drains = ordered_seek(&table->fleet.drains, &name)};
+    at.agent = agents_next(&at.agents);
+    at.drain = drains_next(&at.drains);
+    return at;
+}
+
+static bool hosts_next(const struct lock_table *table, struct host_cursor *at, struct host_view *view)
+{
+    if (at->agent == NULL && at->drain == NULL) {
+        return false;
+    }
+    view->is_drained =
+        at->agent == NULL || (at->drain != NULL && slice_compare(at->drain->image.host, at->agent->image.host) <= 0);
+    view->name = view->is_drained ? at->drain->image.host : at->agent->image.host;
+    view->drain = view->is_drained ? drain_view_of(table, at->drain) : (struct freeze_view){0};
+    if (view->is_drained) {
+        at->drain = drains_next(&at->drains);
+    }
+    view->n_agents = 0;
+    for (; at->agent != NULL && slice_equal(at->agent->image.host, view->name); at->agent = agents_next(&at->agents)) {
+        CHECK(view->n_agents < LIMIT_HOST_AGENTS);
+        view->agents[view->n_agents++] = (struct agent_view){.image = &at->agent->image, .jobs = at->agent->list};
+    }
+    return true;
+}
+
+bool lock_table_host(const struct lock_table *table, struct slice name, struct host_view *view)
+{
+    struct host_cursor at = hosts_seek(table, name);
+    return hosts_next(table, &at, view) && slice_equal(view->name, name);
+}
+
+void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
+                            bool (*visit)(void *arg, const struct host_view *host), void *arg)
+{
+    struct host_cursor at = hosts_seek(table, after);
+    struct host_view view;
+    for (bool is_first = true; hosts_next(table, &at, &view); is_first = false) {
+        if (!(is_first && slice_equal(view.name, after)) && !visit(arg, &view)) {
+            return;
+        }
+    }
+}
+
+size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
+                             struct agent_view *agents)
+{
+    size_t n = 0;
+    struct listing_cursor at = job_lists_seek(table, schedule_id);
+    for (const struct job_list *list; n < max && (list = job_lists_next(&at)) != NULL;) {
+        for (struct chain_link *link = list->agents.first; n < max && link != NULL; link = link->next) {
+            agents[n++] = (struct agent_view){.image = &OWNER_OF(link, struct table_agent, link)->image, .jobs = list};
+        }
+    }
+    return n;
+}
+
+/* Each side skips to the other's next id, so the cost follows the shorter one. */
+bool lock_table_next_triggered_job(struct lock_table *table, const struct job_list *list, struct slice after_id,
+                                   struct timetable_view *view)
+{
+    size_t position = slice_is_present(after_id) ? job_list_rank(list, after_id) + job_list_has(list, after_id) : 0;
+    while (table->index.triggered.count > 0 && position < list->n_jobs) {
+        struct table_cursor at;
+        table_seek_timetables(table, job_list_at(list, position), true, &at);
+        const struct table_node *node = table_next(&at);
+        if (node == NULL) {
+            return false;
+        }
+        const struct slice id = schedule_id(table_schedule(table, node));
+        if (job_list_has(list, id)) {
+            return lock_table_timetable(table, id, view);
+        }
+        position = job_list_rank(list, id);
+    }
+    return false;
+}

@@ -1,0 +1,39 @@
+/* declarers: which hosts have a timetable. The rules are in model/timetable.h. Functions without an image work on the table's
+ * draft, which has a timetable. */
+#ifndef BATON_CORE_LEDGER_DECLARERS_H
+#define BATON_CORE_LEDGER_DECLARERS_H
+
+#include "core/store/table.h"
+
+/* What a declaration with a definition of this hash records. `holder` absent: anonymous. */
+struct declarer_image declarer_of(const struct lock_table *table, struct slice holder, uint64_t hash, int64_t wall_ms);
+const struct declarer_image *declarers_find(const struct timetable_image *timetable, struct slice holder);
+bool declarer_is_stale(const struct timetable_image *timetable, const struct declarer_image *declarer);
+
+enum recorded { RECORDED_NOTHING, RECORDED_SEEN, RECORDED_DEFINITION };
+/* `is_author`: its declaration has just replaced the definition. */
+enum recorded declarers_record(struct lock_table *table, const struct table_node *node, bool no_growth,
+                               const struct declarer_image *declarer, bool is_author);
+bool declarers_would_record(const struct lock_table *table, const struct declarer_image *declarer);
+
+bool declarers_withdraw(struct lock_table *table, struct slice holder); /* false: it is none */
+/* Whether the timetable goes after `holder` has withdrawn. */
+bool timetable_is_abandoned(const struct lock_table *table, struct slice holder);
+bool timetable_is_orphaned(const struct timetable_image *timetable);
+/* After a declarer has gone: if the timetable is orphaned, its agents are asked to declare theirs again. */
+void declarers_recall(struct lock_table *table);
+
+bool declarers_disagree(const struct lock_table *table); /* about the definition */
+/* Whether an active declarer other than `holder` has stated constraints with another hash. The draft needs no timetable. */
+bool declarers_want_other_constraints(const struct lock_table *table, struct slice holder, uint32_t hash);
+
+void declarers_view(const struct lock_table *table, const struct schedule_image *image, struct timetable_view *view);
+size_t timetable_conflicts(const struct lock_table *table, const struct schedule_image *image,
+                           struct slice names[LIMIT_DECLARERS]);
+
+/* Whether only agents declare the schedule. If so, it depends on one of them being available: see fleet.h. */
+bool timetable_depends_on_agents(const struct lock_table *table, const struct schedule_image *image);
+/* Since when none of the job's agents has been available; 0: one is. The schedule has a timetable that depends on agents. */
+int64_t timetable_hostless_wall_ms(const struct lock_table *table, const struct schedule_image *image);
+
+#endif

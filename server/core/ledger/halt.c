@@ -1,0 +1,100 @@
+#include "core/ledger/halt.h"
+
+#include <stdio.h>
+
+#include "core/ledger/settle.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/job.h"
+#include "core/store/retention.h"
+
+void halt_end(struct lock_table *table)
+{
+    event_tell_halt(table, true);
+    table->draft.image.rolling.halt = (struct halt_image){0};
+    draft_set_forgetting(&table->draft, table->numbers.now_ms);
+}
+
+bool halt_end_by_run(struct lock_table *table, const struct run_image *run)
+{
+    const struct halt_image *halt = &table->draft.image.rolling.halt;
+    bool ends = slice_equal(halt->holder, run->holder) && run->token >= halt->token && run_closes_occurrence(run);
+    if (ends) {
+        halt_end(table);
+    }
+    return ends;
+}
+
+static void halt_begin(struct lock_table *table, const struct run_image *run, struct slice group)
+{
+    struct halt_image *halt = &table->draft.image.rolling.halt;
+    bool is_new = halt->token == 0;
+    if (!is_new && !slice_equal(halt->holder, run->holder)) {
+        return;
+    }
+    const struct occurrence_image *occurrence = draft_find_occurrence(&table->draft, run->token);
+    bool is_stopped = occurrence != NULL && occurrence->is_barred;
+    *halt = (struct halt_image){.holder = run->holder,
+                                .group = group,
+                                .token = run->token,
+                                .since_wall_ms = is_new ? table->numbers.wall_ms : halt->since_wall_ms,
+                                .reason = is_stopped ? FIRING_REASON_STOPPED : firing_reason_of_failure(run)};
+    if (is_new) {
+        event_tell_halt(table, false);
+    }
+}
+
+static void end_attempt(struct lock_table *table, const struct run_image *run, struct slice group)
+{
+    struct rolling_image *rolling = &table->draft.image.rolling;
+    const struct constraints in_force =
+        job_constraints(table, schedule_job(&table->draft.image), &rolling->constraints);
+    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){FACET_GROUP_PAUSE, group});
+    pause_ms = pause_ms > in_force.pause_ms ? pause_ms : in_force.pause_ms;
+    if (pause_ms > 0) {
+        rolling->rest_end_ms = table->numbers.now_ms + pause_ms;
+        rolling->rest_group = group;
+    }
+    if (run_closes_occurrence(run)) {
+        (void)halt_end_by_run(table, run);
+    } else if (in_force.halts) {
+        halt_begin(table, run, group);
+    }
+}
+
+void halt_free_slot(struct lock_table *table, struct grant_image *grant)
+{
+    const struct run_image *run = draft_find_run(&table->draft, grant->token);
+    if (!pools_are_empty(table) && run_counts(run)) {
+        end_attempt(table, run, grant->group);
+    }
+    table_free_slot(table, &table->draft, grant);
+}
+
+/* A host moves between JOB and JOB@HOST when its file gains or loses `hosts: each`. */
+void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token)
+{
+    struct schedule_draft *draft = &table->draft;
+    if (pools_are_empty(table) ||
+        pool_first(table, (struct pool){FACET_NAMED, schedule_job(&draft->image)}, 0) == NULL) {
+        return;
+    }
+    (void)table_open_draft(table, schedule_id); /* so that the slices below outlive the next change */
+    const struct run_image run = *draft_find_run(draft, token);
+    const struct slice job = schedule_job(&draft->image);
+    bool is_plain = slice_equal(job, schedule_id);
+    char member[2 * LIMIT_NAME_BYTES + 2];
+    (void)snprintf(member, sizeof member, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(run.holder));
+    struct table_node *node = table_open_draft(table, is_plain ? slice_of(member) : job);
+    if (node != NULL && slice_equal(schedule_job(&draft->image), job)) {
+        bool dates =
+            !is_plain && draft->image.has_policy && (run.outcome == RUN_SUCCEEDED || run.late_outcome == RUN_SUCCEEDED);
+        if (dates) {
+            table_date_success(table, draft);
+        }
+        if (halt_end_by_run(table, &run) || dates) {
+            table_keep(table, node, draft);
+        }
+    }
+    (void)table_open_draft(table, schedule_id);
+}

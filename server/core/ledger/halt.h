@@ -1,0 +1,18 @@
+/* halt: the rest and the halt that a run leaves behind. Private to core. The rules are in model/constraints.h.
+ *
+ * All but the last function work on the table's draft, and leave it to the caller to keep it. */
+#ifndef BATON_CORE_LEDGER_HALT_H
+#define BATON_CORE_LEDGER_HALT_H
+
+#include "core/store/table.h"
+
+/* Frees the slot of a grant whose run has ended. */
+void halt_free_slot(struct lock_table *table, struct grant_image *grant);
+/* Ends the halt if this run's outcome does. Returns whether it did. */
+bool halt_end_by_run(struct lock_table *table, const struct run_image *run);
+void halt_end(struct lock_table *table); /* there is one */
+
+/* After the outcome of this run was kept: applies a success to the holder's other schedule of the job. The draft is opened anew. */
+void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token);
+
+#endif

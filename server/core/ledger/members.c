@@ -1,0 +1,214 @@
+#include "core/ledger/members.h"
+
+#include "core/ledger/declare.h"
+#include "core/ledger/declarers.h"
+#include "core/ledger/view.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/group.h"
+#include "core/store/index.h"
+#include "core/store/job.h"
+#include "core/store/retention.h"
+
+/* ---- the job's enforced timetable ---- */
+
+static bool find_enforced(const struct lock_table *table, struct slice job, struct timetable_plan *plan)
+{
+    return slice_is_present(job) && lock_table_plan(table, job, plan) && plan->definition.is_enforced;
+}
+
+/* Whether `job` has an enforced timetable that the draft lacks. If so, `copy` installs it. */
+static bool needs_copy(const struct lock_table *table, struct slice job, struct put_timetable_command *copy)
+{
+    struct timetable_plan plan;
+    if (!find_enforced(table, job, &plan)) {
+        return false;
+    }
+    *copy = (struct put_timetable_command){.declaration = {.definition = plan.definition, .is_admin = true},
+                                           .facts.declared_next_s = plan.next_s};
+    return timetable_judge(table, copy->holder, &copy->declaration) == DECLARATION_DECLARED;
+}
+
+static void tell_timetable(struct lock_table *table)
+{
+    const struct timetable_plan plan = timetable_plan_of(&table->draft);
+    event_tell_timetable(table, &plan, false);
+}
+
+void members_follow_timetable(struct lock_table *table, bool no_growth, struct slice job)
+{
+    struct timetable_plan plan;
+    bool is_enforced = find_enforced(table, job, &plan);
+    struct pool_walk walk = {.pool = {FACET_MEMBER, job}};
+    for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
+        struct table_node *node = table_open_draft(table, member->id);
+        struct timetable_definition *own = &table->draft.image.timetable.definition;
+        struct put_timetable_command copy;
+        if (!is_enforced && own->is_enforced) {
+            own->is_enforced = false;
+            tell_timetable(table);
+            declarers_recall(table);
+            table_keep(table, node, &table->draft);
+        } else if (needs_copy(table, job, &copy) && timetable_install(table, node, no_growth, &copy)) {
+            table_keep(table, node, &table->draft);
+        }
+    }
+}
+
+/* ---- leaving ---- */
+
+static void leave(struct lock_table *table, struct table_node *node)
+{
+    if (table->draft.image.has_timetable) {
+        timetable_delete(table);
+    }
+    table->draft.image.rolling.membership = MEMBERSHIP_NONE;
+    table_keep_unless_empty(table, node, &table->draft);
+}
+
+void member_forget(struct lock_table *table, struct slice schedule_id)
+{
+    struct table_node *node = table_open_draft(table, schedule_id);
+    struct schedule_image *image = &table->draft.image;
+    const struct slice job = schedule_job(image);
+    if (pool_count(table, (struct pool){FACET_MEMBER, job}, 0) == 1 && job_runs_only_on_members(table, job)) {
+        image->rolling.membership = MEMBERSHIP_GHOST;
+        table_keep(table, node, &table->draft);
+    } else {
+        leave(table, node);
+    }
+}
+
+static const struct pool_mark *find_ghost(const struct lock_table *table, struct slice job)
+{
+    return pool_first(table, (struct pool){FACET_GHOST, job}, 0);
+}
+
+bool members_drop_ghost(struct lock_table *table, struct slice job)
+{
+    const struct pool_mark *ghost = find_ghost(table, job);
+    if (ghost == NULL) {
+        return false;
+    }
+    leave(table, table_open_draft(table, ghost->entry->id));
+    return true;
+}
+
+/* ---- stating ---- */
+
+/* The holder's entry if it has another hash than the command's constraints; else NULL. */
+static const struct declarer_image *outdated_declarer(const struct lock_table *table,
+                                                      const struct put_timetable_command *command)
+{
+    const struct declarer_image *own = declarers_find(&table->draft.image.timetable, command->holder);
+    return own != NULL && own->constraints_hash != constraints_hash(&command->constraints) ? own : NULL;
+}
+
+struct statement statement_judge(const struct lock_table *table, const struct put_timetable_command *command)
+{
+    const struct rolling_image *rolling = &table->draft.image.rolling;
+    const struct constraints *stored = &rolling->constraints;
+    struct constraints stated = command->constraints;
+    if (!command->has_constraints) {
+        return (struct statement){.constraints = *stored, .has_no_effect = true};
+    }
+    const char *field = constraints_field_out_of_range(&stated, command->schedule_id, command->holder);
+    bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
+    if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
+        return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
+    }
+    if (declarers_want_other_constraints(table, command->holder, constraints_hash(&stated)) &&
+        !slice_is_present(stated.job)) {
+        stated.group = slice_is_present(stated.group) ? stated.group : stored->group;
+        stated.after = slice_is_present(stated.after) ? stated.after : stored->after;
+    }
+    struct put_timetable_command copy;
+    struct statement statement = {.constraints = leaves_job ? *stored : stated};
+    statement.is_change = !constraints_equal(stored, &statement.constraints) ||
+                          (slice_is_present(stated.job) &&
+                           (rolling->membership != MEMBERSHIP_ACTIVE || needs_copy(table, stated.job, &copy)));
+    statement.has_no_effect = !statement.is_change && outdated_declarer(table, command) == NULL &&
+                              find_ghost(table, command->schedule_id) == NULL;
+    return statement;
+}
+
+/* NULL: the constraints in the draft exceed none. */
+static const char *exceeded_limit(const struct lock_table *table, const struct table_node *node,
+                                  const struct put_timetable_command *command)
+{
+    const struct rolling_image *rolling = &table->draft.image.rolling;
+    const struct slice group = rolling->constraints.group;
+    if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+        return "max_schedules";
+    }
+    if (rolling->membership == MEMBERSHIP_NONE &&
+        pool_count(table, (struct pool){FACET_MEMBER, rolling->constraints.job}, 0) >= LIMIT_JOB_HOSTS) {
+        return "hosts";
+    }
+    bool needs_group = slice_is_present(group) && groups_find(table, group) == NULL;
+    return needs_group && table->groups.by_name.count >= LIMIT_GROUPS ? "groups" : NULL;
+}
+
+/* Provides the group and the timetable that the draft's constraints need. False: there is no room. */
+static bool provide(struct lock_table *table, const struct table_node *node, bool no_growth)
+{
+    const struct constraints *constraints = &table->draft.image.rolling.constraints;
+    const struct group_image group = {.name = constraints->group, .slots = 1, .is_implicit = true};
+    bool needs_group = slice_is_present(group.name) && groups_find(table, group.name) == NULL;
+    if (needs_group) {
+        if (no_growth || !table_has_room(table, (struct table_growth){.bytes = group_image_count_bytes(&group)})) {
+            return false;
+        }
+        groups_add(table, &group);
+    }
+    struct put_timetable_command copy;
+    bool copies = needs_copy(table, constraints->job, &copy);
+    bool fits = copies ? timetable_install(table, node, no_growth, &copy) : table_draft_fits(table, node, no_growth);
+    if (!fits && needs_group) {
+        groups_remove(table, groups_find(table, group.name));
+    } else if (fits && !copies && table->draft.image.has_timetable) {
+        tell_timetable(table);
+    }
+    return fits;
+}
+
+bool statement_apply(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
+                     struct outcome *outcome)
+{
+    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct rolling_image *rolling = &table->draft.image.rolling;
+    const struct statement statement = statement_judge(table, command);
+    if (statement.bad_field != NULL) {
+        *outcome = (struct outcome){.code = OUTCOME_INVALID_FIELD, .field = statement.bad_field};
+        return false;
+    }
+    if (timetable_lacks_policy(table, command)) {
+        outcome->code = OUTCOME_FORBIDDEN;
+        return false;
+    }
+    if (!statement.is_change) {
+        return members_drop_ghost(table, command->schedule_id);
+    }
+    rolling->constraints = statement.constraints;
+    const char *limit = exceeded_limit(table, node, command);
+    if (limit != NULL || !provide(table, node, no_growth)) {
+        *outcome = (struct outcome){.code = OUTCOME_CAPACITY, .field = limit};
+        return false;
+    }
+    rolling->membership = slice_is_present(rolling->constraints.job) ? MEMBERSHIP_ACTIVE : MEMBERSHIP_NONE;
+    table_keep_unless_empty(table, node, &table->draft);
+    (void)members_drop_ghost(table, slice_is_present(command->constraints.job) ? command->constraints.job
+                                                                               : command->schedule_id);
+    return true;
+}
+
+bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command)
+{
+    struct table_node *node = table_open_draft(table, command->schedule_id);
+    const struct declarer_image *own = outdated_declarer(table, command);
+    if (own != NULL) {
+        table->draft.declarers[own - table->draft.declarers].constraints_hash = constraints_hash(&command->constraints);
+        table_keep(table, node, &table->draft);
+    }
+    return own != NULL;
+}

@@ -1,0 +1,86 @@
+#include "core/model/constraints.h"
+
+#include "base/check.h"
+#include "base/checksum.h"
+#include "core/model/fleet.h"
+
+const char *obstacle_name(enum obstacle obstacle)
+{
+    static const char *const names[OBSTACLES] = {"",          "parallel",   "pause",          "halt",
+                                                 "host_down", "dependency", "parent_skipped", "parent_frozen",
+                                                 "declined",  "rerun"};
+    CHECK((size_t)obstacle < OBSTACLES);
+    return names[obstacle];
+}
+
+struct slice member_host(struct slice schedule_id, struct slice job)
+{
+    if (job.len == 0 || schedule_id.len < job.len + 2 || !slice_begins(schedule_id, job) ||
+        schedule_id.base[job.len] != '@') {
+        return (struct slice){0};
+    }
+    return (struct slice){.base = schedule_id.base + job.len + 1, .len = schedule_id.len - job.len - 1};
+}
+
+static bool is_name(struct slice name)
+{
+    return name.len >= 1 && name.len <= LIMIT_NAME_BYTES;
+}
+
+static bool parents_are_sound(const struct constraints *constraints, struct slice schedule_id)
+{
+    size_t n = 0;
+    struct slice rest = constraints->after;
+    for (struct slice parent; lines_next(&rest, &parent); n++) {
+        if (!is_name(parent) || slice_equal(parent, schedule_id) || slice_equal(parent, constraints->job)) {
+            return false;
+        }
+    }
+    return rest.len == 0 && n >= 1 && n <= LIMIT_PARENTS;
+}
+
+const char *constraints_field_out_of_range(const struct constraints *constraints, struct slice schedule_id,
+                                           struct slice holder)
+{
+    bool has_job = slice_is_present(constraints->job);
+    if (has_job ? holder.len == 0 || !slice_equal(member_host(schedule_id, constraints->job), holder)
+                : constraints->parallel != 0 || constraints->pause_ms != 0 || constraints->halts) {
+        return "job";
+    }
+    if (has_job && constraints->parallel != PARALLEL_ALL &&
+        (constraints->parallel < 1 || constraints->parallel > LIMIT_JOB_HOSTS)) {
+        return "parallel";
+    }
+    if (constraints->pause_ms > LIMIT_TTL_MS) {
+        return "pause_ms";
+    }
+    if (slice_is_present(constraints->group) && !is_name(constraints->group)) {
+        return "group";
+    }
+    return slice_is_present(constraints->after) && !parents_are_sound(constraints, schedule_id) ? "after" : NULL;
+}
+
+bool constraints_equal(const struct constraints *a, const struct constraints *b)
+{
+    return slice_equal(a->job, b->job) && slice_equal(a->group, b->group) && slice_equal(a->after, b->after) &&
+           a->pause_ms == b->pause_ms && a->parallel == b->parallel && a->halts == b->halts;
+}
+
+uint32_t constraints_hash(const struct constraints *constraints)
+{
+    if (constraints_are_empty(constraints) || slice_is_present(constraints->job)) {
+        return 0;
+    }
+    uint64_t of_group = checksum_64(constraints->group.base, constraints->group.len);
+    return (uint32_t)checksum_64_seeded(constraints->after.base, constraints->after.len, of_group) | 1;
+}
+
+size_t rolling_text_bytes(const struct rolling_image *rolling)
+{
+    const struct slice *texts[] = ROLLING_TEXTS(rolling);
+    size_t bytes = 0;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        bytes += texts[i]->len;
+    }
+    return bytes;
+}

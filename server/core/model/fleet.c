@@ -1,0 +1,87 @@
+#include "core/model/fleet.h"
+
+#include "base/checksum.h"
+
+const char *agent_state_name(enum agent_state state)
+{
+    static const char *const names[] = {"up", "stopped", "down"};
+    CHECK((size_t)state < sizeof names / sizeof names[0]);
+    return names[state];
+}
+
+static bool split_off(struct slice *rest, char end, struct slice *part)
+{
+    const uint8_t *at = rest->len == 0 ? NULL : memchr(rest->base, end, rest->len);
+    if (at == NULL) {
+        return false;
+    }
+    *part = (struct slice){.base = rest->base, .len = (size_t)(at - rest->base)};
+    *rest = (struct slice){.base = at + 1, .len = rest->len - part->len - 1};
+    return true;
+}
+
+bool lines_next(struct slice *lines, struct slice *line)
+{
+    return split_off(lines, '\n', line);
+}
+
+bool prefixes_next(struct slice *prefixes, struct slice *prefix)
+{
+    return split_off(prefixes, '*', prefix);
+}
+
+bool job_lines_are_sound(struct slice jobs, size_t *n_jobs)
+{
+    *n_jobs = 0;
+    if (!slice_is_present(jobs) || jobs.len > LIMIT_AGENT_JOBS_BYTES) {
+        return false;
+    }
+    for (struct slice id, before = {0}; lines_next(&jobs, &id); before = id) {
+        if (id.len < 1 || id.len > LIMIT_NAME_BYTES || slice_compare(before, id) >= 0) {
+            return false;
+        }
+        ++*n_jobs;
+    }
+    return jobs.len == 0 && *n_jobs <= LIMIT_AGENT_JOBS;
+}
+
+static bool cannot_start_is_sound(struct slice lines)
+{
+    size_t n = 0;
+    for (struct slice line, id; lines_next(&lines, &line); n++) {
+        if (!split_off(&line, ' ', &id) || id.len < 1 || id.len > LIMIT_NAME_BYTES || line.len > LIMIT_NAME_BYTES) {
+            return false;
+        }
+    }
+    return slice_is_present(lines) && lines.len == 0 && n <= LIMIT_CANNOT_START;
+}
+
+const char *agent_report_field_out_of_range(const struct agent_report *report)
+{
+    size_t n_jobs;
+    if (!slice_is_present(report->version) || report->version.len > LIMIT_AGENT_VERSION_BYTES) {
+        return "version";
+    }
+    if (report->forget_after_ms < 1000 || report->forget_after_ms > LIMIT_AGENT_FORGET_MS) {
+        return "forget_after_ms";
+    }
+    if (!job_lines_are_sound(report->jobs, &n_jobs)) {
+        return "jobs";
+    }
+    return cannot_start_is_sound(report->cannot_start) ? NULL : "cannot_start";
+}
+
+uint64_t job_lines_hash(struct slice jobs)
+{
+    return checksum_64(jobs.base, jobs.len) | 1;
+}
+
+uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
+{
+    uint8_t bytes[32];
+    bytes_put_u64(bytes, checksum_64(report->version.base, report->version.len));
+    bytes_put_u64(bytes + 8, report->forget_after_ms);
+    bytes_put_u64(bytes + 16, jobs_hash);
+    bytes_put_u64(bytes + 24, checksum_64(report->cannot_start.base, report->cannot_start.len));
+    return checksum_64(bytes, sizeof bytes) | 1;
+}

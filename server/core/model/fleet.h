@@ -1,0 +1,148 @@
+/* fleet: agents, their job lists, and drains. Since rules 5. timetable.h says how declarers follow them.
+ *
+ * An agent is identified by its host and its name. The table stores only its transitions; the leader keeps the time of the last
+ * heartbeat in memory (replica/presence). Presence never grants or ends a lock. "Wall" is the wall clock of the entry.
+ *
+ * HEARTBEAT:
+ *  1. FORBIDDEN if the agent exists and has a job outside the command's prefixes.
+ *  2. The short form is UNKNOWN_REVISION unless the agent exists and has that revision; and also if it has stopped and the command
+ *     is not `is_stopping`, so that a delayed heartbeat doesn't revive it.
+ *  3. CAPACITY for a new agent at LIMIT_AGENTS (field "agents") or at LIMIT_HOST_AGENTS ("host_agents"); for an agent that would
+ *     join max_agents others with a job under the prefixes, or max_agents others without jobs ("max_agents");
+ *     for a new job list beyond LIMIT_LISTED_JOBS ("jobs"); and for growth without room.
+ *     An agent that exists keeps its old report then, but step 4 applies to it.
+ *  4. The state becomes `up`, or `stopped`. If neither state nor revision changes, nothing does (`repeated`).
+ *
+ * AGENT_TIMEOUT marks an agent that is up as down. With `forgets` it forgets one that has not been up for its forget_after_ms.
+ * FORGET_HOST forgets the host's agents that are not up, and then its drain if no agent is left. NOT_FOUND if it has neither, nor members;
+ * HOST_IS_UP if all of its agents are up.
+ *
+ * A drain refuses new grants to a holder as FROZEN, after the freezes were checked. It needs no agent, and ends like a freeze, in
+ * the order of deadline, then host.
+ *
+ * Events: HOST when an agent is new, changes its state or is forgotten; DRAIN when a drain is put or ends. */
+#ifndef BATON_CORE_MODEL_FLEET_H
+#define BATON_CORE_MODEL_FLEET_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/limits.h"
+#include "base/slice.h"
+
+enum agent_state { AGENT_UP, AGENT_STOPPED, AGENT_DOWN };
+const char *agent_state_name(enum agent_state state); /* "up", … */
+
+/* Takes the next line off `lines`, without its '\n'. False: none is left. */
+bool lines_next(struct slice *lines, struct slice *line);
+/* Takes the next prefix off `prefixes` ("db.*web.*"), without its '*'. False: none is left. */
+bool prefixes_next(struct slice *prefixes, struct slice *prefix);
+
+/* What an agent says about itself. Every slice is present, and may be empty. Each line ends with '\n'. */
+struct agent_report {
+    struct slice version;     /* up to LIMIT_AGENT_VERSION_BYTES */
+    uint64_t forget_after_ms; /* 1000 … LIMIT_AGENT_FORGET_MS */
+    struct slice jobs; /* lines of schedule ids, strictly ascending; LIMIT_AGENT_JOBS and LIMIT_AGENT_JOBS_BYTES */
+    struct slice cannot_start; /* up to LIMIT_CANNOT_START lines "ID MESSAGE"; a message has up to LIMIT_NAME_BYTES */
+};
+/* The first field, by its name in the contract, that is out of its range; NULL: none is. */
+const char *agent_report_field_out_of_range(const struct agent_report *report);
+bool job_lines_are_sound(struct slice jobs, size_t *n_jobs);
+/* Both hashes are replicated, and never 0. A revision covers the whole report. */
+uint64_t job_lines_hash(struct slice jobs);
+uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash);
+
+struct heartbeat_command {
+    struct slice host;
+    struct slice agent;
+    uint64_t revision;          /* not 0: the short form, whose report is zero */
+    struct agent_report report; /* the full form */
+    bool is_stopping;
+    struct slice prefixes; /* of the client's API token, as in "db.*web.*" ("*" for all); absent: no token */
+    uint64_t max_agents;   /* its quota; 0: none */
+};
+
+struct agent_timeout_command { /* only a leader proposes it */
+    struct slice host;
+    struct slice agent;
+    bool forgets;
+    int64_t last_seen_wall_ms; /* 0: this leader has had no heartbeat of it */
+};
+
+struct put_drain_command { /* replaces the host's drain */
+    struct slice host;
+    struct slice actor; /* as in a freeze: neither is empty */
+    struct slice reason;
+    uint64_t ttl_ms; /* 1 … LIMIT_FREEZE_MS; 0: until it is deleted */
+};
+
+struct host_command { /* DELETE_DRAIN, FORGET_HOST */
+    struct slice host;
+};
+
+/* DONE of a heartbeat, or of FORGET_HOST. */
+struct fleet_notes {
+    uint64_t revision;
+    uint64_t declare_epoch; /* when it changes, the agent declares its timetables again */
+    bool is_drained;
+    uint32_t n_forgotten;
+};
+
+/* ---- in a snapshot ---- */
+
+struct agent_image {
+    struct slice host;
+    struct slice name;
+    struct slice version;
+    struct slice cannot_start;
+    uint64_t forget_after_ms;
+    uint64_t jobs_hash; /* of its job list */
+    enum agent_state state;
+    uint64_t up_index;         /* of the entry in which it last came up, or was created */
+    int64_t since_wall_ms;     /* of its state */
+    int64_t seen_wall_ms;      /* the last heartbeat that the log knows of */
+    int64_t last_down_wall_ms; /* 0: never */
+};
+
+/* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
+static inline struct agent_report agent_report_of(const struct agent_image *agent)
+{
+    return (struct agent_report){.version = agent->version,
+                                 .forget_after_ms = agent->forget_after_ms,
+                                 .jobs = slice_of(""),
+                                 .cannot_start = agent->cannot_start};
+}
+
+static inline bool agent_may_be_forgotten(const struct agent_image *agent, int64_t wall_ms)
+{
+    return agent->state != AGENT_UP && wall_ms - agent->since_wall_ms >= (int64_t)agent->forget_after_ms;
+}
+
+/* Shared by the agents that have the same jobs. An agent is *available* if it is up and its host is not drained. */
+struct job_list_image {
+    struct slice jobs;
+    int64_t lost_wall_ms;  /* since when none of its agents has been available; 0 while one is */
+    uint64_t orphan_index; /* of the last entry that orphaned the timetable of one of its jobs */
+};
+
+struct drain_image {
+    struct slice host;
+    struct slice actor;
+    struct slice reason;
+    uint64_t ttl_ms;      /* 0: it has no end … */
+    uint64_t deadline_ms; /* … and this is UINT64_MAX */
+    int64_t created_wall_ms;
+};
+
+enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT }; /* in the order of a snapshot */
+struct fleet_item {
+    enum fleet_item_kind kind;
+    union {
+        struct drain_image drain;
+        struct job_list_image list;
+        struct agent_image agent;
+    };
+};
+
+#endif

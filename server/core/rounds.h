@@ -1,0 +1,79 @@
+/* rounds: one firing of a rolling job on all of its hosts, read from their ledgers. docs/reference/status.md has the rules.
+ *
+ * A job may have thousands of hosts, so it is read in steps. The table may change between them, and nothing that lasts from one
+ * step to the next points into it. */
+#ifndef BATON_CORE_ROUNDS_H
+#define BATON_CORE_ROUNDS_H
+
+#include "core/lock_table.h"
+
+#define ROUND_NOTES 3u /* hosts that a round's text names */
+
+struct name_copy {
+    size_t len;
+    uint8_t bytes[LIMIT_NAME_BYTES];
+};
+
+static inline void name_copy_set(struct name_copy *copy, struct slice name)
+{
+    CHECK(name.len <= sizeof copy->bytes);
+    copy->len = name.len;
+    if (name.len > 0) {
+        memmove(copy->bytes, name.base, name.len);
+    }
+}
+
+static inline struct slice name_copy_get(const struct name_copy *copy) /* absent if it is empty */
+{
+    return (struct slice){.base = copy->len > 0 ? copy->bytes : NULL, .len = copy->len};
+}
+
+/* A position among the schedules JOB@HOST, which plain JOB follows. Set `job`, and zero the rest. */
+struct member_walk {
+    struct name_copy job;
+    struct name_copy last;
+    bool is_done;
+};
+
+/* Rounds are ordered like the records of a ledger. All zero: none. */
+struct round_key {
+    int64_t planned_s;
+    uint64_t trigger;
+};
+
+enum round_result { ROUND_SUCCEEDED, ROUND_SKIPPED, ROUND_WAITING, ROUND_RUNNING, ROUND_MISSED, ROUND_FAILED };
+#define ROUND_RESULTS (ROUND_FAILED + 1)
+
+struct round_note {
+    struct name_copy host;
+    enum round_result result;
+    enum firing_reason reason;
+    bool has_exit_code;
+    int32_t exit_code;
+};
+
+struct round {
+    struct round_key key;
+    int64_t rerun_of_s; /* 0: none */
+    size_t n_hosts;     /* 0: there is no such round */
+    size_t counts[ROUND_RESULTS];
+    size_t n_notable;                     /* hosts that neither have succeeded nor just wait for their turn */
+    struct round_note notes[ROUND_NOTES]; /* the worst of them, worst first */
+};
+enum firing_state round_state(const struct round *round);
+
+/* Reads rounds from the newest to the oldest. Set `walk.job` and the next three members, and zero the rest. */
+struct round_reader {
+    struct member_walk walk;
+    struct slice occurrence; /* only this round; absent: all */
+    void (*on_host)(void *arg, struct slice host, const struct firing_view *firing);
+    void *arg;
+    struct round round;
+    struct round_key next;
+    size_t n_read; /* schedules */
+    bool is_done;
+};
+/* Reads up to about a hundred schedules. True: `round` is complete, and `on_host` has been called for each of its hosts. */
+bool round_reader_step(struct lock_table *table, struct round_reader *reader);
+
+#endif

@@ -1,0 +1,240 @@
+/* status: the state of each job, derived from the lock table. docs/reference/status.md has the rules.
+ *
+ * Nothing here changes replicated state, and time is an argument. Slices are valid until the table's next change. */
+#ifndef BATON_CORE_STATUS_H
+#define BATON_CORE_STATUS_H
+
+#include "core/lock_table.h"
+#include "core/model/permit.h"
+#include "core/rounds.h"
+
+#define STATUS_NO_HOST_MS 120000 /* without an available agent */
+#define STATUS_OVERRUN_MS 60000  /* added to the multiple of the expected duration */
+#define STATUS_START_MS   30000  /* for another host to start a firing that one could not */
+#define STATUS_DETAILS    20u    /* recent firings, upcoming ones, and hosts */
+#define STATUS_RECENT     100u   /* recent firings of all hosts of a rolling job */
+
+/* In the order of precedence. */
+enum job_state { JOB_PAUSED, JOB_NO_HOST, JOB_STUCK, JOB_FAILING, JOB_NEW, JOB_OK };
+#define JOB_STATES         (JOB_OK + 1)
+#define JOB_STATE_BIT(s)   (1u << (s))
+#define JOB_STATES_ALL     (JOB_STATE_BIT(JOB_STATES) - 1)
+#define JOB_STATES_PROBLEM (JOB_STATE_BIT(JOB_NO_HOST) | JOB_STATE_BIT(JOB_STUCK) | JOB_STATE_BIT(JOB_FAILING))
+extern const char *const job_state_names[JOB_STATES]; /* "paused", … */
+
+struct status_time {
+    uint64_t now_ms; /* cluster time; not before the table's */
+    int64_t wall_ms;
+};
+
+/* ---- one job ---- */
+
+enum job_cause_kind {
+    CAUSE_NONE,
+    CAUSE_FROZEN,
+    CAUSE_NO_HOST,
+    CAUSE_HOST_DOWN,
+    CAUSE_OVERRUN,
+    CAUSE_HALT, /* the last problem has halted the other hosts */
+    CAUSE_MEMBER_DOWN,
+    CAUSE_LAST_PROBLEM,
+    CAUSE_OVERDUE,
+    CAUSE_CANNOT_START, /* a warning in the states new and ok: every available agent says so */
+};
+
+struct job_cause {
+    enum job_cause_kind kind;
+    struct slice holder;  /* absent: none */
+    uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
+    bool is_estimate;
+};
+
+/* A firing, or a run that is shown as one. */
+struct job_firing {
+    struct firing_view view;
+    struct slice host; /* among the recent firings of a rolling job; else absent */
+    bool is_run;
+    bool has_expired;        /* of a run */
+    struct slice occurrence; /* of a run; absent: none */
+};
+
+struct job_history {
+    uint64_t n_problems; /* since the last success; the job is failing unless 0 */
+    int64_t since_wall_ms;
+    bool has_finished;
+    uint64_t success_ms;     /* duration of the ledger's newest success; 0: none */
+    int64_t problem_wall_ms; /* when `problem` became one; 0: there is none */
+    struct job_firing problem;
+};
+
+struct job_holder {
+    struct slice holder;
+    struct slice occurrence;
+    uint64_t token;
+    int64_t started_wall_ms;
+};
+
+struct halt_status {
+    struct slice host; /* absent: there is none */
+    struct slice job;
+    struct slice group;
+    enum firing_reason reason; /* NONE: the host is down */
+    int64_t since_wall_ms;
+};
+
+struct job_status {
+    struct slice id;
+    enum job_state state;
+    int64_t since_wall_ms; /* 0: unknown */
+    struct job_cause cause;
+    struct job_history history;
+    int64_t success_wall_ms;  /* 0: never */
+    int64_t hostless_wall_ms; /* since when it is without a host, by the rule of that state; 0: it is not */
+    bool has_timetable;
+    struct timetable_definition definition;
+    int64_t next_s; /* 0: none */
+    size_t n_conflicts;
+    struct job_info info;
+    struct slice group;
+    int64_t usual_ms;               /* -1: unknown */
+    struct constraints constraints; /* in force */
+    struct halt_status halt;
+    const struct round *round; /* these two point into the survey */
+    const struct round *problem_round;
+    struct freeze_view freeze; /* while it is paused */
+    size_t n_holders;
+    struct job_holder holders[LIMIT_SLOTS];
+};
+
+/* The parts of a rolling job are its members, and plain JOB while a host uses that. Those of the highest standing give it its state. */
+enum standing { STANDING_ASIDE /* drained or skipped */, STANDING_PAUSED, STANDING_COUNTED };
+
+struct part_tally {
+    unsigned marks; /* of all parts; 0: there is none */
+    enum standing standing;
+    enum job_state state;
+};
+
+struct part_rank {
+    int64_t keys[6];
+};
+
+/* The last problem of the part with the highest rank so far, with a copy of its texts. */
+struct part_problem {
+    struct part_rank rank;
+    struct job_history history;
+    uint8_t holder[LIMIT_NAME_BYTES];
+    uint8_t message[LIMIT_REASON_BYTES];
+    uint8_t occurrence[LIMIT_OCCURRENCE_BYTES];
+};
+
+/* Reads one job, in steps if it is rolling. Its members are private, and its slices point into itself. */
+struct job_survey {
+    struct member_walk walk;
+    const struct permit *permit; /* a halt by a job outside of it shows no names */
+    bool is_rolling;
+    bool is_counting; /* in the second walk */
+    struct part_tally tally;
+    /* The part that gives the job its state. */
+    struct name_copy worst;
+    enum job_state worst_state;
+    struct part_problem worst_problem;
+    struct job_cause cause;
+    uint8_t cause_holder[LIMIT_NAME_BYTES];
+    int64_t since_wall_ms;
+    /* Its problem is shown, or else the newest. */
+    struct part_problem newest_problem;
+    struct job_history history;
+    struct round problem_round;
+    /* The member whose definition is shown. */
+    struct name_copy typical;
+    uint64_t typical_hash;
+    size_t n_votes;
+    /* Of all parts. */
+    uint64_t n_problems[STANDING_COUNTED + 1];
+    int64_t success_wall_ms;
+    int64_t hostless_wall_ms;
+    int64_t next_s;
+    int64_t usual_ms;
+    size_t n_conflicts;
+    struct name_copy unable; /* a host that cannot start the job */
+    struct round_key newest;
+    struct round round;
+    size_t n_shown;
+    struct {
+        struct name_copy id;
+        unsigned weight;
+    } shown[STATUS_DETAILS];
+};
+void job_survey_begin(struct job_survey *survey, const struct lock_table *table, const struct permit *permit,
+                      struct slice id);
+bool job_survey_step(struct job_survey *survey, struct lock_table *table,
+                     struct status_time now); /* true: it is complete */
+
+bool status_of_job(struct lock_table *table, const struct job_survey *survey, struct status_time now,
+                   struct job_status *status); /* false: it is no job */
+
+/* Newest first; the runs if there are no firings. Returns how many. */
+size_t status_recent_firings(struct lock_table *table, const struct job_survey *survey,
+                             struct job_firing firings[STATUS_RECENT]);
+
+/* Of two agents of a host, the one that gives it its state: the one that has been up longest, or else the one that left last.
+ * `a` may be NULL. */
+const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b);
+
+struct job_host {
+    struct slice name;
+    enum agent_state state; /* of its agents that list the job */
+    bool has_agent;         /* a member may have none, and then no state */
+    bool is_drained;
+    struct slice cannot_start; /* the message; absent: it can */
+};
+/* The first hosts by name that list the job; of a rolling job preferably those with a problem. Returns how many. */
+size_t status_job_hosts(struct lock_table *table, const struct job_survey *survey,
+                        struct job_host hosts[STATUS_DETAILS]);
+
+bool status_is_restored(const struct lock_table *table); /* the freeze after a restore is in force */
+
+/* ---- all jobs ---- */
+
+/* Which jobs a scan returns. It may be changed between two steps. */
+struct status_filter {
+    unsigned states;         /* JOB_STATE_BITs */
+    struct slice after_id;   /* absent: any */
+    int64_t problem_wall_ms; /* the last problem came later; 0: any */
+    bool only_declared;      /* rolling, or with a policy or a timetable */
+};
+
+/* A walk in the order of ids. The table may change between its steps, or be another one. Set the first four members, and zero
+ * the rest. */
+struct status_scan {
+    const struct permit *permit; /* these three choose the jobs that are counted */
+    struct slice prefix;
+    struct slice search; /* part of the id, in any letter case */
+    struct status_filter filter;
+    uint64_t counts[JOB_STATES];
+    bool is_done;
+    uint32_t slot; /* of status_count_step */
+    size_t range;  /* among the permit's prefixes */
+    struct name_copy last;
+    /* The rolling job that is being counted, unless its id is empty. */
+    struct {
+        struct member_walk walk;
+        struct part_tally tally;
+        bool has_later_problem;
+    } rolling;
+};
+
+struct status_match {
+    struct slice id;
+    enum job_state state;
+};
+/* Counts up to about a hundred schedules. True: it has stopped early, at a job that the filter selects. */
+bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
+                      struct status_match *match);
+/* The same in the order of memory, and without `prefix`. It takes nanoseconds for an unchanged job, so that many locks don't make
+ * a scrape of the metrics slow. */
+bool status_count_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
+                       struct status_match *match);
+
+#endif

@@ -1,0 +1,134 @@
+/* derive: what the files of core/status share. The functions work on the schedule in the table's draft. */
+#ifndef BATON_CORE_STATUS_DERIVE_H
+#define BATON_CORE_STATUS_DERIVE_H
+
+#include "core/status.h"
+#include "core/store/index.h"
+
+#define STEP_SCHEDULES 128u
+
+struct derivation {
+    struct lock_table *table;
+    struct status_time now;
+    bool is_brief;     /* only the state and the time of the last problem are wanted */
+    bool is_part;      /* of a rolling job */
+    uint64_t until_ms; /* cluster time from which the result may differ although the table does not */
+};
+
+/* Whether an instant of cluster time has come. If not, the result holds only until then. */
+static inline bool derivation_has_reached(struct derivation *derivation, uint64_t now_ms, uint64_t at_ms)
+{
+    if (now_ms < at_ms && at_ms < derivation->until_ms) {
+        derivation->until_ms = at_ms;
+    }
+    return now_ms >= at_ms;
+}
+
+/* It is or was a member. */
+static inline bool schedule_has_job(const struct schedule_image *image)
+{
+    return slice_is_present(image->rolling.constraints.job);
+}
+
+/* ---- state.c ---- */
+
+/* Fills state, since, cause and history as if there were no freeze. False: it is no job. */
+bool job_derive_state(struct derivation *derivation, struct job_status *status);
+/* The same for any schedule, and as if it had a host. Returns whether it has none. */
+bool job_derive_own_state(struct derivation *derivation, struct job_status *status);
+bool job_check_overdue(struct derivation *derivation, struct job_status *status); /* if so, it adds that cause */
+uint64_t job_estimate_ms(const struct lock_table *table,
+                         const struct grant_image *grant); /* NULL: of the job. 0: none */
+int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history); /* -1: unknown */
+/* NULL: the grant is provisional, so the job has not started. */
+const struct run_image *job_started_run(const struct schedule_image *image, const struct grant_image *grant);
+
+/* ---- history.c ---- */
+
+bool reason_is_excused(enum firing_reason reason, bool is_member); /* such a miss is no problem */
+/* How far a problem is the host's own, and not the result of another's. Below BLAMES. */
+#define BLAMES 4u
+unsigned reason_blame(enum firing_reason reason);
+size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings);
+struct job_history job_derive_history(struct derivation *derivation);
+bool job_has_run_outside_ledger(struct schedule_draft *draft);
+
+/* ---- job_hosts.c ---- */
+
+/* Of the host's agents that list the job, or with `id` absent of all its agents. NULL: it has none. */
+const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id);
+
+/* Since when the holder's host has been down, or its agents that list the job; 0: it is not. */
+int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
+
+int64_t member_down_wall_ms(const struct lock_table *table, struct slice id, struct slice host); /* by constraints.h */
+
+/* The job's available agents. */
+struct job_starters {
+    struct job_host unable; /* one that reports that it cannot start the job; its name is absent if none does */
+    bool has_candidate;     /* one neither reports that, nor has `has_tried` */
+};
+struct job_starters job_find_starters(const struct lock_table *table, struct slice id,
+                                      bool (*has_tried)(const void *arg, struct slice host), const void *arg);
+struct slice job_unable_host(const struct lock_table *table,
+                             struct slice id); /* absent unless no available agent can start it */
+bool job_is_listed(const struct lock_table *table, struct slice id);
+struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
+size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);
+
+/* ---- parts.c ---- */
+
+bool job_is_rolling(const struct lock_table *table, struct slice id);
+/* The first rolling job from `prefix` on that comes after `last`; absent: none. */
+struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last);
+/* The same for a set of schedules. `at` has its table. */
+const struct table_node *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
+                                          struct table_cursor *at);
+
+typedef void member_visit(void *arg, struct derivation *derivation, uint32_t slot);
+void member_walk_step(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg);
+/* Only the first LIMIT_SLOTS that have a grant. */
+void member_walk_held(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg);
+/* Fills the draft. False: only its id looks like a member's. */
+bool member_walk_open(const struct member_walk *walk, struct lock_table *table, uint32_t slot);
+
+static inline void member_walk_rewind(struct member_walk *walk)
+{
+    walk->last.len = 0;
+    walk->is_done = false;
+}
+
+#define PART_HOSTED   1u
+#define PART_HOSTLESS 2u
+#define PART_SKIPPED  4u
+#define PART_PLANNED  8u  /* it has a timetable */
+#define PART_BLOCKS   16u /* it has a halt or is down, which nothing hides */
+/* job_derive_own_state, which returns the marks. 0: it is no part. */
+unsigned part_derive(struct derivation *derivation, struct job_status *status);
+struct slice part_host(const struct lock_table *table); /* of plain JOB, the first one */
+
+struct part {
+    struct slice id;
+    struct slice host;
+    enum job_state state;
+    unsigned marks;
+};
+enum standing tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
+/* After all parts, with plain JOB in the draft. True: the job is overdue and has no other problem; `status` has cause and time. */
+bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
+enum job_state tally_state(const struct part_tally *tally); /* as if no freeze covered the whole job */
+
+/* ---- rounds.c ---- */
+
+static inline struct round_key round_key_of(const struct firing_image *record)
+{
+    return (struct round_key){record->planned_s, record->trigger};
+}
+
+/* Both move `key` forward to that of the draft's newest such record. `before` may be none. */
+void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key);
+void round_find_running(const struct schedule_draft *draft, struct round_key *key);
+/* Counts the draft's record, and returns its host. Absent: it has no part in this round. */
+struct slice round_add_host(struct round *round, struct lock_table *table, struct firing_view *view);
+
+#endif

@@ -1,0 +1,361 @@
+/* A job's problems and successes: by its ledger if it has a timetable, else by its kept runs. */
+#include "core/ledger/declarers.h"
+#include "core/ledger/settle.h"
+#include "core/ledger/view.h"
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+#include "core/store/job.h"
+
+enum verdict { VERDICT_NONE, VERDICT_SUCCESS, VERDICT_PROBLEM };
+
+/* ---- runs ---- */
+
+static bool run_could_not_start(const struct run_image *run)
+{
+    return run->outcome != RUN_RUNNING && !run_counts(run) && !run_report_is_empty(&run->report) &&
+           !firing_reason_is_decline(run->report.failure);
+}
+
+/* A run that was revoked, given back, or ended with an unknown result says nothing about the job. */
+static enum verdict run_verdict(const struct run_image *run)
+{
+    if (run->outcome == RUN_SUCCEEDED || run->late_outcome == RUN_SUCCEEDED) {
+        return VERDICT_SUCCESS;
+    }
+    bool has_failed =
+        run->outcome == RUN_FAILED || (run->outcome == RUN_EXPIRED && run_counts(run) && !run_closes_occurrence(run));
+    return has_failed || run_could_not_start(run) ? VERDICT_PROBLEM : VERDICT_NONE;
+}
+
+static struct job_firing firing_of_run(const struct run_image *run)
+{
+    struct firing_image record = {.planned_s = run->acquired_wall_ms / 1000,
+                                  .count = 1,
+                                  .state = run->outcome == RUN_RUNNING ? FIRING_RUNNING : FIRING_SUCCEEDED,
+                                  .attempts = run->attempt > 0 ? run->attempt : 1,
+                                  .has_exit_code = run->report.has_exit_code,
+                                  .exit_code = run->report.exit_code,
+                                  .token = run->token,
+                                  .holder = run->holder,
+                                  .started_wall_ms = run->acquired_wall_ms,
+                                  .ended_wall_ms = run->ended_wall_ms};
+    if (run->outcome != RUN_RUNNING && !run_closes_occurrence(run)) {
+        record.state = run_counts(run) ? FIRING_FAILED : FIRING_MISSED;
+        record.reason = run_counts(run) ? firing_reason_of_failure(run) : FIRING_REASON_COULD_NOT_START;
+        record.reason = firing_reason_is_decline(run->report.failure) ? run->report.failure : record.reason;
+    }
+    return (struct job_firing){.view = {.record = record, .message = run->report.message},
+                               .is_run = true,
+                               .has_expired = run->outcome == RUN_EXPIRED && record.reason == FIRING_REASON_HOLDER_LOST,
+                               .occurrence = run->occurrence};
+}
+
+/* Runs stand in the order of their grants, which decides between those that ended together. `other` NULL: true. */
+static bool run_ended_after(const struct run_image *run, const struct run_image *other)
+{
+    return other == NULL || run->ended_ms > other->ended_ms || (run->ended_ms == other->ended_ms && run > other);
+}
+
+static struct job_history history_of_runs(const struct schedule_image *image)
+{
+    struct job_history history = {.has_finished = image->has_success};
+    const struct run_image *last[VERDICT_PROBLEM + 1] = {NULL};
+    const struct run_image *end = image->runs + image->n_runs;
+    for (const struct run_image *run = image->runs; run < end; run++) {
+        enum verdict verdict = run_verdict(run);
+        last[verdict] = run_ended_after(run, last[verdict]) ? run : last[verdict];
+        history.has_finished = history.has_finished || (run->outcome != RUN_RUNNING && run_counts(run));
+    }
+    const struct run_image *problem = last[VERDICT_PROBLEM];
+    bool is_failing = problem != NULL && run_ended_after(problem, last[VERDICT_SUCCESS]);
+    const struct run_image *first = NULL;
+    for (const struct run_image *run = image->runs; run < end; run++) {
+        if (run_verdict(run) == (is_failing ? VERDICT_PROBLEM : VERDICT_SUCCESS) &&
+            run_ended_after(run, is_failing ? last[VERDICT_SUCCESS] : problem)) {
+            history.n_problems += is_failing ? 1 : 0;
+            first = first == NULL || run_ended_after(first, run) ? run : first;
+        }
+    }
+    history.since_wall_ms = first == NULL ? 0 : first->ended_wall_ms;
+    if (problem != NULL) {
+        history.problem = firing_of_run(problem);
+        history.problem_wall_ms = problem->ended_wall_ms;
+    }
+    return history;
+}
+
+/* ---- an open firing that could not start ---- */
+
+struct start_attempts {
+    const struct schedule_image *image;
+    struct slice occurrence;
+};
+
+static bool run_was_abandoned_for(const struct run_image *run, struct slice occurrence)
+{
+    return run->outcome != RUN_RUNNING && !run_counts(run) && !firing_reason_is_decline(run->report.failure) &&
+           slice_is_present(run->occurrence) && occurrence_is_same(run->occurrence, occurrence);
+}
+
+static bool host_has_tried(const void *arg, struct slice host)
+{
+    const struct start_attempts *attempts = arg;
+    for (size_t i = 0; i < attempts->image->n_runs; i++) {
+        const struct run_image *run = &attempts->image->runs[i];
+        if (slice_equal(run->holder, host) && run_could_not_start(run) &&
+            run_was_abandoned_for(run, attempts->occurrence)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool other_declarers_have_tried(const struct start_attempts *attempts)
+{
+    const struct timetable_image *timetable = &attempts->image->timetable;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct declarer_image *declarer = &timetable->declarers[i];
+        if (!declarer->is_agent && declarer->name.len > 0 && !declarer_is_stale(timetable, declarer) &&
+            !host_has_tried(attempts, declarer->name)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Since when the firing has been unable to start anywhere; 0: some host may be about to start it. That is so while a host that has
+ * the job has neither tried nor reported that it cannot, but for STATUS_START_MS at most. `shown` gets a host and its message. */
+static int64_t unstartable_wall_ms(struct derivation *derivation, const struct firing_image *record,
+                                   struct firing_view *shown)
+{
+    const struct schedule_image *image = &derivation->table->draft.image;
+    char name[FIRING_NAME_BYTES];
+    const struct start_attempts attempts = {.image = image, .occurrence = firing_name(record, name)};
+    const struct run_image *first = NULL;
+    const struct run_image *reported = NULL;
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        if (record->reason == FIRING_REASON_COULD_NOT_START && run_was_abandoned_for(run, attempts.occurrence)) {
+            first = first == NULL ? run : first;
+            reported = run_could_not_start(run) ? run : reported;
+        }
+    }
+    const struct job_starters starters = job_find_starters(derivation->table, image->id, host_has_tried, &attempts);
+    shown->record.holder = reported != NULL ? reported->holder : starters.unable.name;
+    shown->record.has_exit_code = reported != NULL && reported->report.has_exit_code;
+    shown->record.exit_code = reported != NULL ? reported->report.exit_code : 0;
+    shown->message = reported != NULL ? reported->report.message : starters.unable.cannot_start;
+    if (slice_is_present(shown->record.holder) && !starters.has_candidate && other_declarers_have_tried(&attempts)) {
+        return reported != NULL ? reported->ended_wall_ms : record->planned_s * 1000;
+    }
+    const struct run_image *running = schedule_image_find_run(image, record->token);
+    uint64_t waited_until_ms = running != NULL ? running->granted_ms : derivation->now.now_ms;
+    return first != NULL && derivation_has_reached(derivation, waited_until_ms, first->ended_ms + STATUS_START_MS)
+               ? first->ended_wall_ms + STATUS_START_MS
+               : 0;
+}
+
+/* ---- the ledger ---- */
+
+/* What one record means for its job. */
+struct finding {
+    enum verdict verdict;
+    int64_t
+        first_wall_ms; /* when the job got this verdict; the same while the record is open, closed, or part of a range */
+    int64_t wall_ms;   /* when the record got it */
+    struct firing_view view;
+};
+
+bool reason_is_excused(enum firing_reason reason, bool is_member)
+{
+    return reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_SKIPPED ||
+           (is_member && reason == FIRING_REASON_DRAINED);
+}
+
+unsigned reason_blame(enum firing_reason reason)
+{
+    if (reason == FIRING_REASON_HALTED || reason == FIRING_REASON_CANCELLED) {
+        return 0;
+    }
+    return firing_reason_is_failure(reason) ? 3 : reason == FIRING_REASON_GROUP_FULL ? 1 : 2;
+}
+
+static int64_t closed_wall_ms(const struct lock_table *table, const struct firing_image *record)
+{
+    bool ended_last = record->attempts >= job_max_attempts(table) || record->ended_wall_ms >= record->window_end_ms;
+    bool was_stopped = record->reason == FIRING_REASON_STOPPED || record->reason == FIRING_REASON_CANCELLED;
+    bool was_closed_early = was_stopped || record->window_end_ms > table->numbers.wall_ms;
+    if (record->state == FIRING_FAILED && (ended_last || was_closed_early) && record->ended_wall_ms != 0) {
+        return record->ended_wall_ms;
+    }
+    return was_closed_early ? record->planned_s * 1000 : record->window_end_ms + FIRING_GRACE_MS;
+}
+
+/* A firing that was a problem stays one while it runs. */
+static struct finding finding_of(struct derivation *derivation, const struct firing_image *record, bool is_superseded)
+{
+    struct finding finding = {.view.record = *record};
+    if (record->is_ahead || reason_is_excused(record->reason, schedule_has_job(&derivation->table->draft.image))) {
+        return finding;
+    }
+    if (record->state == FIRING_SUCCEEDED) {
+        finding.verdict = VERDICT_SUCCESS;
+        finding.first_wall_ms = finding.wall_ms = record->ended_wall_ms;
+        return finding;
+    }
+    if (firing_is_closed(record) || record->was_missed) {
+        finding.wall_ms = closed_wall_ms(derivation->table, record);
+        finding.view.record.state = record->state == FIRING_FAILED ? FIRING_FAILED : FIRING_MISSED;
+    } else if (!is_superseded && (record->reason == FIRING_REASON_COULD_NOT_START ||
+                                  (record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record)))) {
+        finding.wall_ms = unstartable_wall_ms(derivation, record, &finding.view);
+        finding.view.record.state = FIRING_OPEN;
+        finding.view.record.reason = FIRING_REASON_COULD_NOT_START;
+    }
+    finding.verdict = finding.wall_ms != 0 ? VERDICT_PROBLEM : VERDICT_NONE;
+    finding.first_wall_ms = finding.view.record.reason == FIRING_REASON_COULD_NOT_START
+                                ? record->first_s * 1000
+                                : finding.wall_ms - (record->planned_s - record->first_s) * 1000;
+    return finding;
+}
+
+/* The ledger keeps no run for a firing that could not start. */
+static void show_failed_start(const struct schedule_image *image, struct firing_view *view)
+{
+    char name[FIRING_NAME_BYTES];
+    const struct slice occurrence = firing_name(&view->record, name);
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        if (run_could_not_start(run) && run_was_abandoned_for(run, occurrence)) {
+            view->record.holder = run->holder;
+            view->record.has_exit_code = run->report.has_exit_code;
+            view->record.exit_code = run->report.exit_code;
+            view->message = run->report.message;
+        }
+    }
+}
+
+static void history_set_problem(struct job_history *history, const struct derivation *derivation,
+                                const struct finding *finding)
+{
+    const struct schedule_draft *draft = &derivation->table->draft;
+    const struct firing_image *record = &finding->view.record;
+    history->problem_wall_ms = finding->wall_ms;
+    history->problem.view = record->state == FIRING_OPEN ? finding->view : firing_view_of(draft, record);
+    if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
+        show_failed_start(&draft->image, &history->problem.view);
+    }
+    if (record->reason == FIRING_REASON_HALTED && !slice_is_present(history->problem.view.message) &&
+        draft->firings[0].reason == FIRING_REASON_HALTED) {
+        /* Only the newest refusal has the message that names the halting host. */
+        history->problem.view.message = firing_view_of(draft, &draft->firings[0]).message;
+    }
+}
+
+/* A trigger may wait, and run after a later firing has failed. */
+static void history_add_success(struct job_history *history, const struct firing_image *record)
+{
+    if (!history->has_finished && record->ended_wall_ms > record->started_wall_ms) {
+        history->success_ms = (uint64_t)(record->ended_wall_ms - record->started_wall_ms);
+    }
+    if (history->problem_wall_ms == 0 || (record->trigger != 0 && record->started_wall_ms > history->problem_wall_ms)) {
+        history->n_problems = 0;
+        history->since_wall_ms = record->ended_wall_ms;
+    }
+    history->has_finished = true;
+}
+
+/* Reads back to the first record that has another verdict than the newest. */
+static struct job_history history_of_ledger(struct derivation *derivation)
+{
+    struct schedule_draft *draft = &derivation->table->draft;
+    struct job_history history = {0};
+    for (size_t i = 0; !(history.has_finished && history.problem_wall_ms != 0); i++) {
+        bool is_enough =
+            derivation->is_brief && history.has_finished && i >= draft->image.n_firings && draft->cold.n_problems == 0;
+        if (is_enough || !ledger_reach(draft, i)) {
+            break;
+        }
+        const struct finding finding = finding_of(derivation, &draft->firings[i], history.has_finished);
+        if (finding.verdict == VERDICT_SUCCESS) {
+            history_add_success(&history, &draft->firings[i]);
+        } else if (finding.verdict == VERDICT_PROBLEM) {
+            if (history.problem_wall_ms == 0) {
+                history_set_problem(&history, derivation, &finding);
+            }
+            if (!history.has_finished) {
+                history.n_problems += finding.view.record.count;
+                history.since_wall_ms = finding.first_wall_ms;
+            }
+        }
+    }
+    if (draft->image.has_success && !history.has_finished) {
+        history.has_finished = true;
+        history.since_wall_ms = history.n_problems > 0 ? history.since_wall_ms : draft->image.last_success_wall_ms;
+    }
+    return history;
+}
+
+/* The attempt that caused a halt is the problem, although its firing may still be open, or later ones were missed. The halt may
+ * outlast both its record and its run. */
+static void history_add_halt(struct job_history *history, struct schedule_draft *draft)
+{
+    const struct halt_image *halt = &draft->image.rolling.halt;
+    const struct run_image *run = schedule_image_find_run(&draft->image, halt->token);
+    struct job_firing *problem = &history->problem;
+    *problem = run != NULL ? firing_of_run(run) : (struct job_firing){.is_run = true};
+    for (size_t i = 0; problem->is_run && ledger_reach(draft, i); i++) {
+        if (draft->firings[i].token == halt->token) {
+            *problem = (struct job_firing){.view = firing_view_of(draft, &draft->firings[i])};
+        }
+    }
+    problem->view.record.state = FIRING_FAILED;
+    problem->view.record.reason = halt->reason;
+    problem->view.record.holder = halt->holder;
+    history->problem_wall_ms =
+        problem->view.record.ended_wall_ms != 0 ? problem->view.record.ended_wall_ms : halt->since_wall_ms;
+    if (history->n_problems == 0 || halt->since_wall_ms < history->since_wall_ms) {
+        history->since_wall_ms = halt->since_wall_ms;
+    }
+    history->n_problems = history->n_problems > 0 ? history->n_problems : 1;
+}
+
+struct job_history job_derive_history(struct derivation *derivation)
+{
+    const struct schedule_image *image = &derivation->table->draft.image;
+    struct job_history history = image->has_timetable ? history_of_ledger(derivation) : history_of_runs(image);
+    if (image->rolling.halt.token != 0) {
+        history_add_halt(&history, &derivation->table->draft);
+    }
+    if (!slice_is_present(history.problem.view.record.holder) && (schedule_has_job(image) || derivation->is_part)) {
+        history.problem.view.record.holder = part_host(derivation->table);
+    }
+    return history;
+}
+
+bool job_has_run_outside_ledger(struct schedule_draft *draft)
+{
+    size_t n_runs = draft->image.n_runs;
+    while (ledger_exists(draft) && n_runs > 0 && !run_counts(&draft->runs[n_runs - 1])) {
+        n_runs--;
+    }
+    for (size_t i = 0; n_runs > 0 && ledger_reach(draft, i); i++) {
+        if (draft->firings[i].token >= draft->runs[n_runs - 1].token) {
+            return false;
+        }
+    }
+    return n_runs > 0;
+}
+
+size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings)
+{
+    size_t n = 0;
+    if (draft->image.has_timetable ? !ledger_exists(draft) : job_has_run_outside_ledger(draft)) {
+        for (size_t i = draft->image.n_runs; i-- > 0 && n < most;) {
+            firings[n++] = firing_of_run(&draft->runs[i]);
+        }
+        return n;
+    }
+    for (; n < most && ledger_reach(draft, n); n++) {
+        firings[n] = (struct job_firing){.view = firing_view_of(draft, &draft->firings[n])};
+    }
+    return n;
+}

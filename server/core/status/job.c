@@ -1,0 +1,192 @@
+/* Everything that is shown of one job: from its schedule, or from the survey of a rolling one. */
+#include "core/store/job.h"
+#include "core/ledger/declarers.h"
+#include "core/status/derive.h"
+#include "core/store/draft.h"
+#include "core/store/freezes.h"
+#include "core/store/slab.h"
+
+static void describe_definition(const struct lock_table *table, struct job_status *status)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct timetable_image *timetable = &image->timetable;
+    struct slice conflicts[LIMIT_DECLARERS];
+    status->n_conflicts = image->has_timetable ? timetable_conflicts(table, image, conflicts) : 0;
+    status->has_timetable = image->has_timetable;
+    status->definition = image->has_timetable ? timetable->definition : (struct timetable_definition){0};
+    status->next_s = image->has_timetable && timetable->next_s < FIRING_NEVER_S ? timetable->next_s : 0;
+    status->info = image->has_timetable ? timetable->info : (struct job_info){0};
+    status->info.estimate_ms = job_estimate_ms(table, image->n_grants > 0 ? &image->grants[0] : NULL);
+}
+
+static void add_holders(const struct schedule_image *image, struct job_status *status)
+{
+    for (size_t i = 0; i < image->n_grants && status->n_holders < LIMIT_SLOTS; i++) {
+        const struct run_image *run = job_started_run(image, &image->grants[i]);
+        if (run != NULL) {
+            status->holders[status->n_holders++] =
+                (struct job_holder){run->holder, run->occurrence, run->token, run->acquired_wall_ms};
+        }
+    }
+}
+
+static void add_part_holders(void *arg, struct derivation *derivation, uint32_t slot)
+{
+    struct job_status *status = arg;
+    struct schedule_draft *draft = &derivation->table->draft;
+    schedule_unpack(table_schedule_at(derivation->table, slot), draft);
+    if (slice_equal(schedule_job(&draft->image), status->id)) {
+        add_holders(&draft->image, status);
+    }
+}
+
+static bool describe_schedule(struct derivation *derivation, struct job_status *status)
+{
+    const struct schedule_image *image = &derivation->table->draft.image;
+    if (table_open_draft(derivation->table, status->id) == NULL || !job_derive_state(derivation, status)) {
+        return false;
+    }
+    describe_definition(derivation->table, status);
+    add_holders(image, status);
+    status->usual_ms = job_usual_ms(image, &status->history);
+    status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
+    return true;
+}
+
+/* Leaves the typical member in the draft. */
+static bool describe_rolling(struct derivation *derivation, const struct job_survey *survey, struct job_status *status)
+{
+    if (survey->typical.len == 0) {
+        return false;
+    }
+    member_walk_held(&(struct member_walk){.job = survey->walk.job}, derivation, add_part_holders, status);
+    (void)table_open_draft(derivation->table, name_copy_get(&survey->typical));
+    describe_definition(derivation->table, status);
+    status->state = tally_state(&survey->tally);
+    status->since_wall_ms = survey->since_wall_ms;
+    status->cause = survey->cause;
+    if (status->state == JOB_NO_HOST) {
+        status->since_wall_ms = survey->hostless_wall_ms;
+        status->cause = (struct job_cause){.kind = CAUSE_NO_HOST};
+    }
+    status->history = survey->history;
+    status->success_wall_ms = survey->success_wall_ms;
+    status->next_s = survey->next_s;
+    status->usual_ms = survey->usual_ms;
+    status->n_conflicts = survey->n_conflicts;
+    return true;
+}
+
+static void describe_halt(const struct lock_table *table, const struct permit *permit, struct job_status *status)
+{
+    const struct slice job = schedule_job(&table->draft.image);
+    struct constraints in_force = status->constraints;
+    in_force.group = status->group;
+    const struct job_halt halt = job_find_halt(table, job, &in_force, slice_of(NULL));
+    status->halt = (struct halt_status){0};
+    if (halt.obstacle == OBSTACLE_HALT) {
+        const struct halt_image *stored = &halt.entry->rolling.halt;
+        status->halt =
+            (struct halt_status){halt.host, halt.entry->job, stored->group, stored->reason, stored->since_wall_ms};
+    } else if (halt.obstacle == OBSTACLE_HOST_DOWN) {
+        status->halt = (struct halt_status){halt.host, halt.entry->job, halt.entry->rolling.constraints.group,
+                                            FIRING_REASON_NONE, member_down_wall_ms(table, halt.entry->id, halt.host)};
+    }
+    if (halt.obstacle != OBSTACLE_NONE && !permit_covers(permit, halt.entry->id)) {
+        status->halt.host = slice_of("another-host"); /* as in a refusal */
+        status->halt.job = slice_of("*");
+    }
+}
+
+static void describe_constraints(const struct lock_table *table, struct job_status *status)
+{
+    const struct schedule_image *image = &table->draft.image;
+    struct policy policy;
+    if (!job_policy(table, image->rolling.constraints.job, &policy)) {
+        policy = (struct policy){0};
+    }
+    status->constraints = job_constraints(table, schedule_job(image), &image->rolling.constraints);
+    status->group = slice_is_present(policy.group) ? policy.group : status->constraints.group;
+    if (!slice_is_present(status->info.description)) {
+        status->info.description = policy.description;
+    }
+}
+
+bool status_of_job(struct lock_table *table, const struct job_survey *survey, struct status_time now,
+                   struct job_status *status)
+{
+    struct derivation derivation = {.table = table, .now = now};
+    status->id = name_copy_get(&survey->walk.job);
+    status->n_holders = 0;
+    status->round = &survey->round;
+    status->problem_round = &survey->problem_round;
+    if (survey->is_rolling ? !describe_rolling(&derivation, survey, status) : !describe_schedule(&derivation, status)) {
+        return false;
+    }
+    const struct table_freeze *freeze = freezes_find_over(table, status->id);
+    if (freeze == NULL && status->state == JOB_PAUSED) {
+        freeze = freezes_find_over(table, name_copy_get(&survey->worst));
+    }
+    describe_constraints(table, status);
+    describe_halt(table, survey->permit, status);
+    if (freeze != NULL) {
+        status->state = JOB_PAUSED;
+        status->freeze = freeze_view_of(table, freeze);
+        status->since_wall_ms = status->freeze.created_wall_ms;
+        status->cause = (struct job_cause){.kind = CAUSE_FROZEN};
+    } else if (status->state == JOB_PAUSED) { /* the freeze has ended since the survey */
+        status->state = survey->worst_state;
+    } else if (status->cause.kind == CAUSE_NONE) {
+        status->cause.holder = survey->is_rolling ? name_copy_get(&survey->unable) : job_unable_host(table, status->id);
+        status->cause.kind = slice_is_present(status->cause.holder) ? CAUSE_CANNOT_START : CAUSE_NONE;
+    }
+    return true;
+}
+
+bool status_is_restored(const struct lock_table *table)
+{
+    return freezes_find_of_restore(table) != NULL;
+}
+
+/* ---- the detail ---- */
+
+size_t status_recent_firings(struct lock_table *table, const struct job_survey *survey,
+                             struct job_firing firings[STATUS_RECENT])
+{
+    if (!survey->is_rolling) {
+        (void)table_open_draft(table, name_copy_get(&survey->walk.job));
+        return job_recent_firings(&table->draft, STATUS_DETAILS, firings);
+    }
+    size_t n = 0;
+    for (size_t i = 0; i < survey->n_shown; i++) {
+        (void)table_open_draft(table, name_copy_get(&survey->shown[i].id));
+        const struct slice host = part_host(table);
+        size_t share = STATUS_RECENT / survey->n_shown;
+        size_t end =
+            n + job_recent_firings(&table->draft, share < STATUS_DETAILS ? share : STATUS_DETAILS, &firings[n]);
+        for (; n < end; n++) {
+            struct job_firing firing = firings[n];
+            size_t place = n;
+            for (; place > 0 && firings[place - 1].view.record.planned_s < firing.view.record.planned_s; place--) {
+                firings[place] = firings[place - 1];
+            }
+            firing.host = host;
+            firings[place] = firing;
+        }
+    }
+    return n;
+}
+
+size_t status_job_hosts(struct lock_table *table, const struct job_survey *survey,
+                        struct job_host hosts[STATUS_DETAILS])
+{
+    if (!survey->is_rolling) {
+        return job_list_hosts(table, name_copy_get(&survey->walk.job), hosts);
+    }
+    for (size_t i = 0; i < survey->n_shown; i++) {
+        const struct slice id = name_copy_get(&survey->shown[i].id);
+        (void)table_open_draft(table, id);
+        hosts[i] = job_host_named(table, id, part_host(table));
+    }
+    return survey->n_shown;
+}

@@ -1,0 +1,140 @@
+/* What the agents that list a job say about it. */
+#include "core/status/derive.h"
+#include "core/store/fleet.h"
+
+struct job_agents {
+    struct listing_cursor lists;
+    struct chain_link *link;
+};
+
+/* NULL: no more. */
+static const struct table_agent *job_agents_next(struct job_agents *at)
+{
+    at->link = at->link == NULL ? NULL : at->link->next;
+    if (at->link == NULL) {
+        const struct job_list *list = job_lists_next(&at->lists);
+        at->link = list == NULL ? NULL : list->agents.first;
+    }
+    return at->link == NULL ? NULL : OWNER_OF(at->link, struct table_agent, link);
+}
+
+static struct slice cannot_start_message(const struct agent_image *agent, struct slice id)
+{
+    struct slice lines = agent->cannot_start;
+    for (struct slice line; lines_next(&lines, &line);) {
+        if (line.len > id.len && line.base[id.len] == ' ' && slice_begins(line, id)) {
+            return (struct slice){.base = line.base + id.len + 1, .len = line.len - id.len - 1};
+        }
+    }
+    return slice_of(NULL);
+}
+
+static struct job_host job_host_of(const struct lock_table *table, const struct agent_image *agent, struct slice id)
+{
+    return (struct job_host){.name = agent->host,
+                             .state = agent->state,
+                             .has_agent = true,
+                             .is_drained = drains_find(table, agent->host) != NULL,
+                             .cannot_start = cannot_start_message(agent, id)};
+}
+
+const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b)
+{
+    if (a == NULL || (a->state == AGENT_UP) != (b->state == AGENT_UP)) {
+        return a == NULL || b->state == AGENT_UP ? b : a;
+    }
+    if (a->state == AGENT_UP) {
+        return b->since_wall_ms < a->since_wall_ms ? b : a;
+    }
+    bool is_later = b->since_wall_ms == a->since_wall_ms ? b->state == AGENT_DOWN : b->since_wall_ms > a->since_wall_ms;
+    return is_later ? b : a;
+}
+
+const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id)
+{
+    const struct agent_image *deciding = NULL;
+    struct ordered_cursor at = agents_seek(table, host);
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+        if (!slice_is_present(id) || job_list_has(agent->list, id)) {
+            deciding = agent_deciding(deciding, &agent->image);
+        }
+    }
+    return deciding;
+}
+
+int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder)
+{
+    const struct agent_image *agent = job_deciding_agent(table, holder, id);
+    if (agent == NULL || agent->state == AGENT_STOPPED) {
+        agent = job_deciding_agent(table, holder, slice_of(NULL));
+    }
+    return agent != NULL && agent->state == AGENT_DOWN ? agent->since_wall_ms : 0;
+}
+
+int64_t member_down_wall_ms(const struct lock_table *table, struct slice id, struct slice host)
+{
+    const struct agent_tally agents = agents_tally(table, host, id, slice_of(NULL));
+    bool is_down = agents.n_down > 0 && agents.n_up == 0 && drains_find(table, host) == NULL;
+    const struct agent_image *agent = is_down ? job_deciding_agent(table, host, id) : NULL;
+    return agent != NULL ? agent->since_wall_ms : 0;
+}
+
+struct job_starters job_find_starters(const struct lock_table *table, struct slice id,
+                                      bool (*has_tried)(const void *arg, struct slice host), const void *arg)
+{
+    struct job_starters starters = {0};
+    struct job_agents at = {.lists = job_lists_seek(table, id)};
+    for (const struct table_agent *agent; !starters.has_candidate && (agent = job_agents_next(&at)) != NULL;) {
+        const struct job_host host = job_host_of(table, &agent->image, id);
+        if (host.state != AGENT_UP || host.is_drained) {
+            continue;
+        }
+        if (!slice_is_present(host.cannot_start)) {
+            starters.has_candidate = has_tried == NULL || !has_tried(arg, host.name);
+        } else if (!slice_is_present(starters.unable.name) || slice_compare(host.name, starters.unable.name) < 0) {
+            starters.unable = host;
+        }
+    }
+    return starters;
+}
+
+struct slice job_unable_host(const struct lock_table *table, struct slice id)
+{
+    const struct job_starters starters = job_find_starters(table, id, NULL, NULL);
+    return starters.has_candidate ? slice_of(NULL) : starters.unable.name;
+}
+
+bool job_is_listed(const struct lock_table *table, struct slice id)
+{
+    struct listing_cursor at = job_lists_seek(table, id);
+    return job_lists_next(&at) != NULL;
+}
+
+struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host)
+{
+    const struct agent_image *agent = job_deciding_agent(table, host, id);
+    return agent != NULL ? job_host_of(table, agent, id)
+                         : (struct job_host){.name = host, .is_drained = drains_find(table, host) != NULL};
+}
+
+size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS])
+{
+    struct slice names[STATUS_DETAILS + 1];
+    size_t n = 0;
+    struct job_agents at = {.lists = job_lists_seek(table, id)};
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+        size_t place = n;
+        while (place > 0 && slice_compare(agent->image.host, names[place - 1]) < 0) {
+            place--;
+        }
+        if (place == 0 || !slice_equal(agent->image.host, names[place - 1])) {
+            memmove(&names[place + 1], &names[place], (n - place) * sizeof names[0]);
+            names[place] = agent->image.host;
+            n = n < STATUS_DETAILS ? n + 1 : n;
+        }
+    }
+    for (size_t i = 0; i < n; i++) {
+        hosts[i] = job_host_named(table, id, names[i]);
+    }
+    return n;
+}

@@ -1,0 +1,194 @@
+/* The parts of a rolling job, and how their states make the job's. */
+#include "core/ledger/declarers.h"
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+#include "core/store/fleet.h"
+#include "core/store/freezes.h"
+#include "core/store/pools.h"
+#include "core/store/slab.h"
+
+/* ---- walks ---- */
+
+/* A halt keeps a job in the list after its last member has left. */
+static const enum facet rolling_facets[] = {FACET_MEMBER, FACET_HALT};
+
+struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last)
+{
+    bool has_begun = slice_compare(last, prefix) >= 0;
+    struct slice next = slice_of(NULL);
+    for (size_t i = 0; !pools_are_empty(table) && i < sizeof rolling_facets / sizeof rolling_facets[0]; i++) {
+        const struct pool_mark *mark =
+            pools_first_from(table, (struct pool){rolling_facets[i], has_begun ? last : prefix}, has_begun);
+        if (mark != NULL && (!slice_is_present(next) || slice_compare(mark->pool.name, next) < 0)) {
+            next = mark->pool.name;
+        }
+    }
+    return next;
+}
+
+bool job_is_rolling(const struct lock_table *table, struct slice id)
+{
+    return slice_equal(job_next_rolling(table, id, slice_of(NULL)), id);
+}
+
+const struct table_node *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
+                                          struct table_cursor *at)
+{
+    const struct slice from = slice_compare(last, prefix) > 0 ? last : prefix;
+    at->at = ordered_seek(set, &from);
+    const struct table_node *node = table_next(at);
+    return node != NULL && slice_equal(schedule_id(table_schedule(at->table, node)), last) ? table_next(at) : node;
+}
+
+static void walk_through(struct member_walk *walk, const struct ordered *set, size_t most,
+                         struct derivation *derivation, member_visit *visit, void *arg)
+{
+    const struct lock_table *table = derivation->table;
+    uint8_t bytes[LIMIT_NAME_BYTES + 1];
+    memcpy(bytes, walk->job.bytes, walk->job.len);
+    bytes[walk->job.len] = '@';
+    const struct slice prefix = {.base = bytes, .len = walk->job.len + 1};
+    struct table_cursor at = {.table = table};
+    const struct table_node *node = table_seek_after(set, prefix, name_copy_get(&walk->last), &at);
+    for (; node != NULL && slice_begins(schedule_id(table_schedule(table, node)), prefix); node = table_next(&at)) {
+        visit(arg, derivation, node->slot);
+        if (--most == 0) {
+            name_copy_set(&walk->last, schedule_id(table_schedule(table, node)));
+            return;
+        }
+    }
+    walk->is_done = true;
+    node = table_find(table, name_copy_get(&walk->job));
+    if (node != NULL) {
+        visit(arg, derivation, node->slot);
+    }
+}
+
+void member_walk_step(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg)
+{
+    walk_through(walk, &derivation->table->index.by_id, STEP_SCHEDULES, derivation, visit, arg);
+}
+
+void member_walk_held(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg)
+{
+    walk_through(walk, &derivation->table->index.live, LIMIT_SLOTS, derivation, visit, arg);
+}
+
+bool member_walk_open(const struct member_walk *walk, struct lock_table *table, uint32_t slot)
+{
+    schedule_unpack(table_schedule_at(table, slot), &table->draft);
+    return slice_equal(schedule_job(&table->draft.image), name_copy_get(&walk->job));
+}
+
+/* ---- one part ---- */
+
+/* A host that declares plain JOB without an agent; absent: none. */
+static struct slice plain_declarer(const struct schedule_image *image)
+{
+    for (size_t i = 0; image->has_timetable && i < image->timetable.n_declarers; i++) {
+        const struct declarer_image *declarer = &image->timetable.declarers[i];
+        if (!declarer->is_agent && declarer->name.len > 0 && !declarer_is_stale(&image->timetable, declarer)) {
+            return declarer->name;
+        }
+    }
+    return slice_of(NULL);
+}
+
+struct slice part_host(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    struct job_host hosts[STATUS_DETAILS];
+    if (schedule_has_job(image)) {
+        return member_host(image->id, schedule_job(image));
+    }
+    if (job_list_hosts(table, image->id, hosts) > 0) {
+        return hosts[0].name;
+    }
+    if (slice_is_present(plain_declarer(image))) {
+        return plain_declarer(image);
+    }
+    return image->n_runs > 0 ? image->runs[image->n_runs - 1].holder : image->id;
+}
+
+/* Whether the host skipped the last firing that it could have run, and has not asked for a later one. */
+static bool part_has_skipped(struct schedule_draft *draft)
+{
+    for (size_t i = 0; draft->image.n_grants == 0 && ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->reason == FIRING_REASON_SKIPPED) {
+            return true;
+        }
+        bool is_undecided = record->state == FIRING_OPEN && (record->reason == FIRING_REASON_NOBODY_ASKED ||
+                                                             record->reason == FIRING_REASON_SERVICE_DOWN);
+        if (!is_undecided && !record->is_ahead && !reason_is_excused(record->reason, true)) {
+            break;
+        }
+    }
+    return false;
+}
+
+/* Plain JOB mostly carries only the policy, the enforced timetable, or the history from before the job was rolling. */
+static bool part_has_host(const struct lock_table *table, bool has_skipped)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (schedule_has_job(image)) {
+        return image->rolling.membership != MEMBERSHIP_NONE;
+    }
+    return image->n_grants > 0 || job_is_listed(table, image->id) ||
+           (slice_is_present(plain_declarer(image)) && !has_skipped);
+}
+
+unsigned part_derive(struct derivation *derivation, struct job_status *status)
+{
+    const struct schedule_image *image = &derivation->table->draft.image;
+    derivation->is_part = true;
+    bool is_hostless = job_derive_own_state(derivation, status);
+    if (image->n_grants > 0) {
+        derivation->until_ms = 0; /* the estimate may be that of plain JOB's policy, which the cache does not follow */
+    }
+    bool is_blocking = image->rolling.halt.token != 0 || status->cause.kind == CAUSE_MEMBER_DOWN;
+    unsigned marks = is_blocking ? PART_BLOCKS : 0;
+    bool has_skipped = part_has_skipped(&derivation->table->draft);
+    if (part_has_host(derivation->table, has_skipped)) {
+        marks |= is_hostless ? PART_HOSTLESS : PART_HOSTED;
+        marks |= image->has_timetable ? PART_PLANNED : 0;
+        marks |= has_skipped ? PART_SKIPPED : 0;
+    }
+    return marks;
+}
+
+/* ---- the job ---- */
+
+enum standing tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part)
+{
+    enum standing standing = STANDING_COUNTED;
+    if ((part->marks & PART_BLOCKS) == 0) {
+        if (table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL) {
+            standing = STANDING_PAUSED;
+        } else if ((part->marks & PART_SKIPPED) != 0 || drains_find(table, part->host) != NULL) {
+            standing = STANDING_ASIDE;
+        }
+    }
+    enum job_state state = standing == STANDING_PAUSED ? JOB_PAUSED : part->state;
+    if (tally->marks == 0 || standing > tally->standing || (standing == tally->standing && state < tally->state)) {
+        tally->standing = standing;
+        tally->state = state;
+    }
+    tally->marks |= part->marks;
+    return standing;
+}
+
+bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status)
+{
+    status->cause = (struct job_cause){.kind = CAUSE_NONE};
+    bool is_overdue =
+        (tally->marks & PART_PLANNED) == 0 && tally->state > JOB_FAILING && job_check_overdue(derivation, status);
+    tally->state = is_overdue ? JOB_FAILING : tally->state;
+    return is_overdue;
+}
+
+enum job_state tally_state(const struct part_tally *tally)
+{
+    bool has_no_host = (tally->marks & (PART_HOSTED | PART_HOSTLESS)) == PART_HOSTLESS;
+    return has_no_host && tally->state != JOB_PAUSED ? JOB_NO_HOST : tally->state;
+}

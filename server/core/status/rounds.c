@@ -1,0 +1,202 @@
+/* Each walk over a job's members counts one round, and finds the key of the next older one. */
+#include "core/ledger/view.h"
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+#include "core/store/fleet.h"
+
+/* ---- one host ---- */
+
+static size_t find_record(struct schedule_draft *draft, struct round_key key)
+{
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= key.planned_s; i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->planned_s == key.planned_s && record->trigger == key.trigger) {
+            return i;
+        }
+    }
+    return key.trigger == 0 ? ledger_find_range(draft, key.planned_s) : LEDGER_NONE;
+}
+
+/* Members get their ticks one after another, so one that is about to get its record counts as waiting. */
+static bool find_firing(struct schedule_draft *draft, struct round_key key, struct firing_view *view)
+{
+    size_t position = find_record(draft, key);
+    if (position != LEDGER_NONE) {
+        *view = firing_view_of(draft, &draft->firings[position]);
+    } else if (key.trigger == 0 && draft->image.has_timetable && draft->image.timetable.next_s == key.planned_s) {
+        *view = (struct firing_view){.record = {.state = FIRING_OPEN, .reason = FIRING_REASON_NOBODY_ASKED}};
+    } else {
+        return false;
+    }
+    view->record.planned_s = view->record.first_s = key.planned_s;
+    view->record.count = 1;
+    return true;
+}
+
+static struct round_note note_of(const struct lock_table *table, struct slice host, const struct firing_image *record)
+{
+    static const enum round_result results[] = {[FIRING_OPEN] = ROUND_WAITING,
+                                                [FIRING_RUNNING] = ROUND_RUNNING,
+                                                [FIRING_SUCCEEDED] = ROUND_SUCCEEDED,
+                                                [FIRING_FAILED] = ROUND_FAILED,
+                                                [FIRING_MISSED] = ROUND_MISSED};
+    struct round_note note = {.result = results[record->state],
+                              .reason = record->reason,
+                              .has_exit_code = record->has_exit_code,
+                              .exit_code = record->exit_code};
+    name_copy_set(&note.host, host);
+    bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
+    if (is_unstarted && drains_find(table, host) != NULL) {
+        note.result = ROUND_SKIPPED;
+        note.reason = FIRING_REASON_DRAINED;
+    } else if (is_unstarted ? record->reason == FIRING_REASON_SKIPPED
+                            : record->state == FIRING_MISSED && reason_is_excused(record->reason, true)) {
+        note.result = ROUND_SKIPPED;
+    }
+    return note;
+}
+
+/* 0: it is not notable. */
+static unsigned note_rank(const struct round_note *note)
+{
+    bool awaits_turn = note->result == ROUND_WAITING &&
+                       (note->reason == FIRING_REASON_NOBODY_ASKED || note->reason == FIRING_REASON_GROUP_FULL);
+    return note->result == ROUND_SUCCEEDED || awaits_turn ? 0 : note->result * BLAMES + reason_blame(note->reason);
+}
+
+static void round_add_note(struct round *round, const struct round_note *note)
+{
+    size_t place = round->n_notable < ROUND_NOTES ? round->n_notable : ROUND_NOTES;
+    for (; place > 0 && note_rank(note) > note_rank(&round->notes[place - 1]); place--) {
+        if (place < ROUND_NOTES) {
+            round->notes[place] = round->notes[place - 1];
+        }
+    }
+    if (place < ROUND_NOTES) {
+        round->notes[place] = *note;
+    }
+    round->n_notable++;
+}
+
+struct slice round_add_host(struct round *round, struct lock_table *table, struct firing_view *view)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct firing_image *record = &view->record;
+    if (round->key.planned_s == 0 || !find_firing(&table->draft, round->key, view)) {
+        return slice_of(NULL);
+    }
+    bool is_unused = !schedule_has_job(image) &&
+                     (record->reason == FIRING_REASON_SKIPPED ||
+                      (record->reason == FIRING_REASON_NOBODY_ASKED && !job_is_listed(table, image->id)));
+    if (is_unused) {
+        return slice_of(NULL);
+    }
+    const struct slice host =
+        slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
+    const struct round_note note = note_of(table, host, record);
+    round->rerun_of_s = record->rerun_of_s;
+    round->n_hosts++;
+    round->counts[note.result]++;
+    if (note_rank(&note) > 0) {
+        round_add_note(round, &note);
+    }
+    return host;
+}
+
+enum firing_state round_state(const struct round *round)
+{
+    const size_t *counts = round->counts;
+    if (counts[ROUND_RUNNING] + counts[ROUND_WAITING] > 0) {
+        return counts[ROUND_RUNNING] > 0 ? FIRING_RUNNING : FIRING_OPEN;
+    }
+    if (counts[ROUND_FAILED] > 0) {
+        return FIRING_FAILED;
+    }
+    return counts[ROUND_MISSED] == 0 && counts[ROUND_SUCCEEDED] > 0 ? FIRING_SUCCEEDED : FIRING_MISSED;
+}
+
+/* ---- keys ---- */
+
+static bool key_is_older(struct round_key a, struct round_key b)
+{
+    return a.planned_s != b.planned_s ? a.planned_s < b.planned_s : a.trigger < b.trigger;
+}
+
+static void key_raise(struct round_key *key, const struct firing_image *record)
+{
+    if (key_is_older(*key, round_key_of(record))) {
+        *key = round_key_of(record);
+    }
+}
+
+void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key)
+{
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (!record->is_ahead && (before.planned_s == 0 || key_is_older(round_key_of(record), before))) {
+            key_raise(key, record);
+            return;
+        }
+    }
+}
+
+void round_find_running(const struct schedule_draft *draft, struct round_key *key)
+{
+    for (size_t i = 0; i < draft->image.n_firings; i++) {
+        if (draft->firings[i].state == FIRING_RUNNING) {
+            key_raise(key, &draft->firings[i]);
+        }
+    }
+}
+
+static void find_named(struct lock_table *table, struct slice occurrence, struct round_key *key)
+{
+    const struct occurrence_key named = occurrence_key_of(occurrence, table->numbers.rules_version);
+    size_t position = ledger_find(&table->draft, &named);
+    if (position != LEDGER_NONE) {
+        key_raise(key, &table->draft.firings[position]);
+    } else if (named.is_instant && ledger_find_range(&table->draft, named.instant.seconds) != LEDGER_NONE) {
+        *key = (struct round_key){.planned_s = named.instant.seconds};
+    }
+}
+
+/* ---- the reader ---- */
+
+static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot)
+{
+    struct round_reader *reader = arg;
+    struct lock_table *table = derivation->table;
+    struct firing_view view;
+    reader->n_read++;
+    if (!member_walk_open(&reader->walk, table, slot)) {
+        return;
+    }
+    const struct slice host = round_add_host(&reader->round, table, &view);
+    if (slice_is_present(host)) {
+        reader->on_host(reader->arg, host, &view);
+    }
+    if (!schedule_has_job(&table->draft.image)) {
+        return;
+    }
+    if (!slice_is_present(reader->occurrence)) {
+        round_find_newest(&table->draft, reader->round.key, &reader->next);
+    } else if (reader->round.key.planned_s == 0) {
+        find_named(table, reader->occurrence, &reader->next);
+    }
+}
+
+bool round_reader_step(struct lock_table *table, struct round_reader *reader)
+{
+    if (reader->n_read == 0 && !job_is_rolling(table, name_copy_get(&reader->walk.job))) {
+        reader->is_done = true;
+        return false;
+    }
+    if (reader->walk.is_done) {
+        member_walk_rewind(&reader->walk);
+        reader->round = (struct round){.key = reader->next};
+        reader->next = (struct round_key){0};
+    }
+    member_walk_step(&reader->walk, &(struct derivation){.table = table}, reader_visit, reader);
+    reader->is_done = reader->walk.is_done && reader->next.planned_s == 0;
+    return reader->walk.is_done && reader->round.n_hosts > 0;
+}

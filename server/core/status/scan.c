@@ -1,0 +1,281 @@
+/* Counting all jobs by state.
+ *
+ * Deriving a state takes microseconds, so each slot caches its result, apart from freezes. Changes of the table drop entries
+ * (store/status_cache.h). An entry also ends shortly before time could change it, and all are dropped when the wall clock moves
+ * against cluster time, and when an outage is recorded, which may be later.
+ * A rolling job is counted from the entries of its members. */
+#include <stdlib.h>
+
+#include "core/status/derive.h"
+#include "core/store/freezes.h"
+#include "core/store/index.h"
+#include "core/store/slab.h"
+
+#define CLOCK_SHIFT_MS 500 /* an entry ends twice this much early */
+#define NO_JOB         JOB_STATES
+#define UNTIL_S_MAX    ((1u << STATUS_UNTIL_BITS) - 1)
+
+/* ---- the cache ---- */
+
+static void cache_prepare(struct lock_table *table, struct status_time now)
+{
+    struct status_cache *cache = &table->status;
+    int64_t offset_ms = now.wall_ms - (int64_t)now.now_ms;
+    const struct downtime *downtime = &table->numbers.downtime;
+    uint64_t outage_ms = downtime->n_outages > 0 ? downtime->outages[downtime->n_outages - 1].at_ms : 0;
+    cache->n_reads++;
+    cache->n_dropped = 0;
+    if (llabs(offset_ms - cache->offset_ms) > CLOCK_SHIFT_MS || outage_ms != cache->outage_ms) {
+        cache->outage_ms = outage_ms;
+        cache->offset_ms = offset_ms;
+        cache->entries.len = 0;
+    }
+}
+
+/* The cache grows with the slots that are asked for, so that dropping it takes no time. */
+static struct status_entry *cache_entry(struct status_cache *cache, uint32_t slot)
+{
+    size_t needed = ((size_t)slot + 1) * sizeof(struct status_entry);
+    if (needed > cache->entries.len) {
+        size_t more = needed - cache->entries.len;
+        memset(buffer_extend(&cache->entries, more), 0, more);
+    }
+    return (struct status_entry *)(void *)cache->entries.base + slot;
+}
+
+static uint32_t capped(uint64_t value, uint32_t max)
+{
+    return value < max ? (uint32_t)value : max;
+}
+
+/* Returns the time of the last problem, which the entry has only in whole seconds. */
+static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct status_time now, struct status_entry *entry)
+{
+    const struct schedule_image *image = &table->draft.image;
+    struct derivation derivation = {.table = table, .now = now, .is_brief = true, .until_ms = UINT64_MAX};
+    struct job_status status;
+    schedule_unpack(table_schedule_at(table, slot), &table->draft);
+    unsigned marks = schedule_has_job(image) ? part_derive(&derivation, &status) : 0;
+    bool is_job = marks != 0;
+    if (!schedule_has_job(image) && job_is_rolling(table, image->id)) {
+        derivation.until_ms = 0;
+    } else if (!schedule_has_job(image)) {
+        is_job = job_derive_state(&derivation, &status);
+    }
+    int64_t problem_wall_ms = is_job && status.history.problem_wall_ms > 0 ? status.history.problem_wall_ms : 0;
+    uint64_t early_ms = 2 * (uint64_t)CLOCK_SHIFT_MS;
+    uint64_t until_s = derivation.until_ms > early_ms ? (derivation.until_ms - early_ms) / 1000 : 0;
+    *entry = (struct status_entry){.until_s = capped(until_s, UNTIL_S_MAX) & UNTIL_S_MAX,
+                                   .state = (is_job ? status.state : NO_JOB) & 7u,
+                                   .is_declared = image->has_policy || image->has_timetable,
+                                   .problem_s = capped((uint64_t)problem_wall_ms / 1000, UINT32_MAX),
+                                   .job_len = (uint8_t)image->rolling.constraints.job.len,
+                                   .marks = (uint8_t)marks};
+    return problem_wall_ms;
+}
+
+static const struct status_entry *entry_of(struct lock_table *table, uint32_t slot, struct status_time now)
+{
+    struct status_entry *entry = cache_entry(&table->status, slot);
+    if (now.now_ms / 1000 >= entry->until_s) {
+        (void)entry_derive(table, slot, now, entry);
+    }
+    return entry;
+}
+
+/* ---- one schedule ---- */
+
+static uint8_t lower(uint8_t c)
+{
+    return c >= 'A' && c <= 'Z' ? (uint8_t)(c + ('a' - 'A')) : c;
+}
+
+static bool id_contains(struct slice id, struct slice part)
+{
+    for (size_t begin = 0; begin + part.len <= id.len; begin++) {
+        size_t n = 0;
+        while (n < part.len && lower(id.base[begin + n]) == lower(part.base[n])) {
+            n++;
+        }
+        if (n == part.len) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool problem_is_later(struct lock_table *table, uint32_t slot, struct status_time now, int64_t wall_ms)
+{
+    struct status_entry *entry = cache_entry(&table->status, slot);
+    return entry->problem_s == wall_ms / 1000 ? entry_derive(table, slot, now, entry) > wall_ms
+                                              : entry->problem_s > wall_ms / 1000;
+}
+
+/* Reads the schedule's block only where it must, since that is a cache miss of the processor. */
+static bool scan_count(struct lock_table *table, struct status_scan *scan, uint32_t slot, struct status_time now,
+                       struct status_match *match)
+{
+    const struct schedule *schedule = table_schedule_at(table, slot);
+    if (scan->search.len > 0 && !id_contains(schedule_id(schedule), scan->search)) {
+        return false;
+    }
+    const struct status_entry *entry = entry_of(table, slot, now);
+    if (entry->state == NO_JOB || entry->job_len != 0) {
+        return false;
+    }
+    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != NULL;
+    enum job_state state = is_paused ? JOB_PAUSED : (enum job_state)entry->state;
+    const struct status_filter *filter = &scan->filter;
+    scan->counts[state]++;
+    if ((filter->states & JOB_STATE_BIT(state)) == 0 || (filter->only_declared && !entry->is_declared) ||
+        (filter->problem_wall_ms != 0 && !problem_is_later(table, slot, now, filter->problem_wall_ms))) {
+        return false;
+    }
+    *match = (struct status_match){.id = schedule_id(schedule), .state = state};
+    return slice_compare(match->id, filter->after_id) > 0;
+}
+
+/* ---- a rolling job ---- */
+
+/* Its entry may date from before the job was rolling. */
+static void rolling_add_plain(struct status_scan *scan, struct derivation *derivation, uint32_t slot)
+{
+    struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    struct job_status status;
+    status_cache_drop_slot(&table->status, slot);
+    if (!member_walk_open(&scan->rolling.walk, table, slot)) {
+        return;
+    }
+    unsigned marks = part_derive(derivation, &status);
+    if (marks != 0) {
+        (void)tally_add(&scan->rolling.tally, table, &(struct part){image->id, part_host(table), status.state, marks});
+        scan->rolling.has_later_problem |= status.history.problem_wall_ms > scan->filter.problem_wall_ms;
+    }
+    (void)tally_add_policy(&scan->rolling.tally, derivation, &status);
+}
+
+static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slot)
+{
+    struct status_scan *scan = arg;
+    struct lock_table *table = derivation->table;
+    const struct slice job = name_copy_get(&scan->rolling.walk.job);
+    const struct slice id = schedule_id(table_schedule_at(table, slot));
+    if (id.len == job.len) {
+        rolling_add_plain(scan, derivation, slot);
+        return;
+    }
+    const struct status_entry *entry = entry_of(table, slot, derivation->now);
+    if (entry->job_len != job.len || entry->marks == 0) {
+        return;
+    }
+    (void)tally_add(&scan->rolling.tally, table,
+                    &(struct part){id, member_host(id, job), (enum job_state)entry->state, entry->marks});
+    if (scan->filter.problem_wall_ms != 0 && !scan->rolling.has_later_problem) {
+        scan->rolling.has_later_problem = problem_is_later(table, slot, derivation->now, scan->filter.problem_wall_ms);
+    }
+}
+
+static void rolling_begin(struct status_scan *scan, struct slice job)
+{
+    name_copy_set(&scan->last, job);
+    memset(&scan->rolling, 0, sizeof scan->rolling);
+    if (permit_covers(scan->permit, job) && id_contains(job, scan->search)) {
+        scan->rolling.walk.job = scan->last;
+    }
+}
+
+static bool rolling_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
+                         struct status_match *match)
+{
+    const struct status_filter *filter = &scan->filter;
+    member_walk_step(&scan->rolling.walk, &(struct derivation){.table = table, .now = now, .is_brief = true},
+                     rolling_visit, scan);
+    if (!scan->rolling.walk.is_done) {
+        return false;
+    }
+    scan->rolling.walk.job.len = 0;
+    if (scan->rolling.tally.marks == 0) {
+        return false;
+    }
+    match->id = name_copy_get(&scan->last);
+    match->state = freezes_find_over(table, match->id) != NULL ? JOB_PAUSED : tally_state(&scan->rolling.tally);
+    scan->counts[match->state]++;
+    return (filter->states & JOB_STATE_BIT(match->state)) != 0 &&
+           (filter->problem_wall_ms == 0 || scan->rolling.has_later_problem) &&
+           slice_compare(match->id, filter->after_id) > 0;
+}
+
+/* ---- the walks ---- */
+
+/* What the ids of the scan's current range begin with. False: its prefix lies outside this range of the permit. */
+static bool scan_range_prefix(const struct status_scan *scan, struct slice *prefix)
+{
+    struct slice covered = scan->permit == NULL ? slice_of("") : scan->permit->prefixes[scan->range];
+    bool is_narrower = scan->prefix.len > covered.len;
+    *prefix = is_narrower ? scan->prefix : covered;
+    return slice_begins(*prefix, is_narrower ? covered : scan->prefix);
+}
+
+static bool node_is_in_range(const struct lock_table *table, const struct table_node *node, struct slice prefix)
+{
+    return node != NULL && (prefix.len == 0 || slice_begins(schedule_id(table_schedule(table, node)), prefix));
+}
+
+bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
+                      struct status_match *match)
+{
+    CHECK(!scan->is_done);
+    cache_prepare(table, now);
+    if (scan->rolling.walk.job.len > 0) {
+        return rolling_step(table, scan, now, match);
+    }
+    struct slice prefix;
+    bool has_range = scan_range_prefix(scan, &prefix);
+    const struct slice rolling = job_next_rolling(table, prefix, name_copy_get(&scan->last));
+    bool has_rolling = has_range && slice_is_present(rolling) && slice_begins(rolling, prefix);
+    struct table_cursor at = {.table = table};
+    const struct table_node *node = table_seek_after(&table->index.by_id, prefix, name_copy_get(&scan->last), &at);
+    for (size_t n = 1; has_range && node_is_in_range(table, node, prefix); node = table_next(&at), n++) {
+        if (has_rolling && slice_compare(schedule_id(table_schedule(table, node)), rolling) >= 0) {
+            break;
+        }
+        bool is_match = scan_count(table, scan, node->slot, now, match);
+        if (is_match || n == STEP_SCHEDULES) {
+            name_copy_set(&scan->last, schedule_id(table_schedule(table, node)));
+            return is_match;
+        }
+    }
+    if (has_rolling) {
+        rolling_begin(scan, rolling);
+        return false;
+    }
+    scan->is_done = scan->permit == NULL || ++scan->range == scan->permit->n_prefixes;
+    return false;
+}
+
+bool status_count_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
+                       struct status_match *match)
+{
+    cache_prepare(table, now);
+    if (scan->rolling.walk.job.len > 0) {
+        return rolling_step(table, scan, now, match);
+    }
+    const struct slice rolling =
+        scan->slot == 0 ? job_next_rolling(table, slice_of(""), name_copy_get(&scan->last)) : slice_of(NULL);
+    if (slice_is_present(rolling)) {
+        rolling_begin(scan, rolling);
+        return false;
+    }
+    bool sees_all = permit_covers_all(scan->permit);
+    for (size_t n = 0; n < STEP_SCHEDULES && scan->slot < table->n_slots; n++) {
+        uint32_t slot = scan->slot++;
+        const struct schedule *schedule = table_schedule_at(table, slot);
+        if (schedule != NULL && (sees_all || permit_covers(scan->permit, schedule_id(schedule))) &&
+            scan_count(table, scan, slot, now, match)) {
+            return true;
+        }
+    }
+    scan->is_done = scan->slot >= table->n_slots;
+    return false;
+}

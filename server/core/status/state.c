@@ -1,0 +1,258 @@
+/* A job has the first state whose check applies. */
+#include <stdlib.h>
+
+#include "core/ledger/declarers.h"
+#include "core/status/derive.h"
+#include "core/store/job.h"
+#include "core/store/view.h"
+
+const char *const job_state_names[JOB_STATES] = {"paused", "no_host", "stuck", "failing", "new", "ok"};
+
+/* Of several causes of one state the oldest counts. */
+static void status_add_cause(struct job_status *status, int64_t since_wall_ms, struct job_cause cause)
+{
+    if (status->cause.kind == CAUSE_NONE || since_wall_ms < status->since_wall_ms) {
+        status->since_wall_ms = since_wall_ms;
+        status->cause = cause;
+    }
+}
+
+/* No agent can come back while the service is down. If `due_wall_ms` came during a long outage or just after it, agents first get a
+ * full time-out. Returns the cluster time at which that ends; 0: there is none. */
+static uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
+{
+    const struct downtime *downtime = &derivation->table->numbers.downtime;
+    for (size_t i = downtime->n_outages; i-- > 0;) {
+        const struct outage *outage = &downtime->outages[i];
+        if (outage->lost_ms >= LIMIT_HEARTBEAT_MS) {
+            int64_t age_ms = (int64_t)(derivation->now.now_ms - outage->at_ms + outage->lost_ms);
+            return due_wall_ms > derivation->now.wall_ms - age_ms ? outage->at_ms + LIMIT_HEARTBEAT_MS : 0;
+        }
+    }
+    return 0;
+}
+
+/* The loss of such a job is dated by agents that no longer list it, so the cache would not follow them. */
+static bool is_being_withdrawn(const struct lock_table *table, const struct schedule_image *image)
+{
+    for (size_t i = 0; i < image->timetable.n_declarers; i++) {
+        const struct declarer_image *declarer = &image->timetable.declarers[i];
+        if (declarer->is_agent && job_deciding_agent(table, declarer->name, image->id) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int64_t no_host_wall_ms(struct derivation *derivation)
+{
+    const struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    if (!image->has_timetable || !timetable_depends_on_agents(table, image)) {
+        return 0;
+    }
+    int64_t lost_wall_ms = timetable_hostless_wall_ms(table, image);
+    if (lost_wall_ms == 0) {
+        return 0;
+    }
+    if (is_being_withdrawn(table, image)) {
+        derivation->until_ms = 0;
+    }
+    int64_t due_wall_ms = lost_wall_ms + STATUS_NO_HOST_MS;
+    int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
+    uint64_t now_ms = derivation->now.now_ms;
+    uint64_t due_ms = left_ms > 0 ? now_ms + (uint64_t)left_ms : outage_grace_end_ms(derivation, due_wall_ms);
+    return derivation_has_reached(derivation, now_ms, due_ms) ? due_wall_ms : 0;
+}
+
+/* ---- stuck ---- */
+
+uint64_t job_estimate_ms(const struct lock_table *table, const struct grant_image *grant)
+{
+    const struct schedule_image *image = &table->draft.image;
+    struct policy policy;
+    if (grant != NULL && grant->estimate_ms != 0) {
+        return grant->estimate_ms;
+    }
+    if (image->has_timetable && image->timetable.info.estimate_ms != 0) {
+        return image->timetable.info.estimate_ms;
+    }
+    return job_policy(table, image->rolling.constraints.job, &policy) ? policy.estimate_ms : 0;
+}
+
+static int compare_durations(const void *left, const void *right)
+{
+    const uint64_t *a = left;
+    const uint64_t *b = right;
+    return (*a > *b) - (*a < *b);
+}
+
+/* The durations of the kept successes in ascending order, or else that of the ledger's newest. Returns how many. */
+static size_t sort_successes(const struct schedule_image *image, const struct job_history *history,
+                             uint64_t durations[DRAFT_RUNS])
+{
+    size_t n = 0;
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        if (run_closes_occurrence(run)) {
+            durations[n++] = run->ended_ms - run->granted_ms;
+        }
+    }
+    if (n == 0 && history->success_ms != 0) {
+        durations[n++] = history->success_ms;
+    }
+    qsort(durations, n, sizeof durations[0], compare_durations);
+    return n;
+}
+
+int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history)
+{
+    uint64_t successes[DRAFT_RUNS];
+    size_t n = sort_successes(image, history, successes);
+    return n > 0 ? (int64_t)successes[(n - 1) / 2] : -1;
+}
+
+const struct run_image *job_started_run(const struct schedule_image *image, const struct grant_image *grant)
+{
+    const struct run_image *run = schedule_image_find_run(image, grant->token);
+    return run == NULL || run->is_unconfirmed ? NULL : run;
+}
+
+/* Goes by the table's time, which moves every second while a lock is held, and stands still while no holder can report. */
+static bool check_stuck(struct derivation *derivation, struct job_status *status)
+{
+    const struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    uint64_t successes[DRAFT_RUNS];
+    size_t n_successes = image->n_grants == 0 ? 0 : sort_successes(image, &status->history, successes);
+    for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
+        const struct run_image *run = job_started_run(image, grant);
+        if (run == NULL || grant->deadline_ms == SCHEDULE_NEVER_MS) {
+            continue;
+        }
+        int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, run->holder);
+        if (down_wall_ms != 0) {
+            status_add_cause(status, down_wall_ms > run->acquired_wall_ms ? down_wall_ms : run->acquired_wall_ms,
+                             (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder});
+        }
+        struct job_cause overrun = {CAUSE_OVERRUN, run->holder, job_estimate_ms(table, grant), true};
+        if (overrun.expected_ms == 0 && n_successes == 0) {
+            continue;
+        }
+        if (overrun.expected_ms == 0) {
+            overrun = (struct job_cause){CAUSE_OVERRUN, run->holder, successes[n_successes - 1], false};
+        }
+        uint64_t limit_ms = (overrun.is_estimate ? 2 : 3) * overrun.expected_ms + STATUS_OVERRUN_MS;
+        if (derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1)) {
+            status_add_cause(status, run->acquired_wall_ms + (int64_t)limit_ms, overrun);
+        }
+    }
+    return status->cause.kind != CAUSE_NONE;
+}
+
+/* ---- failing ---- */
+
+/* The table has no wall clock for the creation of a policy. Whole seconds hide that the two clocks drift. */
+static int64_t overdue_wall_ms(const struct lock_table *table, uint64_t overdue_ms)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (image->has_success && image->last_success_ms > image->policy.created_ms) {
+        return image->last_success_wall_ms + (int64_t)image->policy.policy.expected_every_ms;
+    }
+    return (table->numbers.wall_ms + (int64_t)overdue_ms - (int64_t)table->numbers.now_ms) / 1000 * 1000;
+}
+
+bool job_check_overdue(struct derivation *derivation, struct job_status *status)
+{
+    const struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    uint64_t overdue_ms =
+        image->has_policy && !image->has_timetable ? policy_view_of(table, &table->draft).overdue_ms : UINT64_MAX;
+    if (derivation_has_reached(derivation, derivation->now.now_ms, overdue_ms)) {
+        status_add_cause(
+            status, overdue_wall_ms(table, overdue_ms),
+            (struct job_cause){.kind = CAUSE_OVERDUE, .expected_ms = image->policy.policy.expected_every_ms});
+    }
+    return status->cause.kind != CAUSE_NONE;
+}
+
+/* Each cause says more than those before it. */
+static bool check_failing(struct derivation *derivation, struct job_status *status)
+{
+    const struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    const struct job_history *history = &status->history;
+    struct job_cause cause = {.kind = CAUSE_NONE};
+    if (job_check_overdue(derivation, status)) {
+        cause = status->cause;
+    }
+    if (history->n_problems > 0) {
+        cause = (struct job_cause){.kind = CAUSE_LAST_PROBLEM, .holder = history->problem.view.record.holder};
+        status_add_cause(status, history->since_wall_ms, cause);
+    }
+    int64_t down_wall_ms =
+        image->rolling.membership == MEMBERSHIP_ACTIVE ? member_down_wall_ms(table, image->id, part_host(table)) : 0;
+    if (down_wall_ms != 0) {
+        cause = (struct job_cause){.kind = CAUSE_MEMBER_DOWN, .holder = part_host(table)};
+        status_add_cause(status, down_wall_ms, cause);
+    }
+    if (image->rolling.halt.token != 0) {
+        cause = (struct job_cause){.kind = CAUSE_HALT, .holder = image->rolling.halt.holder};
+    }
+    status->cause = cause;
+    return cause.kind != CAUSE_NONE;
+}
+
+/* ---- the state ---- */
+
+static bool draft_is_job(struct schedule_draft *draft)
+{
+    const struct schedule_image *image = &draft->image;
+    return !schedule_is_notifier(image) &&
+           (image->has_timetable || image->has_policy || image->n_grants > 0 || image->rolling.halt.token != 0 ||
+            image->rolling.membership != MEMBERSHIP_NONE || job_has_run_outside_ledger(draft));
+}
+
+bool job_derive_own_state(struct derivation *derivation, struct job_status *status)
+{
+    status->cause = (struct job_cause){.kind = CAUSE_NONE};
+    status->history = job_derive_history(derivation);
+    status->since_wall_ms = status->history.since_wall_ms;
+    status->hostless_wall_ms = no_host_wall_ms(derivation);
+    if (check_stuck(derivation, status)) {
+        status->state = JOB_STUCK;
+    } else if (check_failing(derivation, status)) {
+        status->state = JOB_FAILING;
+    } else {
+        status->state = status->history.has_finished ? JOB_OK : JOB_NEW;
+    }
+    return status->hostless_wall_ms != 0;
+}
+
+/* No firing would ever reveal it. Agents report an invalid crontab as such a job. */
+static void check_unplanned_and_unstartable(const struct lock_table *table, struct job_status *status)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (!image->has_timetable || image->timetable.next_s < FIRING_NEVER_S) {
+        return;
+    }
+    const struct slice host = job_unable_host(table, image->id);
+    if (slice_is_present(host)) {
+        status->state = JOB_FAILING;
+        status->cause = (struct job_cause){.kind = CAUSE_CANNOT_START, .holder = host};
+    }
+}
+
+bool job_derive_state(struct derivation *derivation, struct job_status *status)
+{
+    if (!draft_is_job(&derivation->table->draft)) {
+        return false;
+    }
+    if (job_derive_own_state(derivation, status)) {
+        status->state = JOB_NO_HOST;
+        status->since_wall_ms = status->hostless_wall_ms;
+        status->cause = (struct job_cause){.kind = CAUSE_NO_HOST};
+    } else if (status->state == JOB_NEW) {
+        check_unplanned_and_unstartable(derivation->table, status);
+    }
+    return true;
+}

@@ -1,0 +1,162 @@
+/* Drains, by their host and by their deadline. */
+#include "core/store/event.h"
+#include "core/store/fleet.h"
+#include "core/store/pools.h"
+#include "core/store/slab.h"
+#include "core/store/view.h"
+
+#define COUNTED_DRAIN_BYTES 160u /* part of rules 5; see schedule.h */
+
+static struct table_drain *drain_at(uint64_t address)
+{
+    return (struct table_drain *)(uintptr_t)address;
+}
+
+/* ---- the orders ---- */
+
+static int compare_host_probe(const void *unused, const void *host, uint64_t address)
+{
+    (void)unused;
+    return slice_compare(*(const struct slice *)host, drain_at(address)->image.host);
+}
+
+static int compare_hosts(const void *unused, uint64_t a, uint64_t b)
+{
+    return compare_host_probe(unused, &drain_at(a)->image.host, b);
+}
+
+static int compare_deadlines(const void *unused, uint64_t a, uint64_t b)
+{
+    uint64_t a_ms = drain_at(a)->image.deadline_ms;
+    uint64_t b_ms = drain_at(b)->image.deadline_ms;
+    return a_ms == b_ms ? compare_hosts(unused, a, b) : (a_ms > b_ms) - (a_ms < b_ms);
+}
+
+void drains_open(struct lock_table *table)
+{
+    static const struct ordered_order hosts = {.compare = compare_hosts, .compare_probe = compare_host_probe};
+    static const struct ordered_order deadlines = {.compare = compare_deadlines};
+    ordered_init(&table->fleet.drains, &hosts, NULL);
+    ordered_init(&table->fleet.drains_by_deadline, &deadlines, NULL);
+}
+
+struct table_drain *drains_find(const struct lock_table *table, struct slice host)
+{
+    uint64_t address;
+    return ordered_find(&table->fleet.drains, &host, &address) ? drain_at(address) : NULL;
+}
+
+struct table_drain *drains_next(struct ordered_cursor *at)
+{
+    uint64_t address;
+    return ordered_next(at, &address) ? drain_at(address) : NULL;
+}
+
+/* ---- one drain ---- */
+
+const char *drain_image_bad_field(const struct drain_image *image)
+{
+    if (image->host.len < 1 || image->host.len > LIMIT_NAME_BYTES) {
+        return "host";
+    }
+    if (image->actor.len < 1 || image->actor.len > LIMIT_NAME_BYTES) {
+        return "actor";
+    }
+    if (image->reason.len < 1 || image->reason.len > LIMIT_REASON_BYTES) {
+        return "reason";
+    }
+    return image->ttl_ms > LIMIT_FREEZE_MS ? "ttl_ms" : NULL;
+}
+
+uint64_t drain_count_bytes(const struct drain_image *image)
+{
+    return COUNTED_DRAIN_BYTES + image->host.len + image->actor.len + image->reason.len;
+}
+
+struct freeze_view drain_view_of(const struct lock_table *table, const struct table_drain *drain)
+{
+    const struct drain_image *image = &drain->image;
+    struct freeze_view view = {.scope = slice_of("*"),
+                               .actor = image->actor,
+                               .reason = image->reason,
+                               .ttl_ms = image->ttl_ms,
+                               .created_wall_ms = image->created_wall_ms,
+                               .is_drain = true,
+                               .is_endless = image->ttl_ms == 0};
+    if (view.is_endless) {
+        view.ttl_ms = view.remaining_ms = LIMIT_FREEZE_MS;
+    } else if (image->deadline_ms > table->numbers.now_ms) {
+        view.remaining_ms = image->deadline_ms - table->numbers.now_ms;
+    }
+    view.expires_wall_ms = table->numbers.wall_ms + (int64_t)view.remaining_ms;
+    return view;
+}
+
+static void unlink_drain(struct lock_table *table, const struct table_drain *drain)
+{
+    CHECK(ordered_remove(&table->fleet.drains, (uintptr_t)drain));
+    CHECK(ordered_remove(&table->fleet.drains_by_deadline, (uintptr_t)drain));
+    table->state_bytes -= drain_count_bytes(&drain->image);
+}
+
+struct table_drain *drains_put(struct lock_table *table, const struct drain_image *image)
+{
+    struct table_drain *before = drains_find(table, image->host);
+    struct table_drain *drain = table_block_new(table, sizeof *drain + drain_count_bytes(image) - COUNTED_DRAIN_BYTES);
+    drain->image = *image;
+    drain->image.host = text_keep(drain->texts, image->host);
+    drain->image.actor = text_keep(drain->texts + image->host.len, image->actor);
+    drain->image.reason = text_keep(drain->texts + image->host.len + image->actor.len, image->reason);
+    if (before != NULL) {
+        unlink_drain(table, before);
+        table_block_discard(table, &before->block);
+    } else {
+        agents_follow_drain(table, image->host, true);
+    }
+    CHECK(ordered_insert(&table->fleet.drains, (uintptr_t)drain));
+    CHECK(ordered_insert(&table->fleet.drains_by_deadline, (uintptr_t)drain));
+    table->state_bytes += drain_count_bytes(&drain->image);
+    pools_update_host(table, drain->image.host);
+    return drain;
+}
+
+void drains_tell(struct lock_table *table, const struct table_drain *drain, bool is_gone)
+{
+    struct drain_event event = {.host = drain->image.host, .view = drain_view_of(table, drain)};
+    struct ordered_cursor at = agents_seek(table, event.host);
+    const struct table_agent *agent = agents_next_of(&at, event.host);
+    if (agent != NULL && agent->list->n_jobs > 0) {
+        event.job = job_list_at(agent->list, 0);
+    }
+    event_tell_drain(table, &event, is_gone);
+}
+
+void drains_end(struct lock_table *table, struct table_drain *drain)
+{
+    drains_tell(table, drain, true);
+    unlink_drain(table, drain);
+    agents_follow_drain(table, drain->image.host, false);
+    pools_update_host(table, drain->image.host);
+    table_block_discard(table, &drain->block);
+}
+
+/* ---- time ---- */
+
+static struct table_drain *first_to_end(const struct lock_table *table)
+{
+    struct ordered_cursor at = ordered_first(&table->fleet.drains_by_deadline);
+    return drains_next(&at);
+}
+
+uint64_t drains_next_ms(const struct lock_table *table)
+{
+    const struct table_drain *first = first_to_end(table);
+    return first == NULL ? SCHEDULE_NEVER_MS : first->image.deadline_ms;
+}
+
+void drains_end_due(struct lock_table *table)
+{
+    while (drains_next_ms(table) <= table->numbers.now_ms) {
+        drains_end(table, first_to_end(table));
+    }
+}

@@ -1,0 +1,195 @@
+/* Agents, job lists and drains as a whole: saving, loading and checking them. */
+#include "core/store/fleet.h"
+
+#include "core/model/feature_version.h"
+#include "core/store/draft.h"
+
+void fleet_open(struct lock_table *table)
+{
+    agents_open(table);
+    job_lists_open(table);
+    drains_open(table);
+}
+
+void fleet_close(struct lock_table *table)
+{
+    ordered_close(&table->fleet.listings);
+    ordered_close(&table->fleet.drains_by_deadline);
+    ordered_close_and_free(&table->fleet.agents);
+    ordered_close_and_free(&table->fleet.lists);
+    ordered_close_and_free(&table->fleet.drains);
+}
+
+/* ---- saving ---- */
+
+void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const struct fleet_item *item), void *arg)
+{
+    struct ordered_cursor at = ordered_first(&table->fleet.drains);
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+        visit(arg, &(struct fleet_item){.kind = FLEET_DRAIN, .drain = drain->image});
+    }
+    at = ordered_first(&table->fleet.lists);
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+        visit(arg, &(struct fleet_item){.kind = FLEET_JOB_LIST, .list = list->image});
+    }
+    at = ordered_first(&table->fleet.agents);
+    for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
+        visit(arg, &(struct fleet_item){.kind = FLEET_AGENT, .agent = agent->image});
+    }
+}
+
+void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
+{
+    struct frozen_fleet *fleet = &frozen->fleet;
+    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->next = 0;
+    CHECK(table->fleet.drains.count <= LIMIT_DRAINS && table->fleet.agents.count <= LIMIT_AGENTS &&
+          table->fleet.lists.count <= LIMIT_AGENTS);
+    struct ordered_cursor at = ordered_first(&table->fleet.drains);
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+        fleet->drains[fleet->n_drains++] = drain;
+    }
+    at = ordered_first(&table->fleet.lists);
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+        fleet->lists[fleet->n_lists++] = list->image;
+    }
+    at = ordered_first(&table->fleet.agents);
+    for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
+        fleet->agents[fleet->n_agents++] = agent;
+    }
+}
+
+uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
+{
+    return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents;
+}
+
+bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
+{
+    struct frozen_fleet *fleet = &frozen->fleet;
+    if (fleet->next == lock_table_frozen_fleet_items(frozen)) {
+        return false;
+    }
+    size_t i = fleet->next++;
+    if (i < fleet->n_drains) {
+        *item = (struct fleet_item){.kind = FLEET_DRAIN, .drain = fleet->drains[i]->image};
+    } else if (i - fleet->n_drains < fleet->n_lists) {
+        *item = (struct fleet_item){.kind = FLEET_JOB_LIST, .list = fleet->lists[i - fleet->n_drains]};
+    } else {
+        i -= fleet->n_drains + fleet->n_lists;
+        *item = (struct fleet_item){.kind = FLEET_AGENT, .agent = fleet->agents[i]->image};
+    }
+    return true;
+}
+
+/* ---- what apply can have made ---- */
+
+static bool drain_is_sound(const struct drain_image *image, const struct table_image *numbers)
+{
+    bool ends_in_time = image->ttl_ms == 0 ? image->deadline_ms == SCHEDULE_NEVER_MS
+                                           : image->deadline_ms > numbers->now_ms &&
+                                                 image->deadline_ms - numbers->now_ms <= image->ttl_ms;
+    return drain_image_bad_field(image) == NULL && ends_in_time && table_wall_is_sound(image->created_wall_ms);
+}
+
+static bool agent_is_sound(const struct agent_image *image)
+{
+    const struct agent_report report = agent_report_of(image);
+    return agent_names_bad_field(image->host, image->name) == NULL &&
+           agent_report_field_out_of_range(&report) == NULL && (unsigned)image->state <= AGENT_DOWN &&
+           image->up_index <= LIMIT_NUMBER_MAX && table_wall_is_sound(image->since_wall_ms) &&
+           table_wall_is_sound(image->seen_wall_ms) && table_wall_is_sound(image->last_down_wall_ms);
+}
+
+bool fleet_is_whole(const struct lock_table *table)
+{
+    struct ordered_cursor at = ordered_first(&table->fleet.lists);
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+        if (list->agents.n == 0 || (list->n_available > 0) != (list->image.lost_wall_ms == 0)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- loading: each returns false for an item that is refused ---- */
+
+static bool load_drain(struct lock_table *table, const struct drain_image *image)
+{
+    return drain_is_sound(image, &table->numbers) && table->fleet.lists.count == 0 &&
+           table->fleet.drains.count < LIMIT_DRAINS && drains_find(table, image->host) == NULL &&
+           table_has_room_for(table, drain_count_bytes(image)) && drains_put(table, image) != NULL;
+}
+
+static bool load_list(struct lock_table *table, const struct job_list_image *image)
+{
+    size_t n_jobs;
+    return job_lines_are_sound(image->jobs, &n_jobs) && image->lost_wall_ms >= 0 &&
+           table_wall_is_sound(image->lost_wall_ms) && image->orphan_index <= LIMIT_NUMBER_MAX &&
+           table->fleet.lists.count < LIMIT_AGENTS && table->fleet.listings.count + n_jobs <= LIMIT_LISTED_JOBS &&
+           job_lists_find(table, job_lines_hash(image->jobs)) == NULL &&
+           table_has_room_for(table, job_list_count_bytes(image->jobs, n_jobs)) && job_lists_add(table, image) != NULL;
+}
+
+static bool load_agent(struct lock_table *table, const struct agent_image *image)
+{
+    return agent_is_sound(image) && table->fleet.agents.count < LIMIT_AGENTS &&
+           agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
+           agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
+           table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;
+}
+
+enum error lock_table_load_fleet_item(struct lock_table *table, const struct fleet_item *item)
+{
+    bool is_loaded = table->numbers.rules_version >= RULES_VERSION_FLEET &&
+                     ((item->kind == FLEET_DRAIN && load_drain(table, &item->drain)) ||
+                      (item->kind == FLEET_JOB_LIST && load_list(table, &item->list)) ||
+                      (item->kind == FLEET_AGENT && load_agent(table, &item->agent)));
+    return is_loaded ? ERROR_NONE : ERROR_CORRUPT;
+}
+
+/* ---- checking ---- */
+
+/* Returns the counted bytes of the list and its agents. */
+static uint64_t check_list(const struct lock_table *table, const struct job_list *list)
+{
+    uint64_t bytes = job_list_count_bytes(list->image.jobs, list->n_jobs);
+    size_t n_up = 0;
+    size_t n_available = 0;
+    for (struct chain_link *link = list->agents.first; link != NULL; link = link->next) {
+        const struct table_agent *agent = OWNER_OF(link, struct table_agent, link);
+        CHECK(agent_is_sound(&agent->image) && agent->list == list && agent->image.jobs_hash == list->hash);
+        CHECK(agents_find(table, agent->image.host, agent->image.name) == agent);
+        n_up += agent->image.state == AGENT_UP;
+        n_available += agent->image.state == AGENT_UP && drains_find(table, agent->image.host) == NULL;
+        bytes += agent_count_bytes(&agent->image);
+    }
+    CHECK(n_up == list->n_up && n_available == list->n_available);
+    return bytes;
+}
+
+uint64_t fleet_check(const struct lock_table *table)
+{
+    const struct table_fleet *fleet = &table->fleet;
+    uint64_t bytes = 0;
+    uint64_t n_agents = 0;
+    uint64_t n_up = 0;
+    uint64_t n_listings = 0;
+    struct ordered_cursor at = ordered_first(&fleet->lists);
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+        bytes += check_list(table, list);
+        n_agents += list->agents.n;
+        n_up += list->n_up;
+        n_listings += list->n_jobs;
+    }
+    at = ordered_first(&fleet->drains_by_deadline);
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+        CHECK(drain_is_sound(&drain->image, &table->numbers) && drains_find(table, drain->image.host) == drain);
+        bytes += drain_count_bytes(&drain->image);
+    }
+    CHECK(n_agents == fleet->agents.count && n_up == fleet->n_up && n_listings == fleet->listings.count);
+    CHECK(fleet->drains.count == fleet->drains_by_deadline.count && fleet_is_whole(table));
+    ordered_check(&fleet->agents);
+    ordered_check(&fleet->listings);
+    ordered_check(&fleet->drains_by_deadline);
+    return bytes;
+}

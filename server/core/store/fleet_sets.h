@@ -1,0 +1,27 @@
+/* fleet_sets: the members of the table that fleet.h describes. */
+#ifndef BATON_CORE_STORE_FLEET_SETS_H
+#define BATON_CORE_STORE_FLEET_SETS_H
+
+#include "core/model/btree.h"
+#include "core/model/fleet.h"
+
+struct table_fleet {
+    struct ordered agents;
+    struct ordered lists;
+    struct ordered listings;
+    struct ordered drains;
+    struct ordered drains_by_deadline;
+    uint64_t n_up;
+};
+
+struct frozen_fleet {
+    const struct table_drain *drains[LIMIT_DRAINS];
+    struct job_list_image lists[LIMIT_AGENTS];
+    const struct table_agent *agents[LIMIT_AGENTS];
+    size_t n_drains;
+    size_t n_lists;
+    size_t n_agents;
+    size_t next; /* counts through all three */
+};
+
+#endif

@@ -1,0 +1,310 @@
+#include "core/store/pools.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/store/fleet.h"
+#include "core/store/group.h"
+#include "core/store/index.h"
+#include "core/store/slab.h"
+#include "core/store/view.h"
+
+/* ---- the orders ---- */
+
+struct mark_key {
+    struct pool pool;
+    uint64_t value;
+    struct slice id; /* absent: before all marks with this value */
+};
+
+static struct pool_entry *entry_at(uint64_t address)
+{
+    return (struct pool_entry *)(uintptr_t)address;
+}
+
+static const struct pool_mark *mark_at(uint64_t address)
+{
+    return (const struct pool_mark *)(uintptr_t)address;
+}
+
+static int compare_entry_probe(const void *unused, const void *id, uint64_t address)
+{
+    (void)unused;
+    return slice_compare(*(const struct slice *)id, entry_at(address)->id);
+}
+
+static int compare_entries(const void *unused, uint64_t a, uint64_t b)
+{
+    return compare_entry_probe(unused, &entry_at(a)->id, b);
+}
+
+static int compare_pools(struct pool a, struct pool b)
+{
+    return a.facet != b.facet ? (int)a.facet - (int)b.facet : slice_compare(a.name, b.name);
+}
+
+static int compare_mark_probe(const void *unused, const void *probe, uint64_t address)
+{
+    (void)unused;
+    const struct mark_key *key = probe;
+    const struct pool_mark *mark = mark_at(address);
+    int order = compare_pools(key->pool, mark->pool);
+    order = order != 0 ? order : (key->value > mark->value) - (key->value < mark->value);
+    return order != 0 ? order : slice_compare(key->id, mark->entry->id);
+}
+
+static int compare_marks(const void *unused, uint64_t a, uint64_t b)
+{
+    const struct mark_key key = {mark_at(a)->pool, mark_at(a)->value, mark_at(a)->entry->id};
+    return compare_mark_probe(unused, &key, b);
+}
+
+/* ---- one entry ---- */
+
+struct marking {
+    const struct pool_entry *entry;
+    size_t n;
+    struct pool_mark marks[FACETS + DRAFT_GRANTS];
+};
+
+static void mark_if(bool applies, struct marking *marking, enum facet facet, struct slice name, uint64_t value)
+{
+    if (applies && slice_is_present(name)) {
+        marking->marks[marking->n++] = (struct pool_mark){{facet, name}, value, marking->entry};
+    }
+}
+
+static void mark_member(const struct lock_table *table, struct schedule_draft *draft, struct marking *marking)
+{
+    const struct pool_entry *entry = marking->entry;
+    const struct constraints *own = &entry->rolling.constraints;
+    const struct agent_tally agents = agents_tally(table, entry->host, entry->id, (struct slice){0});
+    bool is_drained = drains_find(table, entry->host) != NULL;
+    bool is_down = agents.n_down > 0 && agents.n_up == 0 && !is_drained;
+    int64_t newest_s = verdict_newest_instant_s(draft);
+    mark_if(true, marking, FACET_MEMBER, own->job, 0);
+    mark_if(own->pause_ms > 0, marking, FACET_PAUSE, own->job, LIMIT_TTL_MS - own->pause_ms);
+    mark_if(own->halts, marking, FACET_HALTING, own->job, 0);
+    mark_if(slice_is_present(own->group), marking, FACET_GROUPED, own->job, 0);
+    mark_if(slice_is_present(own->after), marking, FACET_DEPENDENT, own->job, 0);
+    mark_if(draft->image.has_timetable, marking, FACET_TIMED, own->job, 0);
+    mark_if(true, marking, FACET_PROGRESS, own->job,
+            pool_progress(newest_s, verdict_on_instant(draft, newest_s, is_drained)));
+    mark_if(entry->rolling.membership == MEMBERSHIP_GHOST, marking, FACET_GHOST, own->job, 0);
+    mark_if(is_down, marking, FACET_DOWN, own->job, 0);
+    mark_if(own->pause_ms > 0, marking, FACET_GROUP_PAUSE, own->group, LIMIT_TTL_MS - own->pause_ms);
+    mark_if(is_down && own->halts, marking, FACET_GROUP_DOWN, own->group, 0);
+    mark_if(true, marking, FACET_HOST, entry->host, 0);
+}
+
+static void mark_entry(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry)
+{
+    const struct rolling_image *rolling = &entry->rolling;
+    struct marking marking;
+    marking.entry = entry;
+    marking.n = 0;
+    mark_if(true, &marking, FACET_NAMED, rolling->constraints.job, 0);
+    mark_if(rolling->membership != MEMBERSHIP_NONE || draft->image.n_grants > 0, &marking, FACET_PARALLEL,
+            rolling->constraints.job, rolling->constraints.parallel);
+    for (size_t i = 0; i < draft->image.n_grants; i++) {
+        mark_if(true, &marking, FACET_GRANT, rolling->constraints.job, draft->grants[i].token);
+    }
+    mark_if(rolling->rest_end_ms != 0, &marking, FACET_REST, entry->job, rolling->rest_end_ms);
+    mark_if(true, &marking, FACET_GROUP_REST, rolling->rest_group, rolling->rest_end_ms);
+    mark_if(rolling->halt.token != 0, &marking, FACET_HALT, entry->job, 0);
+    mark_if(true, &marking, FACET_GROUP_HALT, rolling->halt.group, 0);
+    if (rolling->membership != MEMBERSHIP_NONE) {
+        mark_member(table, draft, &marking);
+    }
+    if (marking.n > 0) {
+        entry->n_marks = marking.n;
+        entry->marks = malloc(marking.n * sizeof *entry->marks);
+        CHECK(entry->marks != NULL);
+        memcpy(entry->marks, marking.marks, marking.n * sizeof *entry->marks);
+    }
+}
+
+/* NULL: the schedule needs none. */
+static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slot, struct schedule_draft *draft)
+{
+    struct schedule_image *image = &draft->image;
+    if (!rolling_is_used(&image->rolling)) {
+        return NULL;
+    }
+    struct pool_entry *entry = malloc(sizeof *entry + image->id.len + rolling_text_bytes(&image->rolling));
+    CHECK(entry != NULL);
+    *entry = (struct pool_entry){.rolling = image->rolling, .slot = slot};
+    entry->id = text_keep(entry->texts, image->id);
+    struct slice *texts[] = ROLLING_TEXTS(&entry->rolling);
+    uint8_t *at = entry->texts + image->id.len;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; at += texts[i++]->len) {
+        *texts[i] = text_keep(at, *texts[i]);
+    }
+    entry->host = member_host(entry->id, entry->rolling.constraints.job);
+    entry->job = slice_is_present(entry->host) ? entry->rolling.constraints.job : entry->id;
+    mark_entry(table, draft, entry);
+    return entry;
+}
+
+static void entry_free(struct pool_entry *entry)
+{
+    if (entry != NULL) {
+        free(entry->marks);
+        free(entry);
+    }
+}
+
+/* ---- changes ---- */
+
+void pools_open(struct lock_table *table)
+{
+    static const struct ordered_order of_entries = {.compare = compare_entries, .compare_probe = compare_entry_probe};
+    static const struct ordered_order of_marks = {.compare = compare_marks, .compare_probe = compare_mark_probe};
+    ordered_init(&table->pools.entries, &of_entries, NULL);
+    ordered_init(&table->pools.marks, &of_marks, NULL);
+}
+
+void pools_close(struct lock_table *table)
+{
+    struct ordered_cursor at = ordered_first(&table->pools.entries);
+    for (uint64_t address; ordered_next(&at, &address);) {
+        entry_free(entry_at(address));
+    }
+    ordered_close(&table->pools.entries);
+    ordered_close(&table->pools.marks);
+}
+
+static struct pool_entry *entry_find(const struct lock_table *table, struct slice schedule_id)
+{
+    uint64_t address;
+    return !pools_are_empty(table) && ordered_find(&table->pools.entries, &schedule_id, &address) ? entry_at(address)
+                                                                                                  : NULL;
+}
+
+static struct slice group_of(const struct pool_entry *entry)
+{
+    return entry == NULL ? slice_of(NULL) : entry->rolling.constraints.group;
+}
+
+/* Either may be NULL. */
+static void entry_replace(struct lock_table *table, struct pool_entry *before, const struct pool_entry *entry)
+{
+    struct table_pools *pools = &table->pools;
+    for (size_t i = 0; before != NULL && i < before->n_marks; i++) {
+        CHECK(ordered_remove(&pools->marks, (uintptr_t)&before->marks[i]));
+    }
+    CHECK(before == NULL || ordered_remove(&pools->entries, (uintptr_t)before));
+    CHECK(entry == NULL || ordered_insert(&pools->entries, (uintptr_t)entry));
+    for (size_t i = 0; entry != NULL && i < entry->n_marks; i++) {
+        CHECK(ordered_insert(&pools->marks, (uintptr_t)&entry->marks[i]));
+    }
+    groups_change_policy(table, group_of(before), group_of(entry));
+    entry_free(before);
+}
+
+void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft *draft)
+{
+    entry_replace(table, entry_find(table, draft->image.id), entry_new(table, slot, draft));
+}
+
+void pools_remove(struct lock_table *table, struct slice schedule_id)
+{
+    entry_replace(table, entry_find(table, schedule_id), NULL);
+}
+
+void pools_update_host(struct lock_table *table, struct slice host)
+{
+    struct pool_walk walk = {.pool = {FACET_HOST, host}};
+    for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != NULL;) {
+        schedule_unpack(table_schedule_at(table, entry->slot), &table->other);
+        pools_update(table, entry->slot, &table->other);
+    }
+}
+
+/* ---- reading ---- */
+
+const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id)
+{
+    return entry_find(table, schedule_id);
+}
+
+static struct pool_cursor cursor_at(const struct lock_table *table, const struct mark_key *key)
+{
+    return (struct pool_cursor){.at = ordered_seek(&table->pools.marks, key), .pool = key->pool};
+}
+
+struct pool_cursor pool_seek(const struct lock_table *table, struct pool pool, uint64_t least_value)
+{
+    return cursor_at(table, &(struct mark_key){.pool = pool, .value = least_value});
+}
+
+const struct pool_mark *pool_next(struct pool_cursor *cursor)
+{
+    uint64_t address;
+    return ordered_next(&cursor->at, &address) && compare_pools(mark_at(address)->pool, cursor->pool) == 0
+               ? mark_at(address)
+               : NULL;
+}
+
+const struct pool_mark *pool_first(const struct lock_table *table, struct pool pool, uint64_t least_value)
+{
+    struct pool_cursor cursor = pool_seek(table, pool, least_value);
+    return pool_next(&cursor);
+}
+
+uint64_t pool_count(const struct lock_table *table, struct pool pool, uint64_t least_value)
+{
+    return ordered_rank(&table->pools.marks, &(struct mark_key){.pool = pool, .value = UINT64_MAX}) -
+           ordered_rank(&table->pools.marks, &(struct mark_key){.pool = pool, .value = least_value});
+}
+
+const struct pool_mark *pools_first_from(const struct lock_table *table, struct pool pool, bool is_exclusive)
+{
+    struct pool_cursor cursor = pool_seek(table, pool, is_exclusive ? UINT64_MAX : 0);
+    uint64_t address;
+    return ordered_next(&cursor.at, &address) && mark_at(address)->pool.facet == pool.facet ? mark_at(address) : NULL;
+}
+
+const struct pool_entry *pool_walk_next(const struct lock_table *table, struct pool_walk *walk)
+{
+    const struct mark_key last = {.pool = walk->pool, .id = {.base = walk->last, .len = walk->last_len}};
+    struct pool_cursor cursor = cursor_at(table, &last);
+    const struct pool_mark *mark = pool_next(&cursor);
+    if (mark != NULL && slice_equal(mark->entry->id, last.id)) {
+        mark = pool_next(&cursor);
+    }
+    if (mark == NULL) {
+        return NULL;
+    }
+    walk->last_len = text_keep(walk->last, mark->entry->id).len;
+    return mark->entry;
+}
+
+/* ---- checking ---- */
+
+void pools_check(const struct lock_table *table)
+{
+    struct schedule_draft *draft = malloc(sizeof *draft);
+    CHECK(draft != NULL);
+    uint64_t n_entries = 0;
+    uint64_t n_marks = 0;
+    struct table_cursor at;
+    for (const struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
+        schedule_unpack(table_schedule(table, node), draft);
+        struct pool_entry *expected = entry_new(table, node->slot, draft);
+        if (expected != NULL) {
+            const struct pool_entry *entry = entry_find(table, expected->id);
+            CHECK(entry != NULL && entry->slot == node->slot && entry->n_marks == expected->n_marks);
+            for (size_t i = 0; i < entry->n_marks; i++) {
+                CHECK(compare_marks(NULL, (uintptr_t)&entry->marks[i], (uintptr_t)&expected->marks[i]) == 0);
+            }
+            n_entries++;
+            n_marks += entry->n_marks;
+        }
+        entry_free(expected);
+    }
+    free(draft);
+    ordered_check(&table->pools.entries);
+    ordered_check(&table->pools.marks);
+    CHECK(n_entries == table->pools.entries.count && n_marks == table->pools.marks.count);
+}

@@ -1,0 +1,42 @@
+#include "core/store/status_cache.h"
+
+#include "core/store/fleet.h"
+#include "core/store/index.h"
+
+/* Bounds the work in apply when many hosts change at once: dropping all entries takes no time. */
+#define DROPS_MAX (2 * (size_t)LIMIT_AGENT_JOBS)
+
+void status_cache_drop_slot(struct status_cache *cache, uint32_t slot)
+{
+    size_t offset = slot * sizeof(struct status_entry);
+    if (offset < cache->entries.len) {
+        memset(cache->entries.base + offset, 0, sizeof(struct status_entry));
+    }
+}
+
+static void drop_node(struct status_cache *cache, const struct table_node *node)
+{
+    if (++cache->n_dropped > DROPS_MAX) {
+        cache->entries.len = 0;
+    } else if (node != NULL) {
+        status_cache_drop_slot(cache, node->slot);
+    }
+}
+
+void status_cache_drop_agent(struct lock_table *table, const struct table_agent *agent)
+{
+    struct status_cache *cache = &table->status;
+    struct job_list *list = agent->list;
+    if (cache->entries.len == 0) {
+        return;
+    }
+    for (size_t i = 0; list->status_reads != cache->n_reads && cache->entries.len > 0 && i < list->n_jobs; i++) {
+        drop_node(cache, table_find(table, list->listings[i].id));
+    }
+    list->status_reads = cache->n_reads;
+    struct table_cursor at;
+    table_seek_held_by(table, agent->image.host, slice_of(""), &at);
+    for (const struct table_node *node; cache->entries.len > 0 && (node = table_next(&at)) != NULL;) {
+        drop_node(cache, node);
+    }
+}

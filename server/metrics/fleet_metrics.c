@@ -1,0 +1,130 @@
+#include "metrics/fleet_metrics.h"
+
+#include "auth/scoped_jobs.h"
+#include "core/hosts.h"
+#include "metrics/prometheus_text.h"
+
+#define STEP_AGENTS 128u
+
+static const char job_family[] = "baton_job_state";
+static const char agent_family[] = "baton_agent_down";
+
+void fleet_metrics_close(struct fleet_metrics *metrics)
+{
+    buffer_close(&metrics->job_samples);
+    buffer_close(&metrics->agent_samples);
+    buffer_close(&metrics->last_host);
+    *metrics = (struct fleet_metrics){0};
+}
+
+static void gather_jobs(struct fleet_metrics *metrics, struct lock_table *table, const struct permit *permit,
+                        struct status_time now)
+{
+    size_t *n_samples = metrics->n_job_samples;
+    struct status_match job;
+    metrics->scan.permit = permit;
+    metrics->scan.filter = (struct status_filter){
+        .states = (n_samples[true] < LIMIT_METRIC_SCHEDULES ? JOB_STATES_PROBLEM : 0) |
+                  (n_samples[false] < LIMIT_METRIC_SCHEDULES ? JOB_STATES_ALL & ~JOB_STATES_PROBLEM : 0),
+        .only_declared = true};
+    if (status_count_step(table, &metrics->scan, now, &job)) {
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add_slice(&labels, "schedule", job.id);
+        labels_add(&labels, "state", job_state_names[job.state]);
+        exposition_number(&metrics->job_samples, job_family, &labels, 1);
+        n_samples[(JOB_STATES_PROBLEM & JOB_STATE_BIT(job.state)) != 0]++;
+    }
+}
+
+struct host_step {
+    struct fleet_metrics *metrics;
+    struct job_scope scope;
+    size_t n_seen; /* agents, and hosts */
+};
+
+static void count_agent(struct fleet_metrics *metrics, const struct host_view *host, const struct agent_image *agent)
+{
+    metrics->agents[agent->state]++;
+    if (agent->state == AGENT_DOWN && !host->is_drained && metrics->n_agent_samples++ < LIMIT_METRIC_SCHEDULES) {
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add_slice(&labels, "host", agent->host);
+        labels_add_slice(&labels, "agent", agent->name);
+        exposition_number(&metrics->agent_samples, agent_family, &labels, 1);
+    }
+}
+
+static bool count_host(void *arg, const struct host_view *host)
+{
+    struct host_step *step = arg;
+    struct fleet_metrics *metrics = step->metrics;
+    bool sees_all = job_scope_is_whole(&step->scope);
+    const struct agent_image *deciding = NULL;
+    for (size_t i = 0; i < host->n_agents; i++) {
+        const struct agent_view *agent = &host->agents[i];
+        if (sees_all || job_scope_seek(&step->scope, agent->jobs, 0) < job_list_size(agent->jobs)) {
+            count_agent(metrics, host, agent->image);
+            deciding = agent_deciding(deciding, agent->image);
+        }
+    }
+    if (deciding != NULL) {
+        metrics->hosts[deciding->state]++;
+    }
+    metrics->n_drained += host->is_drained && (sees_all || deciding != NULL) ? 1 : 0;
+    step->n_seen += 1 + host->n_agents;
+    if (step->n_seen >= STEP_AGENTS) {
+        buffer_clear(&metrics->last_host);
+        buffer_append_slice(&metrics->last_host, host->name);
+    }
+    return step->n_seen < STEP_AGENTS;
+}
+
+void fleet_metrics_gather(struct fleet_metrics *metrics, struct lock_table *table, const struct permit *permit,
+                          struct status_time now)
+{
+    if (!metrics->scan.is_done) {
+        gather_jobs(metrics, table, permit, now);
+        return;
+    }
+    struct host_step step = {.metrics = metrics};
+    job_scope_init(&step.scope, permit, slice_of(NULL));
+    lock_table_visit_hosts(table, metrics->last_host.len > 0 ? buffer_slice(&metrics->last_host) : slice_of(NULL),
+                           count_host, &step);
+    metrics->is_done = step.n_seen < STEP_AGENTS;
+}
+
+static void put_by_state(struct buffer *text, const char *name, const char *state, uint64_t value)
+{
+    struct labels labels;
+    labels_clear(&labels);
+    labels_add(&labels, "state", state);
+    exposition_number(text, name, &labels, value);
+}
+
+static void put_presence(struct buffer *text, const char *name, const uint64_t counts[AGENT_DOWN + 1], const char *help)
+{
+    exposition_family(text, name, "gauge", help);
+    for (unsigned state = 0; state <= AGENT_DOWN; state++) {
+        put_by_state(text, name, agent_state_name((enum agent_state)state), counts[state]);
+    }
+}
+
+void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *text)
+{
+    if (!metrics->is_done) {
+        return;
+    }
+    exposition_family(text, "baton_jobs", "gauge", "Jobs by state.");
+    for (unsigned state = 0; state < JOB_STATES; state++) {
+        put_by_state(text, "baton_jobs", job_state_names[state], metrics->scan.counts[state]);
+    }
+    exposition_family(text, job_family, "gauge", "1 for the current state of a job with a policy or a timetable.");
+    buffer_append_slice(text, buffer_slice(&metrics->job_samples));
+    put_presence(text, "baton_hosts", metrics->hosts, "Hosts with an agent, by state.");
+    exposition_family(text, "baton_hosts_drained", "gauge", "Drained hosts, with or without an agent.");
+    exposition_number(text, "baton_hosts_drained", NULL, metrics->n_drained);
+    put_presence(text, "baton_agents", metrics->agents, "Agents by state.");
+    exposition_family(text, agent_family, "gauge", "1 for each agent that is down on a host that is not drained.");
+    buffer_append_slice(text, buffer_slice(&metrics->agent_samples));
+}

@@ -1,0 +1,29 @@
+/* seen: when each agent last sent a heartbeat. It is kept in memory only. The leader notes the heartbeats, and tells the other
+ * members once a second, so that every node can show them. */
+#ifndef BATON_REPLICA_PRESENCE_SEEN_H
+#define BATON_REPLICA_PRESENCE_SEEN_H
+
+#include "base/hash_table.h"
+#include "replica/state/state.h"
+
+struct seen {
+    struct hashed by_key;
+    struct chain by_time; /* oldest first */
+    uint64_t told_ns;
+};
+
+struct sighting {
+    struct hashed_link hashed;
+    struct chain_link link;
+    uint64_t at_ns;
+    int64_t wall_ms;
+    bool is_untold;
+};
+
+void seen_note(struct replica *replica, struct slice host, struct slice agent);
+void seen_take(struct replica *replica, const struct frame_seen *frame);
+const struct sighting *seen_find(const struct replica *replica, const struct agent_image *agent); /* NULL: not lately */
+void seen_tick(struct replica *replica);
+void seen_close(struct replica *replica);
+
+#endif

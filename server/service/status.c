@@ -1,0 +1,265 @@
+/* GET /status, GET /status/{schedule_id} and a job's rounds. The counts need a scan of all jobs, and a rolling job one of its
+ * members. So these requests wait in a queue, and each iteration of the loop works on it for a short while. */
+#include "api/status/jobs.h"
+
+#include <stdlib.h>
+
+#include "api/status/rounds.h"
+#include "cron/definition.h"
+#include "service/response.h"
+#include "service/routes.h"
+#include "service/service_private.h"
+
+/* Each round takes a walk over all members, also if only one of them had a part in it. */
+#define ROUNDS_READS_MAX (4 * (size_t)LIMIT_JOB_HOSTS)
+
+/* The response that is being made, for the first request of the queue. */
+struct job_page {
+    struct status_scan scan;
+    struct job_survey survey;
+    bool is_surveying;
+    struct round_reader rounds;
+    struct api_answer answer;
+    int64_t wall_ms; /* when it began: no problem that was recorded before is left out */
+    size_t room;
+    bool has_more;
+    struct name_copy last;
+};
+
+struct status_queue {
+    struct request_queue requests;
+    bool has_begun;
+    struct job_page page;
+    struct post turn;
+};
+
+struct status_time service_status_time(struct service *service)
+{
+    return (struct status_time){.now_ms = replica_now_estimate_ms(service->replica),
+                                .wall_ms = replica_wall_time(service->replica).ms};
+}
+
+/* ---- one job ---- */
+
+static size_t find_upcoming(struct service *service, const struct job_status *job, int64_t wall_ms,
+                            int64_t upcoming_s[STATUS_DETAILS])
+{
+    const struct cron_definition definition = {
+        .cron = job->definition.cron, .every_ms = job->definition.every_ms, .timezone = job->definition.timezone};
+    upcoming_s[0] = job->next_s;
+    return job->next_s == 0
+               ? 0
+               : cron_definition_continue(service->cron_cache, &definition, wall_ms, upcoming_s, STATUS_DETAILS);
+}
+
+static void find_detail(struct service *service, const struct job_survey *survey, const struct job_status *job,
+                        int64_t wall_ms, struct api_job_detail *detail)
+{
+    struct lock_table *table = replica_table(service->replica);
+    detail->n_recent = status_recent_firings(table, survey, detail->recent);
+    detail->n_upcoming = find_upcoming(service, job, wall_ms, detail->upcoming_s);
+    detail->n_hosts = status_job_hosts(table, survey, detail->hosts);
+}
+
+static void show_job(const struct request *request, const struct job_survey *survey, struct status_time now,
+                     struct api_answer *answer)
+{
+    struct job_status job;
+    struct api_job_detail detail;
+    if (!status_of_job(replica_table(request->service->replica), survey, now, &job)) {
+        api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
+        return;
+    }
+    find_detail(request->service, survey, &job, now.wall_ms, &detail);
+    api_render_job(&job, &detail, answer);
+}
+
+/* ---- rounds ---- */
+
+/* A round is never cut short, but beyond the size of a page its hosts have no messages. */
+static void rounds_add_host(void *arg, struct slice host, const struct firing_view *firing)
+{
+    struct job_page *page = arg;
+    struct firing_view shown = *firing;
+    shown.message = page->answer.body.len < LIMIT_JOB_PAGE_BYTES ? shown.message : slice_of(NULL);
+    api_render_rounds_host(&page->rounds.round, host, &shown, &page->answer);
+}
+
+static void rounds_begin(struct job_page *page, const struct api_request *parsed)
+{
+    page->rounds =
+        (struct round_reader){.occurrence = parsed->filter.occurrence, .on_host = rounds_add_host, .arg = page};
+    name_copy_set(&page->rounds.walk.job, parsed->schedule_id);
+    page->room = parsed->list.limit;
+    api_render_rounds_begin(&page->answer);
+}
+
+static bool rounds_step(struct job_page *page, struct lock_table *table)
+{
+    bool is_full = false;
+    if (round_reader_step(table, &page->rounds)) {
+        api_render_rounds_item(&page->rounds.round, &page->answer);
+        is_full = --page->room == 0 || page->answer.body.len >= LIMIT_JOB_PAGE_BYTES / 2 ||
+                  page->rounds.n_read >= ROUNDS_READS_MAX;
+    }
+    if (is_full || page->rounds.is_done) {
+        api_render_rounds_end(!page->rounds.is_done, &page->answer);
+    }
+    return is_full || page->rounds.is_done;
+}
+
+/* ---- a page of jobs ---- */
+
+static void page_begin(struct job_page *page, const struct request *request, int64_t wall_ms)
+{
+    const struct api_request *parsed = &request->parsed;
+    size_t most = parsed->filter.wants_detail ? LIMIT_LIST_JOB_DETAILS : LIMIT_LIST;
+    int64_t since_ms = parsed->filter.changed_since_wall_ms > 0 ? parsed->filter.changed_since_wall_ms : 1;
+    page->scan =
+        (struct status_scan){.permit = token_permit(request->token),
+                             .prefix = parsed->list.prefix,
+                             .search = parsed->filter.search,
+                             .filter = {.states = parsed->filter.states != 0 ? parsed->filter.states : JOB_STATES_ALL,
+                                        .after_id = parsed->list.after_id,
+                                        .problem_wall_ms = parsed->filter.has_changed_since ? since_ms : 0}};
+    page->wall_ms = wall_ms;
+    page->room = parsed->list.limit < most ? parsed->list.limit : most;
+    api_render_jobs_begin(&page->answer);
+}
+
+static void page_add(struct job_page *page, const struct request *request, struct status_time now)
+{
+    struct job_status job;
+    struct api_job_detail detail;
+    if (!status_of_job(replica_table(request->service->replica), &page->survey, now, &job) ||
+        (page->scan.filter.states & JOB_STATE_BIT(job.state)) == 0) {
+        return;
+    }
+    bool wants_detail = request->parsed.filter.wants_detail;
+    if (wants_detail) {
+        find_detail(request->service, &page->survey, &job, now.wall_ms, &detail);
+    }
+    api_render_jobs_item(&job, wants_detail ? &detail : NULL, &page->answer);
+    name_copy_set(&page->last, job.id);
+    page->room--;
+}
+
+static bool page_step(struct job_page *page, const struct request *request, struct lock_table *table,
+                      struct status_time now)
+{
+    struct status_match match;
+    if (!page->is_surveying && status_scan_step(table, &page->scan, now, &match)) {
+        page->has_more = page->room == 0 || page->answer.body.len >= LIMIT_JOB_PAGE_BYTES;
+        if (page->has_more) {
+            page->scan.filter.states = 0;
+        } else {
+            job_survey_begin(&page->survey, table, token_permit(request->token), match.id);
+            page->is_surveying = true;
+        }
+    }
+    if (page->is_surveying && job_survey_step(&page->survey, table, now)) {
+        page->is_surveying = false;
+        page_add(page, request, now);
+    }
+    if (page->scan.is_done) {
+        const struct api_jobs_summary summary = {.counts = page->scan.counts,
+                                                 .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
+                                                 .wall_ms = page->wall_ms,
+                                                 .is_restored = status_is_restored(table)};
+        api_render_jobs_end(&summary, &page->answer);
+    }
+    return page->scan.is_done;
+}
+
+/* ---- the queue ---- */
+
+static void response_begin(struct job_page *page, const struct request *request, const struct lock_table *table,
+                           struct status_time now)
+{
+    *page = (struct job_page){0};
+    api_answer_init(&page->answer);
+    if (request->parsed.route == API_JOB_LIST) {
+        page_begin(page, request, now.wall_ms);
+    } else if (request->parsed.route == API_ROUNDS) {
+        rounds_begin(page, &request->parsed);
+    } else {
+        job_survey_begin(&page->survey, table, token_permit(request->token), request->parsed.schedule_id);
+    }
+}
+
+/* True: the response is complete. */
+static bool response_step(struct job_page *page, const struct request *request, struct lock_table *table,
+                          struct status_time now)
+{
+    if (request->parsed.route != API_JOB_GET) {
+        return request->parsed.route == API_ROUNDS ? rounds_step(page, table) : page_step(page, request, table, now);
+    }
+    bool is_complete = job_survey_step(&page->survey, table, now);
+    if (is_complete) {
+        show_job(request, &page->survey, now, &page->answer);
+    }
+    return is_complete;
+}
+
+static void status_queue_step(struct service *service, struct lock_table *table, struct status_time now)
+{
+    struct status_queue *queue = service->status_queue;
+    if (!queue->has_begun) {
+        response_begin(&queue->page, queue->requests.first, table, now);
+        queue->has_begun = true;
+    }
+    if (response_step(&queue->page, queue->requests.first, table, now)) {
+        queue->has_begun = false;
+        request_answer(request_queue_take(&queue->requests), &queue->page.answer);
+    }
+}
+
+static void status_queue_turn(struct post *post)
+{
+    struct service *service = post->data;
+    const struct request_queue *requests = &service->status_queue->requests;
+    struct lock_table *table = replica_table(service->replica);
+    if (table == NULL) {
+        status_queue_end(service);
+        return;
+    }
+    const struct status_time now = service_status_time(service);
+    uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
+    do {
+        status_queue_step(service, table, now);
+    } while (requests->first != NULL && loop_mono_ns(service->options.loop) < end_ns);
+    if (requests->first != NULL) {
+        loop_post(service->options.loop, post);
+    }
+}
+
+void request_show_status(struct request *request)
+{
+    struct service *service = request->service;
+    if (service->stopping) {
+        request_refuse_status(request, OPERATION_NOT_READY);
+        return;
+    }
+    request_queue_add(&service->status_queue->requests, request);
+    loop_post(service->options.loop, &service->status_queue->turn);
+}
+
+void status_queue_open(struct service *service)
+{
+    service->status_queue = calloc(1, sizeof *service->status_queue);
+    CHECK(service->status_queue != NULL);
+    service->status_queue->turn = (struct post){.run = status_queue_turn, .data = service};
+}
+
+void status_queue_end(struct service *service)
+{
+    struct status_queue *queue = service->status_queue;
+    if (queue->has_begun) {
+        api_answer_close(&queue->page.answer);
+        queue->has_begun = false;
+    }
+    while (queue->requests.first != NULL) {
+        request_refuse_status(request_queue_take(&queue->requests), OPERATION_NOT_READY);
+    }
+    loop_post_cancel(service->options.loop, &queue->turn);
+}

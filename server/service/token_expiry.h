@@ -1,0 +1,19 @@
+/* token_expiry: rejects a token after its `expires=`, by this node's wall clock, and logs who still uses it. */
+#ifndef BATON_SERVICE_TOKEN_EXPIRY_H
+#define BATON_SERVICE_TOKEN_EXPIRY_H
+
+#include "base/limits.h"
+#include "service/request.h"
+
+/* The pairs of token and address that were logged within the last hour. */
+struct token_expiry_log {
+    struct logged_use {
+        uint64_t hash;
+        uint64_t until_ms; /* monotonic; the slot is free from then on */
+    } uses[LIMIT_TOKEN_ADDRESSES];
+};
+
+/* False: request->token has expired, and the request is answered. */
+bool token_expiry_check(struct request *request) MUST_CHECK;
+
+#endif

@@ -1,0 +1,128 @@
+/* Agents, drains and notifiers in entries, frames and snapshots. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "codec/snapshot.h"
+#include "core/model/feature_version.h"
+#include "fixture.h"
+
+#define TEXT(text)                                                                                                     \
+    {                                                                                                                  \
+        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
+    }
+#define DEFINITION                                                                                                     \
+    {                                                                                                                  \
+        .every_ms = 60000, .timezone = TEXT("UTC"), .max_attempts = 1                                                  \
+    }
+#define REPORT                                                                                                         \
+    {                                                                                                                  \
+        .version = TEXT("1.0"), .forget_after_ms = 1000, .jobs = TEXT("db.a\ndb.b\n"),                                 \
+        .cannot_start = TEXT("db.b not found\n")                                                                       \
+    }
+
+static const struct command commands[] = {
+    {COMMAND_HEARTBEAT,
+     .heartbeat = {TEXT("h1"), TEXT("a"), .report = REPORT, .prefixes = TEXT("db.*"), .max_agents = 9}},
+    {COMMAND_HEARTBEAT, .heartbeat = {TEXT("h2"), TEXT("a"), .report = REPORT}},
+    {COMMAND_HEARTBEAT, .heartbeat = {TEXT("h3"), TEXT("a"), .revision = 77, .is_stopping = true}},
+    {COMMAND_PUT_TIMETABLE,
+     .put_timetable = {TEXT("db.a"), TEXT("h1"),
+                       .declaration = {DEFINITION, {5, TEXT("what"), TEXT("f:1")}, .has_estimate = true}}},
+    {COMMAND_AGENT_TIMEOUT, .agent_timeout = {TEXT("h2"), TEXT("a"), .last_seen_wall_ms = 5}},
+    {COMMAND_AGENT_TIMEOUT, .agent_timeout = {TEXT("h3"), TEXT("a"), .forgets = true}},
+    {COMMAND_PUT_DRAIN, .put_drain = {TEXT("h1"), TEXT("ops"), TEXT("reboot"), 0}},
+    {COMMAND_PUT_DRAIN, .put_drain = {TEXT("h4"), TEXT("ops"), TEXT("reboot"), 5000}},
+    {COMMAND_DELETE_DRAIN, .delete_drain = {TEXT("h5")}},
+    {COMMAND_FORGET_HOST, .forget_host = {TEXT("h5")}},
+    {COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("db.b"), TEXT("h1"), .agent = TEXT("a")}},
+    {COMMAND_PUT_NOTIFIER, .put_notifier = {TEXT("n"), .quota_prefixes = TEXT("n*"), .max_schedules = 3}},
+    {COMMAND_ACQUIRE,
+     .acquire = {TEXT("n"), TEXT("h1"), .idempotency_key = TEXT("k"), .has_ttl = true, .ttl_ms = 9000}},
+    {COMMAND_PUT_NOTIFIER, .put_notifier = {TEXT("n"), 1, TEXT("{}"), .bound_holder = TEXT("h1")}},
+};
+#define N_COMMANDS (sizeof commands / sizeof commands[0])
+
+static void the_commands_keep_their_bytes_and_need_rules_5(void **state)
+{
+    struct fixture *f = *state;
+    struct entry entry = {.rules_version = RULES_VERSION_FLEET, .commands = commands, .n_commands = N_COMMANDS};
+    struct buffer again;
+    buffer_init(&again);
+    entry_encode(&entry, &f->body);
+    assert_golden("entry_fleet", buffer_slice(&f->body));
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    entry_encode(&entry, &again);
+    assert_slice_equal(buffer_slice(&again), buffer_slice(&f->body));
+    buffer_close(&again);
+    for (size_t i = 0; i < N_COMMANDS; i++) {
+        assert_true(commands[i].kind == COMMAND_ACQUIRE || rules_version_needed(&commands[i]) == RULES_VERSION_FLEET);
+    }
+}
+
+static struct lock_table *table_of_commands(void)
+{
+    struct lock_table *table = lock_table_open();
+    const struct apply_context context = {.index = 3, .now_ms = 1000, .wall_ms = 1767225600000};
+    struct outcome outcome;
+    lock_table_advance(table, &context);
+    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_FLEET}}, &outcome);
+    for (size_t i = 0; i < N_COMMANDS; i++) {
+        struct command command = commands[i];
+        if (command.kind == COMMAND_PUT_TIMETABLE) {
+            command.put_timetable.facts.declared_hash =
+                timetable_instants_hash(&command.put_timetable.declaration.definition);
+        }
+        lock_table_apply(table, &context, &command, &outcome);
+    }
+    assert_int_equal(outcome.code, OUTCOME_DONE);
+    return table;
+}
+
+static void a_snapshot_keeps_all_of_it(void **state)
+{
+    struct fixture *f = *state;
+    struct lock_table *table = table_of_commands();
+    struct lock_table *copy = lock_table_open();
+    struct lock_table_frozen *frozen = lock_table_freeze(table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
+    assert_int_equal(lock_table_frozen_fleet_items(frozen), 5);
+    while (snapshot_encoder_next(encoder, &f->body)) {
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), NULL), ERROR_NONE);
+    }
+    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    snapshot_encoder_close(encoder);
+    snapshot_decoder_close(decoder);
+    lock_table_thaw(table, frozen);
+    lock_table_check(copy);
+    const struct digest128 digests[] = {lock_table_digest(table), lock_table_digest(copy)};
+    assert_true(digest128_equal(&digests[0], &digests[1]));
+    lock_table_close(table);
+    lock_table_close(copy);
+}
+
+static void a_frame_has_a_bounded_number_of_agents(void **state)
+{
+    struct fixture *f = *state;
+    static const uint64_t keys[LIMIT_AGENTS];
+    assert_true(fixture_round_trip(f, &(struct frame){.kind = FRAME_SEEN, .seen = {keys, LIMIT_AGENTS}}));
+    assert_in_range(f->body.len, 8 * LIMIT_AGENTS, LIMIT_FRAME_SEEN_BYTES);
+    buffer_append(&f->body, (const uint8_t[9]){0x09}, 9);
+    assert_false(fixture_decode(f, FRAME_SEEN, buffer_slice(&f->body)));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes_and_need_rules_5, fixture_setup,
+                                        fixture_teardown),
+        cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

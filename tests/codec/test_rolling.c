@@ -1,0 +1,146 @@
+/* Constraints, declines, stops, reruns and halts in entries, frames and snapshots. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "codec/snapshot.h"
+#include "core/model/feature_version.h"
+#include "fixture.h"
+
+#define NOW_S 1767225600
+#define TEXT(text)                                                                                                     \
+    {                                                                                                                  \
+        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
+    }
+#define HOURLY .declaration.definition = {.every_ms = 3600000, .timezone = TEXT("UTC"), .max_attempts = 1}
+#define MEMBER                                                                                                         \
+    .has_constraints = true,                                                                                           \
+    .constraints = {TEXT("j"), TEXT("ring"), .pause_ms = 9, .parallel = PARALLEL_ALL, .halts = true}
+#define ASKS(id, host)                                                                                                 \
+    TEXT(id), TEXT(host), .occurrence = TEXT("trigger-1"), .idempotency_key = TEXT("k"), .has_ttl = true,              \
+                          .ttl_ms = 90000
+
+static const struct command commands[] = {
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@a"), TEXT("a"), HOURLY, MEMBER}},
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@b"), TEXT("b"), HOURLY, MEMBER}},
+    {COMMAND_PUT_TIMETABLE,
+     .put_timetable = {TEXT("c"), TEXT("a"), HOURLY, .has_constraints = true, .constraints.after = TEXT("j\nk\n")}},
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("k"), TEXT("a"), HOURLY, .has_constraints = true}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("k"), .rerun_of_s = NOW_S - 7200, .is_forced = true}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("j@b", "b"), .knows_reruns = true, .decline = FIRING_REASON_DECLINED,
+                                  .decline_message = TEXT("primary")}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("j@a", "a"), MEMBER, .knows_reruns = true}},
+    {COMMAND_REVOKE, .revoke = {TEXT("j@a"), TEXT("ops"), TEXT("why"), .is_stop = true}},
+    {COMMAND_RELEASE, .release = {TEXT("j@a"), 2, .has_outcome = true, .outcome = RUN_FAILED}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("c", "a"), .parents = {7, NOW_S, {0, NOW_S - 60}}}},
+    {COMMAND_RELEASE,
+     .release = {TEXT("c"), 9, .has_outcome = true, .outcome = RUN_ABANDONED, .report.failure = FIRING_REASON_SKIPPED}},
+    {COMMAND_RESUME, .resume = {TEXT("k")}},
+};
+#define N_COMMANDS (sizeof commands / sizeof commands[0])
+
+static void the_commands_keep_their_bytes(void **state)
+{
+    struct fixture *f = *state;
+    const struct entry entry = {.rules_version = RULES_VERSION_ROLLING, .commands = commands, .n_commands = N_COMMANDS};
+    entry_encode(&entry, &f->body);
+    assert_golden("entry_rolling", buffer_slice(&f->body));
+    for (size_t i = 0; i < N_COMMANDS; i++) {
+        assert_true(fixture_command_is_taken(f, commands[i]));
+    }
+}
+
+static void malformed_commands_are_not_sent(void **state)
+{
+    static const struct acquire_command wrong[] = {
+        {ASKS("c", "a"), .has_constraints = true, .constraints.job = TEXT("a b")},
+        {ASKS("c", "a"), .has_constraints = true, .constraints.group = TEXT("")},
+        {ASKS("c", "a"), .has_constraints = true, .constraints.after = TEXT("a\nb")},
+        {ASKS("c", "a"), .has_constraints = true, .constraints.after = TEXT("1\n2\n3\n4\n5\n6\n7\n8\n9\n")},
+        {ASKS("c", "a"), .decline = FIRING_REASON_HALTED},
+        {ASKS("c", "a"), .decline_message = TEXT("why")},
+        {ASKS("c", "a"), .decline = FIRING_REASON_SKIPPED, .decline_message = TEXT("\xff")},
+        {ASKS("c", "a"), .parents = {7, NOW_S, {[LIMIT_PARENTS - 1] = INT64_MAX}}},
+    };
+    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+        assert_false(fixture_command_is_taken(*state, (struct command){COMMAND_ACQUIRE, .acquire = wrong[i]}));
+    }
+    assert_false(fixture_command_is_taken(
+        *state, (struct command){COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("k"), .rerun_of_s = INT64_MIN}}));
+}
+
+static void an_unknown_obstacle_is_refused(void **state)
+{
+    assert_true(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x02", 7));
+    assert_false(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0a", 7));
+}
+
+/* Each outcome is also sent through a frame. */
+static struct lock_table *table_of_commands(struct fixture *f)
+{
+    struct lock_table *table = lock_table_open();
+    const struct apply_context context = {
+        .index = 3, .now_ms = 1000, .wall_ms = NOW_S * INT64_C(1000), .wall_is_agreed = true};
+    struct frame_operation_result result = {.status = OPERATION_APPLIED};
+    const struct frame frame = {FRAME_OUTCOMES, .outcomes = {.results = &result, .n_results = 1}};
+    lock_table_advance(table, &context);
+    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_ROLLING}},
+                     &result.outcome);
+    struct apply_context next = context;
+    next.index++;
+    lock_table_advance(table, &next);
+    for (size_t i = 0; i < N_COMMANDS; i++) {
+        struct command command = commands[i];
+        if (command.kind == COMMAND_PUT_TIMETABLE) {
+            command.put_timetable.facts.declared_hash =
+                timetable_instants_hash(&command.put_timetable.declaration.definition);
+        }
+        lock_table_apply(table, &next, &command, &result.outcome);
+        assert_true(fixture_round_trip(f, &frame));
+        assert_frame_equal(&frame, &f->frame);
+    }
+    return table;
+}
+
+/* The golden file has each chunk behind its length, as the fuzzer reads them. */
+static void outcomes_and_a_snapshot_keep_all_of_it(void **state)
+{
+    struct fixture *f = *state;
+    struct lock_table *table = table_of_commands(f);
+    struct lock_table *copy = lock_table_open();
+    struct lock_table_frozen *frozen = lock_table_freeze(table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
+    struct buffer chunks;
+    buffer_init(&chunks);
+    while (snapshot_encoder_next(encoder, &f->body)) {
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), NULL), ERROR_NONE);
+        buffer_append(&chunks, (const uint8_t[]){(uint8_t)f->body.len, (uint8_t)(f->body.len >> 8)}, 2);
+        buffer_append(&chunks, f->body.base, f->body.len);
+    }
+    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    assert_golden("chunks_rolling", buffer_slice(&chunks));
+    buffer_close(&chunks);
+    snapshot_encoder_close(encoder);
+    snapshot_decoder_close(decoder);
+    lock_table_thaw(table, frozen);
+    lock_table_check(copy);
+    const struct digest128 digests[] = {lock_table_digest(table), lock_table_digest(copy)};
+    assert_true(digest128_equal(&digests[0], &digests[1]));
+    lock_table_close(table);
+    lock_table_close(copy);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(malformed_commands_are_not_sent, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(an_unknown_obstacle_is_refused, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(outcomes_and_a_snapshot_keep_all_of_it, fixture_setup, fixture_teardown),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

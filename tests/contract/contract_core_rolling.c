@@ -1,0 +1,53 @@
+/* The lock table's constraints and halts, from and to the model's values. */
+#include "contract_core_private.h"
+
+#include "core/store/draft.h"
+
+struct constraints core_constraints(const struct contract_constraints *from)
+{
+    return (struct constraints){.job = core_slice(from->job),
+                                .group = core_slice(from->group),
+                                .after = core_slice(from->after),
+                                .pause_ms = from->pause_ms,
+                                .parallel = from->parallel,
+                                .halts = from->halts};
+}
+
+void core_resolve_parents(struct lock_table *table, const struct contract_parent_facts *from, struct command *command)
+{
+    struct parent_query query;
+    if (!from->is_current || !lock_table_parents(table, &command->acquire, &query)) {
+        return;
+    }
+    command->acquire.parents = (struct parent_facts){.hash = query.hash, .at_s = from->at_s};
+    for (size_t i = 0; i < CONTRACT_PARENTS; i++) {
+        command->acquire.parents.instants_s[i] = from->instants_s[i];
+    }
+}
+
+struct contract_halt core_halt(const struct halt_image *image)
+{
+    struct contract_halt halt = {
+        .token = image->token, .reason = core_reason_name(image->reason), .since_wall_ms = image->since_wall_ms};
+    core_take_text(halt.holder, image->holder);
+    core_take_text(halt.group, image->group);
+    return halt;
+}
+
+void core_look_at_rolling(struct lock_table *table, const char *id, struct contract_text *text)
+{
+    (void)table_open_draft(table, slice_of(id));
+    const struct rolling_image *image = &table->draft.image.rolling;
+    struct contract_rolling rolling = {.constraints = {.pause_ms = image->constraints.pause_ms,
+                                                       .parallel = image->constraints.parallel,
+                                                       .halts = image->constraints.halts},
+                                       .is_member = image->membership != MEMBERSHIP_NONE,
+                                       .is_ghost = image->membership == MEMBERSHIP_GHOST,
+                                       .halt = core_halt(&image->halt),
+                                       .rest_end_ms = image->rest_end_ms};
+    core_take_text(rolling.constraints.job, image->constraints.job);
+    core_take_text(rolling.constraints.group, image->constraints.group);
+    core_take_text(rolling.constraints.after, image->constraints.after);
+    core_take_text(rolling.rest_group, image->rest_group);
+    show_rolling(text, &rolling);
+}

@@ -1,0 +1,407 @@
+/* Declarers: which hosts have a timetable, which of them conflict, and when none is left. */
+#include "contract_model_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DAY_MS ((int64_t)CONTRACT_DAY_MS)
+
+static bool is_stale(const struct contract_timetable *timetable, int64_t seen_wall_ms)
+{
+    return seen_wall_ms < timetable->last_closed_s * 1000 - 2 * DAY_MS;
+}
+
+static bool is_unlisted_stale(const struct contract_timetable *timetable, const struct contract_unlisted *unlisted)
+{
+    return is_stale(timetable, (unlisted->day + 1) * DAY_MS);
+}
+
+bool model_is_agent(const struct contract_model *model, const char *schedule, const char *holder)
+{
+    return model_count_agents(model, (struct agent_filter){.job = schedule, .host = holder, .state = "up"}) > 0;
+}
+
+static bool is_active(const struct contract_model *model, const struct contract_schedule *schedule,
+                      const struct contract_declarer *declarer)
+{
+    return declarer->is_agent ? model_is_agent(model, schedule->id, declarer->name)
+                              : !is_stale(&schedule->timetable, declarer->seen_wall_ms);
+}
+
+static bool is_in_force(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
+{
+    return model_say_the_same(&declarer->definition, &timetable->definition);
+}
+
+/* … with or without the DST marker. */
+static bool agrees(const struct contract_timetable *timetable, const struct contract_declarer *declarer)
+{
+    return is_in_force(timetable, declarer) ||
+           model_differ_only_in_marker(&declarer->definition, &timetable->definition);
+}
+
+static size_t count_agreeing(const struct contract_timetable *timetable)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        n += agrees(timetable, &timetable->declarers[i]);
+    }
+    return n;
+}
+
+bool model_is_orphaned(const struct contract_timetable *timetable)
+{
+    return !timetable->definition.is_enforced && count_agreeing(timetable) == 0;
+}
+
+static bool is_conflict(const struct contract_model *model, const struct contract_schedule *schedule,
+                        const struct contract_declarer *declarer)
+{
+    const struct model_statement stored = model_statement_of(&schedule->rolling.constraints);
+    bool states_otherwise = declarer->name[0] != '\0' && !model_text_equal(declarer->statement.text, stored.text);
+    return !declarer->is_superseded && (states_otherwise || !agrees(&schedule->timetable, declarer)) &&
+           is_active(model, schedule, declarer);
+}
+
+bool model_has_mismatch(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    for (size_t i = 0; i < schedule->timetable.n_declarers; i++) {
+        const struct contract_declarer *declarer = &schedule->timetable.declarers[i];
+        if (is_conflict(model, schedule, declarer) && !agrees(&schedule->timetable, declarer)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool model_keeps_marker(const struct contract_timetable *timetable, const char *holder)
+{
+    size_t n_own = 0;
+    size_t n_others = 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct contract_declarer *declarer = &timetable->declarers[i];
+        bool is_own = model_text_equal(declarer->name, holder);
+        if (is_in_force(timetable, declarer)) {
+            n_own += is_own;
+            n_others += !is_own && !is_stale(timetable, declarer->seen_wall_ms);
+        }
+    }
+    return n_others > 0 || (n_own == 0 && timetable->n_declarers == CONTRACT_DECLARERS);
+}
+
+static struct contract_declarer *find_declarer(struct contract_timetable *timetable, const char *name)
+{
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        if (model_text_equal(timetable->declarers[i].name, name)) {
+            return &timetable->declarers[i];
+        }
+    }
+    return NULL;
+}
+
+static void remove_declarer(struct contract_timetable *timetable, struct contract_declarer *declarer)
+{
+    size_t behind = (size_t)(&timetable->declarers[--timetable->n_declarers] - declarer);
+    memmove(declarer, declarer + 1, behind * sizeof *declarer);
+}
+
+/* ---- the unlisted ---- */
+
+static struct contract_unlisted *find_unlisted(struct contract_timetable *timetable, const char *name)
+{
+    for (size_t i = 0; i < timetable->n_unlisted; i++) {
+        if (model_text_equal(timetable->unlisted[i].name, name)) {
+            return &timetable->unlisted[i];
+        }
+    }
+    return NULL;
+}
+
+/* The stale ones go with it. */
+static void drop_unlisted(struct contract_timetable *timetable, const char *name)
+{
+    for (size_t i = timetable->n_unlisted; i > 0; i--) {
+        struct contract_unlisted *unlisted = &timetable->unlisted[i - 1];
+        if (model_text_equal(unlisted->name, name) || is_unlisted_stale(timetable, unlisted)) {
+            *unlisted = timetable->unlisted[--timetable->n_unlisted];
+        }
+    }
+}
+
+/* False: nothing changed. */
+static bool unlist(struct contract_model *model, struct contract_timetable *timetable,
+                   const struct contract_declarer *declarer)
+{
+    const struct contract_unlisted *known = find_unlisted(timetable, declarer->name);
+    int64_t day = declarer->seen_wall_ms / DAY_MS;
+    if (model->rules < 5 || declarer->is_agent || (known != NULL && known->day >= day)) {
+        return false;
+    }
+    drop_unlisted(timetable, declarer->name);
+    REQUIRE(timetable->n_unlisted < MODEL_UNLISTED);
+    timetable->unlisted[timetable->n_unlisted].day = day;
+    model_text(timetable->unlisted[timetable->n_unlisted++].name, declarer->name);
+    model->counts.unlisted++;
+    return true;
+}
+
+/* ---- recording ---- */
+
+static bool was_unseen_for_a_day(const struct contract_model *model, const struct contract_declarer *declarer)
+{
+    return llabs(model->wall_ms - declarer->seen_wall_ms) >= DAY_MS;
+}
+
+static struct contract_declarer *longest_unseen(const struct contract_model *model,
+                                                struct contract_timetable *timetable,
+                                                const struct contract_declarer *comer)
+{
+    bool spares_last = model->rules >= 5 && !agrees(timetable, comer) && count_agreeing(timetable) == 1;
+    struct contract_declarer *oldest = NULL;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        struct contract_declarer *declarer = &timetable->declarers[i];
+        if (!(spares_last && agrees(timetable, declarer)) &&
+            (oldest == NULL || declarer->seen_wall_ms < oldest->seen_wall_ms)) {
+            oldest = declarer;
+        }
+    }
+    return oldest;
+}
+
+/* NULL: the list is full. */
+static struct contract_declarer *make_place(struct contract_model *model, struct contract_timetable *timetable,
+                                            const struct contract_declarer *comer, bool is_author)
+{
+    if (timetable->n_declarers < CONTRACT_DECLARERS) {
+        return &timetable->declarers[timetable->n_declarers++];
+    }
+    struct contract_declarer *oldest = longest_unseen(model, timetable, comer);
+    if (!is_author && !was_unseen_for_a_day(model, oldest)) {
+        return NULL;
+    }
+    if (!is_stale(timetable, oldest->seen_wall_ms)) {
+        (void)unlist(model, timetable, oldest);
+    }
+    return oldest;
+}
+
+static void supersede_others(struct contract_model *model, struct contract_timetable *timetable)
+{
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        struct contract_declarer *other = &timetable->declarers[i];
+        model->counts.declarers_superseded += !other->is_agent && !other->is_superseded;
+        other->is_superseded = !other->is_agent;
+    }
+}
+
+/* As the server counts them. */
+static size_t bytes_of_declarers(const struct contract_timetable *timetable)
+{
+    size_t bytes = 8 * timetable->n_unlisted;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        bytes += 24 + strlen(timetable->declarers[i].name);
+    }
+    return bytes;
+}
+
+static enum model_news write_declarer(struct contract_model *model, struct contract_timetable *timetable,
+                                      const struct contract_declarer *comer, bool is_author)
+{
+    struct contract_declarer *entry = find_declarer(timetable, comer->name);
+    bool is_known =
+        entry != NULL && model_say_the_same(&entry->definition, &comer->definition) && !entry->is_superseded;
+    if (is_known && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent) {
+        return NEWS_NONE;
+    }
+    entry = entry != NULL ? entry : make_place(model, timetable, comer, is_author);
+    if (entry == NULL && comer->is_agent && find_unlisted(timetable, comer->name) != NULL) {
+        drop_unlisted(timetable, comer->name);
+        return NEWS_SEEN;
+    }
+    if (entry == NULL) {
+        return unlist(model, timetable, comer) ? NEWS_SEEN : NEWS_NONE;
+    }
+    *entry = *comer;
+    if (find_unlisted(timetable, comer->name) != NULL) {
+        drop_unlisted(timetable, comer->name);
+    }
+    return is_known ? NEWS_SEEN : NEWS_DEFINITION;
+}
+
+enum model_news model_record_declarer(struct contract_model *model, struct contract_schedule *schedule,
+                                      const struct contract_command *command, struct model_declared declared)
+{
+    struct contract_timetable *timetable = &schedule->timetable;
+    struct contract_declarer comer = {.definition = command->declaration.definition,
+                                      .seen_wall_ms = model->wall_ms,
+                                      .is_agent = model_is_agent(model, schedule->id, command->body.holder)};
+    model_text(comer.name, command->body.holder);
+    const struct contract_declarer *entry = find_declarer(timetable, comer.name);
+    if (entry != NULL) {
+        comer.statement = entry->statement;
+    }
+    bool is_author = declared.is_in_force && model->rules >= 5;
+    if (is_author && (entry == NULL || !model_say_the_same(&entry->definition, &comer.definition))) {
+        supersede_others(model, timetable);
+    }
+    const struct contract_timetable before = *timetable;
+    enum model_news news = write_declarer(model, timetable, &comer, is_author);
+    if (model->no_growth && bytes_of_declarers(timetable) > bytes_of_declarers(&before) + declared.freed_bytes) {
+        *timetable = before;
+        return NEWS_NONE;
+    }
+    timetable->hostless_wall_ms = news == NEWS_NONE || comer.is_agent ? timetable->hostless_wall_ms : 0;
+    return news;
+}
+
+bool model_record_statement(struct contract_model *model, const struct contract_command *command)
+{
+    struct contract_schedule *schedule = command->has_constraints ? model_schedule(model, command->name) : NULL;
+    struct contract_declarer *entry =
+        schedule == NULL ? NULL : find_declarer(&schedule->timetable, command->body.holder);
+    const struct model_statement statement = model_statement_of(&command->constraints);
+    if (entry == NULL || model_text_equal(entry->statement.text, statement.text)) {
+        return false;
+    }
+    entry->statement = statement;
+    return true;
+}
+
+bool model_others_state_otherwise(const struct contract_model *model, const struct contract_schedule *schedule,
+                                  const struct contract_command *command)
+{
+    const struct model_statement own = model_statement_of(&command->constraints);
+    for (size_t i = 0; i < schedule->timetable.n_declarers; i++) {
+        const struct contract_declarer *other = &schedule->timetable.declarers[i];
+        if (!model_text_equal(other->name, command->body.holder) && other->statement.text[0] != '\0' &&
+            !model_text_equal(other->statement.text, own.text) && is_active(model, schedule, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- withdrawing ---- */
+
+static bool is_abandoned(const struct contract_model *model, const struct contract_schedule *schedule,
+                         const char *holder)
+{
+    const struct contract_timetable *timetable = &schedule->timetable;
+    struct agent_filter up = {.job = schedule->id, .state = "up"};
+    size_t n_left = model_count_agents(model, up);
+    up.host = holder;
+    n_left -= model_count_agents(model, up);
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        n_left += is_active(model, schedule, &timetable->declarers[i]);
+    }
+    for (size_t i = 0; i < timetable->n_unlisted; i++) {
+        n_left += !is_unlisted_stale(timetable, &timetable->unlisted[i]);
+    }
+    return n_left == 0 && (!timetable->definition.is_enforced || schedule->rolling.is_member);
+}
+
+void model_recall_if_orphaned(struct contract_model *model, const struct contract_schedule *schedule)
+{
+    if (model_is_orphaned(&schedule->timetable)) {
+        model_recall_agents(model, schedule->id);
+    }
+}
+
+/* Hosts that are gone don't keep its definition in force against an agent that is up. */
+static void withdraw_declarer(const struct contract_model *model, struct contract_schedule *schedule,
+                              struct contract_declarer *declarer)
+{
+    struct contract_timetable *timetable = &schedule->timetable;
+    bool was_in_force = agrees(timetable, declarer) && !timetable->definition.is_enforced;
+    size_t n_for = 0;
+    size_t n_against = 0;
+    remove_declarer(timetable, declarer);
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct contract_declarer *other = &timetable->declarers[i];
+        n_for += is_active(model, schedule, other) && agrees(timetable, other);
+        n_against += is_active(model, schedule, other) && !agrees(timetable, other) && other->is_agent;
+    }
+    for (size_t i = timetable->n_declarers; was_in_force && n_for == 0 && n_against > 0 && i > 0; i--) {
+        if (agrees(timetable, &timetable->declarers[i - 1])) {
+            remove_declarer(timetable, &timetable->declarers[i - 1]);
+        }
+    }
+}
+
+void model_withdraw(struct contract_model *model, struct contract_schedule *schedule,
+                    const struct contract_command *command, struct contract_answer *answer)
+{
+    const char *holder = command->body.holder;
+    const char *agent = command->presence.agent;
+    const struct agent_filter others = {.job = schedule->id, .host = holder, .state = "up", .except = agent};
+    if (agent[0] != '\0' && model_count_agents(model, others) > 0) {
+        answer->repeated = true;
+        return;
+    }
+    struct contract_declarer *declarer = find_declarer(&schedule->timetable, holder);
+    bool is_unlisted = find_unlisted(&schedule->timetable, holder) != NULL;
+    if (declarer != NULL) {
+        withdraw_declarer(model, schedule, declarer);
+    }
+    if (is_unlisted) {
+        drop_unlisted(&schedule->timetable, holder);
+    }
+    bool was_known = declarer != NULL || is_unlisted;
+    answer->is_timetable_gone = (was_known || agent[0] != '\0') && is_abandoned(model, schedule, holder);
+    answer->repeated = !was_known && !answer->is_timetable_gone;
+    if (was_known && !answer->is_timetable_gone) {
+        model_recall_if_orphaned(model, schedule);
+    }
+}
+
+void model_forget_declarer(struct contract_model *model, struct contract_schedule *schedule, const char *host)
+{
+    struct contract_declarer *declarer = find_declarer(&schedule->timetable, host);
+    if (declarer != NULL && declarer->is_agent) {
+        withdraw_declarer(model, schedule, declarer);
+        model_recall_if_orphaned(model, schedule);
+    }
+}
+
+/* ---- reading ---- */
+
+void model_note_conflicts(const struct contract_model *model, const struct contract_schedule *schedule,
+                          struct contract_notes *notes)
+{
+    notes->n_conflicts = 0;
+    for (size_t i = 0; schedule != NULL && i < schedule->timetable.n_declarers; i++) {
+        if (is_conflict(model, schedule, &schedule->timetable.declarers[i])) {
+            notes->conflicts[notes->n_conflicts++] = schedule->timetable.declarers[i].name;
+        }
+    }
+}
+
+/* The admin who enforces a timetable is no host. */
+bool model_has_only_agents(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    const struct contract_timetable *timetable = &schedule->timetable;
+    size_t n_agents = model_count_agents(model, (struct agent_filter){.job = schedule->id});
+    size_t n_others = 0;
+    for (size_t i = 0; i < timetable->n_declarers; i++) {
+        const struct contract_declarer *declarer = &timetable->declarers[i];
+        bool is_admin = declarer->name[0] == '\0' && timetable->definition.is_enforced;
+        n_agents += declarer->is_agent;
+        n_others += !declarer->is_agent && !is_admin && !is_stale(timetable, declarer->seen_wall_ms);
+    }
+    for (size_t i = 0; i < timetable->n_unlisted; i++) {
+        n_others += !is_unlisted_stale(timetable, &timetable->unlisted[i]);
+    }
+    return n_others == 0 && (n_agents > 0 || timetable->hostless_wall_ms != 0);
+}
+
+void model_show_declarers(const struct contract_model *model, const struct contract_schedule *schedule,
+                          struct contract_timetable_answer *answer)
+{
+    for (size_t i = 0; i < schedule->timetable.n_declarers; i++) {
+        const struct contract_declarer *declarer = &schedule->timetable.declarers[i];
+        if (!is_stale(&schedule->timetable, declarer->seen_wall_ms) || is_active(model, schedule, declarer)) {
+            model_text(answer->declarers[answer->n_declarers], declarer->name);
+            answer->is_conflict[answer->n_declarers++] = is_conflict(model, schedule, declarer);
+        }
+    }
+}

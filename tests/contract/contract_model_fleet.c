@@ -1,0 +1,543 @@
+/* Agents, their job lists, drains and notifiers. */
+#include "contract_model_private.h"
+
+#include <string.h>
+
+#define LONGEST_MS (365 * CONTRACT_DAY_MS) /* of a drain, and of forget_after */
+
+/* ---- finding ---- */
+
+static const char *next_job(const char *job)
+{
+    return strchr(job, '\n') + 1;
+}
+
+static bool has_job(const char *jobs, const char *schedule)
+{
+    size_t len = strlen(schedule);
+    for (const char *job = jobs; *job != '\0'; job = next_job(job)) {
+        if (strncmp(job, schedule, len) == 0 && job[len] == '\n') {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool contract_agent_lists(const struct contract_agent *agent, const char *schedule)
+{
+    return has_job(agent->report.jobs, schedule);
+}
+
+/* An empty prefix stands for no token. */
+static size_t count_jobs(const struct contract_agent *agent, const char *prefix)
+{
+    size_t n = 0;
+    for (const char *job = agent->report.jobs; *job != '\0'; job = next_job(job)) {
+        n += strncmp(job, prefix, strcspn(prefix, "*")) == 0;
+    }
+    return n;
+}
+
+bool model_agent_is(const struct contract_agent *agent, const char *state)
+{
+    return model_text_equal(agent->state, state);
+}
+
+/* `name` NULL: the host's first. */
+static struct contract_agent *find_agent(struct contract_model *model, const char *host, const char *name)
+{
+    for (size_t i = 0; i < model->n_agents; i++) {
+        struct contract_agent *agent = &model->agents[i];
+        if (model_text_equal(agent->host, host) && (name == NULL || model_text_equal(agent->name, name))) {
+            return agent;
+        }
+    }
+    return NULL;
+}
+
+size_t model_count_agents(const struct contract_model *model, struct agent_filter filter)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < model->n_agents; i++) {
+        const struct contract_agent *agent = &model->agents[i];
+        n += contract_agent_lists(agent, filter.job) &&
+             (filter.host == NULL || model_text_equal(agent->host, filter.host)) &&
+             (filter.state == NULL || model_agent_is(agent, filter.state)) &&
+             (filter.except == NULL || !model_text_equal(agent->name, filter.except));
+    }
+    return n;
+}
+
+struct contract_freeze *model_drain(const struct contract_model *model, const char *host)
+{
+    for (size_t i = 0; i < model->n_drains; i++) {
+        if (model_text_equal(model->drains[i].scope, host)) {
+            return (struct contract_freeze *)&model->drains[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- job lists ---- */
+
+static struct contract_job_list *find_list(struct contract_model *model, const char *jobs)
+{
+    for (size_t i = 0; i < model->n_lists; i++) {
+        if (model_text_equal(model->lists[i].jobs, jobs)) {
+            return &model->lists[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_available(const struct contract_model *model, const struct contract_agent *agent)
+{
+    return model_agent_is(agent, "up") && model_drain(model, agent->host) == NULL;
+}
+
+/* Ends every change of an agent or a drain: each list in use is kept, and its loss is dated. */
+static void settle_lists(struct contract_model *model)
+{
+    for (size_t i = 0; i < model->n_agents; i++) {
+        if (find_list(model, model->agents[i].report.jobs) == NULL) {
+            model->lists[model->n_lists] = (struct contract_job_list){.lost_wall_ms = 0};
+            model_text(model->lists[model->n_lists++].jobs, model->agents[i].report.jobs);
+        }
+    }
+    for (size_t i = model->n_lists; i > 0; i--) {
+        struct contract_job_list *list = &model->lists[i - 1];
+        bool is_used = false;
+        bool has_available = false;
+        for (size_t j = 0; j < model->n_agents; j++) {
+            const struct contract_agent *agent = &model->agents[j];
+            if (model_text_equal(agent->report.jobs, list->jobs)) {
+                is_used = true;
+                has_available |= is_available(model, agent);
+            }
+        }
+        list->lost_wall_ms = has_available ? 0 : list->lost_wall_ms != 0 ? list->lost_wall_ms : model->wall_ms;
+        if (!is_used) {
+            *list = model->lists[--model->n_lists];
+        }
+    }
+}
+
+void model_recall_agents(struct contract_model *model, const char *schedule)
+{
+    for (size_t i = 0; i < model->n_lists; i++) {
+        if (has_job(model->lists[i].jobs, schedule)) {
+            model->lists[i].orphan_index = model->index;
+        }
+    }
+}
+
+/* ---- agents ---- */
+
+/* `agent` gives the event its job, and may be NULL. */
+static struct contract_event *tell_of_host(struct contract_model *model, enum contract_event_kind kind,
+                                           const char *host, const struct contract_agent *agent)
+{
+    struct contract_event *event = model_tell(model, kind, host);
+    if (agent != NULL) {
+        memcpy(event->job, agent->report.jobs, strcspn(agent->report.jobs, "\n"));
+    }
+    return event;
+}
+
+static struct contract_event *tell_of_agent(struct contract_model *model, const struct contract_agent *agent)
+{
+    struct contract_event *event = tell_of_host(model, CONTRACT_EVENT_HOST, agent->host, agent);
+    model_text(event->agent, agent->name);
+    event->state = agent->state;
+    return event;
+}
+
+static struct contract_agent *add_agent(struct contract_model *model, const char *host, const char *name)
+{
+    REQUIRE(model->n_agents < CONTRACT_AGENTS);
+    size_t at = model->n_agents++;
+    for (; at > 0; at--) {
+        int order = strcmp(model->agents[at - 1].host, host);
+        if ((order != 0 ? order : strcmp(model->agents[at - 1].name, name)) < 0) {
+            break;
+        }
+        model->agents[at] = model->agents[at - 1];
+    }
+    model->agents[at] = (struct contract_agent){.state = "new", .up_index = model->index};
+    model_text(model->agents[at].host, host);
+    model_text(model->agents[at].name, name);
+    return &model->agents[at];
+}
+
+static bool is_same_report(const struct contract_agent_report *a, const struct contract_agent_report *b)
+{
+    return model_text_equal(a->version, b->version) && a->forget_after_ms == b->forget_after_ms &&
+           model_text_equal(a->jobs, b->jobs) && model_text_equal(a->cannot_start, b->cannot_start);
+}
+
+/* As the server counts them. Only the first agent of a job list pays for it. */
+static size_t bytes_of_report(const struct contract_model *model, const struct contract_agent *agent,
+                              const struct contract_agent_report *report)
+{
+    size_t list_bytes = 128 + strlen(report->jobs);
+    for (const char *job = report->jobs; *job != '\0'; job = next_job(job)) {
+        list_bytes += 40;
+    }
+    for (const struct contract_agent *other = model->agents; other < model->agents + model->n_agents; other++) {
+        list_bytes = other != agent && model_text_equal(other->report.jobs, report->jobs) ? 0 : list_bytes;
+    }
+    return list_bytes + strlen(report->version) + strlen(report->cannot_start);
+}
+
+static bool is_counted(const struct contract_agent *agent, const struct contract_presence *presence)
+{
+    return presence->report.jobs[0] == '\0' ? count_jobs(agent, "") == 0 : count_jobs(agent, presence->prefix) > 0;
+}
+
+static bool is_at_quota(const struct contract_model *model, const struct contract_presence *presence)
+{
+    uint64_t n = 0;
+    for (size_t i = 0; i < model->n_agents; i++) {
+        n += is_counted(&model->agents[i], presence);
+    }
+    return presence->max_agents != 0 && n >= presence->max_agents;
+}
+
+/* NULL: nothing speaks against it. */
+static const char *refuse_heartbeat(struct contract_model *model, const struct contract_agent *agent,
+                                    const struct contract_presence *presence)
+{
+    if (agent != NULL && count_jobs(agent, presence->prefix) < count_jobs(agent, "")) {
+        return "forbidden";
+    }
+    if (presence->is_short) {
+        bool is_known = agent != NULL && is_same_report(&agent->report, &presence->report) &&
+                        (presence->is_stopping || !model_agent_is(agent, "stopped"));
+        return is_known ? NULL : "unknown_revision";
+    }
+    if (agent == NULL) {
+        return model->no_growth || is_at_quota(model, presence) ? "capacity" : NULL;
+    }
+    if (!is_counted(agent, presence) && is_at_quota(model, presence)) {
+        return "capacity";
+    }
+    bool grows = bytes_of_report(model, agent, &presence->report) > bytes_of_report(model, agent, &agent->report);
+    return model->no_growth && grows ? "capacity" : NULL;
+}
+
+static void move_agent(struct contract_model *model, struct contract_agent *agent, const char *state)
+{
+    agent->state = state;
+    agent->since_wall_ms = model->wall_ms;
+    agent->up_index = model_agent_is(agent, "up") ? model->index : agent->up_index;
+    agent->last_down_wall_ms = model_agent_is(agent, "down") ? model->wall_ms : agent->last_down_wall_ms;
+    (void)tell_of_agent(model, agent);
+}
+
+void model_heartbeat(struct contract_model *model, const struct contract_command *command,
+                     struct contract_answer *answer)
+{
+    const struct contract_presence *presence = &command->presence;
+    struct contract_agent *agent = find_agent(model, command->name, presence->agent);
+    const char *refusal = refuse_heartbeat(model, agent, presence);
+    if (refusal != NULL) {
+        answer->code = refusal;
+        if (agent == NULL || !model_text_equal(refusal, "capacity")) {
+            return;
+        }
+    }
+    agent = agent != NULL ? agent : add_agent(model, command->name, presence->agent);
+    const char *state = presence->is_stopping ? "stopped" : "up";
+    bool is_news = refusal == NULL && !is_same_report(&agent->report, &presence->report);
+    bool moves = !model_agent_is(agent, state);
+    if (is_news) {
+        agent->report = presence->report;
+    }
+    if (moves) {
+        move_agent(model, agent, state);
+    }
+    if (is_news || moves) {
+        agent->seen_wall_ms = model->wall_ms;
+        settle_lists(model);
+    }
+    if (refusal == NULL) {
+        uint64_t orphan_index = find_list(model, agent->report.jobs)->orphan_index;
+        answer->repeated = !is_news && !moves;
+        answer->fleet = (struct contract_fleet_notes){.has_report = true,
+                                                      .report = agent->report,
+                                                      .declare_epoch = orphan_index > agent->up_index ? orphan_index
+                                                                                                      : agent->up_index,
+                                                      .is_drained = model_drain(model, agent->host) != NULL};
+    }
+}
+
+/* The host's members that no agent of it lists; with `jobs`, only those among them. Returns how many there were. */
+static size_t forget_members(struct contract_model *model, const char *host, const char *jobs)
+{
+    const char *ids[CONTRACT_SCHEDULES];
+    size_t n_ids = contract_model_schedules(model, ids);
+    size_t n = 0;
+    for (size_t i = 0; i < n_ids; i++) {
+        struct contract_schedule *schedule = model_schedule(model, ids[i]);
+        if (schedule->rolling.is_member && !schedule->rolling.is_ghost &&
+            model_text_equal(model_host_of(schedule), host) && (jobs == NULL || has_job(jobs, ids[i])) &&
+            model_count_agents(model, (struct agent_filter){.job = ids[i], .host = host}) == 0) {
+            model_forget_member(model, schedule);
+            n++;
+        }
+    }
+    return n;
+}
+
+static void forget_agent(struct contract_model *model, struct contract_agent *agent)
+{
+    const struct contract_agent gone = *agent;
+    int64_t lost_wall_ms = find_list(model, gone.report.jobs)->lost_wall_ms;
+    size_t behind = (size_t)(&model->agents[--model->n_agents] - agent);
+    memmove(agent, agent + 1, behind * sizeof *agent);
+    settle_lists(model);
+    for (int i = 0; i < CONTRACT_SCHEDULES; i++) {
+        struct contract_schedule *schedule = &model->schedules[i];
+        if (!schedule->has_timetable || !contract_agent_lists(&gone, schedule->id)) {
+            continue;
+        }
+        if (find_list(model, gone.report.jobs) == NULL && lost_wall_ms > schedule->timetable.hostless_wall_ms) {
+            schedule->timetable.hostless_wall_ms = lost_wall_ms;
+        }
+        if (model_count_agents(model, (struct agent_filter){.job = schedule->id, .host = gone.host}) == 0) {
+            model_forget_declarer(model, schedule, gone.host);
+        }
+    }
+    (void)forget_members(model, gone.host, gone.report.jobs);
+    tell_of_agent(model, &gone)->is_gone = true;
+    model->counts.agents_forgotten++;
+}
+
+void model_agent_timeout(struct contract_model *model, const struct contract_command *command,
+                         struct contract_answer *answer)
+{
+    const struct contract_presence *presence = &command->presence;
+    struct contract_agent *agent = find_agent(model, command->name, presence->agent);
+    bool is_up = agent != NULL && model_agent_is(agent, "up");
+    if (is_up && !presence->forgets) {
+        if (presence->last_seen_wall_ms != 0) {
+            agent->seen_wall_ms = presence->last_seen_wall_ms;
+        }
+        move_agent(model, agent, "down");
+        settle_lists(model);
+        model->counts.agents_down++;
+    } else if (agent != NULL && !is_up && presence->forgets &&
+               model->wall_ms - agent->since_wall_ms >= (int64_t)agent->report.forget_after_ms) {
+        forget_agent(model, agent);
+    } else {
+        answer->repeated = true;
+    }
+}
+
+/* ---- drains ---- */
+
+static void end_drain(struct contract_model *model, struct contract_freeze *drain)
+{
+    tell_of_host(model, CONTRACT_EVENT_DRAIN, drain->scope, find_agent(model, drain->scope, NULL))->is_gone = true;
+    *drain = model->drains[--model->n_drains];
+    settle_lists(model);
+}
+
+struct contract_freeze *model_next_drain_to_end(const struct contract_model *model)
+{
+    const struct contract_freeze *next = NULL;
+    for (size_t i = 0; i < model->n_drains; i++) {
+        const struct contract_freeze *drain = &model->drains[i];
+        if (next == NULL || drain->deadline_ms < next->deadline_ms ||
+            (drain->deadline_ms == next->deadline_ms && strcmp(drain->scope, next->scope) < 0)) {
+            next = drain;
+        }
+    }
+    return (struct contract_freeze *)next;
+}
+
+void model_end_drains(struct contract_model *model)
+{
+    struct contract_freeze *drain;
+    while ((drain = model_next_drain_to_end(model)) != NULL && drain->deadline_ms <= model->now_ms) {
+        end_drain(model, drain);
+        model->counts.drains_over++;
+    }
+}
+
+void model_put_drain(struct contract_model *model, const struct contract_command *command,
+                     struct contract_answer *answer)
+{
+    if (command->ttl_ms > LONGEST_MS) {
+        answer->code = "invalid_field";
+        answer->field = "ttl_ms";
+        return;
+    }
+    struct contract_freeze *drain = model_drain(model, command->name);
+    if (model->no_growth && (drain == NULL || strlen(drain->actor) + strlen(drain->reason) <
+                                                  strlen(command->actor) + strlen(command->reason))) {
+        answer->code = "capacity";
+        return;
+    }
+    REQUIRE(drain != NULL || model->n_drains < CONTRACT_DRAINS);
+    drain = drain != NULL ? drain : &model->drains[model->n_drains++];
+    *drain =
+        (struct contract_freeze){.is_drain = true,
+                                 .ttl_ms = command->ttl_ms,
+                                 .deadline_ms = command->ttl_ms == 0 ? UINT64_MAX : model->now_ms + command->ttl_ms,
+                                 .created_wall_ms = model->wall_ms};
+    model_text(drain->scope, command->name);
+    model_text(drain->actor, command->actor);
+    model_text(drain->reason, command->reason);
+    answer->has_freeze = true;
+    answer->freeze = *drain;
+    settle_lists(model);
+    (void)tell_of_host(model, CONTRACT_EVENT_DRAIN, command->name, find_agent(model, command->name, NULL));
+}
+
+void model_delete_drain(struct contract_model *model, const struct contract_command *command,
+                        struct contract_answer *answer)
+{
+    answer->has_freeze = contract_model_drain(model, command->name, &answer->freeze);
+    if (answer->has_freeze) {
+        end_drain(model, model_drain(model, command->name));
+    } else {
+        answer->code = "not_found";
+    }
+}
+
+void model_forget_host(struct contract_model *model, const struct contract_command *command,
+                       struct contract_answer *answer)
+{
+    struct contract_freeze *drain = model_drain(model, command->name);
+    if (drain == NULL && find_agent(model, command->name, NULL) == NULL) {
+        answer->code = forget_members(model, command->name, NULL) == 0 ? "not_found" : "done";
+        return;
+    }
+    for (size_t i = 0; i < model->n_agents;) {
+        struct contract_agent *agent = &model->agents[i];
+        if (model_text_equal(agent->host, command->name) && !model_agent_is(agent, "up")) {
+            forget_agent(model, agent);
+            answer->fleet.n_forgotten++;
+        } else {
+            i++;
+        }
+    }
+    if (find_agent(model, command->name, NULL) != NULL) {
+        answer->code = answer->fleet.n_forgotten == 0 ? "host_is_up" : "done";
+        return;
+    }
+    (void)forget_members(model, command->name, NULL);
+    if (drain != NULL) {
+        end_drain(model, drain);
+    }
+}
+
+/* ---- notifiers ---- */
+
+bool model_is_notifier(const struct contract_schedule *schedule)
+{
+    return schedule != NULL && schedule->is_notifier && !schedule->has_timetable;
+}
+
+static void store_state(const struct contract_model *model, struct contract_schedule *schedule,
+                        const struct contract_command *command, struct contract_answer *answer)
+{
+    const struct contract_run *run = model_run(schedule, command->token);
+    if (run == NULL || !run->has_slot || !model_is_notifier(schedule)) {
+        answer->code = "lock_lost";
+    } else if (command->body.holder[0] != '\0' && !model_text_equal(command->body.holder, run->body.holder)) {
+        answer->code = "forbidden";
+    } else if (model->no_growth && strlen(command->body.metadata) > strlen(schedule->notifier_state)) {
+        answer->code = "capacity";
+    } else {
+        model_text(schedule->notifier_state, command->body.metadata);
+    }
+}
+
+void model_put_notifier(struct contract_model *model, const struct contract_command *command,
+                        struct contract_answer *answer)
+{
+    struct contract_schedule *schedule = model_schedule(model, command->name);
+    if (command->token != 0) {
+        store_state(model, schedule, command, answer);
+    } else if (model_is_notifier(schedule)) {
+        answer->repeated = true;
+    } else if (schedule != NULL && (schedule->has_timetable || schedule->n_runs > 0 || schedule->n_firings > 0)) {
+        answer->code = "name_in_use";
+    } else if (model->no_growth && schedule == NULL) {
+        answer->code = "capacity";
+    } else {
+        schedule = model_schedule_make(model, command->name);
+        schedule->is_notifier = true;
+        schedule->unused_since_ms = model->now_ms;
+    }
+}
+
+/* ---- reading ---- */
+
+size_t contract_model_agents(const struct contract_model *model, const struct contract_agent **agents)
+{
+    *agents = model->agents;
+    return model->n_agents;
+}
+
+static int64_t later(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* A host that is still a declarer and no longer lists the job lost it with its last change. 1: that is unknown. */
+static int64_t when_declarers_left(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    int64_t wall_ms = 0;
+    for (size_t i = 0; i < schedule->timetable.n_declarers; i++) {
+        const struct contract_declarer *declarer = &schedule->timetable.declarers[i];
+        const struct agent_filter filter = {.job = schedule->id, .host = declarer->name};
+        bool has_left = declarer->is_agent && model_count_agents(model, filter) == 0;
+        wall_ms = later(wall_ms, declarer->is_agent);
+        for (const struct contract_agent *agent = model->agents; agent < model->agents + model->n_agents; agent++) {
+            if (has_left && model_text_equal(agent->host, declarer->name)) {
+                wall_ms = later(wall_ms, agent->seen_wall_ms);
+            }
+        }
+    }
+    return wall_ms;
+}
+
+bool contract_model_hostless(const struct contract_model *model, const char *id, int64_t *since_wall_ms)
+{
+    const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
+    if (schedule == NULL || !schedule->has_timetable || !model_has_only_agents(model, schedule)) {
+        return false;
+    }
+    *since_wall_ms = later(schedule->timetable.hostless_wall_ms, when_declarers_left(model, schedule));
+    for (const struct contract_agent *agent = model->agents; agent < model->agents + model->n_agents; agent++) {
+        if (!contract_agent_lists(agent, id)) {
+            continue;
+        }
+        if (is_available(model, agent)) {
+            *since_wall_ms = 0;
+            return true;
+        }
+        *since_wall_ms =
+            later(*since_wall_ms, find_list((struct contract_model *)model, agent->report.jobs)->lost_wall_ms);
+    }
+    REQUIRE(*since_wall_ms != 0);
+    return true;
+}
+
+bool contract_model_drain(const struct contract_model *model, const char *host, struct contract_freeze *drain)
+{
+    const struct contract_freeze *found = model_drain(model, host);
+    if (found != NULL) {
+        *drain = *found;
+    }
+    return found != NULL;
+}
+
+const char *contract_model_notifier(const struct contract_model *model, const char *id)
+{
+    const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
+    return model_is_notifier(schedule) ? schedule->notifier_state : NULL;
+}

@@ -1,0 +1,277 @@
+/* Constraints: how they are stated, which are in force, and who is a member of a rolling job. */
+#include "contract_model_private.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* ---- finding ---- */
+
+struct contract_rolling contract_model_rolling(const struct contract_model *model, const char *id)
+{
+    const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
+    return schedule != NULL ? schedule->rolling : (struct contract_rolling){.is_member = false};
+}
+
+const char *model_job_of(const struct contract_model *model, const char *id)
+{
+    const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
+    return schedule != NULL && schedule->rolling.constraints.job[0] != '\0' ? schedule->rolling.constraints.job : id;
+}
+
+const char *model_host_of(const struct contract_schedule *member)
+{
+    return member->id + strlen(member->rolling.constraints.job) + 1;
+}
+
+static struct contract_schedule *next_of_job(const struct contract_model *model, const char *job, const char *after)
+{
+    const struct contract_schedule *next = NULL;
+    for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
+        if (at->rolling.constraints.job[0] != '\0' && model_text_equal(at->rolling.constraints.job, job) &&
+            strcmp(at->id, after) > 0 && (next == NULL || strcmp(at->id, next->id) < 0)) {
+            next = at;
+        }
+    }
+    return (struct contract_schedule *)next;
+}
+
+struct model_schedules model_members(const struct contract_model *model, const char *job)
+{
+    struct model_schedules members = {.n = 0};
+    for (struct contract_schedule *at = next_of_job(model, job, ""); at != NULL; at = next_of_job(model, job, at->id)) {
+        if (at->rolling.is_member) {
+            members.at[members.n++] = at;
+        }
+    }
+    return members;
+}
+
+struct model_schedules model_schedules_of(const struct contract_model *model, const char *job)
+{
+    struct model_schedules all = {.at = {model_schedule((struct contract_model *)model, job)}};
+    all.n = all.at[0] != NULL;
+    for (struct contract_schedule *at = next_of_job(model, job, ""); at != NULL; at = next_of_job(model, job, at->id)) {
+        all.at[all.n++] = at;
+    }
+    return all;
+}
+
+bool model_has_timetabled_member(const struct contract_model *model, const char *job)
+{
+    const struct model_schedules members = model_members(model, job);
+    for (size_t i = 0; i < members.n; i++) {
+        if (members.at[i]->has_timetable) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool model_is_idle_job(const struct contract_model *model, const char *id)
+{
+    return model_has_timetabled_member(model, id) && model_count_agents(model, (struct agent_filter){.job = id}) == 0;
+}
+
+bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    return schedule->rolling.is_member && model_drain(model, model_host_of(schedule)) != NULL;
+}
+
+/* ---- in force ---- */
+
+static void fill_gaps(struct contract_constraints *constraints, const struct contract_constraints *from)
+{
+    if (constraints->group[0] == '\0') {
+        model_text(constraints->group, from->group);
+    }
+    if (constraints->after[0] == '\0') {
+        model_text(constraints->after, from->after);
+    }
+}
+
+struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id)
+{
+    struct contract_constraints careful = contract_model_rolling(model, id).constraints;
+    if (careful.job[0] == '\0') {
+        model_text(careful.job, id);
+        careful.parallel = CONTRACT_PARALLEL_ALL;
+    }
+    for (const struct contract_schedule *at = next_of_job(model, careful.job, ""); at != NULL;
+         at = next_of_job(model, careful.job, at->id)) {
+        const struct contract_constraints *stated = &at->rolling.constraints;
+        if (at->rolling.is_member || model_live(at) > 0) {
+            careful.parallel = stated->parallel < careful.parallel ? stated->parallel : careful.parallel;
+        }
+        if (at->rolling.is_member) {
+            careful.pause_ms = stated->pause_ms > careful.pause_ms ? stated->pause_ms : careful.pause_ms;
+            careful.halts = careful.halts || stated->halts;
+            fill_gaps(&careful, stated);
+        }
+    }
+    return careful;
+}
+
+const struct contract_policy *model_policy_of(const struct contract_model *model,
+                                              const struct contract_schedule *schedule)
+{
+    if (schedule == NULL) {
+        return NULL;
+    }
+    const char *name = schedule->rolling.constraints.job;
+    const struct contract_schedule *job = name[0] == '\0' ? NULL : model_schedule((struct contract_model *)model, name);
+    const struct contract_schedule *owner = job != NULL && job->has_policy ? job : schedule;
+    return owner->has_policy ? &owner->policy : NULL;
+}
+
+void contract_model_group_of(const struct contract_model *model, const char *id, char group[CONTRACT_TEXT])
+{
+    const struct contract_policy *policy = model_policy_of(model, model_schedule((struct contract_model *)model, id));
+    const struct contract_constraints in_force = contract_model_in_force(model, id);
+    model_text(group, policy != NULL && policy->group[0] != '\0' ? policy->group : in_force.group);
+}
+
+/* ---- leaving ---- */
+
+static void leave(struct contract_model *model, struct contract_schedule *member)
+{
+    member->rolling.is_member = member->rolling.is_ghost = false;
+    member->unused_since_ms = model->now_ms;
+    if (member->has_timetable) {
+        model_remove_timetable(model, member);
+    }
+}
+
+void model_forget_member(struct contract_model *model, struct contract_schedule *member)
+{
+    const char *job = member->rolling.constraints.job;
+    if (model_is_idle_job(model, job) && model_members(model, job).n == 1) {
+        model->counts.ghosts++;
+        member->rolling.is_ghost = true;
+    } else {
+        model->counts.members_forgotten++;
+        leave(model, member);
+    }
+}
+
+bool model_drop_ghost(struct contract_model *model, const char *job)
+{
+    const struct model_schedules members = model_members(model, job);
+    for (size_t i = 0; i < members.n; i++) {
+        if (members.at[i]->rolling.is_ghost) {
+            leave(model, members.at[i]);
+            return true;
+        }
+    }
+    return false;
+}
+
+void model_drop_unused_groups(struct contract_model *model)
+{
+    for (struct contract_group *group = model->groups; group < model->groups + CONTRACT_GROUPS; group++) {
+        struct contract_group_answer use;
+        if (group->is_implicit && contract_model_group(model, group->name, &use) && use.held + use.schedules == 0) {
+            *group = (struct contract_group){.slots = 0};
+            model->counts.groups_dropped++;
+        }
+    }
+}
+
+/* ---- stating ---- */
+
+static size_t length_of_texts(const struct contract_constraints *constraints)
+{
+    return strlen(constraints->job) + strlen(constraints->group) + strlen(constraints->after);
+}
+
+bool model_has_constraints(const struct contract_schedule *schedule)
+{
+    return length_of_texts(&schedule->rolling.constraints) > 0;
+}
+
+static bool are_equal(const struct contract_constraints *a, const struct contract_constraints *b)
+{
+    return model_text_equal(a->job, b->job) && model_text_equal(a->group, b->group) &&
+           model_text_equal(a->after, b->after) && a->pause_ms == b->pause_ms && a->parallel == b->parallel &&
+           a->halts == b->halts;
+}
+
+struct model_statement model_statement_of(const struct contract_constraints *constraints)
+{
+    struct model_statement statement = {""};
+    if (constraints->job[0] == '\0' && length_of_texts(constraints) > 0) {
+        (void)snprintf(statement.text, sizeof statement.text, "%s %s", constraints->group, constraints->after);
+    }
+    return statement;
+}
+
+static const char *invalid_field(const struct contract_command *command, const struct contract_constraints *stored)
+{
+    const struct contract_constraints *stated = &command->constraints;
+    char id[2 * CONTRACT_TEXT];
+    (void)snprintf(id, sizeof id, "%s@%s", stated->job, command->body.holder);
+    if (stated->job[0] == '\0') {
+        return stored->job[0] != '\0' ? "job" : NULL;
+    }
+    if (!model_text_equal(id, command->name)) {
+        return "job";
+    }
+    if (stated->parallel < 1 || (stated->parallel > 10000 && stated->parallel != CONTRACT_PARALLEL_ALL)) {
+        return "parallel";
+    }
+    return stated->pause_ms > 7 * CONTRACT_DAY_MS ? "pause_ms" : NULL;
+}
+
+static void store(struct contract_model *model, const char *id, const struct contract_constraints *constraints)
+{
+    struct contract_schedule *schedule = model_schedule_make(model, id);
+    if (constraints->group[0] != '\0' && model_group(model, constraints->group) == NULL) {
+        struct contract_group *group = model_group(model, "");
+        REQUIRE(group != NULL);
+        *group = (struct contract_group){.slots = 1, .is_implicit = true};
+        model_text(group->name, constraints->group);
+    }
+    schedule->unused_since_ms = model->now_ms;
+    schedule->rolling.constraints = *constraints;
+    schedule->rolling.is_member = constraints->job[0] != '\0';
+    schedule->rolling.is_ghost = false;
+    bool has_followed = schedule->rolling.is_member && model_follow(model, schedule);
+    if (schedule->has_timetable && !has_followed) {
+        (void)model_tell(model, CONTRACT_EVENT_TIMETABLE, id);
+    }
+    (void)model_drop_ghost(model, model_job_of(model, id));
+    model_forget_if_empty(schedule);
+    model_drop_unused_groups(model);
+}
+
+bool model_state_constraints(struct contract_model *model, const struct contract_command *command,
+                             struct contract_answer *answer)
+{
+    if (!command->has_constraints) {
+        return false;
+    }
+    struct contract_schedule *schedule = model_schedule(model, command->name);
+    const struct contract_rolling stored = contract_model_rolling(model, command->name);
+    struct contract_constraints wanted = command->constraints;
+    bool has_job = wanted.job[0] != '\0';
+    if (length_of_texts(&wanted) == 0 && stored.constraints.job[0] != '\0') {
+        return false;
+    }
+    answer->field = invalid_field(command, &stored.constraints);
+    if (answer->field != NULL) {
+        answer->code = "invalid_field";
+        return false;
+    }
+    if (!has_job && schedule != NULL && model_others_state_otherwise(model, schedule, command)) {
+        fill_gaps(&wanted, &stored.constraints);
+    }
+    if (are_equal(&wanted, &stored.constraints) && stored.is_member == has_job && !stored.is_ghost) {
+        return has_job ? model_follow(model, schedule) : model_drop_ghost(model, command->name);
+    }
+    bool needs_group = wanted.group[0] != '\0' && model_group(model, wanted.group) == NULL;
+    if (model->no_growth && (needs_group || length_of_texts(&wanted) > length_of_texts(&stored.constraints))) {
+        answer->code = "capacity";
+        return false;
+    }
+    store(model, command->name, &wanted);
+    return true;
+}

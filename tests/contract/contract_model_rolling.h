@@ -1,0 +1,51 @@
+/* contract_model_rolling: the model's rolling jobs, declared groups and parents, from feature version 5 on. Part of contract_model.h. */
+#ifndef BATON_TESTS_CONTRACT_MODEL_ROLLING_H
+#define BATON_TESTS_CONTRACT_MODEL_ROLLING_H
+
+#include "contract_model_firings.h"
+
+enum { CONTRACT_PARENTS = 2 }; /* that a schedule can have in a test */
+#define CONTRACT_PARALLEL_ALL UINT32_MAX
+
+struct contract_constraints {
+    char job[CONTRACT_TEXT];
+    char group[CONTRACT_TEXT];
+    char after[CONTRACT_TEXT]; /* ids, each followed by '\n' */
+    uint64_t pause_ms;
+    uint32_t parallel;
+    bool halts;
+};
+
+/* What the leader resolved for an acquire with parents. */
+struct contract_parent_facts {
+    bool is_current; /* resolved by the timetables in force */
+    int64_t at_s;
+    int64_t instants_s[CONTRACT_PARENTS];
+};
+
+struct contract_halt {
+    uint64_t token; /* 0: there is none */
+    char holder[CONTRACT_TEXT];
+    char group[CONTRACT_TEXT];
+    const char *reason;
+    int64_t since_wall_ms;
+};
+
+/* What a schedule stores of all this. */
+struct contract_rolling {
+    struct contract_constraints constraints;
+    bool is_member;
+    bool is_ghost; /* then it is a member, too */
+    struct contract_halt halt;
+    uint64_t rest_end_ms;
+    char rest_group[CONTRACT_TEXT];
+};
+
+/* All zero for an unknown schedule. */
+struct contract_rolling contract_model_rolling(const struct contract_model *model, const char *id);
+/* `job` is never empty here, and `parallel` is CONTRACT_PARALLEL_ALL unless something limits it. */
+struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id);
+/* The group whose slot a grant would take; "": none. */
+void contract_model_group_of(const struct contract_model *model, const char *id, char group[CONTRACT_TEXT]);
+
+#endif

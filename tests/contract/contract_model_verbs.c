@@ -1,0 +1,230 @@
+/* Trigger, stop and resume, each for a schedule and all schedules that name it as their job. */
+#include "contract_model_private.h"
+
+#include <string.h>
+
+/* ---- trigger ---- */
+
+const struct contract_firing *model_trigger_named(struct contract_schedule *schedule, const char *occurrence)
+{
+    return schedule != NULL && strncmp(occurrence, "trigger-", 8) == 0 ? model_ledger_find(schedule, occurrence) : NULL;
+}
+
+static struct model_schedules triggered_by(const struct contract_model *model, const char *id)
+{
+    const struct model_schedules all = model_schedules_of(model, id);
+    struct model_schedules targets = {.n = 0};
+    for (size_t i = 0; i < all.n; i++) {
+        if (all.at[i]->has_timetable && !model_is_idle_job(model, all.at[i]->id)) {
+            targets.at[targets.n++] = all.at[i];
+        }
+    }
+    return targets;
+}
+
+static bool answer_repeat(const struct contract_schedule *schedule, const char *key, struct contract_answer *answer)
+{
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        if (model_text_equal(schedule->firings[i].key, key)) {
+            answer->repeated = true;
+            answer->has_firing = true;
+            answer->firing = model_ledger_answer(schedule, &schedule->firings[i]);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_undecided(const struct contract_schedule *schedule, int64_t instant_s)
+{
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if ((at->trigger != 0 ? at->rerun_of_s : at->planned_s) == instant_s &&
+            (at->is_claimed || !model_firing_is_closed(at))) {
+            return true;
+        }
+    }
+    return schedule->timetable.next_s == instant_s;
+}
+
+static const char *refuse_trigger(const struct contract_model *model, const struct contract_schedule *schedule,
+                                  int64_t rerun_of_s, struct contract_answer *answer)
+{
+    size_t n_open = 0;
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        n_open += schedule->firings[i].trigger != 0 && !model_firing_is_closed(&schedule->firings[i]);
+    }
+    if (!model->wall_is_agreed) {
+        return "not_ready";
+    }
+    if (rerun_of_s != 0 && rerun_of_s * 1000 > model->wall_ms) {
+        answer->field = "rerun_of";
+        return "invalid_field";
+    }
+    if (rerun_of_s != 0 && is_undecided(schedule, rerun_of_s)) {
+        return "firing_open";
+    }
+    return n_open >= CONTRACT_TRIGGERS || model->no_growth ? "capacity" : NULL;
+}
+
+/* Each schedule in turn skips the names that it remembers. */
+static uint64_t unused_number(struct contract_model *model, const struct model_schedules *targets)
+{
+    for (size_t i = 0; i < targets->n && model->rules >= 5;) {
+        char name[CONTRACT_TEXT];
+        contract_firing_name(&(struct contract_firing){.trigger = model->next_token}, name);
+        if (model_occurrence(targets->at[i], name) == NULL) {
+            i++;
+        } else {
+            model->next_token++;
+            model->counts.names_skipped++;
+        }
+    }
+    return model->next_token++;
+}
+
+static void open_triggers(struct contract_model *model, const struct model_schedules *targets,
+                          const struct contract_command *command, struct contract_answer *answer)
+{
+    uint64_t number = unused_number(model, targets);
+    for (size_t i = 0; i < targets->n; i++) {
+        struct contract_schedule *schedule = targets->at[i];
+        struct contract_firing firing = model_ledger_planned(schedule, 0, 0);
+        model_plan_trigger_now(model, schedule, &firing);
+        firing.trigger = number;
+        firing.rerun_of_s = command->rerun_of_s;
+        firing.is_forced = command->force;
+        model_text(firing.key, command->key);
+        const struct contract_firing_answer added = model_ledger_answer(schedule, model_ledger_add(schedule, &firing));
+        answer->has_firing = true;
+        answer->firing = i == 0 ? added : answer->firing;
+        model_tell(model, CONTRACT_EVENT_TRIGGERED, schedule->id)->firing = added;
+        schedule->timetable.idle_since_s = 0;
+        model_ledger_tidy(model, schedule);
+    }
+}
+
+void model_trigger(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
+{
+    const struct model_schedules targets = triggered_by(model, command->name);
+    const char *refusal = targets.n == 0 ? "no_timetable" : NULL;
+    for (size_t i = 0; i < targets.n && !answer->repeated; i++) {
+        (void)answer_repeat(targets.at[i], command->key, answer);
+    }
+    for (size_t i = 0; i < targets.n && !answer->repeated && refusal == NULL; i++) {
+        refusal = refuse_trigger(model, targets.at[i], command->rerun_of_s, answer);
+    }
+    if (refusal != NULL) {
+        answer->code = refusal;
+        return;
+    }
+    if (!answer->repeated) {
+        open_triggers(model, &targets, command, answer);
+    }
+    bool is_rolling = !model_text_equal(targets.at[targets.n - 1]->id, command->name);
+    answer->n_affected = is_rolling ? (uint32_t)targets.n : 0;
+}
+
+/* ---- stop ---- */
+
+static void bar(struct contract_model *model, struct contract_schedule *schedule, const char *name)
+{
+    if (model_occurrence(schedule, name) == NULL) {
+        model_remember(schedule, name)->run_token = model->next_token++;
+    }
+    model_occurrence(schedule, name)->is_barred = true;
+}
+
+/* The occurrence of the first live grant that has one; "": none. */
+static const char *running_round(const struct model_schedules *all)
+{
+    for (size_t i = 0; i < all->n; i++) {
+        for (const struct contract_run *run = all->at[i]->runs; run < all->at[i]->runs + all->at[i]->n_runs; run++) {
+            if (run->has_slot && run->body.occurrence[0] != '\0') {
+                return run->body.occurrence;
+            }
+        }
+    }
+    return "";
+}
+
+static void bar_round(struct contract_model *model, struct contract_schedule *schedule, const char *round)
+{
+    const struct contract_occurrence *known = model_occurrence(schedule, round);
+    if (round[0] != '\0' && (known == NULL || (!known->has_succeeded && !model_runs_now(schedule, known)))) {
+        bar(model, schedule, round);
+        model_trim_occurrences(model, schedule);
+    }
+}
+
+static void stop_grants(struct contract_model *model, struct contract_schedule *schedule,
+                        const struct contract_command *command, struct contract_answer *answer)
+{
+    for (const struct contract_run *run = schedule->runs; run < schedule->runs + schedule->n_runs; run++) {
+        if (run->has_slot && run->body.occurrence[0] != '\0' &&
+            !model_occurrence(schedule, run->body.occurrence)->is_barred) {
+            bar(model, schedule, run->body.occurrence);
+            model_ledger_settle_occurrence(model, schedule, run->body.occurrence);
+            answer->n_affected++;
+        }
+    }
+    model_ledger_tidy(model, schedule);
+    for (struct contract_run *run = schedule->runs; run < schedule->runs + schedule->n_runs; run++) {
+        if (run->has_slot) {
+            REQUIRE(answer->n_revoked < CONTRACT_SLOTS);
+            model_revoke_run(model, schedule, run, command, answer);
+            answer->revoked[answer->n_revoked++] = run;
+        }
+    }
+}
+
+static bool is_cancellable(const struct contract_firing *firing)
+{
+    return model_firing_is(firing, "open") && !firing->is_ahead &&
+           (firing->trigger != 0 || strstr("skipped frozen drained", firing->reason) == NULL);
+}
+
+static void cancel_firings(struct contract_model *model, struct contract_schedule *schedule,
+                           struct contract_answer *answer)
+{
+    for (size_t i = schedule->n_firings; i > 0; i--) {
+        char name[CONTRACT_TEXT];
+        if (!is_cancellable(&schedule->firings[i - 1])) {
+            continue;
+        }
+        contract_firing_name(&schedule->firings[i - 1], name);
+        bar(model, schedule, name);
+        model_ledger_settle_occurrence(model, schedule, name);
+        answer->n_affected++;
+        model_trim_occurrences(model, schedule);
+    }
+    model_ledger_tidy(model, schedule);
+}
+
+void model_stop(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
+{
+    const struct model_schedules all = model_schedules_of(model, command->name);
+    answer->code = all.n == 0 ? "not_found" : "done";
+    const char *round = running_round(&all);
+    for (size_t i = 0; i < all.n; i++) {
+        bar_round(model, all.at[i], round);
+        if (model_live(all.at[i]) > 0) {
+            stop_grants(model, all.at[i], command, answer);
+        } else if (!model_is_idle_job(model, all.at[i]->id)) {
+            cancel_firings(model, all.at[i], answer);
+        }
+    }
+}
+
+/* ---- resume ---- */
+
+void model_resume(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
+{
+    const struct model_schedules all = model_schedules_of(model, command->name);
+    for (size_t i = 0; i < all.n; i++) {
+        if (all.at[i]->rolling.halt.token != 0) {
+            model_end_halt(model, all.at[i]);
+            answer->n_affected++;
+        }
+    }
+    answer->code = all.n == 0 ? "not_found" : "done";
+}

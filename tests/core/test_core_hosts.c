@@ -1,0 +1,308 @@
+/* Agents and drains at their limits, and the declarers that follow them. The reference model covers the other rules. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "core/hosts.h"
+#include "firings.h"
+
+static struct command heartbeat_of(const char *host, const char *jobs)
+{
+    return (struct command){.kind = COMMAND_HEARTBEAT,
+                            .heartbeat = {.host = slice_of(host),
+                                          .agent = slice_of("a"),
+                                          .report = {.version = slice_of("1"),
+                                                     .forget_after_ms = 1000,
+                                                     .jobs = slice_of(jobs),
+                                                     .cannot_start = slice_of("")}}};
+}
+
+static struct fleet_notes beat(struct fixture *f, const char *host, const char *jobs, bool is_stopping)
+{
+    struct command command = heartbeat_of(host, jobs);
+    command.heartbeat.is_stopping = is_stopping;
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+    return f->outcome.fleet;
+}
+
+/* In the current entry, and without the fixture's checks of the whole table. */
+static enum outcome_code apply_bare(struct fixture *f, struct command command)
+{
+    lock_table_apply(f->table, &f->context, &command, &f->outcome);
+    return f->outcome.code;
+}
+
+static struct declaration every_s(uint64_t s, bool keeps_existing)
+{
+    return (struct declaration){.definition = every((struct timetable_definition){.every_ms = s * 1000}),
+                                .keeps_existing = keeps_existing};
+}
+
+static const char *name_of(char name[16], unsigned number)
+{
+    (void)snprintf(name, 16, "h%05u", number);
+    return name;
+}
+
+static void a_forgotten_canary_gives_way_to_the_remaining_agents(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    uint64_t epoch = beat(&f, "stable", "job\n", false).declare_epoch;
+    expect_code(firings_put(&f, "stable", every_s(60, false)), OUTCOME_DONE);
+    (void)beat(&f, "canary", "job\n", false);
+    assert_int_equal(firings_put(&f, "canary", every_s(30, false))->notes.n_conflicts, 1);
+    (void)beat(&f, "canary", "job\n", true);
+    assert_int_equal(firings_put(&f, "stable", every_s(60, true))->notes.declaration, DECLARATION_DIFFERS);
+    assert_int_equal(beat(&f, "stable", "job\n", false).declare_epoch, epoch);
+    expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("canary")}}),
+                OUTCOME_DONE);
+    assert_int_not_equal(beat(&f, "stable", "job\n", false).declare_epoch, epoch);
+    assert_int_equal(firings_put(&f, "stable", every_s(60, true))->notes.declaration, DECLARATION_DECLARED);
+    fixture_close(&f);
+}
+
+static void a_withdrawn_canary_gives_way_although_its_predecessor_is_remembered(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    uint64_t epoch = beat(&f, "stable", "job\n", false).declare_epoch;
+    expect_code(firings_put(&f, "stable", every_s(60, false)), OUTCOME_DONE);
+    (void)beat(&f, "replaced", "job\n", false);
+    expect_code(firings_put(&f, "replaced", every_s(30, false)), OUTCOME_DONE);
+    (void)beat(&f, "replaced", "job\n", true);
+    (void)beat(&f, "canary", "job\n", false);
+    expect_code(firings_put(&f, "canary", every_s(30, false)), OUTCOME_DONE);
+    assert_false(firings_delete(&f, "canary", false)->is_timetable_gone);
+    assert_int_not_equal(beat(&f, "stable", "job\n", false).declare_epoch, epoch);
+    assert_int_equal(firings_put(&f, "stable", every_s(60, true))->notes.declaration, DECLARATION_DECLARED);
+    fixture_close(&f);
+}
+
+static void a_timetable_stays_until_the_last_of_many_hosts_withdraws(void **state)
+{
+    (void)state;
+    char name[16];
+    for (unsigned over = 0; over <= 1; over++) {
+        unsigned n = LIMIT_DECLARERS + LIMIT_UNLISTED + over;
+        struct fixture f;
+        firings_open(&f);
+        for (unsigned i = 0; i < n; i++) {
+            assert_false(firings_put(&f, name_of(name, i), every_s(60, false))->repeated);
+        }
+        assert_true(firings_put(&f, name, every_s(60, false))->repeated);
+        for (unsigned i = 0; i < n; i++) {
+            assert_int_equal(firings_delete(&f, name_of(name, i), false)->is_timetable_gone, i == n - 1 && over == 0);
+        }
+        fixture_close(&f);
+    }
+}
+
+static void an_unlisted_host_follows_presence_once_it_has_an_agent(void **state)
+{
+    (void)state;
+    struct fixture f;
+    char name[16];
+    firings_open(&f);
+    for (unsigned i = 0; i <= LIMIT_DECLARERS; i++) {
+        expect_code(firings_put(&f, name_of(name, i), every_s(60, false)), OUTCOME_DONE);
+    }
+    (void)beat(&f, name, "job\n", false);
+    assert_false(firings_put(&f, name, every_s(60, true))->repeated);
+    assert_true(firings_put(&f, name, every_s(60, true))->repeated);
+    (void)beat(&f, name, "job\n", true);
+    for (unsigned i = 0; i < LIMIT_DECLARERS; i++) {
+        assert_int_equal(firings_delete(&f, name_of(name, i), false)->is_timetable_gone, i == LIMIT_DECLARERS - 1);
+    }
+    fixture_close(&f);
+}
+
+static void agents_and_drains_are_bounded(void **state)
+{
+    (void)state;
+    struct fixture f;
+    char name[16];
+    firings_open(&f);
+    for (unsigned i = 0; i <= LIMIT_AGENTS; i++) {
+        assert_int_equal(apply_bare(&f, heartbeat_of(name_of(name, i), "job\n")),
+                         i < LIMIT_AGENTS ? OUTCOME_DONE : OUTCOME_CAPACITY);
+    }
+    assert_string_equal(f.outcome.field, "agents");
+    for (unsigned i = 0; i <= LIMIT_DRAINS; i++) {
+        const struct command drain = {.kind = COMMAND_PUT_DRAIN,
+                                      .put_drain = {slice_of(name_of(name, i)), slice_of("ops"), slice_of("why"), 0}};
+        assert_int_equal(apply_bare(&f, drain), i < LIMIT_DRAINS ? OUTCOME_DONE : OUTCOME_CAPACITY);
+    }
+    struct lock_table *copy = table_copy(f.table);
+    expect_equal_digests(f.table, copy);
+    lock_table_close(copy);
+    fixture_close(&f);
+}
+
+static void the_agents_of_a_host_are_bounded(void **state)
+{
+    (void)state;
+    struct fixture f;
+    char name[16];
+    firings_open(&f);
+    for (unsigned i = 0; i <= LIMIT_HOST_AGENTS; i++) {
+        struct command command = heartbeat_of("host", "job\n");
+        command.heartbeat.agent = slice_of(name_of(name, i));
+        assert_int_equal(apply_bare(&f, command), i < LIMIT_HOST_AGENTS ? OUTCOME_DONE : OUTCOME_CAPACITY);
+    }
+    assert_string_equal(f.outcome.field, "host_agents");
+    fixture_close(&f);
+}
+
+static void listed_jobs_are_bounded(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct buffer jobs;
+    char name[16];
+    firings_open(&f);
+    buffer_init(&jobs);
+    for (unsigned i = 0; i < LIMIT_LISTED_JOBS / LIMIT_AGENT_JOBS; i++) {
+        buffer_clear(&jobs);
+        for (unsigned j = 0; j < LIMIT_AGENT_JOBS; j++) {
+            buffer_printf(&jobs, "%02u%04u\n", i, j);
+        }
+        struct command command = heartbeat_of(name_of(name, i), "");
+        command.heartbeat.report.jobs = buffer_slice(&jobs);
+        assert_int_equal(apply_bare(&f, command), OUTCOME_DONE);
+    }
+    assert_int_equal(apply_bare(&f, heartbeat_of("new", "job\n")), OUTCOME_CAPACITY);
+    assert_string_equal(f.outcome.field, "jobs");
+    assert_int_equal(apply_bare(&f, heartbeat_of(name, "job\n")), OUTCOME_DONE); /* it frees its old list */
+    buffer_close(&jobs);
+    fixture_close(&f);
+}
+
+static void a_frozen_image_keeps_what_is_forgotten_meanwhile(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)beat(&f, "h1", "job\n", false);
+    struct lock_table *before = table_copy(f.table);
+    struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+    (void)beat(&f, "h1", "other\n", true);
+    expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("h1")}}),
+                OUTCOME_DONE);
+    struct lock_table *loaded = table_load(frozen);
+    lock_table_thaw(f.table, frozen);
+    expect_equal_digests(before, loaded);
+    lock_table_close(before);
+    lock_table_close(loaded);
+    fixture_close(&f);
+}
+
+static void declare_many(struct fixture *f, unsigned n)
+{
+    char name[16];
+    for (unsigned i = 0; i < n; i++) {
+        expect_code(firings_put(f, name_of(name, i), every_s(DAY_S, false)), OUTCOME_DONE);
+    }
+}
+
+static void an_author_is_listed_although_no_more_hosts_can_be_remembered(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    declare_many(&f, LIMIT_DECLARERS + LIMIT_UNLISTED + 1);
+    assert_int_equal(firings_put(&f, "author", every_s(30, false))->notes.declaration, DECLARATION_DECLARED);
+    assert_true(firings_put(&f, "author", every_s(30, false))->repeated);
+    fixture_close(&f);
+}
+
+static void a_stale_unlisted_host_is_recorded_again(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    declare_many(&f, LIMIT_DECLARERS);
+    assert_false(firings_put(&f, "unlisted", every_s(DAY_S, false))->repeated);
+    for (int64_t day = 1; day < 20; day++) {
+        firings_tick_at(&f, day * DAY_S);
+        declare_many(&f, LIMIT_DECLARERS);
+    }
+    assert_false(firings_put(&f, "unlisted", every_s(DAY_S, false))->repeated);
+    assert_true(firings_put(&f, "unlisted", every_s(DAY_S, false))->repeated);
+    fixture_close(&f);
+}
+
+static void an_unlisted_host_is_recorded_under_any_wall_clock(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (int64_t is_late = 0; is_late <= 1; is_late++) {
+        firings_open(&f);
+        const struct command put = firings_put_command(&f, "unlisted", every_s(DAY_S, false));
+        f.wall_ahead_ms = is_late * (INT64_MAX / 8);
+        for (unsigned i = 0; i < LIMIT_DECLARERS; i++) {
+            char name[16];
+            struct command listed = put;
+            listed.put_timetable.holder = slice_of(name_of(name, i));
+            expect_code(fixture_apply(&f, &listed), OUTCOME_DONE);
+        }
+        assert_false(fixture_apply(&f, &put)->repeated);
+        assert_true(fixture_apply(&f, &put)->repeated);
+        fixture_close(&f);
+    }
+}
+
+static void a_time_out_ignores_an_impossible_last_heartbeat(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct agent_view agent;
+    firings_open(&f);
+    (void)beat(&f, "h1", "job\n", false);
+    (void)apply_bare(&f, (struct command){COMMAND_AGENT_TIMEOUT, .agent_timeout = {slice_of("h1"), slice_of("a"),
+                                                                                   .last_seen_wall_ms = INT64_MAX}});
+    assert_int_equal(lock_table_job_agents(f.table, slice_of("job"), 1, &agent), 1);
+    assert_int_equal(agent.image->state, AGENT_DOWN);
+    assert_int_equal(agent.image->seen_wall_ms, firings_wall_ms(&f));
+    fixture_close(&f);
+}
+
+static void an_agent_finds_no_trigger_of_another_job(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct host_view host;
+    struct timetable_view view;
+    firings_open_with(&f, MINUTELY);
+    expect_code(firings_trigger(&f, "key"), OUTCOME_DONE);
+    (void)beat(&f, "h2", "a\nz\n", false);
+    assert_true(lock_table_host(f.table, slice_of("h2"), &host));
+    assert_false(lock_table_next_triggered_job(f.table, host.agents[0].jobs, slice_of(NULL), &view));
+    fixture_close(&f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_forgotten_canary_gives_way_to_the_remaining_agents),
+        cmocka_unit_test(a_withdrawn_canary_gives_way_although_its_predecessor_is_remembered),
+        cmocka_unit_test(a_timetable_stays_until_the_last_of_many_hosts_withdraws),
+        cmocka_unit_test(an_unlisted_host_follows_presence_once_it_has_an_agent),
+        cmocka_unit_test(agents_and_drains_are_bounded),
+        cmocka_unit_test(the_agents_of_a_host_are_bounded),
+        cmocka_unit_test(listed_jobs_are_bounded),
+        cmocka_unit_test(a_frozen_image_keeps_what_is_forgotten_meanwhile),
+        cmocka_unit_test(an_author_is_listed_although_no_more_hosts_can_be_remembered),
+        cmocka_unit_test(a_stale_unlisted_host_is_recorded_again),
+        cmocka_unit_test(an_unlisted_host_is_recorded_under_any_wall_clock),
+        cmocka_unit_test(a_time_out_ignores_an_impossible_last_heartbeat),
+        cmocka_unit_test(an_agent_finds_no_trigger_of_another_job),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,1023 @@
+/* The state of a job, with all its timing. Each look also checks that the cached scan agrees with a fresh derivation. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "core/status.h"
+#include "firings.h"
+
+#define HOURLY ((struct timetable_definition){.every_ms = HOUR_MS, .window_ms = 10 * MINUTE_MS})
+
+static struct job_survey survey; /* both of the last look */
+static struct job_status job;
+
+static struct status_time now_of(const struct fixture *f)
+{
+    return (struct status_time){.now_ms = f->now_ms, .wall_ms = firings_wall_ms(f)};
+}
+
+static int64_t wall_of(int64_t s)
+{
+    return (T0_S + s) * 1000;
+}
+
+/* Returns the selected ids, each followed by a space. */
+static const char *scan_all(struct fixture *f, struct status_scan *scan)
+{
+    static char ids[256];
+    size_t len = 0;
+    ids[0] = 0;
+    for (struct status_match match; !scan->is_done;) {
+        if (status_scan_step(f->table, scan, now_of(f), &match)) {
+            len += (size_t)snprintf(ids + len, sizeof ids - len, "%.*s ", SLICE_PRINT(match.id));
+            assert_true(len < sizeof ids);
+        }
+    }
+    return ids;
+}
+
+static const char *look(struct fixture *f)
+{
+    struct status_scan scan = {.filter.states = JOB_STATES_ALL};
+    const char *ids = scan_all(f, &scan);
+    struct status_scan count = {0};
+    for (struct status_match match; !count.is_done;) {
+        assert_false(status_count_step(f->table, &count, now_of(f), &match));
+    }
+    assert_memory_equal(count.counts, scan.counts, sizeof scan.counts);
+    job_survey_begin(&survey, f->table, NULL, slice_of("job"));
+    while (!job_survey_step(&survey, f->table, now_of(f))) {
+    }
+    bool is_job = status_of_job(f->table, &survey, now_of(f), &job);
+    assert_string_equal(ids, is_job ? "job " : "");
+    assert_true(!is_job || scan.counts[job.state] == 1);
+    return is_job ? job_state_names[job.state] : "no job";
+}
+#define expect_state(f, name) assert_string_equal(look(f), name)
+#define expect_since(f, name, s)                                                                                       \
+    do {                                                                                                               \
+        expect_state(f, name);                                                                                         \
+        assert_int_equal(job.since_wall_ms, wall_of(s));                                                               \
+    } while (0)
+
+struct beat {
+    const char *host;
+    const char *agent; /* "a" when NULL */
+    const char *jobs;  /* "job" when NULL */
+    bool cannot_start;
+    bool is_stopping;
+};
+
+static void beat(struct fixture *f, struct beat given)
+{
+    const struct agent_report report = {.version = slice_of("1"),
+                                        .forget_after_ms = HOUR_MS,
+                                        .jobs = slice_of(given.jobs != NULL ? given.jobs : "job\n"),
+                                        .cannot_start = slice_of(given.cannot_start ? "job no such file\n" : "")};
+    const struct command command = {.kind = COMMAND_HEARTBEAT,
+                                    .heartbeat = {.host = slice_of(given.host),
+                                                  .agent = slice_of(given.agent != NULL ? given.agent : "a"),
+                                                  .report = report,
+                                                  .is_stopping = given.is_stopping}};
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
+static void time_out(struct fixture *f, const char *host)
+{
+    const struct command command = {.kind = COMMAND_AGENT_TIMEOUT,
+                                    .agent_timeout = {.host = slice_of(host), .agent = slice_of("a")}};
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
+static void declare(struct fixture *f, const char *host, uint64_t estimate_ms)
+{
+    const struct declaration declaration = {
+        .definition = every(HOURLY), .has_estimate = estimate_ms != 0, .info.estimate_ms = estimate_ms};
+    expect_code(firings_put(f, host, declaration), OUTCOME_DONE);
+}
+
+/* Agents on h1 and h2 declare the job. */
+static void open_with_agents(struct fixture *f)
+{
+    firings_open(f);
+    beat(f, (struct beat){.host = "h1"});
+    beat(f, (struct beat){.host = "h2"});
+    declare(f, "h1", 0);
+    declare(f, "h2", 0);
+}
+
+/* Cluster time stands still meanwhile. */
+static void outage(struct fixture *f, int64_t s)
+{
+    fixture_tick(f);
+    f->wall_ahead_ms += s * 1000 - 1;
+    f->now_ms++;
+    expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_LEADER}), OUTCOME_DONE);
+}
+
+static void entry_at(struct fixture *f, int64_t s)
+{
+    firings_at(f, s);
+    fixture_tick(f);
+}
+
+static uint64_t grant_for_an_hour(struct fixture *f, const char *holder)
+{
+    return fixture_grant(f, (struct ask){.holder = holder, .ttl_ms = HOUR_MS});
+}
+
+/* ---- failing, new and ok ---- */
+
+static void only_a_success_ends_a_row_of_problems(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, HOURLY);
+    firings_tick_at(&f, 0);
+    expect_state(&f, "new");
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    expect_since(&f, "ok", 0);
+    firings_tick_at(&f, 3600);
+    const struct run_report report = {.message = slice_of("disk full"), .has_exit_code = true, .exit_code = 3};
+    (void)firings_report(&f, firings_grant(&f, (struct firing_ask){.at_s = 3600}), RUN_FAILED, report);
+    expect_since(&f, "failing", 3600);
+    expect_text(job.history.problem.view.message, "disk full");
+    firings_tick_at(&f, 7200);
+    firings_tick_at(&f, 7802);
+    expect_since(&f, "failing", 3600);
+    assert_int_equal(job.history.n_problems, 2);
+    assert_int_equal(job.history.problem.view.record.reason, FIRING_REASON_NOBODY_ASKED);
+    assert_int_equal(job.history.problem_wall_ms, wall_of(7802));
+
+    firings_tick_at(&f, 10800);
+    (void)fixture_put_freeze(&f, "j*", HOUR_MS / 2);
+    expect_code(firings_acquire(&f, (struct firing_ask){.at_s = 10800}), OUTCOME_FROZEN);
+    expect_since(&f, "paused", 10800);
+    firings_tick_at(&f, 12600);
+    expect_since(&f, "failing", 3600);
+    assert_int_equal(job.history.n_problems, 2);
+
+    char name[FIRING_NAME_BYTES];
+    expect_code(firings_trigger(&f, "key"), OUTCOME_DONE);
+    const struct firing_view trigger = firings_record(&f, 0);
+    (void)firing_name(&trigger.record, name);
+    uint64_t token = firings_grant(&f, (struct firing_ask){.occurrence = name});
+    expect_state(&f, "failing");
+    (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
+    expect_since(&f, "ok", 12600);
+    firings_tick_at(&f, 14400);
+    firings_run(&f, 14400, RUN_SUCCEEDED);
+    expect_since(&f, "ok", 12600);
+    assert_int_equal(job.history.n_problems, 0);
+    assert_int_equal(job.history.problem_wall_ms, wall_of(7802));
+    fixture_close(&f);
+}
+
+static void a_failed_attempt_is_no_problem_while_another_may_follow(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f,
+                      (struct timetable_definition){.every_ms = HOUR_MS, .window_ms = MINUTE_MS, .max_attempts = 2});
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    firings_tick_at(&f, 3600);
+    firings_run(&f, 3600, RUN_FAILED);
+    expect_state(&f, "ok");
+    firings_tick_at(&f, 3662);
+    expect_since(&f, "failing", 3662);
+    fixture_close(&f);
+}
+
+static void a_stopped_firing_keeps_its_time_when_its_window_ends(void **state)
+{
+    (void)state;
+    const struct command stop = {
+        .kind = COMMAND_REVOKE,
+        .revoke = {
+            .schedule_id = slice_of("job"), .actor = slice_of("ops"), .reason = slice_of("test"), .is_stop = true}};
+    for (int attempts = 0; attempts <= 1; attempts++) {
+        struct fixture f;
+        firings_open_with(
+            &f, (struct timetable_definition){.every_ms = HOUR_MS, .window_ms = MINUTE_MS, .max_attempts = 2});
+        firings_tick_at(&f, 0);
+        if (attempts > 0) {
+            firings_run(&f, 0, RUN_FAILED);
+        }
+        expect_code(fixture_apply(&f, &stop), OUTCOME_DONE);
+        expect_since(&f, "failing", 0);
+        firings_tick_at(&f, 62);
+        expect_since(&f, "failing", 0);
+        fixture_close(&f);
+    }
+}
+
+static void since_stays_when_misses_become_a_range(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    firings_tick_at(&f, 0);
+    for (int64_t i = 1; i <= 2 * (int64_t)LIMIT_SINGLE_MISSES; i++) {
+        firings_tick_at(&f, 60 * i + 2);
+        expect_since(&f, "failing", 62);
+        assert_int_equal(job.history.n_problems, i);
+    }
+    fixture_close(&f);
+}
+
+static void fail_to_start(struct fixture *f, const char *host)
+{
+    uint64_t token = firings_grant(f, (struct firing_ask){.holder = host, .is_provisional = true});
+    (void)firings_report(f, token, RUN_ABANDONED, (struct run_report){.message = slice_of("not found")});
+}
+
+static void an_open_firing_fails_when_it_can_start_nowhere(void **state)
+{
+    (void)state;
+    for (int second_tries = 0; second_tries <= 1; second_tries++) {
+        struct fixture f;
+        open_with_agents(&f);
+        firings_tick_at(&f, 0);
+        fail_to_start(&f, "h1");
+        firings_at(&f, 29);
+        expect_state(&f, "new");
+        if (second_tries) {
+            fail_to_start(&f, "h2");
+        } else {
+            firings_at(&f, 30);
+        }
+        expect_since(&f, "failing", 0);
+        assert_int_equal(job.history.problem.view.record.state, FIRING_OPEN);
+        firings_tick_at(&f, 602);
+        expect_since(&f, "failing", 0);
+        expect_text(job.history.problem.view.message, "not found");
+        fixture_close(&f);
+    }
+}
+
+static void agents_that_cannot_start_a_job_warn_before_its_firing(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    beat(&f, (struct beat){.host = "h1", .cannot_start = true});
+    expect_state(&f, "new");
+    assert_int_equal(job.cause.kind, CAUSE_NONE);
+    beat(&f, (struct beat){.host = "h2", .cannot_start = true});
+    expect_state(&f, "new");
+    assert_int_equal(job.cause.kind, CAUSE_CANNOT_START);
+    firings_tick_at(&f, 0);
+    expect_since(&f, "failing", 0);
+    expect_text(job.history.problem.view.message, "no such file");
+    fixture_close(&f);
+}
+
+static void without_a_timetable_the_last_run_decides(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    expect_state(&f, "no job");
+    firings_at(&f, 0);
+    uint64_t token = grant_for_an_hour(&f, "h1");
+    expect_state(&f, "new");
+    (void)fixture_release(&f, "job", token, RUN_FAILED);
+    expect_since(&f, "failing", 0);
+    (void)fixture_run(&f, NULL, RUN_ABANDONED);
+    (void)fixture_expire(&f, NULL);
+    fixture_tick(&f);
+    expect_since(&f, "failing", 0);
+    assert_int_equal(job.history.n_problems, 2);
+    assert_true(job.history.problem.has_expired);
+    firings_at(&f, 100);
+    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    expect_since(&f, "ok", 100);
+
+    struct policy policy = policy_default();
+    policy.expected_every_ms = HOUR_MS;
+    (void)fixture_put(&f, "job", policy);
+    firings_at(&f, 3699);
+    expect_state(&f, "ok");
+    firings_at(&f, 3701);
+    expect_since(&f, "failing", 3700);
+    assert_int_equal(job.cause.kind, CAUSE_OVERDUE);
+    fixture_close(&f);
+}
+
+/* ---- stuck ---- */
+
+static void a_run_is_stuck_beyond_its_expected_duration(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    firings_at(&f, 0);
+    uint64_t token = grant_for_an_hour(&f, "h1");
+    entry_at(&f, 100);
+    expect_state(&f, "new"); /* nothing is expected yet */
+    (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
+    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)grant_for_an_hour(&f, "h1");
+    entry_at(&f, 100 + 3 * 100 + 60);
+    expect_state(&f, "ok");
+    entry_at(&f, 461);
+    expect_since(&f, "stuck", 460);
+    assert_int_equal(job.cause.kind, CAUSE_OVERRUN);
+
+    declare(&f, "h1", 200000);
+    entry_at(&f, 100 + 2 * 200 + 60);
+    expect_state(&f, "ok");
+    entry_at(&f, 561);
+    expect_since(&f, "stuck", 560);
+    fixture_close(&f);
+}
+
+static void a_run_is_stuck_while_its_agent_is_down(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    beat(&f, (struct beat){.host = "h1", .agent = "of-another-team", .jobs = "other\n"});
+    (void)grant_for_an_hour(&f, "h1");
+    firings_at(&f, 0);
+    time_out(&f, "h1");
+    expect_since(&f, "stuck", 0);
+    assert_int_equal(job.cause.kind, CAUSE_HOST_DOWN);
+    expect_text(job.cause.holder, "h1");
+    beat(&f, (struct beat){.host = "h1"});
+    expect_state(&f, "new");
+    beat(&f, (struct beat){.host = "h1", .is_stopping = true}); /* a job survives its agent */
+    expect_state(&f, "new");
+    fixture_close(&f);
+}
+
+static void the_cache_follows_a_holder_whose_agent_does_not_list_the_job(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    beat(&f, (struct beat){.host = "h1", .jobs = "other\n"});
+    (void)grant_for_an_hour(&f, "h1");
+    expect_state(&f, "new");
+    time_out(&f, "h1");
+    expect_state(&f, "stuck");
+    fixture_close(&f);
+}
+
+/* ---- no_host ---- */
+
+static void a_job_has_no_host_two_minutes_after_the_last_one_left(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    time_out(&f, "h1");
+    firings_at(&f, 200);
+    expect_state(&f, "new");
+    const struct command drain = {.kind = COMMAND_PUT_DRAIN,
+                                  .put_drain = {slice_of("h2"), slice_of("ops"), slice_of("why"), 0}};
+    expect_code(fixture_apply(&f, &drain), OUTCOME_DONE);
+    firings_at(&f, 319);
+    expect_state(&f, "new");
+    firings_at(&f, 320); /* without an entry */
+    expect_since(&f, "no_host", 320);
+
+    (void)fixture_put_freeze(&f, "*", HOUR_MS);
+    expect_state(&f, "paused");
+    (void)fixture_delete_freeze(&f, "*");
+    firings_tick_at(&f, 700); /* a miss */
+    (void)fixture_apply(&f, &(struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("h1")}});
+    expect_since(&f, "no_host", 320);
+    declare(&f, "cron-host", 0);
+    expect_state(&f, "failing");
+    fixture_close(&f);
+}
+
+/* ---- bad days ---- */
+
+static void an_outage_makes_no_run_stuck(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    declare(&f, "h1", 1000);
+    firings_at(&f, 0);
+    (void)grant_for_an_hour(&f, "h1");
+    firings_at(&f, 10);
+    outage(&f, 300);
+    expect_state(&f, "new");
+    entry_at(&f, 363);
+    expect_state(&f, "stuck");
+    fixture_close(&f);
+}
+
+static void agents_get_time_to_return_after_an_outage(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    firings_at(&f, 0);
+    time_out(&f, "h1");
+    time_out(&f, "h2");
+    firings_at(&f, 100);
+    outage(&f, 60);
+    firings_at(&f, 189);
+    expect_state(&f, "new");
+    firings_at(&f, 190);
+    expect_since(&f, "no_host", 120);
+    outage(&f, 60);
+    expect_since(&f, "no_host", 120);
+    fixture_close(&f);
+}
+
+/* ---- which schedules are jobs, and the scan ---- */
+
+static void a_deleted_timetable_leaves_no_job_until_it_runs_again(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, HOURLY);
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_FAILED);
+    expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
+    expect_state(&f, "no job");
+    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    expect_state(&f, "ok");
+    fixture_close(&f);
+}
+
+static void a_scan_counts_what_it_covers_and_selects_by_its_filter(void **state)
+{
+    (void)state;
+    struct fixture f;
+    char id[32];
+    firings_open(&f);
+    for (int i = 0; i < 300; i++) {
+        (void)snprintf(id, sizeof id, "%s.Job-%03d", i < 200 ? "db" : "web", i);
+        firings_at(&f, i);
+        uint64_t token = fixture_grant(&f, (struct ask){.id = id, .ttl_ms = MINUTE_MS});
+        (void)fixture_release(&f, id, token, i % 100 == 99 ? RUN_FAILED : RUN_SUCCEEDED);
+    }
+    struct status_scan scan = {.filter = {.states = JOB_STATES_PROBLEM, .after_id = slice_of("db.Job-099")}};
+    assert_string_equal(scan_all(&f, &scan), "db.Job-199 web.Job-299 ");
+    assert_int_equal(scan.counts[JOB_FAILING], 3);
+    assert_int_equal(scan.counts[JOB_OK], 297);
+    scan = (struct status_scan){
+        .prefix = slice_of("db."), .search = slice_of("jOB-19"), .filter.states = JOB_STATES_PROBLEM};
+    assert_string_equal(scan_all(&f, &scan), "db.Job-199 ");
+    assert_int_equal(scan.counts[JOB_OK], 9);
+    for (int64_t early_ms = 0; early_ms <= 1; early_ms++) {
+        scan = (struct status_scan){.filter = {.states = JOB_STATES_ALL, .problem_wall_ms = wall_of(199) - early_ms}};
+        assert_string_equal(scan_all(&f, &scan), early_ms == 0 ? "web.Job-299 " : "db.Job-199 web.Job-299 ");
+    }
+    fixture_close(&f);
+}
+
+/* ---- rolling jobs ---- */
+
+/* "job@HOST", and `end`. Valid until the next call. */
+static const char *member_id(const char *host, const char *end)
+{
+    static char id[32];
+    (void)snprintf(id, sizeof id, "job@%s%s", host, end);
+    return id;
+}
+
+static void join(struct fixture *f, const char *host, bool halts)
+{
+    beat(f, (struct beat){.host = host, .jobs = member_id(host, "\n")});
+    struct command command = firings_put_command(f, host, (struct declaration){.definition = every(HOURLY)});
+    command.put_timetable.schedule_id = slice_of(member_id(host, ""));
+    command.put_timetable.has_constraints = true;
+    command.put_timetable.constraints = (struct constraints){.job = slice_of("job"), .parallel = 1, .halts = halts};
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
+static void open_rolling(struct fixture *f, bool halts)
+{
+    firings_open(f);
+    join(f, "h1", halts);
+    join(f, "h2", halts);
+}
+
+/* No firing may be left out. */
+static void tick_all_at(struct fixture *f, int64_t s)
+{
+    struct name_copy id = {0};
+    firings_at(f, s);
+    for (struct timetable_plan plan; lock_table_plan_after(f->table, name_copy_get(&id), &plan);) {
+        bool is_due = plan.next_s <= T0_S + s;
+        name_copy_set(&id, plan.schedule_id);
+        const struct tick_command tick = {.schedule_id = name_copy_get(&id),
+                                          .hash = plan.hash,
+                                          .expected_next_s = plan.next_s,
+                                          .next_s = plan.next_s + (is_due ? 3600 : 0),
+                                          .instants_s = &plan.next_s,
+                                          .n_instants = is_due ? 1 : 0};
+        (void)fixture_apply(f, &(struct command){.kind = COMMAND_TICK, .tick = tick});
+    }
+}
+
+/* For the current firing. */
+static const struct outcome *member_ask(struct fixture *f, const char *host, enum firing_reason decline)
+{
+    int64_t at_s = (firings_wall_ms(f) / 1000 - T0_S) / 3600 * 3600;
+    struct command command = firings_acquire_command(f, (struct firing_ask){.holder = host, .at_s = at_s});
+    command.acquire.schedule_id = slice_of(member_id(host, ""));
+    command.acquire.decline = decline;
+    return fixture_apply(f, &command);
+}
+
+static void member_run(struct fixture *f, const char *host, enum run_outcome outcome)
+{
+    expect_code(member_ask(f, host, FIRING_REASON_NONE), OUTCOME_DONE);
+    expect_code(fixture_release(f, member_id(host, ""), f->outcome.grant.token, outcome), OUTCOME_DONE);
+}
+
+static void forget(struct fixture *f, const char *host)
+{
+    expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of(host)}}),
+                OUTCOME_DONE);
+}
+
+static void a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    member_run(&f, "h2", RUN_FAILED);
+    for (int64_t s = 0; s <= 3600; s += 3600) {
+        expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_FROZEN);
+        tick_all_at(&f, s + 3600);
+        expect_since(&f, "failing", 0);
+        assert_int_equal(job.cause.kind, CAUSE_HALT);
+        expect_text(job.history.problem.view.record.holder, "h2");
+        assert_int_equal(job.problem_round->key.planned_s, T0_S);
+        assert_int_equal(job.problem_round->notes[1].reason, FIRING_REASON_HALTED);
+        assert_int_equal(job.round->counts[ROUND_WAITING], 2);
+    }
+    expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_FROZEN);
+    member_run(&f, "h2", RUN_SUCCEEDED);
+    expect_state(&f, "failing");
+    expect_text(job.history.problem.view.message, "halted by h2");
+    assert_int_equal(job.history.n_problems, 2);
+    assert_false(slice_is_present(job.halt.host));
+    firings_at(&f, 7300);
+    member_run(&f, "h1", RUN_SUCCEEDED);
+    expect_since(&f, "ok", 7300);
+    expect_text(job.history.problem.view.record.holder, "h2");
+    assert_int_equal(round_state(job.round), FIRING_SUCCEEDED);
+    fixture_close(&f);
+}
+
+static void a_halt_shows_although_its_host_is_paused_or_forgotten(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    member_run(&f, "h2", RUN_FAILED);
+    (void)fixture_put_freeze(&f, "job@h2", HOUR_MS);
+    expect_state(&f, "failing");
+    time_out(&f, "h2");
+    forget(&f, "h2");
+    expect_since(&f, "failing", 0);
+    expect_text(job.halt.host, "h2");
+    (void)fixture_apply(&f, &(struct command){.kind = COMMAND_RESUME, .resume = {slice_of("job")}});
+    expect_state(&f, "new");
+    fixture_close(&f);
+}
+
+static void paused_and_skipped_hosts_count_only_if_all_are(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
+    tick_all_at(&f, 0);
+    member_run(&f, "h1", RUN_SUCCEEDED);
+    member_run(&f, "h2", RUN_FAILED);
+    (void)fixture_put_freeze(&f, "job@h1", MINUTE_MS);
+    expect_state(&f, "failing");
+    (void)fixture_put_freeze(&f, "job@h2", MINUTE_MS);
+    expect_state(&f, "paused");
+    (void)fixture_delete_freeze(&f, "job@h1");
+    expect_state(&f, "ok");
+    assert_int_equal(job.history.n_problems, 1);
+
+    tick_all_at(&f, 3600);
+    (void)member_ask(&f, "h2", FIRING_REASON_SKIPPED);
+    expect_state(&f, "ok");
+    (void)member_ask(&f, "h1", FIRING_REASON_SKIPPED);
+    tick_all_at(&f, 7200);
+    expect_since(&f, "failing", 0);
+    assert_int_equal(job.history.n_problems, 1);
+    uint64_t token = member_ask(&f, "h1", FIRING_REASON_NONE)->grant.token;
+    expect_code(member_ask(&f, "h2", FIRING_REASON_NONE), OUTCOME_GROUP_FULL);
+    (void)fixture_release(&f, "job@h1", token, RUN_SUCCEEDED);
+    expect_since(&f, "failing", 0);
+    fixture_close(&f);
+}
+
+static void a_member_that_is_down_is_a_problem_unless_it_is_drained(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    member_run(&f, "h1", RUN_SUCCEEDED);
+    time_out(&f, "h2");
+    firings_at(&f, 200);
+    expect_since(&f, "failing", 0);
+    assert_int_equal(job.cause.kind, CAUSE_MEMBER_DOWN);
+    expect_text(job.halt.host, "h2");
+    (void)fixture_apply(
+        &f, &(struct command){.kind = COMMAND_PUT_DRAIN,
+                              .put_drain = {slice_of("h2"), slice_of("ops"), slice_of("why"), HOUR_MS / 2}});
+    expect_state(&f, "ok");
+    assert_int_equal(round_state(job.round), FIRING_SUCCEEDED);
+    tick_all_at(&f, 700);
+    join(&f, "h2", true);
+    tick_all_at(&f, 3000);
+    expect_state(&f, "new");
+    fixture_close(&f);
+}
+
+static void a_rolling_job_has_no_host_only_when_all_are_gone(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    member_run(&f, "h1", RUN_SUCCEEDED);
+    beat(&f, (struct beat){.host = "h2", .jobs = "job@h2\n", .is_stopping = true});
+    firings_at(&f, 200);
+    expect_state(&f, "new");
+    tick_all_at(&f, 700);
+    expect_since(&f, "failing", 602);
+    expect_text(job.cause.holder, "h2");
+    time_out(&f, "h1");
+    firings_at(&f, 820);
+    expect_since(&f, "no_host", 820);
+    forget(&f, "h2");
+    forget(&f, "h1");
+    expect_since(&f, "no_host", 820);
+    fixture_close(&f);
+}
+
+static void a_host_with_the_plain_job_is_a_part_and_a_conflict(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)fixture_put(&f, "job", policy_default());
+    beat(&f, (struct beat){.host = "old"});
+    declare(&f, "old", 0);
+    expect_state(&f, "new");
+    join(&f, "h1", false);
+    tick_all_at(&f, 0);
+    member_run(&f, "h1", RUN_SUCCEEDED);
+    tick_all_at(&f, 700);
+    expect_state(&f, "failing");
+    expect_text(job.cause.holder, "old");
+    assert_int_equal(job.n_conflicts, 1);
+    assert_int_equal(job.round->n_hosts, 2);
+    beat(&f, (struct beat){.host = "old", .jobs = "other\n"});
+    expect_code(firings_delete(&f, "old", false), OUTCOME_DONE);
+    expect_state(&f, "ok");
+    assert_int_equal(job.n_conflicts, 0);
+    join(&f, "h2", true);
+    expect_state(&f, "new");
+    assert_true(job.constraints.halts && job.n_conflicts == 1);
+    fixture_close(&f);
+}
+
+static void count_host(void *arg, struct slice host, const struct firing_view *firing)
+{
+    (void)host;
+    *(size_t *)arg += firing->record.state == FIRING_MISSED ? 1 : 0;
+}
+
+static void a_large_job_is_read_in_steps(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct job_host hosts[STATUS_DETAILS];
+    char host[16];
+    firings_open(&f);
+    for (int i = 0; i < 150; i++) {
+        (void)snprintf(host, sizeof host, "h%03d", i);
+        join(&f, host, false);
+    }
+    tick_all_at(&f, 0);
+    member_run(&f, "h140", RUN_FAILED);
+    tick_all_at(&f, 700);
+    expect_state(&f, "failing");
+    expect_text(job.cause.holder, "h140");
+    expect_text(name_copy_get(&job.round->notes[0].host), "h140");
+    assert_int_equal(status_job_hosts(f.table, &survey, hosts), STATUS_DETAILS);
+    expect_text(hosts[STATUS_DETAILS - 1].name, "h140");
+
+    size_t n_missed = 0;
+    struct round_reader reader = {.walk.job = survey.walk.job, .on_host = count_host, .arg = &n_missed};
+    for (size_t n_before = 0; !reader.is_done; n_before = reader.n_read) {
+        (void)round_reader_step(f.table, &reader);
+        assert_in_range(reader.n_read - n_before, 1, 149);
+    }
+    assert_int_equal(n_missed, 149);
+    fixture_close(&f);
+}
+
+/* ---- rare states ---- */
+
+static void the_cache_follows_an_outage_that_is_recorded_late(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct policy policy = policy_default();
+    policy.expected_every_ms = HOUR_MS;
+    firings_open(&f);
+    (void)fixture_put(&f, "job", policy);
+    entry_at(&f, 0);
+    f.wall_is_agreed = false;
+    outage(&f, 7200);
+    expect_state(&f, "new");
+    f.wall_is_agreed = true;
+    fixture_tick(&f);
+    expect_state(&f, "failing");
+    fixture_close(&f);
+}
+
+static void the_cache_follows_agents_with_very_many_jobs(void **state)
+{
+    (void)state;
+    struct fixture f;
+    static char jobs[8 * LIMIT_AGENT_JOBS + 1];
+    open_with_agents(&f);
+    (void)grant_for_an_hour(&f, "h1");
+    expect_state(&f, "new");
+    for (unsigned list = 0; list < 3; list++) {
+        for (size_t i = 0; i < LIMIT_AGENT_JOBS; i++) {
+            (void)snprintf(jobs + 8 * i, 9, "%u-%05zu\n", list % 10, i % 100000);
+        }
+        beat(&f, (struct beat){.host = "large", .jobs = jobs});
+    }
+    time_out(&f, "h1");
+    expect_state(&f, "stuck");
+    fixture_close(&f);
+}
+
+static void the_ledger_knows_the_duration_of_a_forgotten_run(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, HOURLY);
+    firings_tick_at(&f, 0);
+    uint64_t token = firings_grant(&f, (struct firing_ask){0});
+    firings_at(&f, 5);
+    (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
+    fixture_run_strings(&f, (struct span){1, LIMIT_RUNS_PER_SCHEDULE}, RUN_FAILED);
+    expect_state(&f, "ok");
+    assert_int_equal(job.usual_ms, 5000);
+    fixture_close(&f);
+}
+
+static void a_failure_whose_run_is_forgotten_dates_from_its_firing(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    firings_run(&f, 0, RUN_FAILED);
+    fixture_run_strings(&f, (struct span){1, LIMIT_RUNS_PER_SCHEDULE}, RUN_FAILED);
+    declare(&f, "h1", 0);
+    firings_tick_at(&f, 10);
+    expect_since(&f, "failing", 0);
+    fixture_close(&f);
+}
+
+static void a_halt_outlasts_its_run(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct ask ask = {.id = "job@h1", .ttl_ms = MINUTE_MS};
+    open_rolling(&f, true);
+    for (unsigned i = 0; i <= LIMIT_RUNS_PER_SCHEDULE; i++) {
+        firings_at(&f, i);
+        (void)fixture_release(&f, ask.id, fixture_grant(&f, ask), i == 0 ? RUN_FAILED : RUN_ABANDONED);
+    }
+    expect_since(&f, "failing", 0);
+    assert_int_equal(job.history.problem_wall_ms, wall_of(0));
+    fixture_close(&f);
+}
+
+static void a_lock_without_an_end_is_never_stuck(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    const struct acquire_command endless = {slice_of("job"), slice_of("h1"), .idempotency_key = slice_of("key"),
+                                            .is_endless = true};
+    expect_code(fixture_apply(&f, &(struct command){COMMAND_ACQUIRE, .acquire = endless}), OUTCOME_DONE);
+    entry_at(&f, DAY_S);
+    expect_state(&f, "ok");
+    fixture_close(&f);
+}
+
+static void a_job_without_firings_fails_as_soon_as_it_can_start_nowhere(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    struct command put = firings_put_command(&f, "h1", (struct declaration){.definition = every(HOURLY)});
+    put.put_timetable.facts.declared_next_s = FIRING_NEVER_S;
+    expect_code(fixture_apply(&f, &put), OUTCOME_DONE);
+    expect_state(&f, "new");
+    beat(&f, (struct beat){.host = "h1", .cannot_start = true});
+    expect_state(&f, "failing");
+    fixture_close(&f);
+}
+
+static void an_unlisted_declarer_without_an_agent_is_a_host(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct job_host hosts[STATUS_DETAILS];
+    firings_open(&f);
+    for (unsigned i = 0; i <= STATUS_DETAILS; i++) {
+        const char host[] = {(char)('z' - i), 0};
+        beat(&f, (struct beat){.host = host});
+        declare(&f, host, 0);
+        time_out(&f, host);
+    }
+    firings_at(&f, 200);
+    expect_state(&f, "no_host");
+    assert_int_equal(status_job_hosts(f.table, &survey, hosts), STATUS_DETAILS);
+    expect_text(hosts[STATUS_DETAILS - 1].name, "y");
+    declare(&f, "cron-host", 0);
+    expect_state(&f, "new");
+    fixture_close(&f);
+}
+
+/* A member without an agent, and with a timetable whose next firing is given. */
+static void join_until(struct fixture *f, const char *host, int64_t next_s)
+{
+    struct command put = firings_put_command(f, host, (struct declaration){.definition = every(HOURLY)});
+    put.put_timetable.schedule_id = slice_of(member_id(host, ""));
+    put.put_timetable.facts.declared_next_s = next_s;
+    put.put_timetable.has_constraints = true;
+    put.put_timetable.constraints = (struct constraints){.job = slice_of("job"), .parallel = PARALLEL_ALL};
+    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
+}
+
+static void the_shown_runs_and_holders_are_bounded(void **state)
+{
+    (void)state;
+    struct fixture f;
+    static struct job_firing firings[STATUS_RECENT];
+    firings_open(&f);
+    fixture_slots(&f, LIMIT_SLOTS);
+    (void)fixture_take_many(&f, LIMIT_SLOTS);
+    expect_state(&f, "new");
+    assert_int_equal(status_recent_firings(f.table, &survey, firings), STATUS_DETAILS);
+    join_until(&f, "m", T0_S);
+    expect_code(member_ask(&f, "m", FIRING_REASON_NONE), OUTCOME_DONE);
+    expect_state(&f, "new");
+    assert_int_equal(job.n_holders, LIMIT_SLOTS);
+    fixture_close(&f);
+}
+
+static void members_may_have_no_next_firing(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    join_until(&f, "h1", 0);
+    join_until(&f, "h2", FIRING_NEVER_S);
+    expect_state(&f, "new");
+    assert_int_equal(job.next_s, 0);
+    fixture_close(&f);
+}
+
+static void a_run_far_ahead_is_no_round(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
+    tick_all_at(&f, 0);
+    const struct timetable_definition definition = every(HOURLY);
+    struct command command = firings_acquire_command(&f, (struct firing_ask){.at_s = DAY_S});
+    command.acquire.schedule_id = slice_of("job@h1");
+    firings_resolve(&definition, T0_S + DAY_S, &command.acquire.facts);
+    expect_code(fixture_release(&f, "job@h1", fixture_apply(&f, &command)->grant.token, RUN_FAILED), OUTCOME_DONE);
+    expect_state(&f, "new");
+    assert_int_equal(job.round->key.planned_s, T0_S);
+    fixture_close(&f);
+}
+
+static void a_skip_hides_no_outage(void **state)
+{
+    (void)state;
+    struct fixture f;
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    struct firing_view view;
+    open_rolling(&f, false);
+    firings_at(&f, 599);
+    struct command command = firings_tick_command_of(&f, slice_of("job@h1"), instants_s);
+    command.tick.outage_from_ms = wall_of(-10);
+    command.tick.outage_to_ms = wall_of(599);
+    (void)fixture_apply(&f, &command);
+    expect_state(&f, "new");
+    uint64_t token = member_ask(&f, "h1", FIRING_REASON_NONE)->grant.token;
+    command = (struct command){COMMAND_RELEASE, .release = {slice_of("job@h1"), token, true, RUN_ABANDONED,
+                                                            .report.failure = FIRING_REASON_SKIPPED}};
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    assert_int_equal(lock_table_firings(f.table, slice_of("job@h1"), 1, &view), 1);
+    assert_int_equal(view.record.reason, FIRING_REASON_SERVICE_DOWN);
+    fixture_close(&f);
+}
+
+static void a_freeze_or_the_job_may_end_between_two_steps(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct status_scan scan = {.filter.states = JOB_STATES_ALL};
+    struct status_match match;
+    firings_open(&f);
+    join_until(&f, "h1", T0_S);
+    (void)fixture_put_freeze(&f, "job@h1", HOUR_MS);
+    expect_state(&f, "paused");
+    (void)fixture_delete_freeze(&f, "job@h1");
+    assert_true(status_of_job(f.table, &survey, now_of(&f), &job));
+    assert_int_equal(job.state, JOB_NEW);
+
+    assert_false(status_scan_step(f.table, &scan, now_of(&f), &match));
+    job_survey_begin(&survey, f.table, NULL, slice_of("job"));
+    (void)fixture_apply(&f, &(struct command){COMMAND_PURGE_SCHEDULE, .purge_schedule = {slice_of("job@h1")}});
+    assert_string_equal(scan_all(&f, &scan), "");
+    while (!job_survey_step(&survey, f.table, now_of(&f))) {
+    }
+    assert_false(status_of_job(f.table, &survey, now_of(&f), &job));
+    fixture_close(&f);
+}
+
+static void only_the_freeze_of_a_restore_shows_as_one(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)fixture_take(&f, "h1");
+    (void)fixture_put_freeze(&f, "*", 1000);
+    assert_false(status_is_restored(f.table));
+    lock_table_revive(f.table, &(struct revival){.wall_ms = wall_of(0), .reason = slice_of("restored")});
+    assert_true(status_is_restored(f.table));
+    fixture_close(&f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_success_ends_a_row_of_problems),
+        cmocka_unit_test(a_failed_attempt_is_no_problem_while_another_may_follow),
+        cmocka_unit_test(a_stopped_firing_keeps_its_time_when_its_window_ends),
+        cmocka_unit_test(since_stays_when_misses_become_a_range),
+        cmocka_unit_test(an_open_firing_fails_when_it_can_start_nowhere),
+        cmocka_unit_test(agents_that_cannot_start_a_job_warn_before_its_firing),
+        cmocka_unit_test(without_a_timetable_the_last_run_decides),
+        cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
+        cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),
+        cmocka_unit_test(the_cache_follows_a_holder_whose_agent_does_not_list_the_job),
+        cmocka_unit_test(a_job_has_no_host_two_minutes_after_the_last_one_left),
+        cmocka_unit_test(an_outage_makes_no_run_stuck),
+        cmocka_unit_test(agents_get_time_to_return_after_an_outage),
+        cmocka_unit_test(a_deleted_timetable_leaves_no_job_until_it_runs_again),
+        cmocka_unit_test(a_scan_counts_what_it_covers_and_selects_by_its_filter),
+        cmocka_unit_test(a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim),
+        cmocka_unit_test(a_halt_shows_although_its_host_is_paused_or_forgotten),
+        cmocka_unit_test(paused_and_skipped_hosts_count_only_if_all_are),
+        cmocka_unit_test(a_member_that_is_down_is_a_problem_unless_it_is_drained),
+        cmocka_unit_test(a_rolling_job_has_no_host_only_when_all_are_gone),
+        cmocka_unit_test(a_host_with_the_plain_job_is_a_part_and_a_conflict),
+        cmocka_unit_test(a_large_job_is_read_in_steps),
+        cmocka_unit_test(the_cache_follows_an_outage_that_is_recorded_late),
+        cmocka_unit_test(the_cache_follows_agents_with_very_many_jobs),
+        cmocka_unit_test(the_ledger_knows_the_duration_of_a_forgotten_run),
+        cmocka_unit_test(a_failure_whose_run_is_forgotten_dates_from_its_firing),
+        cmocka_unit_test(a_halt_outlasts_its_run),
+        cmocka_unit_test(a_lock_without_an_end_is_never_stuck),
+        cmocka_unit_test(a_job_without_firings_fails_as_soon_as_it_can_start_nowhere),
+        cmocka_unit_test(an_unlisted_declarer_without_an_agent_is_a_host),
+        cmocka_unit_test(the_shown_runs_and_holders_are_bounded),
+        cmocka_unit_test(members_may_have_no_next_firing),
+        cmocka_unit_test(a_run_far_ahead_is_no_round),
+        cmocka_unit_test(a_skip_hides_no_outage),
+        cmocka_unit_test(a_freeze_or_the_job_may_end_between_two_steps),
+        cmocka_unit_test(only_the_freeze_of_a_restore_shows_as_one),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
