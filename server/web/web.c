@@ -24,28 +24,29 @@
     ASSET(FILE, cluster, js, SCRIPT)                                                                                   \
     ASSET(FILE, connection, js, SCRIPT)                                                                                \
     ASSET(FILE, dashboard, css, STYLE)                                                                                 \
-    ASSET(FILE, details, js, SCRIPT)                                                                                   \
     ASSET(FILE, dialog, js, SCRIPT)                                                                                    \
     ASSET(FILE, docs, css, STYLE)                                                                                      \
     ASSET(FILE, dom, js, SCRIPT)                                                                                       \
     ASSET(FILE, firings, js, SCRIPT)                                                                                   \
     ASSET(FILE, freezes, js, SCRIPT)                                                                                   \
     ASSET(FILE, holders, js, SCRIPT)                                                                                   \
+    ASSET(FILE, hosts, js, SCRIPT)                                                                                     \
     ASSET(FILE, icon, svg, IMAGE)                                                                                      \
-    ASSET(FILE, incidents, js, SCRIPT)                                                                                 \
+    ASSET(FILE, job, js, SCRIPT)                                                                                       \
+    ASSET(FILE, jobs, js, SCRIPT)                                                                                      \
     ASSET(FILE, lane, js, SCRIPT)                                                                                      \
     ASSET(FILE, locks, js, SCRIPT)                                                                                     \
     ASSET(FILE, main, js, SCRIPT)                                                                                      \
-    ASSET(FILE, overdue, js, SCRIPT)                                                                                   \
     ASSET(FILE, pace, js, SCRIPT)                                                                                      \
     ASSET(FILE, pager, js, SCRIPT)                                                                                     \
-    ASSET(FILE, row, js, SCRIPT)                                                                                       \
-    ASSET(FILE, schedules, js, SCRIPT)                                                                                 \
+    ASSET(FILE, rounds, js, SCRIPT)                                                                                    \
+    ASSET(FILE, status, js, SCRIPT)                                                                                    \
     ASSET(FILE, stream, js, SCRIPT)                                                                                    \
     ASSET(FILE, style, css, STYLE)                                                                                     \
     ASSET(FILE, timeline, css, STYLE)                                                                                  \
     ASSET(FILE, timetables, js, SCRIPT)                                                                                \
-    ASSET(FILE, token, js, SCRIPT)
+    ASSET(FILE, token, js, SCRIPT)                                                                                     \
+    ASSET(FILE, totals, js, SCRIPT)
 
 #define TAKE_IN(symbol, path, type, file)                                                                              \
     __asm__(".pushsection .rodata\n"                                                                                   \

@@ -20,6 +20,7 @@ import reverse_proxy  # noqa: E402
 import scene  # noqa: E402
 import worker  # noqa: E402
 from test_disk import LedFromSmallDisk  # noqa: E402
+from test_rolling_upgrade import released  # noqa: E402
 from test_tokens import Guarded, TokenFile  # noqa: E402
 
 
@@ -41,10 +42,19 @@ class Orders:
             scene.play(self.clusters[-1].leader())
         return begun
 
+    def single(self):
+        return self._begin(harness.Cluster(1))
+
+    def half_upgraded(self):
+        cluster = harness.Cluster(key=True)
+        cluster["n3"].binary = released("0.4.0")
+        return self._begin(cluster)
+
     def guarded(self):
         tokens = TokenFile()
         reader = tokens.add("reader", "read")
-        return {**self._begin(Guarded(tokens, size=1)), "admin": tokens.secrets["root"], "reader": reader}
+        team = tokens.add("team", "read", "web.*")
+        return {**self._begin(Guarded(tokens, size=1)), "admin": tokens.secrets["root"], "reader": reader, "team": team}
 
     def small_disk(self):
         return self._begin(LedFromSmallDisk())

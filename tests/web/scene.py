@@ -1,7 +1,8 @@
-"""What the dashboard is to show: real locks, runs that ended in every way, policies, groups and freezes."""
+"""What the dashboard is to show: real locks, runs that ended in every way, policies, groups, freezes and hosts."""
 
 import concurrent.futures
 import http.client
+import time
 
 from harness import equal, wait_for
 
@@ -15,6 +16,7 @@ HOSTS = ("host-a", "host-b", "host-c", "db-primary.example.org")
 
 def run(node, schedule, holder, outcome, **fields):
     token = node.acquire(schedule, holder, 1200000, **fields).json["token"]
+    time.sleep(0.005)  # a run must outlast an estimate of 1 ms, also on a fast disk
     equal(node.release(schedule, token, outcome).status, 200, f"{schedule} {outcome}")
 
 
@@ -31,10 +33,21 @@ def policies(node):
         equal(node.request("PUT", f"/schedules/{schedule}", fields).status, 200, f"policy of {schedule}")
 
 
+def hosts(node):
+    """db-8 has stopped. db-9 runs a job and sends no further heartbeat, so it goes down."""
+    agent = {"agent": "main", "version": "0.9.9", "jobs": ["db-dump", "reindex"]}
+    unstartable = [{"id": "db-dump", "message": "<b>pg_dump</b>: not found"}]
+    stopped = {"host": "db-8", "cannot_start": unstartable}
+    for fields in (stopped, {**stopped, "stopping": True}, {"host": "db-9"}):
+        equal(node.request("POST", "/heartbeats", {**agent, **fields}).status, 200, f"the heartbeat of {fields['host']}")
+    equal(node.acquire("reindex", "db-9", 3600000).status, 201, "the lock of db-9")
+
+
 def play(node):
-    """Some seconds of a cluster's life. Afterwards two locks are held for long, one by somebody with a hostile name."""
+    """Some seconds of a cluster's life. Afterwards three locks are held for long, one by somebody with a hostile name."""
     equal(node.request("PUT", "/groups/heavy-io", {"slots": 4}).status, 200, "group")
     policies(node)
+    hosts(node)
     for number, holder in enumerate(HOSTS * 2):
         run(node, "nightly-backup", holder, "succeeded", occurrence=f"2026-01-0{number + 1}T02:00:00Z")
         run(node, "compaction", HOSTS[number % 2], "failed" if number % 3 == 0 else "succeeded", occurrence=str(number))

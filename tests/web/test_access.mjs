@@ -1,5 +1,5 @@
 // Tokens: asked for once, kept in the page's memory only.
-import { check, equal, live, lookForBarriers, open, order, shoot } from "./world.mjs";
+import { check, equal, live, lookForBarriers, open, order, request, shoot } from "./world.mjs";
 
 async function enter(page, token) {
     await page.locator("dialog").getByLabel("Token", { exact: true }).fill(token);
@@ -42,4 +42,29 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     await page.locator("dialog", { hasText: "requires an API token" }).waitFor();
     const others = page.faults.filter((fault) => !/status of (401|403)/.test(fault));
     equal(others, [], "faults of the page, but for what was refused");
+}
+
+export async function a_reader_with_prefixes_sees_its_jobs_and_their_hosts() {
+    const { nodes: { n1: at }, team, admin } = await order("guarded");
+    const send = (method, path, body) => request(method, at + path, body, { Authorization: `Bearer ${admin}` });
+    for (const name of ["web", "db"]) {
+        await send("POST", "/heartbeats", { host: `${name}-1`, agent: "main", version: "0.9.9", jobs: [`${name}.job`] });
+        await send("PUT", `/schedules/${name}.job/timetable`, { cron: "0 0 29 2 *", holder: `${name}-1` });
+    }
+    const page = await open(`${at}/#/jobs/web.job`); // as from a notification
+    await enter(page, team);
+    await page.getByRole("button", { name: "Pause…" }).click();
+    await page.locator("dialog").getByLabel("Your name").fill("ops");
+    await page.locator("dialog").getByLabel("Reason", { exact: true }).fill("maintenance");
+    await page.keyboard.press("Enter");
+    await page.locator("dialog .error", { hasText: "role" }).waitFor();
+    await page.keyboard.press("Escape");
+    await page.goto(`${at}/#/jobs/db.job`);
+    await page.locator("#attention li", { hasText: "prefixes" }).waitFor();
+    await shoot(page, "foreign-job");
+    await page.getByRole("link", { name: "All jobs" }).click();
+    await page.locator("#hosts tbody th").first().waitFor();
+    await page.locator("#jobs .name").first().waitFor();
+    equal(await page.locator("#jobs .name, #hosts tbody th").allInnerTexts(), ["web.job", "web-1"], "jobs and hosts");
+    equal(page.faults.filter((fault) => !/status of (401|403)/.test(fault)), [], "faults of the page, but for what was refused");
 }

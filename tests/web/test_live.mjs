@@ -23,14 +23,14 @@ export async function a_lock_appears_counts_down_truly_and_goes() {
     const really = status.holders[0].remaining_ms / 1000;
     check(shown > really - 10, `${shown} s are shown, ${really} s are left`);
     await page.locator(".activity li", { hasText: schedule }).waitFor();
-    const lane = page.locator(".lanes li", { hasText: schedule });
+    const lane = page.locator("#jobs li", { hasText: schedule });
     await lane.locator(".run.running").waitFor(); // it has no policy, and a lane
     await request("POST", `${at}/locks/${schedule}/renew`, { token: lock.token, ttl_ms: 7200000 });
     await until(async () => seconds(await left.innerText()) > 7000, "a renewal is seen");
     await request("DELETE", `${at}/locks/${schedule}?token=${lock.token}&outcome=failed`);
     await row(page, schedule).waitFor({ state: "detached" });
     await lane.locator(".run.failed").waitFor();
-    await page.locator("#attention", { hasText: schedule }).waitFor();
+    await lane.locator(".state", { hasText: "failing" }).waitFor();
     await close(page);
 }
 
@@ -118,7 +118,7 @@ export async function without_a_leader_it_shows_what_was_known_last() {
     equal(page.faults.filter((fault) => !fault.includes("503")), [], "faults of the page, but for refusals");
 }
 
-/** Whichever node's page it is; and a job that got no lock stays named until it gets one. */
+/** Whichever node's page it is. */
 export async function a_full_disk_of_the_leader_is_told_first_and_in_red() {
     const { cluster, nodes, leader } = await order("small_disk");
     const at = nodes[Object.keys(nodes).find((name) => name !== leader)];
@@ -130,11 +130,9 @@ export async function a_full_disk_of_the_leader_is_told_first_and_in_red() {
     await attention.locator("li.bad:first-child", { hasText: `${leader} has exhausted its disk reserve` }).waitFor();
     const acquire = () => request("POST", `${at}/locks/nightly`, { holder: "h", ttl_ms: 60000 });
     equal((await acquire()).status, 507, "a lock");
-    await attention.locator("li.bad", { hasText: "One schedule got no lock because of a capacity limit: nightly" }).waitFor();
     await shoot(page, "full-disk");
     await order("free_disk", { cluster });
     await attention.locator("li", { hasText: "exhausted its disk reserve" }).waitFor({ state: "detached" });
-    equal(await attention.locator("li").count(), 1, "what is left: nightly");
     equal((await acquire()).status, 201, "a lock");
     await attention.getByText("No problems.").waitFor();
     await close(page);

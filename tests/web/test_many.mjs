@@ -1,27 +1,43 @@
-// Five thousand schedules: the page asks for what is looked at, and finds the rest by name.
-import { shared } from "./shared.mjs";
-import { check, close, equal, live, open, order, until } from "./world.mjs";
+// Ten thousand jobs: the page asks for one page of them, finds the rest by name, and does not follow every event with a request.
+import { check, close, equal, live, open, order, request, shoot, until } from "./world.mjs";
 
-const COUNT = 5000;
+const COUNT = 10000;
 
-export async function thousands_of_schedules_stay_usable() {
-    const { cluster, at } = await shared();
+export async function thousands_of_jobs_stay_usable() {
+    const { cluster, nodes: { n1: at } } = await order("single");
     await order("many", { cluster, count: COUNT });
+    const fail = async (id) => {
+        const { json: lock } = await request("POST", `${at}/locks/${id}`, { holder: "h", ttl_ms: 600000 });
+        await request("DELETE", `${at}/locks/${id}?token=${lock.token}&outcome=failed`);
+    };
+    const ids = (first, count) => Array.from({ length: count }, (_, i) => `many.${String(first + i).padStart(5, "0")}`);
     const page = await open(at);
+    const names = page.locator("#jobs .name");
+    const shows = (wanted) => until(async () => String(await names.allInnerTexts()) === String(wanted), `the page from ${wanted[0]}`);
     await live(page);
-    const names = page.locator(".lanes .name");
-    await until(async () => (await names.count()) >= 50, "the first page");
-    check((await names.count()) < 100, "a page has an end");
-    await page.locator(".lanes li .chip:visible").first().waitFor();
-    const asked = new Set(page.asked.filter((path) => path.includes("/runs")));
-    check(asked.size < 50, `${asked.size} schedules were asked for, and less than 50 are in view`);
-    const first = await names.last().innerText();
-    await page.locator("#schedules").getByRole("button", { name: "Next page" }).click();
-    await until(async () => (await names.first().innerText()) > first, "the next page");
-    await page.getByLabel("Name begins with").fill(`many.0${COUNT - 1}`);
-    await until(async () => (await names.count()) === 1, "what is looked for");
-    equal(await names.innerText(), `many.0${COUNT - 1}`, "it is found");
-    await names.click();
-    await page.locator("dialog", { hasText: "No runs recorded." }).waitFor();
+    await shows(ids(0, 50));
+
+    const [began, before] = [performance.now(), page.asked.length];
+    for (const id of ids(9000, 70)) {
+        await fail(id);
+    }
+    await page.getByRole("button", { name: "70 failing" }).waitFor();
+    const loads = page.asked.slice(before).filter((path) => path.includes("state=stuck")).length;
+    check(loads <= 3 + (performance.now() - began) / 1000, `140 events caused ${loads} loads, which is more than one a second`);
+    await shows(ids(9000, 50));
+    await shoot(page, "many");
+    await page.setViewportSize({ width: 360, height: 740 });
+    await page.locator("#jobs").getByRole("button", { name: "Next page" }).click();
+    await shows([...ids(9050, 20), ...ids(0, 30)]);
+    await shoot(page, "many-phone");
+    await page.getByLabel("Search jobs").fill("Y.0777");
+    await shows(ids(7770, 10));
+    await names.last().click();
+    await page.locator("#job .state", { hasText: "new" }).waitFor();
+    await page.goBack();
+    await until(() => names.last().evaluate((one) => one === document.activeElement), "the search is kept, with the focus on the job");
+    await page.getByLabel("Search jobs").fill("no such job");
+    await page.getByText("No job matches.").waitFor();
+    equal(await names.count(), 0, "rows");
     await close(page);
 }

@@ -6,14 +6,15 @@ const SIZES = { wide: [1280, 900], phone: [360, 740] };
 
 async function settled(page) {
     await live(page);
+    await page.locator("#window").selectOption({ label: "1 hour" }); // the scene may be many minutes old
     await page.locator(".lanes li .run").first().waitFor();
     await page.locator(".freezes li").first().waitFor();
     await page.locator(".activity li").first().waitFor();
-    await page.locator("#attention li").first().waitFor();
+    await page.locator("#hosts tbody tr").first().waitFor();
 }
 
 const DIALOGS = {
-    schedule: (page) => page.locator(".lanes .name", { hasText: "compaction" }),
+    drain: (page) => page.getByRole("button", { name: "Drain db-8" }),
     revoke: (page) => page.locator(".locks").getByRole("button", { name: /^Revoke vacuum/ }),
     freeze: (page) => page.locator("#freeze"),
     unfreeze: (page) => page.getByRole("button", { name: "End the freeze of db-*" }),
@@ -49,51 +50,55 @@ export async function every_view_is_open_to_everybody_in_light_and_dark_wide_and
         await page.emulateMedia({ colorScheme: "dark" });
         await page.setViewportSize({ width: 360, height: 740 });
     }
+    await page.locator("#jobs .name", { hasText: "compaction" }).click();
+    await page.getByRole("region", { name: "Runs" }).waitFor();
+    await lookAt(page, "phone-dark-job");
     await close(page);
 }
 
 export async function what_operators_need_is_there() {
     const { at, leader } = await shared();
-    const page = await open(at, { height: 2400 }); // rows are loaded when they are seen, and other tests add theirs
+    const page = await open(at);
     await settled(page);
-    await page.locator("#attention", { hasText: "One schedule is overdue: reports" }).waitFor();
-    await page.locator("#attention", { hasText: "cleanup" }).waitFor();
     equal(await page.locator(".nodes li").count(), 3, "nodes");
     equal(await page.locator(".nodes li", { hasText: /Leader/ }).locator("strong").innerText(), leader, "who leads");
     equal(await page.locator(".nodes li", { hasText: "In sync" }).count(), 2, "who is in step");
-    const row = (name) => page.locator(".lanes li", { has: page.getByRole("button", { name, exact: true }) });
-    await row("compaction").locator(".chip", { hasText: "short estimate" }).waitFor();
-    await row("reports").locator(".chip", { hasText: "overdue" }).waitFor();
-    await row("cleanup").locator(".chip", { hasText: "last expired" }).waitFor();
+    const row = (name) => page.locator(`#jobs li[data-id="${name}"]`);
+    await row("reports").locator(".state", { hasText: "failing" }).waitFor();
+    await row("cleanup").locator(".state", { hasText: "failing" }).waitFor();
     equal(await row("compaction").locator(".run.failed").count(), 3, "failed runs");
     await row("rotate-certs").locator(".run.failed").waitFor();
     const lane = await row("rotate-certs").locator(".lane").getAttribute("aria-label");
-    check(/abandoned on host-c/.test(lane) && /failed on host-b/.test(lane), `the lane in words: ${lane}`);
-    await row("db-dump").locator(".chip", { hasText: "frozen" }).waitFor();
-    equal(await page.locator(".lanes .chip:visible", { hasText: "frozen" }).count(), 1, "frozen schedules");
+    check(/missed: .*could_not_start/.test(lane) && /failed on host-b/.test(lane), `the lane in words: ${lane}`);
+    equal(await page.locator("#jobs li:has(.state.warn) .name").allInnerTexts(), ["db-dump"], "paused jobs");
     await row("ship-logs").locator(".forgotten").waitFor();
     equal(await page.locator(".forgotten").count(), 1, "lanes that don't know everything");
-    // One colour a holder, wherever it stands.
-    const named = page.locator(".holder", { hasText: /^host-a$/ });
-    const colours = await named.evaluateAll((found) => found.map((one) => getComputedStyle(one).backgroundColor));
-    equal(new Set(colours).size, 1, "colours of host-a");
+    const colours = (where) => page.locator(`${where} .holder`, { hasText: /^host-b$/ })
+        .evaluateAll((found) => [...new Set(found.map((one) => getComputedStyle(one).backgroundColor))]);
+    const inList = await colours("#overview");
+    await page.goto(`${at}/#/jobs/compaction`);
+    await page.reload(); // now other hosts are seen first
+    await page.locator("#job .chip", { hasText: "too short" }).waitFor();
+    await page.locator("#job dd", { hasText: "heavy-io" }).waitFor();
+    check(inList.length === 1, `colours of host-b: ${inList}`);
+    equal(await colours("#job"), inList, "the colour of host-b on another page");
     await close(page);
 }
 
-export async function holders_seen_together_look_different() {
+export async function numbered_hosts_look_different() {
     const { at } = await shared();
-    const names = Array.from({ length: 16 }, () => unique("node"));
+    const names = Array.from({ length: 12 }, () => unique("node"));
     await Promise.all(names.map((name) => request("POST", `${at}/locks/on-${name}`, { holder: name, ttl_ms: 600000 })));
     for (const scheme of ["light", "dark"]) {
         const page = await open(at, { scheme });
         await live(page);
-        await page.locator(".locks .holder", { hasText: names.at(-1) }).waitFor();
-        const looks = await page.locator(".locks .holder").evaluateAll((found) => found.map((one) => {
+        const shown = page.locator(".locks .holder", { hasText: /^node-/ });
+        await until(async () => (await shown.count()) === names.length, "all are listed");
+        const looks = await shown.evaluateAll((found) => found.map((one) => {
             const { backgroundColor, backgroundImage } = getComputedStyle(one);
             return [one.textContent, backgroundColor + backgroundImage];
         }));
         const holders = new Map(looks);
-        check(holders.size >= names.length, `${holders.size} holders`);
         equal(new Set(holders.values()).size, holders.size, `looks of ${holders.size} holders`);
         await shoot(page, `holders-${scheme}`);
         await close(page);
@@ -121,11 +126,11 @@ export async function hostile_names_stay_text() {
     await page.locator(".locks", { hasText: "<img/src=x/onerror=document.title='hit'>" }).waitFor();
     await page.locator(".freezes", { hasText: "</li><script>document.title = 'hit'</script><b>bold</b>" }).waitFor();
     for (const name of ["mirror", "reports"]) {
-        await page.locator(".lanes .name", { hasText: name }).click();
-        await page.locator("dialog", { hasText: name === "mirror" ? "<i>1</i>" : "</li><script>" }).waitFor();
-        const made = page.locator("main :is(b, i, script, img), dialog :is(b, i, script, img)");
+        await page.locator("#jobs .name", { hasText: name }).click();
+        await page.locator("#job", { hasText: name === "mirror" ? "<i>1</i>" : "</li><script>" }).waitFor();
+        const made = page.locator("main :is(b, i, script, img)");
         equal(await made.count(), 0, "elements made of text");
-        await page.keyboard.press("Escape");
+        await page.goBack();
     }
     check(!(await page.title()).includes("hit"), "no script ran");
     await close(page);
@@ -155,13 +160,16 @@ export async function the_keyboard_alone_reaches_everything() {
     }
     check(total >= 20, `only ${total} elements can have the focus`);
     equal(missed, [], "what wasn't reached, or doesn't show that it has the focus");
-    const name = page.locator(".locks .name").first();
-    await name.focus();
+    await page.locator("#jobs .name", { hasText: "vacuum" }).focus();
     await page.keyboard.press("Enter");
-    await page.locator("dialog").waitFor();
+    const pause = page.getByRole("button", { name: "Pause…" });
+    await pause.waitFor();
+    await page.keyboard.press("Tab"); // from the heading
+    await page.keyboard.press("Enter");
+    await page.locator("dialog", { hasText: "Pause vacuum" }).waitFor();
     await page.keyboard.press("Escape");
     await page.locator("dialog").waitFor({ state: "detached" });
-    check(await name.evaluate((one) => one === document.activeElement), "the focus is back where it was");
+    check(await pause.evaluate((one) => one === document.activeElement), "the focus is back where it was");
     await close(page);
 }
 

@@ -2,11 +2,12 @@
 import * as access from "./test_access.mjs";
 import * as actions from "./test_actions.mjs";
 import * as docs from "./test_docs.mjs";
-import * as firings from "./test_firings.mjs";
+import * as jobs from "./test_jobs.mjs";
 import * as live from "./test_live.mjs";
 import * as many from "./test_many.mjs";
 import * as proxies from "./test_proxies.mjs";
+import * as rounds from "./test_rounds.mjs";
 import * as views from "./test_views.mjs";
 import { runAll } from "./world.mjs";
 
-await runAll({ ...views, ...live, ...actions, ...firings, ...many, ...access, ...docs, ...proxies });
+await runAll({ ...views, ...live, ...actions, ...jobs, ...rounds, ...many, ...access, ...docs, ...proxies });

@@ -1,14 +1,22 @@
-// What admins do here: revoke a lock, freeze, end a freeze, and trigger a firing.
+// What admins do here: pause, resume, stop or trigger a job; end a halt; revoke a lock; freeze; drain or forget a host.
 import { ask, OWN_ORIGIN } from "./api.js";
-import { countdown } from "./clock.js";
+import { countdown, duration, moment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
 import { el } from "./dom.js";
+import { isRolling } from "./status.js";
 
 const HOUR_MS = 3600000;
+const LISTED_HOSTS = 20; // that a job's status has at most
 const LENGTHS = [
     ["30 minutes", HOUR_MS / 2], ["1 hour", HOUR_MS], ["2 hours", 2 * HOUR_MS], ["4 hours", 4 * HOUR_MS],
     ["12 hours", 12 * HOUR_MS], ["1 day", 24 * HOUR_MS], ["7 days", 168 * HOUR_MS],
 ];
+
+const lengthField = (...first) => field("Duration", "ttl_ms", el("select", {}, ...first,
+    ...LENGTHS.map(([name, ms]) => el("option", { value: ms, selected: first.length === 0 && ms === HOUR_MS }, name))));
+
+const putFreeze = (scope, { actor, reason, ttl_ms }) =>
+    ask("PUT", `/freezes/${encodeURIComponent(scope)}`, { actor, reason, ttl_ms: Number(ttl_ms) });
 
 /** `remaining` is what is left of the lock in milliseconds; without an end there is nothing to wait for, forced or not. */
 export function askRevoke(lock, remaining, done) {
@@ -46,23 +54,19 @@ export function askRevoke(lock, remaining, done) {
     look();
 }
 
-export function askFreeze(scope, done) {
+export function askFreeze(done) {
     question("Freeze", {
         content: [
             el("p", {}, "No new lock is granted in the scope until the freeze ends. Running jobs continue and can renew."),
             field("Scope", "scope", el("input", {
-                required: true, value: scope, maxlength: 257, pattern: "\\*|[A-Za-z0-9][A-Za-z0-9._:@~\\-]*\\*?",
+                required: true, maxlength: 257, pattern: "\\*|[A-Za-z0-9][A-Za-z0-9._:@~\\-]*\\*?",
                 autocomplete: "off", spellcheck: "false", title: "*, a schedule, or a prefix followed by *",
             }), "A schedule, a prefix such as db-*, or * for all schedules."),
-            field("Duration", "ttl_ms", el("select", {},
-                ...LENGTHS.map(([name, ms]) => el("option", { value: ms, selected: ms === HOUR_MS }, name)))),
+            lengthField(),
             ...whoAndWhy(),
         ],
         verb: "Freeze",
-        act: async ({ scope: what, ttl_ms, actor, reason }) => {
-            await ask("PUT", `/freezes/${encodeURIComponent(what)}`, { actor, reason, ttl_ms: Number(ttl_ms) });
-            done();
-        },
+        act: (values) => putFreeze(values.scope, values).then(done),
     });
 }
 
@@ -79,15 +83,124 @@ export function askUnfreeze(freeze, done) {
     });
 }
 
-export function askTrigger(id) {
-    const key = crypto.getRandomValues(new Uint32Array(4)).join("-"); // submitting again after a timeout opens no second firing
-    question(`Trigger ${id}`, {
+export function askPause(id, done) {
+    question(`Pause ${id}`, {
         content: [
-            el("p", {}, "Opens an extra firing now, which one of the agents that have this job runs. Planned firings are unaffected."),
+            el("p", {}, "Freezes the job: no host starts it until the pause ends. A run that has started continues."),
+            lengthField(),
             ...whoAndWhy(),
         ],
-        verb: "Trigger",
+        verb: "Pause",
+        act: (values) => putFreeze(id, values).then(done),
+    });
+}
+
+export function askResume(id, freeze, done) {
+    question(`Resume ${id}`, {
+        content: [
+            el("p", {}, `${freeze.actor} paused it: “${freeze.reason}”.`),
+            freeze.scope.endsWith("*") && el("p", { class: "warning" }, `This ends the freeze of ${freeze.scope}, so it resumes every job in that scope.`),
+        ],
+        verb: freeze.scope.endsWith("*") ? `Resume all of ${freeze.scope}` : "Resume",
+        act: () => ask("DELETE", `/freezes/${encodeURIComponent(freeze.scope)}`).then(done),
+    });
+}
+
+export function askEndHalt(halt, done) {
+    question(`Resume ${halt.job}`, {
+        content: [
+            el("p", {}, `Ends every halt that a failure of ${halt.job} caused. Hosts that wait for their turn start within seconds.`),
+            el("p", { class: "warning" }, `First check that ${halt.host} is healthy.`),
+        ],
+        verb: "End the halt",
+        act: () => ask("DELETE", `/schedules/${encodeURIComponent(halt.job)}/halt`).then(done),
+    });
+}
+
+/** A cluster without status (`job` is null) has no stop route either, so there it revokes `locks`. */
+export function askStop({ id, job }, locks, done) {
+    const name = encodeURIComponent(id);
+    question(`Stop ${id}`, {
+        content: [
+            el("p", {}, "Revokes the lock wherever the job runs, and the run counts as failed. The agent and baton run then end the job; ",
+                "any other client has to end it itself when its next renewal fails."),
+            el("p", {}, job === null ? "Until all nodes are upgraded, a host can start the firing again if it has attempts left."
+                : "No other host starts this firing. If it is still waiting, it is cancelled."),
+            job?.constraints?.on_error === "stop" && el("p", { class: "warning" },
+                "A stopped run halts the job until that host succeeds or you end the halt."),
+            ...whoAndWhy(),
+        ],
+        verb: "Stop",
+        isDanger: true,
+        act: ({ actor, reason }) => (job !== null ? ask("POST", `/schedules/${name}/stop`, { actor, reason })
+            : Promise.all(locks.map(({ token }) => ask("POST", `/locks/${name}/revoke`, { actor, reason, token })))).then(done),
+    });
+}
+
+/** What would keep a triggered firing from starting now, as far as the job's status tells. */
+function obstacleOf(job, host) {
+    if (job?.freeze) {
+        return "The job is paused.";
+    }
+    if (job?.halt && job.halt.host !== host) {
+        return `The job is halted by ${job.halt.host}.`;
+    }
+    if (job?.hosts?.every(({ state }) => state === null)) {
+        return "No agent has reported this job, and cron does not run triggers.";
+    }
+    if (job?.state === "no_host" || (job?.hosts?.length < LISTED_HOSTS && job.hosts.every(({ state, drained }) => state !== "up" || drained))) {
+        return "No host of this job is up and undrained.";
+    }
+    return job?.holders.length > 0 && "The job is running.";
+}
+
+/** `job` is null if the cluster has no status. `instant` names a firing to rerun, and `host` one host of a rolling job. */
+export function askTrigger({ id, job, timetable }, done, instant, host) {
+    const key = crypto.getRandomValues(new Uint32Array(4)).join("-"); // submitting again after a timeout opens no second firing
+    const obstacle = obstacleOf(job, host);
+    const target = host ? `${id}@${host}` : id;
+    const runner = host ?? (isRolling(job) ? "every host of the job" : "one of the job’s agents");
+    question(`Rerun ${target}`, {
+        content: [
+            el("p", {}, `Triggers an extra firing now, which ${runner} runs. Past and planned firings stay as they are.`),
+            instant && el("p", {}, `It repeats the firing of ${moment(instant)}: the job gets that instant as BATON_PLANNED_AT.`),
+            obstacle && el("p", { class: "warning" },
+                `${obstacle} The firing is missed unless it can start within ${duration(timetable?.window_ms ?? HOUR_MS)}.`),
+            ...whoAndWhy(),
+        ],
+        verb: "Rerun",
         act: ({ actor, reason }) =>
-            ask("POST", `/schedules/${encodeURIComponent(id)}/trigger`, { actor, reason }, { ...OWN_ORIGIN, "Idempotency-Key": key }),
+            ask("POST", `/schedules/${encodeURIComponent(target)}/trigger`, { actor, reason, rerun_of: instant },
+                { ...OWN_ORIGIN, "Idempotency-Key": key }).then(done),
+    });
+}
+
+export function askDrain(host, done) {
+    question(`Drain ${host}`, {
+        content: [
+            el("p", {}, "The host gets no new locks, so other hosts take its firings. Jobs that run there finish."),
+            lengthField(el("option", { value: "" }, "Until it is undrained")),
+            ...whoAndWhy(),
+        ],
+        verb: "Drain",
+        act: ({ actor, reason, ttl_ms }) =>
+            ask("PUT", `/hosts/${encodeURIComponent(host)}/drain`, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }).then(done),
+    });
+}
+
+export function askUndrain(host, done) {
+    question(`Undrain ${host}`, {
+        content: [el("p", {}, "The host can start jobs again immediately.")],
+        verb: "Undrain",
+        act: () => ask("DELETE", `/hosts/${encodeURIComponent(host)}/drain`).then(done),
+    });
+}
+
+export function askForget(host, done) {
+    question(`Forget ${host}`, {
+        content: [el("p", {}, "Removes the host’s agents that are not up, and their declarations. No lock ends. An agent that starts again reappears.")],
+        verb: "Forget",
+        isDanger: true,
+        act: () => ask("DELETE", `/hosts/${encodeURIComponent(host)}`).then(done),
     });
 }

@@ -1,17 +1,26 @@
-// The last things that happened, newest first, and which schedules ended badly last.
+// The last things that happened, newest first.
 import { duration, moment } from "./clock.js";
 import { el, put, Rows } from "./dom.js";
-import { plannedText, problemText } from "./firings.js";
+import { explained, isExcused, plannedText, problemText } from "./firings.js";
 import { holderName } from "./holders.js";
+import { jobLink } from "./status.js";
 import { timetableText } from "./timetables.js";
 
-const KEPT = 200;
+const KEPT = 50;
 const SHOWN = 15;
 const BAD = ["failed", "expired"];
 
-const because = (data) => (data.reason ? `: ${data.reason} (${data.actor})` : "");
+/** A refusal's `blocked_by` says more than its code. */
+const OBSTACLES = {
+    parallel: "it is another host’s turn", pause: "the pause between hosts has not ended", halt: "the job is halted",
+    host_down: "another host is down", dependency: "a job that it runs after has not succeeded",
+    parent_skipped: "a job that it runs after was skipped", parent_frozen: "a job that it runs after was paused",
+    declined: "the host itself declined", rerun: "the client did not ask for a rerun",
+};
 
-const problem = (data) => ["bad", data.schedule_id, [`${problemText(data)}, planned for ${plannedText(data)}`]];
+const because = (data) => (data.reason ? `: ${data.reason}${data.actor ? ` (${data.actor})` : ""}` : "");
+
+const problem = (data) => [isExcused(data) ? "" : "bad", data.schedule_id, [`${problemText(data)}, planned for ${plannedText(data)}`]];
 
 /** Kind of event to [mark, what it is about, sentence]. */
 const TOLD = {
@@ -23,10 +32,14 @@ const TOLD = {
         ? ["warn", data.schedule_id, ["is free: the revoked lock expired, held by ", holderName(data.holder)]]
         : ["bad", data.schedule_id, ["expired: not renewed by ", holderName(data.holder)]]),
     revoked: (data) => ["warn", data.schedule_id, ["was revoked from ", holderName(data.holder), because(data)]],
-    refused: (data) => ["", data.schedule_id, ["rejected ", holderName(data.holder), `: ${data.code.replaceAll("_", " ")}`]],
+    refused: (data) => [data.code === "capacity" ? "bad" : "", data.schedule_id,
+        ["rejected ", holderName(data.holder), `: ${OBSTACLES[data.blocked_by] ?? data.code.replaceAll("_", " ")}`]],
     missed: problem,
     failed: problem,
-    triggered: (data) => ["", data.schedule_id, [`was triggered as ${data.occurrence}`]],
+    triggered: (data) => ["", data.schedule_id, [`was triggered as ${data.occurrence}`,
+        data.rerun_of && `, a rerun of ${moment(data.rerun_of)}`, data.forced && ", forced"]],
+    halt: (data) => (data.ended ? ["", data.job, ["is no longer halted by ", holderName(data.holder)]]
+        : ["bad", data.job, ["is halted by ", holderName(data.holder), data.group && `, with the group ${data.group}`, `: ${explained(data.reason)}`]]),
     timetable: (data) => ["", data.schedule_id, [data.deleted ? "timetable removed" : `timetable set to ${timetableText(data)}`]],
     mismatch: (data) => ["warn", data.schedule_id, [
         data.kind === "conflict" ? "has a conflicting timetable on " : "was requested for an unplanned time by ",
@@ -34,18 +47,16 @@ const TOLD = {
     policy: (data) => ["", data.schedule_id, [data.deleted ? "policy removed" : "policy updated"]],
     group: (data) => ["", data.name, [data.deleted ? "group removed" : `group set to ${data.slots} slots`]],
     freeze: (data) => ["warn", data.scope, data.ended ? ["is no longer frozen"] : ["is frozen", because(data)]],
+    host: (data) => [data.state === "down" ? "bad" : "", data.host, [`is ${data.state} (agent ${data.agent})`]],
+    drain: (data) => ["warn", data.host, data.drained ? ["is drained", because(data)] : ["is no longer drained"]],
     member: (data) => ["warn", data.name, [`is ${data.state}`]],
     leader: (data) => ["warn", data.leader ?? "No node", ["is the leader"]],
     admin: (data) => ["", data.token_name, [`sent ${data.method} ${data.path}: ${data.status}`]],
 };
 
 export class Activity {
-    /** `drawn()` is called each time that it has been drawn. */
-    constructor(place, { drawn }) {
-        this.drawn = drawn;
+    constructor(place) {
         this.events = [];
-        this.ends = new Map(); // schedule to how its last run ended
-        this.roomless = new Set(); // schedules that got no lock for want of room, and none since
         this.number = 0;
         this.isDrawn = true;
         this.note = el("p", { class: "quiet" }, "No recent events.");
@@ -58,16 +69,11 @@ export class Activity {
         if (TOLD[kind] === undefined) {
             return;
         }
-        if (data.outcome !== undefined && data.outcome !== "running") {
-            this.ends.set(data.schedule_id, data.late_outcome ?? data.outcome);
-        }
-        if (data.code === "capacity") {
-            this.roomless.add(data.schedule_id);
-        } else if (kind === "granted") {
-            this.roomless.delete(data.schedule_id);
-        }
         if (data.ended_at !== undefined) { // a run is one line: how it ended takes the place of how it began
             this.events = this.events.filter((event) => event.kind !== "granted" || event.data.token !== data.token);
+        }
+        if (data.blocked_by !== undefined) { // a blocked host polls, and only its newest refusal is kept
+            this.events = this.events.filter(({ data: old }) => !old.blocked_by || old.schedule_id !== data.schedule_id || old.holder !== data.holder);
         }
         this.events.unshift({ kind, data, number: this.number++ });
         this.events.length = Math.min(this.events.length, KEPT);
@@ -77,22 +83,16 @@ export class Activity {
         }
     }
 
-    /** Schedules whose last run that was seen here failed or ran out. */
-    failed() {
-        return [...this.ends].filter(([, outcome]) => BAD.includes(outcome)).map(([id]) => id).sort();
-    }
-
     draw() {
         this.isDrawn = true;
         this.note.hidden = true;
         this.rows.show(this.events.slice(0, SHOWN), (event) => event.number);
-        this.drawn();
     }
 
     makeRow({ kind, data }) {
         const [mark, about, sentence] = TOLD[kind](data);
         const element = el("li", { class: mark }, el("time", { datetime: data.at }, moment(data.at)), el("span", {},
-            el("strong", {}, about), " ", ...sentence.filter(Boolean)));
+            el("strong", {}, data.schedule_id ? jobLink(about) : about), " ", ...sentence.filter(Boolean)));
         return { element, fill() {} };
     }
 }

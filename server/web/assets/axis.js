@@ -9,17 +9,18 @@ const WINDOWS = [
 ];
 const DAY_MS = 1440 * MINUTE_MS;
 const PARTS = 4;
+const PAST = 3; // parts; the last one is the future
 
 export class Axis {
-    constructor(changed) {
+    constructor(changed, id = "window") {
         this.isChosen = false;
-        this.select = el("select", { id: "window" }, ...WINDOWS.map(([name, ms]) => el("option", { value: ms }, name)));
+        this.select = el("select", { id }, ...WINDOWS.map(([name, ms]) => el("option", { value: ms }, name)));
         this.select.value = DAY_MS;
         this.select.addEventListener("change", () => {
             this.isChosen = true;
             changed();
         });
-        this.control = el("span", { class: "control" }, el("label", { for: "window" }, "Last"), this.select);
+        this.control = el("span", { class: "control" }, el("label", { for: id }, "Last"), this.select);
         this.labels = el("div", { class: "axis", "aria-hidden": "true" });
     }
 
@@ -27,28 +28,24 @@ export class Axis {
         return Number(this.select.value);
     }
 
-    /** {from, to} for the lanes; the labels follow. */
+    /** {from, now, to} for the lanes; the labels follow. */
     move() {
-        const to = nodeNow();
-        const from = to - this.length;
+        const now = nodeNow();
+        const at = (part) => now + ((part - PAST) * this.length) / PAST;
         const isLong = this.length > DAY_MS;
         const format = isLong ? { month: "short", day: "numeric" } : { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
-        const label = (part) => (part === PARTS ? "now" : new Date(from + (part * this.length) / PARTS).toLocaleString([], format));
+        const label = (part) => (part === PAST ? "now" : new Date(at(part)).toLocaleString([], format));
         put(this.labels, ...Array.from({ length: PARTS + 1 }, (_, part) => el("span", {}, label(part))));
-        return { from, to };
+        return { from: at(0), now, to: at(PARTS) };
     }
 
-    /** Until the reader chooses: the shortest window that has most of `instants`, the newest of each lane. True when it is another one. */
-    fit(instants) {
-        const ages = instants.filter(Boolean).map((instant) => nodeNow() - Date.parse(instant));
-        if (this.isChosen || ages.length === 0) {
-            return false;
+    /** Until the reader chooses: the shortest window in which half of `jobs` show their next firing or, without one, their last run. */
+    fit(jobs) {
+        const needed = jobs.map(({ upcoming, recent }) => (upcoming.length > 1 ? PAST * (Date.parse(upcoming[1]) - Date.parse(upcoming[0]))
+            : upcoming.length === 1 ? PAST * (Date.parse(upcoming[0]) - nodeNow())
+                : nodeNow() - Date.parse(recent[0]?.started_at))).filter(Number.isFinite).sort((a, b) => a - b);
+        if (!this.isChosen && needed.length > 0) {
+            this.select.value = (WINDOWS.find(([, ms]) => ms >= needed[Math.floor(needed.length / 2)]) ?? WINDOWS.at(-1))[1];
         }
-        ages.sort((a, b) => a - b);
-        const needed = ages[Math.floor(ages.length * 0.8)];
-        const fitting = (WINDOWS.find(([, ms]) => ms > needed * 1.2) ?? WINDOWS.at(-1))[1];
-        const isOther = fitting !== this.length;
-        this.select.value = fitting;
-        return isOther;
     }
 }

@@ -58,10 +58,19 @@ export function duration(ms) {
     return `${Math.round(minutes / 60 / 24)} d`;
 }
 
+/** "in 12 min", "3 h ago". */
+export function fromNow(instant) {
+    const ms = Date.parse(instant) - nodeNow();
+    const length = Math.abs(ms) < 59500 ? `${Math.round(Math.abs(ms) / 1000)} s` : duration(Math.max(60000, Math.abs(ms)));
+    return ms < 0 ? `${length} ago` : `in ${length}`;
+}
+
+const TIME = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
+const DAY = new Intl.DateTimeFormat([], { month: "short", day: "numeric" });
+
 /** By this reader's calendar: the time of today, with the date before it of another day. */
 export function moment(instant) {
     const date = new Date(instant);
-    const time = date.toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
     const isToday = date.toDateString() === new Date(nodeNow()).toDateString();
-    return isToday ? time : `${date.toLocaleDateString([], { month: "short", day: "numeric" })} ${time}`;
+    return isToday ? TIME.format(date) : `${DAY.format(date)} ${TIME.format(date)}`;
 }

@@ -27,7 +27,7 @@ export function whoAndWhy() {
 }
 
 /** Shows `content` until it is closed; the focus then goes back to where it was. */
-export function show(title, ...content) {
+function show(title, ...content) {
     const heading = el("h2", { id: "dialog-title" }, title);
     const close = el("button", { type: "button", class: "close", "aria-label": "Close", on: { click: () => dialog.close() } }, "×");
     const dialog = el("dialog", { "aria-labelledby": "dialog-title" }, el("header", {}, heading, close), ...content);

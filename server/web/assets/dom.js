@@ -21,6 +21,37 @@ export function put(parent, ...children) {
     parent.replaceChildren(...children.flat().filter((child) => child !== null && child !== undefined && child !== false));
 }
 
+/** `open` is the reader's to set, on a <details>. */
+const sameAttributes = (a, b) =>
+    [...a.getAttributeNames(), ...b.getAttributeNames()].every((name) => name === "open" || a.getAttribute(name) === b.getAttribute(name));
+
+function patchNodes(parent, nodes) {
+    const old = [...parent.childNodes];
+    old.slice(nodes.length).forEach((node) => node.remove());
+    nodes.forEach((node, i) => {
+        if (i >= old.length) {
+            parent.append(node);
+        } else if (node instanceof Element && node.nodeName === old[i].nodeName && sameAttributes(node, old[i])) {
+            patchNodes(old[i], [...node.childNodes]);
+        } else if (!node.isEqualNode(old[i])) {
+            old[i].replaceWith(node);
+        }
+    });
+}
+
+/**
+ * Like put(), but an element whose tag and attributes are unchanged stays, with its focus, selection, scroll position and listeners.
+ * So buttons that do different things must differ in an attribute.
+ */
+export function patch(parent, ...children) {
+    patchNodes(parent, [...el("div", {}, ...children).childNodes]);
+}
+
+export function table(columns, rows, caption = "") {
+    return el("table", {}, caption !== "" && el("caption", {}, caption),
+        el("thead", {}, el("tr", {}, ...columns.map((name) => el("th", { scope: "col" }, name)))), el("tbody", {}, ...rows));
+}
+
 export function setText(element, text) {
     if (element.textContent !== text) {
         element.textContent = text;

@@ -1,6 +1,6 @@
-// Records of the firing ledger: as text, as marks in a lane, and as a table.
-import { moment } from "./clock.js";
-import { el } from "./dom.js";
+// Firings and runs, as text and as tables.
+import { duration, moment } from "./clock.js";
+import { el, table } from "./dom.js";
 import { holderName } from "./holders.js";
 
 /**
@@ -16,9 +16,31 @@ import { holderName } from "./holders.js";
  * @property {string | null} holder
  * @property {number | null} exit_code
  * @property {string | null} message
- * @property {boolean} [trigger]
+ * @property {string | null} [started_at]
+ * @property {string | null} [ended_at]
+ * @property {string} [host] only in a rolling job
+ * @property {string} [job] only in the event of a rolling job's member
+ * @property {string | null} [rerun_of]
+ * @property {boolean} [forced]
  * @property {boolean} [ahead]
  * @property {boolean} [unplanned]
+ */
+
+/** @typedef {Pick<Firing, "occurrence" | "planned_at" | "first_planned_at" | "rerun_of" | "state" | "host">} Entry a firing or a round */
+
+/**
+ * @typedef {object} Run
+ * @property {string} holder
+ * @property {number} token
+ * @property {string | null} occurrence
+ * @property {string} acquired_at
+ * @property {number | null} duration_ms
+ * @property {string} outcome
+ * @property {string | null} late_outcome
+ * @property {string | null} actor
+ * @property {string | null} reason
+ * @property {number | null} [exit_code]
+ * @property {string | null} [message]
  */
 
 /** @type {Record<string, string | undefined>} */
@@ -26,32 +48,65 @@ const REASONS = {
     nobody_asked: "no host requested it",
     previous_running: "an earlier run still held the lock",
     frozen: "the schedule was frozen",
+    drained: "only drained hosts requested it",
     group_full: "its group had no free slot",
     cooling_down: "the schedule was in its cool-down",
     could_not_start: "a host got the lock but did not start the job",
     service_down: "the lock service was down",
     exit_code: "the job reported a failure",
     holder_lost: "the lock expired, so the result is unknown",
+    expired: "the lock was not renewed, so the result is unknown",
     revoked: "the lock was revoked",
     interrupted: "the job was interrupted",
     max_runtime: "the job exceeded its maximum runtime",
+    stopped: "an admin stopped the run",
+    cancelled: "an admin stopped it before it started",
+    halted: "the job was halted",
+    declined: "its condition was not met",
+    skipped: "a condition left it out on purpose",
+    dependency: "a job that it runs after had not succeeded",
+    hosts_busy: "its hosts were at their limit of jobs",
+    host_down: "its agent is down",
+};
+
+/** @type {Record<string, string | undefined>} Where one host of a rolling job needs other words. */
+const MEMBER_REASONS = {
+    nobody_asked: "the host did not request it",
+    drained: "the host was drained",
+    group_full: "the window closed before its turn",
+    hosts_busy: "the host was at its limit of jobs",
 };
 
 /** @param {Firing} firing */
-export const isProblem = (firing) => firing.state === "missed" || firing.state === "failed";
+const isOfMember = (firing) => Boolean(firing.host ?? firing.job);
+
+/** @param {Firing} firing */
+const isProblem = (firing) => firing.state === "missed" || firing.state === "failed";
+
+/**
+ * Whether it was missed on purpose, so that it does not count against the job's state.
+ * @param {Firing} firing
+ */
+export const isExcused = (firing) => firing.state === "missed" && ["skipped", "frozen", isOfMember(firing) && "drained"].includes(firing.reason ?? "");
+
+/** @param {Firing} firing */
+const stateText = (firing) => (firing.reason === "skipped" ? "skipped" : firing.state);
 
 /**
  * Includes the reason's code, which is what metrics, logs and the manual use.
  * @param {string} reason
  */
-const explained = (reason) => (REASONS[reason] === undefined ? reason : `${REASONS[reason]} (${reason})`);
+export function explained(reason, isMember = false) {
+    const words = (isMember && MEMBER_REASONS[reason]) || REASONS[reason];
+    return words ? `${words} (${reason})` : reason;
+}
 
 /** @param {Firing} firing */
 function reasonText(firing) {
     if (firing.reason === "exit_code" && firing.exit_code !== null) {
         return `exit code ${firing.exit_code}`;
     }
-    return explained(firing.reason ?? "");
+    return explained(firing.reason ?? "", isOfMember(firing));
 }
 
 /**
@@ -60,8 +115,8 @@ function reasonText(firing) {
  */
 export function problemText(firing) {
     const count = firing.count > 1 ? ` ${firing.count.toLocaleString()} firings` : "";
-    const host = firing.state === "failed" && firing.holder !== null ? ` on ${firing.holder}` : "";
-    return `${firing.state}${count}${host}: ${reasonText(firing)}`;
+    const host = firing.host ?? (firing.state === "failed" && firing.holder);
+    return `${firing.state === "open" ? "not started" : stateText(firing)}${count}${host ? ` on ${host}` : ""}: ${reasonText(firing)}`;
 }
 
 /** @param {Firing} firing */
@@ -71,48 +126,116 @@ export function plannedText(firing) {
 }
 
 /**
- * A mark at the planned time of a missed or failed firing, which spans the gap if the record has a count.
- * @param {Firing} firing
- * @param {number} from the lane's left edge, in milliseconds since 1970
- * @param {number} to its right edge
- * @returns {HTMLElement | null} null if it is outside the lane
+ * Of a message with several lines it shows the last, and the rest on request.
+ * @param {unknown[]} notes
+ * @param {string | null | undefined} message
  */
-export function firingMark(firing, from, to) {
-    const first = Date.parse(firing.first_planned_at ?? firing.planned_at);
-    const last = Date.parse(firing.planned_at);
-    if (last < from || firing.ahead) {
-        return null;
-    }
-    const percent = (/** @type {number} */ instant) => (100 * (Math.min(Math.max(instant, from), to) - from)) / (to - from);
-    const mark = el("span", { class: `firing ${firing.state}`, title: `${plannedText(firing)} ${problemText(firing)}` },
-        firing.state === "missed" ? "▲" : "◆");
-    mark.style.right = `${100 - percent(last)}%`;
-    mark.style.width = `${percent(last) - percent(first)}%`;
-    return mark;
+export function detailsCell(notes, message) {
+    const lines = message?.trimEnd().split("\n") ?? [];
+    return el("td", { class: "details" }, [...notes, lines.length === 1 && message].filter(Boolean).flatMap((note) => ["; ", note]).slice(1),
+        lines.length > 1 && el("details", {}, el("summary", {}, lines.at(-1)), el("pre", { class: "output" }, message)));
 }
 
 /** @param {Firing} firing */
-function firingRow(firing) {
-    const details = [
+export function notesOf(firing) {
+    const pending = firing.pending_reason;
+    const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked"].includes(pending ?? "");
+    return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
         isProblem(firing) && reasonText(firing),
-        firing.pending_reason !== undefined && `so far ${explained(firing.pending_reason)}`,
-        firing.trigger && "triggered manually",
+        pending && !awaitsTurn && `so far ${explained(pending, isOfMember(firing))}`,
+        firing.forced && "forced",
         firing.ahead && "over an hour ahead of the cluster’s clock",
         firing.unplanned && "not in the timetable",
-        firing.message,
-    ].filter(Boolean).join("; ");
-    return el("tr", {},
-        el("td", {}, plannedText(firing)),
-        el("td", {}, el("span", { class: `outcome ${firing.state}` }, firing.state)),
-        el("td", {}, String(firing.attempts)),
-        el("td", {}, firing.holder === null ? "–" : holderName(firing.holder)),
-        el("td", { class: "details" }, details));
+    ];
 }
 
-/** @param {Firing[]} firings */
-export function firingsTable(firings) {
-    const head = ["Planned", "State", "Attempts", "Holder", "Details"].map((name) => el("th", { scope: "col" }, name));
-    return el("div", { class: "scroll firings", tabindex: "0", role: "region", "aria-label": "Firings" },
-        el("table", {}, el("caption", {}, "Firings"), el("thead", {}, el("tr", {}, ...head)), el("tbody", {}, ...firings.map(firingRow))));
+/** @param {Entry} entry */
+const isTrigger = (entry) => /^trigger-\d+$/.test(entry.occurrence);
+
+/**
+ * @param {string} label
+ * @param {string} value
+ * @param {(value: string) => void} follow
+ */
+export const linkButton = (label, value, follow) => el("button", { type: "button", class: "jump", value, on: { click: () => follow(value) } }, label);
+
+/**
+ * Where a trigger came from, or the reruns of a planned firing.
+ * @param {Entry} entry
+ * @param {Entry[]} all
+ * @param {(occurrence: string) => void} show
+ */
+export function rerunLinks(entry, all, show) {
+    const repeats = (/** @type {Entry} */ { rerun_of: instant }, /** @type {Entry} */ original) =>
+        instant && !isTrigger(original) && (original.first_planned_at ?? original.planned_at) <= instant && instant <= original.planned_at;
+    if (entry.rerun_of) {
+        const label = `rerun of ${moment(entry.rerun_of)}`;
+        const original = all.find((other) => repeats(entry, other));
+        return [original ? linkButton(label, original.occurrence, show) : label];
+    }
+    return isTrigger(entry) ? ["triggered manually"]
+        : all.filter((other) => repeats(other, entry)).map((rerun) => linkButton(`rerun at ${moment(rerun.planned_at)}`, rerun.occurrence, show));
+}
+
+/**
+ * Only for a closed entry. An ordinary trigger stands for no planned instant, so another one repeats it.
+ * @param {Entry} entry
+ * @param {(instant?: string) => void} rerun
+ */
+export function rerunButton(entry, rerun) {
+    const instant = isTrigger(entry) ? entry.rerun_of ?? undefined : entry.planned_at;
+    return !["open", "running"].includes(entry.state) && el("button", {
+        type: "button", value: entry.occurrence, "aria-label": `Rerun the firing of ${moment(instant ?? entry.planned_at)}${entry.host ? ` on ${entry.host}` : ""}`,
+        on: { click: () => rerun(instant) },
+    }, "Rerun…");
+}
+
+/**
+ * @param {Firing} firing
+ * @param {Firing[]} all
+ * @param {((instant?: string) => void) | null} rerun
+ */
+function firingRow(firing, all, rerun) {
+    const links = rerunLinks(firing, all, (occurrence) => document.getElementById(`firing-${occurrence}`)?.focus());
+    return el("tr", links.length > 0 ? { id: `firing-${firing.occurrence}`, tabindex: "-1" } : {},
+        el("td", {}, plannedText(firing)),
+        el("td", {}, el("span", { class: `outcome ${isExcused(firing) ? "quiet" : firing.state}` }, stateText(firing))),
+        el("td", {}, String(firing.attempts)),
+        el("td", {}, firing.holder === null ? "–" : holderName(firing.holder)),
+        detailsCell([...notesOf(firing), ...links], firing.message),
+        rerun && el("td", { class: "do" }, !firing.ahead && rerunButton(firing, rerun)));
+}
+
+/** @param {Run} run */
+function runRow(run) {
+    const ended = run.late_outcome === null ? run.outcome : `${run.outcome}, then reported ${run.late_outcome}`;
+    const cells = [moment(run.acquired_at), holderName(run.holder), el("span", { class: `outcome ${run.outcome}` }, ended),
+        run.duration_ms === null ? "–" : duration(run.duration_ms), run.occurrence ?? "–", String(run.token)];
+    const details = [run.reason !== null && `${run.reason} (${run.actor})`, Number.isInteger(run.exit_code) && `exit code ${run.exit_code}`];
+    return el("tr", {}, ...cells.map((cell) => el("td", {}, cell)), detailsCell(details, run.message));
+}
+
+/**
+ * @param {string} title
+ * @param {string[]} columns
+ * @param {HTMLElement[]} rows
+ */
+export const scrolling = (title, columns, rows) =>
+    el("div", { class: "card scroll", tabindex: "0", role: "region", "aria-label": title }, table(columns, rows, title));
+
+/**
+ * @param {Firing[]} firings
+ * @param {((instant?: string) => void) | null} rerun null if the job cannot be rerun
+ */
+export const firingsTable = (firings, rerun) => scrolling("Firings", ["Planned", "State", "Attempts", "Host", "Details", ...(rerun ? ["Actions"] : [])],
+    firings.map((firing) => firingRow(firing, firings, rerun)));
+
+/** @param {Run[]} runs */
+export const runsTable = (runs) => scrolling("Runs", ["Started", "Host", "Outcome", "Duration", "Occurrence", "Token", "Details"], runs.map(runRow));
+
+/** A problem's message without the note about background processes, which is not the error.
+ * @param {{message?: string | null} | null | undefined} problem */
+export function errorOf(problem) {
+    return problem?.message?.replace(/^baton: background processes.*\n?/, "");
 }

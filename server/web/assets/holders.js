@@ -1,32 +1,24 @@
-// One look a holder, for as long as the page is open: ten colours, and when they are used up the same with a pattern. The first
-// thirty differ, and so do any twenty that came one after the other.
+// A host's look follows from its name alone, so it is the same on every page and node: one of ten colours, with one of three
+// patterns. Any thirty hosts that are numbered in a row look different.
 import { el } from "./dom.js";
 
 const COLOURS = 10;
 const PATTERNS = 3; // the first is none
-const looks = new Map();
-const look = (colour, pattern) => `holder-${colour} pattern-${pattern}`;
 
+/** FNV-1a. */
 function hash(text) {
-    let value = 0;
+    let value = 0x811c9dc5;
     for (const character of text) {
-        value = (value * 31 + character.codePointAt(0)) >>> 0;
+        value = Math.imul(value ^ character.codePointAt(0), 0x01000193) >>> 0;
     }
     return value;
 }
 
-/** Classes of timeline.css. The same holder begins at the same colour each time, and moves on when that is taken. */
+/** Classes of timeline.css. */
 export function holderClass(holder) {
-    if (!looks.has(holder)) {
-        const pattern = Math.floor(looks.size / COLOURS) % PATTERNS;
-        const taken = [...looks.values()].slice(looks.size - (looks.size % COLOURS)); // with this pattern, in this round
-        let colour = hash(holder) % COLOURS;
-        while (taken.includes(look(colour, pattern))) {
-            colour = (colour + 1) % COLOURS;
-        }
-        looks.set(holder, look(colour, pattern));
-    }
-    return looks.get(holder);
+    const [, before, number, after] = /^(.*?)(\d{0,9})(\D*)$/s.exec(holder);
+    const look = hash(before + after) + Number(number);
+    return `holder-${look % COLOURS} pattern-${Math.floor(look / COLOURS) % PATTERNS}`;
 }
 
 export function holderName(holder) {

@@ -1,76 +1,86 @@
-// One schedule's runs on a line of time, a bar for each: its colour is the holder, its pattern and mark how it ended.
-import { duration, moment, nodeNow } from "./clock.js";
-import { el, put } from "./dom.js";
-import { firingMark, plannedText, problemText } from "./firings.js";
+// One job on a line of time: a bar for each run in its host's colour, a mark for each missed firing, an outline for each planned one.
+import { duration, moment } from "./clock.js";
+import { el } from "./dom.js";
+import { isExcused, plannedText, problemText } from "./firings.js";
 import { holderClass } from "./holders.js";
 
 const KEPT = 16; // runs of a schedule that the cluster remembers
-const MARKS = { succeeded: "", running: "", failed: "✕", expired: "✕", revoked: "!", abandoned: "–" };
+const LISTED = 20; // past and planned firings that a job's status has at most
+const SHARED = 100; // past firings that the hosts of a rolling job have together
+const MARKS = { failed: "✕", expired: "✕", revoked: "!", abandoned: "–" };
 
-function runText(run) {
-    const took = run.outcome === "running" ? "" : ` after ${duration(run.duration_ms ?? 0)}`;
-    return `${run.outcome} on ${run.holder}, ${moment(run.acquired_at)}${took}`;
+function recordText(record) {
+    if (record.state === "missed") {
+        return `${plannedText(record)} ${problemText(record)}`;
+    }
+    const took = record.ended_at ? ` after ${duration(Date.parse(record.ended_at) - Date.parse(record.started_at))}` : "";
+    return `${moment(record.started_at)} ${record.reason && record.planned_at ? problemText(record) : `${record.state} on ${record.holder}`}${took}`;
 }
 
-const endOf = (run) => (run.ended_at === null ? nodeNow() : Date.parse(run.ended_at));
-
-/** Runs beside each other, where a schedule has slots, get a part of the lane each. */
-function tracks(runs) {
-    const ends = []; // of the last run on each track
-    const placed = [...runs].reverse().map((run) => {
-        const began = Date.parse(run.acquired_at);
-        const free = ends.findIndex((end) => end <= began);
-        const track = free === -1 ? ends.length : free;
-        ends[track] = endOf(run);
-        return { run, track };
-    });
-    return placed.reverse().map((one) => ({ ...one, count: ends.length }));
+/** The time that a record covers, in milliseconds since 1970. */
+function extent(record, now) {
+    return record.state === "missed" ? [Date.parse(record.first_planned_at ?? record.planned_at), Date.parse(record.planned_at)]
+        : [Date.parse(record.started_at), record.ended_at ? Date.parse(record.ended_at) : now];
 }
 
-/** The time before the oldest run that is kept: nobody knows what ran then. null: all is known. */
-function forgotten(runs, from, to) {
-    const until = runs.length < KEPT ? from : Date.parse(runs.at(-1).acquired_at);
-    if (until <= from) {
+/** Sets the horizontal position of `element`; null if that is outside the lane. */
+function position(element, [began, ended], { from, to }) {
+    if (ended < from || began > to) {
         return null;
     }
-    const area = el("span", { class: "forgotten", title: `Only the last ${KEPT} runs of a schedule are retained.` });
-    area.style.width = `${Math.min(100, (100 * (until - from)) / (to - from))}%`;
-    return area;
+    const percent = (instant) => (100 * (Math.min(Math.max(instant, from), to) - from)) / (to - from);
+    element.style.left = `${percent(began).toFixed(2)}%`;
+    element.style.width = `${(percent(ended) - percent(began)).toFixed(2)}%`;
+    return element;
 }
 
-export class Lane {
-    constructor() {
-        this.element = el("div", { class: "lane", role: "img", "aria-label": "No runs yet" });
-        this.runs = [];
-    }
+/** Runs that overlap, where a job has slots, get a part of the lane's height each. */
+function bars(runs, span) {
+    const ends = []; // of the last run on each track
+    const placed = runs.map((run) => [run, extent(run, span.now)]).sort((a, b) => a[1][0] - b[1][0]).map(([run, time]) => {
+        const free = ends.findIndex((end) => end <= time[0]);
+        const track = free === -1 ? ends.length : free;
+        ends[track] = time[1];
+        return { run, time, track };
+    });
+    return placed.map(({ run, time, track }) => {
+        const bar = el("span", { class: `run ${run.state} ${holderClass(run.holder)}`, title: recordText(run) },
+            el("span", { class: "who" }, run.holder), MARKS[run.state] && el("span", { class: "mark" }, MARKS[run.state]));
+        bar.style.top = `${(100 * track) / ends.length}%`;
+        bar.style.height = `${100 / ends.length}%`;
+        return position(bar, time, span);
+    });
+}
 
-    /** `runs` as the server has them, newest first, and so the missed and failed firings in `problems`; `from` and `to` in milliseconds since 1970. */
-    show(runs, problems, from, to) {
-        this.runs = runs;
-        const bars = tracks(runs).map(({ run, track, count }) => this.bar(run, from, to, track / count, 1 / count));
-        put(this.element, forgotten(runs, from, to), ...bars.reverse(), // the newest on top
-            ...problems.map((firing) => firingMark(firing, from, to)));
-        const told = runs.slice(0, 3).map(runText).join("; ");
-        this.element.setAttribute("aria-label", [
-            runs.length === 0 ? "No runs yet" : `${runs.length} runs, the last: ${told}`,
-            ...problems.slice(0, 3).map((firing) => `${plannedText(firing)} ${problemText(firing)}`),
-        ].join(". "));
-    }
+/** Whether older records than those in `recent` may have existed. */
+function isFull({ recent, upcoming, hosts }) {
+    const most = upcoming.length > 0 ? LISTED : KEPT;
+    const { host } = recent.at(-1);
+    return recent.filter((record) => record.host === host).length >= (host ? Math.min(most, Math.floor(SHARED / hosts.length)) : most);
+}
 
-    /** `top` and `height` are parts of the lane's. null: it isn't in this time. */
-    bar(run, from, to, top, height) {
-        const began = Date.parse(run.acquired_at);
-        const ended = endOf(run);
-        if (ended < from || began > to) {
-            return null;
-        }
-        const percent = (instant) => (100 * (Math.min(Math.max(instant, from), to) - from)) / (to - from);
-        const bar = el("span", { class: `run ${run.outcome} ${holderClass(run.holder)}`, title: runText(run) },
-            el("span", { class: "who" }, run.holder), MARKS[run.outcome] && el("span", { class: "mark" }, MARKS[run.outcome]));
-        bar.style.top = `${100 * top}%`;
-        bar.style.height = `${100 * height}%`;
-        bar.style.left = `${percent(began)}%`;
-        bar.style.width = `${percent(ended) - percent(began)}%`;
-        return bar;
-    }
+const missedMark = (record) =>
+    el("span", { class: `firing ${isExcused(record) ? "excused" : "missed"}`, title: recordText(record) }, isExcused(record) ? "○" : "▲");
+
+export const isPausedAt = (job, instant) => Boolean(job.freeze) && !(Date.parse(job.freeze.expires_at) <= Date.parse(instant));
+
+/** `job` has `recent`, `holders`, `upcoming` and `hosts` as in GET /status; `span` is what Axis.move() returns. */
+export function lane(job, span) {
+    const { recent, holders, upcoming } = job;
+    const running = holders.map((holder) => ({ ...holder, state: "running" }));
+    const past = recent.filter((record) => !record.ahead || record.started_at).filter((record) => record.state === "missed"
+        || (record.started_at && record.holder && !running.some(({ token }) => token === record.token)))
+        .map((record) => (record.state === "open" ? { ...record, state: record.attempts > 0 ? "failed" : "abandoned" } : record)); // before a retry
+    const missed = past.filter((record) => record.state === "missed");
+    const length = job.usual_duration_ms || job.estimated_duration_ms || 0;
+    const isCut = past.length > 0 && isFull(job);
+    const unknown = (time) => position(el("span", { class: "forgotten", title: "Only the nearest firings are shown." }), time, span);
+    const told = [...running, ...past].slice(0, 3).map(recordText).join("; ");
+    return el("div", { class: "lane", role: "img", "aria-label": told || "No runs yet" },
+        isCut && unknown([span.from, extent(past.at(-1), span.now)[0]]),
+        upcoming.length === LISTED && unknown([Date.parse(upcoming.at(-1)), span.to]),
+        ...upcoming.filter((instant) => Date.parse(instant) <= span.to && !isPausedAt(job, instant)).map((instant) => position(
+            el("span", { class: "planned", title: `Planned for ${moment(instant)}` }), [Date.parse(instant), Date.parse(instant) + length], span)),
+        ...bars([...running, ...past.filter((record) => record.state !== "missed")], span),
+        ...missed.map((record) => position(missedMark(record), extent(record, span.now), span)));
 }

@@ -5,15 +5,16 @@ import { countdown, endOf, moment } from "./clock.js";
 import { el, put, Rows, setText } from "./dom.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
+import { jobLink } from "./status.js";
 
 const PAGE = 50;
 const SOON = 0.2; // of its length: a job that lives renews before
 
 export class Locks {
-    /** `open(id)` shows a schedule; `changed()` is called after something was done here. */
-    constructor(place, { open, changed }) {
-        Object.assign(this, { open, changed, locks: [], isOld: false });
-        this.pager = new Pager(() => changed());
+    /** `changed()` is called after something was done here. */
+    constructor(place, { changed }) {
+        Object.assign(this, { changed, locks: [], isOld: false });
+        this.pager = new Pager(() => changed(), "Pages of locks");
         this.note = el("p", { class: "quiet", role: "status" });
         this.body = el("div", { role: "rowgroup" });
         this.table = el("div", { class: "table locks", role: "table", "aria-labelledby": "locks-title", hidden: true },
@@ -38,7 +39,6 @@ export class Locks {
             put(this.note, isOld && "There is no leader: this is the node’s last known state.");
         }
         this.tick();
-        return this.locks;
     }
 
     nothing() {
@@ -58,8 +58,7 @@ export class Locks {
             on: { click: () => askRevoke(lock, lock.deadline - performance.now(), this.changed) },
         }, "Revoke…");
         const element = el("div", { role: "row" },
-            el("span", { role: "cell" },
-                el("button", { type: "button", class: "name", on: { click: () => this.open(lock.schedule_id) } }, lock.schedule_id), state),
+            el("span", { role: "cell" }, jobLink(lock.schedule_id), state),
             el("span", { role: "cell" }, holderName(lock.holder)),
             el("span", { role: "cell", class: "remaining" }, left, bar),
             since, el("span", { role: "cell", class: "do" }, revoke));

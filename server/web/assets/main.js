@@ -1,25 +1,24 @@
-// Puts the page together: which view asks again when, and what an event means to each.
+// Puts the page together: which view the URL selects, which view asks again when, and what an event means to each.
 import { Activity } from "./activity.js";
 import { askFreeze } from "./actions.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
 import { Connection } from "./connection.js";
-import { showSchedule } from "./details.js";
 import { setText } from "./dom.js";
 import { Freezes } from "./freezes.js";
-import { Incidents } from "./incidents.js";
+import { Hosts } from "./hosts.js";
+import { JobPage } from "./job.js";
+import { Jobs } from "./jobs.js";
 import { Locks } from "./locks.js";
-import { findOverdue } from "./overdue.js";
 import { Refresher } from "./pace.js";
-import { Schedules } from "./schedules.js";
 
 const place = (id) => document.getElementById(id);
 const problems = new Map(); // what is asked for to why it didn't come
 
 /** A view's own Refresher; a problem is shown until the same job goes well. */
-function keep(name, job, pace) {
+function keep(name, job, pace, isShown = () => true) {
     return new Refresher(async () => {
-        if (!connection.isIn) {
+        if (!connection.isIn || !isShown()) {
             return;
         }
         try {
@@ -33,32 +32,54 @@ function keep(name, job, pace) {
     }, pace);
 }
 
-const refreshers = {
+const isOverview = () => jobPage.id === null;
+const refreshers = { // a job or a lock also changes with time, of which no event tells
+    jobs: keep("jobs", async () => attention.know(await jobs.load()), { every: 5000, least: 1000 }, isOverview),
+    job: keep("job", async () => attention.know(await jobPage.load()), { every: 5000, least: 1000 }, () => !isOverview()),
+    hosts: keep("hosts", async () => attention.know({ down: await hosts.load() }), { every: 10000, least: 2000 }, isOverview),
     cluster: keep("cluster", loadCluster, { every: 5000, least: 500 }),
-    locks: keep("locks", loadLocks, { every: 5000, least: 250 }), // renewals are no events here
-    freezes: keep("freezes", loadFreezes, { every: 30000, least: 250 }),
-    schedules: keep("schedules", () => schedules.load(), { every: 60000, least: 250 }),
-    incidents: keep("incidents", loadIncidents, { every: 60000, least: 1000 }),
-    overdue: keep("overdue", loadOverdue, { every: 60000, least: 10000 }),
+    locks: keep("locks", () => locks.load(), { every: 5000, least: 1000 }, isOverview),
+    freezes: keep("freezes", async () => attention.know({ freezes: await freezes.load() }), { every: 30000, least: 1000 }),
 };
-const all = () => Object.values(refreshers).forEach((refresher) => refresher.soon());
+const all = () => Object.values(refreshers).forEach((refresher) => refresher.now());
 
-const attention = new Attention(place("attention"), { open });
+const attention = new Attention(place("attention"));
+const jobs = new Jobs(place("jobs"), { wanted: () => refreshers.jobs.now() });
+const jobPage = new JobPage(place("job"), { changed: all });
+const hosts = new Hosts(place("hosts"), { wanted: () => refreshers.hosts.now() });
 const cluster = new Cluster(place("cluster"));
-const locks = new Locks(place("locks"), { open, changed: () => refreshers.locks.soon() });
-const freezes = new Freezes(place("freezes"), { changed: () => refreshers.freezes.soon() });
-const incidents = new Incidents(place("incidents"), { open });
-const schedules = new Schedules(place("schedules"), { open, wanted: () => refreshers.schedules.soon() });
-const activity = new Activity(place("activity"), {
-    drawn: () => attention.know({ failed: activity.failed(), roomless: [...activity.roomless].sort() }),
-});
+const locks = new Locks(place("locks"), { changed: () => refreshers.locks.soon() });
+const freezes = new Freezes(place("freezes"), { changed: all });
+const activity = new Activity(place("activity"));
 
-async function open(id) {
+/** The id in #/jobs/ID, or null. */
+function jobOfUrl() {
+    const id = /^#\/jobs\/(.+)$/.exec(location.hash)?.[1] ?? null;
     try {
-        await showSchedule(id, all);
-    } catch (problem) {
-        attention.know({ problem: problem.message });
+        return id && decodeURIComponent(id);
+    } catch {
+        return id; // the node says what is wrong with it
     }
+}
+
+/** Shows a job's page or the overview, which keeps its search and page meanwhile. */
+function route() {
+    const [left, id] = [jobPage.id, jobOfUrl()];
+    jobPage.open(id);
+    place("job").hidden = id === null;
+    place("overview").hidden = id !== null;
+    problems.clear();
+    attention.know({ job: id, problem: null });
+    const section = place(`${location.hash.slice(1)}-title`);
+    if (section !== null) {
+        section.scrollIntoView();
+    } else if (id !== null) {
+        scrollTo(0, 0);
+        jobPage.heading.focus();
+    } else if (left !== null) {
+        jobs.focus(left);
+    }
+    all();
 }
 
 async function loadCluster() {
@@ -71,55 +92,27 @@ async function loadCluster() {
     attention.know({ reasons, others: linked(nodes, health.node) });
 }
 
-async function loadLocks() {
-    (await locks.load()).forEach((lock) => schedules.know(lock.schedule_id));
-}
-
-async function loadFreezes() {
-    const found = await freezes.load();
-    attention.know({ freezes: found });
-    schedules.showFreezes(found);
-}
-
-async function loadIncidents() {
-    const { count, ...found } = await incidents.load();
-    refreshers.incidents.least = Math.max(1000, 10 * count); // at most 100 timetables a second, on average
-    attention.know(found);
-}
-
-async function loadOverdue() {
-    attention.know({ overdue: await findOverdue() });
-}
-
 // ---- what happens ----
 
-const OF_A_RUN = ["granted", "released", "expired", "revoked"];
-const OF_A_TIMETABLE = ["missed", "failed", "triggered", "timetable", "mismatch"];
+const OF_A_RUN = ["jobs", "job", "hosts", "locks"];
+const OF_A_JOB = ["jobs", "job"];
+
+/** Kind of event to the views that it can change. */
+const CHANGES = {
+    granted: OF_A_RUN, released: OF_A_RUN, expired: OF_A_RUN, revoked: OF_A_RUN,
+    missed: OF_A_JOB, failed: OF_A_JOB, triggered: OF_A_JOB, timetable: OF_A_JOB, mismatch: OF_A_JOB, policy: OF_A_JOB, halt: OF_A_JOB,
+    freeze: [...OF_A_JOB, "freezes"], host: [...OF_A_JOB, "hosts"], drain: [...OF_A_JOB, "hosts"],
+    member: ["cluster"], leader: ["cluster"],
+    reset: Object.keys(refreshers), // something was missed
+};
 
 function heard(kind, data) {
     activity.add(kind, data);
-    if (OF_A_RUN.includes(kind)) {
-        refreshers.locks.soon();
-        schedules.touch(data.schedule_id);
-        if (incidents.ids.has(data.schedule_id)) { // a late grant or report corrects the ledger
-            refreshers.incidents.soon();
+    const isOfPage = kind === "halt" || (data.job ?? data.schedule_id ?? jobPage.id) === jobPage.id; // a halt covers a whole group
+    for (const name of data.code === "capacity" ? ["cluster"] : CHANGES[kind] ?? []) {
+        if (name !== "job" || isOfPage) {
+            refreshers[name].soon();
         }
-    } else if (OF_A_TIMETABLE.includes(kind)) {
-        refreshers.incidents.soon();
-        schedules.touch(data.schedule_id);
-        if (kind === "timetable") {
-            refreshers.schedules.soon();
-        }
-    } else if (kind === "freeze") {
-        refreshers.freezes.soon();
-    } else if (kind === "policy") {
-        refreshers.schedules.soon();
-        refreshers.overdue.soon();
-    } else if (kind === "member" || kind === "leader" || data.code === "capacity") {
-        refreshers.cluster.soon();
-    } else if (kind === "reset") { // something was missed
-        schedules.touchAll();
-        all();
     }
 }
 
@@ -131,13 +124,16 @@ function linkChanged(why) {
     attention.know({ link: why });
     place("token").hidden = !connection.hasTokens;
     if (connection.isIn) {
-        schedules.touchAll();
         all();
     }
 }
 
 const connection = new Connection({ heard, changed: linkChanged, readOnly: (readOnly) => attention.know({ readOnly }) });
 place("token").addEventListener("click", () => connection.askToken());
-place("freeze").addEventListener("click", () => {
-    askFreeze(schedules.prefix === "" ? "" : `${schedules.prefix}*`, () => refreshers.freezes.soon());
+place("freeze").addEventListener("click", () => askFreeze(all));
+place("skip").addEventListener("click", (event) => {
+    event.preventDefault(); // its fragment would leave a job's page
+    place("main").focus();
 });
+addEventListener("hashchange", route);
+route();

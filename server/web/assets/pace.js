@@ -1,71 +1,55 @@
 // When things are asked for: never twice at once, not too often, and not while nobody looks.
 
+const REST = 4; // times the duration of a run
+
 /**
- * Runs `job` each `every` ms while the page is visible, and within `least` ms after `soon()`. However many ask for it
- * meanwhile, it runs once more.
+ * Runs `job` each `every` ms while the page is visible, and `least` ms after the last run if `soon()` was called. However many ask
+ * for it meanwhile, it runs once more. A slow run lengthens the pause, so that a flood of events cannot keep node or page busy.
  */
 export class Refresher {
     constructor(job, { every, least }) {
-        Object.assign(this, { job, every, least, timer: null, isBusy: false, isWanted: false, ended: -Infinity });
-        document.addEventListener("visibilitychange", () => document.hidden || this.soon());
+        Object.assign(this, { job, every, least, timer: null, isBusy: false, pause: every, took: 0, ended: -Infinity });
+        document.addEventListener("visibilitychange", () => document.hidden || this.now());
     }
 
     soon() {
-        this.isWanted = true;
-        if (!this.isBusy) {
-            this.wait(Math.max(0, this.ended + this.least - performance.now()));
+        this.want(Math.max(this.least, REST * this.took));
+    }
+
+    /** For what the reader did. */
+    now() {
+        this.want(0);
+    }
+
+    want(pause) {
+        if (pause < this.pause || this.timer === null) {
+            this.pause = Math.min(pause, this.pause);
+            this.wait();
         }
     }
 
-    wait(ms) {
-        clearTimeout(this.timer);
-        this.timer = setTimeout(() => this.run(), ms);
+    wait() {
+        if (!this.isBusy) {
+            clearTimeout(this.timer);
+            this.timer = setTimeout(() => this.run(), Math.max(0, this.ended + this.pause - performance.now()));
+        }
     }
 
     async run() {
+        this.timer = null;
         if (document.hidden) {
             return; // becoming visible wakes it
         }
+        const began = performance.now();
         this.isBusy = true;
-        this.isWanted = false;
+        this.pause = this.every;
         try {
             await this.job();
         } finally {
             this.isBusy = false;
             this.ended = performance.now();
-            this.wait(this.isWanted ? this.least : this.every);
+            this.took = this.ended - began;
+            this.wait();
         }
-    }
-}
-
-/** At most `n` jobs at once, the newest first: that is what is looked at now. */
-export class Queue {
-    constructor(n) {
-        this.free = n;
-        this.jobs = new Map();
-    }
-
-    /** One job for each key; a newer one takes the place of one that waits. */
-    add(key, job) {
-        this.jobs.delete(key);
-        this.jobs.set(key, job);
-        this.next();
-    }
-
-    drop(key) {
-        this.jobs.delete(key);
-    }
-
-    next() {
-        if (this.free === 0 || this.jobs.size === 0) {
-            return;
-        }
-        const [key, job] = [...this.jobs].at(-1);
-        this.jobs.delete(key);
-        this.free--;
-        job().catch(() => {}).then(() => {
-            this.free++;
-            this.next();
-        });
     }
 }

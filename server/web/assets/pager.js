@@ -2,13 +2,13 @@
 import { el } from "./dom.js";
 
 export class Pager {
-    constructor(changed) {
+    constructor(changed, label = "Pages of jobs") {
         this.passed = []; // what each page before this one began behind
         this.after = "";
         this.next = null;
-        this.back = el("button", { type: "button", on: { click: () => this.go(this.passed.pop()) } }, "Previous page");
-        this.forth = el("button", { type: "button", on: { click: () => this.go(this.next, true) } }, "Next page");
-        this.element = el("nav", { class: "pager", "aria-label": "Pages", hidden: true }, this.back, this.forth);
+        this.back = el("button", { type: "button", on: { click: () => this.go(this.passed.pop() ?? "") } }, "Previous page");
+        this.forth = el("button", { type: "button", on: { click: () => this.next === null || this.go(this.next, true) } }, "Next page");
+        this.element = el("nav", { class: "pager", "aria-label": label, hidden: true }, this.back, this.forth);
         this.changed = changed;
     }
 
@@ -17,6 +17,7 @@ export class Pager {
             this.passed.push(this.after);
         }
         this.after = after;
+        this.next = null; // until this page is there
         this.changed();
     }
 

@@ -1,7 +1,6 @@
 // Timetables: reading them and their firings from the node, and describing them.
 import { ask, where } from "./api.js";
-import { duration, moment } from "./clock.js";
-import { el } from "./dom.js";
+import { duration, fromNow, moment } from "./clock.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
 
@@ -20,6 +19,7 @@ import { el } from "./dom.js";
  * @property {string[]} conflicts
  * @property {{occurrence: string, holder: string} | null} last_unplanned
  * @property {Firing | null} last_problem
+ * @property {{job?: string}} [constraints]
  */
 
 /**
@@ -40,6 +40,17 @@ export async function findTimetable(id) {
 }
 
 /**
+ * The timetable of one member stands for that of a rolling job, except for who declares it.
+ * @param {string} job
+ * @returns {Promise<Timetable | null>}
+ */
+export async function findMemberTimetable(job) {
+    const { timetables } = await listTimetables({ prefix: `${job}@`, limit: 10 }); // an id of this form need not be a member's
+    const found = timetables.find((timetable) => timetable.constraints?.job === job);
+    return found ? { ...found, declarers: [], conflicts: [] } : null;
+}
+
+/**
  * @param {string} id
  * @returns {Promise<Firing[]>} newest first
  */
@@ -56,38 +67,28 @@ function period(ms) {
     return `${ms / length}${unit}`;
 }
 
-/** @param {Timetable} timetable */
-export function timetableText(timetable) {
-    return timetable.every_ms === null ? `${timetable.cron} (${timetable.timezone})` : `every ${period(timetable.every_ms)}`;
+/** @param {{cron: string | null, every_ms: number | null, timezone: string | null}} timetable or a job, which may have none */
+export function timetableText({ cron, every_ms: everyMs, timezone }) {
+    return everyMs ? `every ${period(everyMs)}` : cron && cron !== "@manual" ? `${cron} (${timezone})` : cron ?? "";
 }
 
 /** @param {string[]} names */
 const nameList = (names) => names.map((name) => name || "an anonymous client").join(", ");
 
-/** @param {Timetable} timetable */
-export function timetableChips({ last_problem: problem, conflicts, last_unplanned: unplanned }) {
-    return [
-        problem !== null && el("span", { class: "chip bad", title: `Planned for ${moment(problem.planned_at)}` },
-            `${problem.state}: ${problem.reason}`),
-        conflicts.length > 0 && el("span", { class: "chip warn", title: `A different timetable is declared by ${nameList(conflicts)}` },
-            "conflict"),
-        unplanned !== null && el("span", { class: "chip warn", title: `${unplanned.holder} requested ${unplanned.occurrence}` },
-            "unplanned"),
-    ];
-}
-
 /**
- * Names and values for the schedule's dialog.
+ * Names and values for the job's page.
  * @param {Timetable} timetable
  * @returns {[string, string][]}
  */
 export function timetableFacts(timetable) {
     const { window_ms: windowMs, retry_delay_ms: delayMs, conflicts, last_unplanned: unplanned } = timetable;
+    const isManual = timetable.cron === "@manual";
+    const never = isManual ? "none: only a trigger starts the job" : timetable.cron?.startsWith("@at") ? "none: its only firing has passed" : "";
     /** @type {[string, string][]} */
     const facts = [
         ["Timetable", timetableText(timetable) + (timetable.enforced ? ", enforced" : "")],
-        ["Next firing", timetable.next_at === null ? "" : moment(timetable.next_at)],
-        ["Start window", windowMs === null ? "until the next firing" : duration(windowMs)],
+        ["Next firing", timetable.next_at === null ? never : `${moment(timetable.next_at)} (${fromNow(timetable.next_at)})`],
+        ["Start window", windowMs !== null ? duration(windowMs) : isManual ? "" : "until the next firing"],
         ["Attempts", timetable.max_attempts + (delayMs > 0 ? `, at least ${duration(delayMs)} apart` : "")],
         ["Declared by", nameList(timetable.declarers)],
         ["Conflict", conflicts.length === 0 ? "" : `A different timetable is declared by ${nameList(conflicts)}.`],

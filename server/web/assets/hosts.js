@@ -1,0 +1,114 @@
+// The hosts that run agents, a page at a time. Those with an agent that is down lead the first page.
+import { askDrain, askForget, askUndrain } from "./actions.js";
+import { moment } from "./clock.js";
+import { el, patch, put, Rows, setText, table } from "./dom.js";
+import { holderName } from "./holders.js";
+import { Pager } from "./pager.js";
+import { jobLink, readLocal, stateChip, unlessAbsent } from "./status.js";
+import { Totals } from "./totals.js";
+
+/**
+ * @typedef {object} Host
+ * @property {string} name
+ * @property {string} state
+ * @property {string | null} since
+ * @property {{actor: string | null, reason: string | null, expires_at: string | null} | null} drain
+ * @property {string | null} version
+ * @property {number} job_count
+ * @property {{schedule_id: string}[]} running
+ * @property {{id: string, message: string}[]} cannot_start
+ * @property {{name: string, state: string}[]} agents
+ */
+
+/** @type {Record<string, string>} */
+export const HOST_STATES = { down: "bad", drained: "warn", stopped: "plain", up: "good" };
+
+const PAGE = 20;
+const SHOWN = 5; // of a host's running jobs
+
+/** @param {Host} host */
+function notes({ state, since, drain, agents, cannot_start: unstartable }) {
+    const drained = drain && [
+        "Drained", drain.actor && ` by ${drain.actor}`, drain.expires_at && ` until ${moment(drain.expires_at)}`, drain.reason && `: ${drain.reason}`,
+    ];
+    return [
+        state !== "up" && since && el("p", {}, `${state === "down" ? "Down" : "Stopped"} since ${moment(since)}`),
+        drained && el("p", {}, drained.filter(Boolean).join("")),
+        ...agents.filter((agent) => agent.state === "down" && state !== "down").map(({ name }) => el("p", { class: "bad" }, `Agent ${name} is down`)),
+        ...unstartable.map(({ id, message }) => el("p", { class: "bad" }, "Cannot start ", jobLink(id), `: ${message}`)),
+    ];
+}
+
+export class Hosts {
+    /**
+     * @param {HTMLElement} place
+     * @param {{wanted: () => void}} actions `wanted` has the list loaded again
+     */
+    constructor(place, { wanted }) {
+        this.wanted = wanted;
+        this.pager = new Pager(wanted, "Pages of hosts");
+        this.totals = new Totals("host", HOST_STATES, () => {
+            this.pager.reset();
+            wanted();
+        });
+        this.note = el("p", { class: "quiet" });
+        this.table = table(["Host", "State", "Version", "Jobs", "Running", "Notes", "Actions"], []);
+        this.table.hidden = true;
+        this.rows = new Rows(this.table.tBodies[0], (/** @type {Host} */ host) => this.makeRow(host));
+        put(place, el("div", { class: "controls" }, this.totals.element), this.note, el("div", { class: "hosts" }, this.table), this.pager.element);
+    }
+
+    /** Returns the names of hosts that have an agent down and are not drained. */
+    async load() {
+        const { after } = this.pager;
+        const state = this.totals.selected;
+        const page = await readLocal("/hosts", { state, after, limit: PAGE }).catch(unlessAbsent);
+        if (page === null) {
+            setText(this.note, "Hosts appear when all nodes are upgraded.");
+            return [];
+        }
+        const down = await this.list({ state: "agent_down", after: "" });
+        const rest = await this.list({ state, after }, page);
+        const hosts = state === "" && after === "" ? [...down.hosts, ...rest.hosts] : rest.hosts;
+        this.rows.show([...new Map(hosts.map((host) => [host.name, host])).values()], (/** @type {Host} */ host) => host.name);
+        this.pager.found(rest.next);
+        const total = page.counts.up + page.counts.stopped + page.counts.down;
+        this.totals.show(page.counts, total);
+        this.table.hidden = hosts.length === 0;
+        setText(this.note, hosts.length > 0 ? "" : total > 0 ? "No host matches." : "No hosts yet. A host appears when baton agent runs on it.");
+        return down.hosts.filter((host) => host.drain === null).map((host) => host.name);
+    }
+
+    /**
+     * A filtered page of the service can be short or empty although more follows, so this reads on until it is full.
+     * @param {{state: string, after: string}} query
+     * @param {{hosts: Host[], next: string | null}} begun what was already read
+     */
+    async list({ state, after }, begun = { hosts: [], next: after }) {
+        let { hosts, next } = begun;
+        while (next !== null && hosts.length < PAGE) {
+            const found = await readLocal("/hosts", { state, after: next, limit: PAGE - hosts.length });
+            hosts = [...hosts, ...found.hosts];
+            next = found.next;
+        }
+        return { hosts, next };
+    }
+
+    /** @param {Host} first */
+    makeRow({ name }) {
+        const element = el("tr", { "data-host": name });
+        const button = (/** @type {string} */ verb, /** @type {typeof askDrain} */ act) =>
+            el("button", { type: "button", value: verb, "aria-label": `${verb} ${name}`, on: { click: () => act(name, this.wanted) } }, `${verb}…`);
+        const fill = (/** @type {Host} */ host) => patch(element,
+            el("th", { scope: "row" }, holderName(name)),
+            el("td", {}, stateChip(host.state, HOST_STATES), host.drain && stateChip("drained", HOST_STATES)),
+            el("td", { class: "quiet" }, host.version),
+            el("td", { class: "quiet" }, `${host.job_count.toLocaleString()} ${host.job_count === 1 ? "job" : "jobs"}`),
+            el("td", { class: "details running" }, ...host.running.slice(0, SHOWN).flatMap((run) => [jobLink(run.schedule_id), " "]),
+                host.running.length > SHOWN && `and ${host.running.length - SHOWN} more`),
+            el("td", { class: "details" }, ...notes(host)),
+            el("td", { class: "do" }, host.agents.some((agent) => agent.state !== "up") && button("Forget", askForget),
+                host.drain === null ? button("Drain", askDrain) : button("Undrain", askUndrain)));
+        return { element, fill };
+    }
+}

@@ -1,0 +1,263 @@
+// The page of one job, at #/jobs/ID: its state and last error, its hosts, its firings or rounds, and what an admin can do to it.
+import { askEndHalt, askPause, askResume, askRevoke, askStop, askTrigger } from "./actions.js";
+import { read } from "./api.js";
+import { Axis } from "./axis.js";
+import { duration, endOf, fromNow, moment } from "./clock.js";
+import { el, patch, put } from "./dom.js";
+import { errorOf, explained, firingsTable, problemText, runsTable } from "./firings.js";
+import { holderName } from "./holders.js";
+import { HOST_STATES } from "./hosts.js";
+import { lane } from "./lane.js";
+import { readRounds, Rounds } from "./rounds.js";
+import { causeText, findJob, findJobOfMember, isRolling, jobLink, jobUrl, readLocal, stateChip, unlessAbsent } from "./status.js";
+import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
+
+/** @typedef {import("./status.js").Job} Job */
+/** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, metadata: object | null, remaining_ms: number | null}} Lock */
+/** @typedef {Awaited<ReturnType<typeof readJob>>} Known */
+
+/** @param {string} id */
+async function findPolicy(id) {
+    const { schedules } = await readLocal("/schedules", { prefix: id, limit: 1 }); // the list says "none" without a 404
+    return schedules[0]?.schedule_id === id ? readLocal(`/schedules/${encodeURIComponent(id)}`) : null;
+}
+
+/**
+ * `job` is undefined if the schedule is no job, and null if the cluster has no status.
+ * @param {string} id
+ * @param {string | null} round the selected occurrence of a rolling job
+ */
+async function readJob(id, round) {
+    const name = encodeURIComponent(id);
+    const { value: lock, began } = await read(`/locks/${name}`, {}); // first, because it rejects a malformed id most clearly
+    const [job, history, policy, timetable, firings] = await Promise.all([
+        findJob(id).catch(unlessAbsent), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id),
+    ]);
+    const member = isRolling(job) ? await findMemberTimetable(id) : null;
+    return {
+        id, job, policy, began,
+        timetable: member ?? timetable,
+        firings: job && isRolling(job) ? job.recent : firings,
+        rounds: job && isRolling(job) ? await readRounds(job, member?.schedule_id, round) : null,
+        memberOf: job === undefined ? await findJobOfMember(id) : null,
+        locks: /** @type {Lock[]} */ (lock.holders),
+        waiting: Number(lock.waiting),
+        runs: /** @type {import("./firings.js").Run[]} */ (history.runs),
+    };
+}
+
+/**
+ * @param {string} name
+ * @param {...unknown} value nothing is shown if the first is empty
+ */
+const fact = (name, ...value) => (value[0] ? [el("dt", {}, name), el("dd", {}, ...value)] : []);
+
+/**
+ * @param {string} title
+ * @param {...unknown} content
+ */
+const part = (title, ...content) => el("section", { class: "card", "aria-label": title }, el("h3", {}, title), ...content);
+
+/** @param {Known} known */
+function summary({ job, runs, locks }) {
+    if (job === undefined) {
+        return el("p", { class: "quiet" }, runs.length + locks.length > 0 ? "This schedule is not a job, so it has no state."
+            : "There is no job with this name. It may have been removed or purged.");
+    }
+    const count = job?.consecutive_problems ?? 0;
+    return job?.cause && el("p", { class: "summary" }, causeText(job),
+        el("span", { class: "quiet" }, [job.since && `Since ${moment(job.since)}.`, count > 1 && `${count} problems in a row.`].filter(Boolean).join(" ")));
+}
+
+/** @param {Job} job */
+function lastError(job) {
+    const { last_problem: problem, last_success_at: success } = job;
+    if (!problem) {
+        return null;
+    }
+    const isOver = isRolling(job) ? job.state === "ok" : Date.parse(success ?? "") > Date.parse(problem.at); // another host's success is no recovery
+    const text = problemText(isRolling(job) && problem.holder ? { ...problem, host: problem.holder } : problem);
+    return part("Last error",
+        el("p", {}, `${moment(problem.at)}: ${text}.`, isOver && el("span", { class: "good" }, " The job has succeeded since.")),
+        problem.message && el("pre", { class: "output" }, problem.message),
+        !errorOf(problem) && problem.state === "failed" && problem.holder && el("p", { class: "quiet" },
+            `Any output is on ${problem.holder}. The job printed nothing, or lacks `, el("code", {}, "report_output: true"), "."));
+}
+
+/** @param {Job} job */
+function constraintFacts(job) {
+    const { parallel, pause_ms: pauseMs, on_error: onError, after = [] } = job.constraints ?? {};
+    return [
+        ...fact("Runs on", isRolling(job) && `each host, ${parallel === "all" ? "all at once" : `${parallel} at a time`}`),
+        ...fact("Pause", pauseMs && `${duration(pauseMs)} between hosts`),
+        ...fact("On error", onError && (onError === "stop" ? "stop: a failure halts the other hosts" : "continue with the other hosts")),
+        ...fact("After", ...after.flatMap((parent) => [", ", jobLink(parent)]).slice(1)),
+        ...fact("Conflict", isRolling(job) && job.conflicts && "The hosts declare different timetables or constraints. The most careful constraints apply."),
+    ];
+}
+
+/** @param {Known} known */
+function facts({ job, policy, timetable, waiting }) {
+    const estimate = job?.estimated_duration_ms || policy?.estimated_duration_ms;
+    const success = job?.last_success_at ?? policy?.last_success_at;
+    const ms = (/** @type {number | null | undefined} */ value) => typeof value === "number" && duration(value);
+    return [
+        ...fact("Description", job?.description ?? policy?.description),
+        ...(timetable === null ? [] : timetableFacts(timetable).flatMap((pair) => fact(...pair))),
+        ...(job ? constraintFacts(job) : []),
+        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && "never"),
+        ...fact("Usual duration", ms(job?.usual_duration_ms ?? policy?.duration_p50_ms),
+            policy?.duration_p99_ms > 0 && `, 99th percentile ${ms(policy.duration_p99_ms)}`),
+        ...fact("Estimate", estimate && ms(estimate), policy && ` plus a margin of ${ms(policy.safety_margin_ms)} `,
+            policy?.estimate_risky && el("span", { class: "chip warn" }, "too short: raise it")),
+        ...fact("Expected every", ms(policy?.expected_every_ms)),
+        ...fact("Group", job?.group ?? policy?.group),
+        ...fact("Waiters", waiting > 0 && String(waiting)),
+        ...fact("Defined in", job?.source && el("code", {}, job.source)),
+    ];
+}
+
+/**
+ * A lane for the whole job, then one for each host that has the job or has run it.
+ * @param {Job} job
+ * @param {Known["runs"]} runs
+ * @param {{from: number, now: number, to: number}} span
+ */
+function hostLanes(job, runs, span) {
+    const hosts = new Map(job.hosts?.map((host) => [host.name, host]));
+    const rows = [...new Set([...hosts.keys(), ...runs.map((run) => run.holder)])].sort().map((name) => {
+        const host = hosts.get(name);
+        const recent = isRolling(job) && host ? job.recent.filter((record) => record.host === name)
+            : runs.filter((run) => run.holder === name).map((run) => ({ ...run, state: run.outcome, started_at: run.acquired_at }));
+        return el("li", {},
+            el("span", { class: "what" }, holderName(name), host?.state && stateChip(host.state, HOST_STATES), host?.drained && stateChip("drained", HOST_STATES)),
+            lane({ recent, holders: [], upcoming: [], hosts: job.hosts }, span),
+            host?.cannot_start && el("p", { class: "cause bad" }, `Cannot start: ${host.cannot_start}`));
+    });
+    const total = job.round?.total ?? 0;
+    const title = total > rows.length ? `${rows.length} of ${total.toLocaleString()} hosts` : "All hosts";
+    return [el("li", {}, el("span", { class: "what" }, title), lane(job, span)), ...rows];
+}
+
+export class JobPage {
+    /**
+     * @param {HTMLElement} place
+     * @param {{changed: () => void}} actions `changed` is called after an action
+     */
+    constructor(place, { changed }) {
+        this.changed = changed;
+        /** @type {string | null} null while the overview is shown */
+        this.id = null;
+        /** @type {Known | null} */
+        this.known = null;
+        this.axis = new Axis(() => this.draw(), "job-window");
+        this.heading = el("h2", { id: "job-title", tabindex: "-1" });
+        this.state = el("span");
+        this.buttons = el("div", { class: "buttons" });
+        this.above = el("div", { class: "parts" });
+        this.rounds = new Rounds({ wanted: changed, rerun: this.rerun });
+        this.details = el("div", { class: "parts" });
+        this.lanes = el("ul", { class: "lanes" });
+        this.timeline = part("Hosts", this.axis.control, this.axis.labels, this.lanes);
+        this.below = el("div", { class: "parts" });
+        put(place, el("a", { href: "#/" }, "← All jobs"), el("header", {}, this.heading, this.state, this.buttons),
+            this.above, this.rounds.element, this.details, this.timeline, this.below);
+    }
+
+    /** @type {(instant?: string, host?: string) => void} */
+    rerun = (instant, host) => (this.known ? askTrigger(this.known, this.changed, instant, host) : undefined);
+
+    /** @param {string | null} id */
+    open(id) {
+        this.id = id;
+        this.known = null;
+        put(this.heading, id);
+        [this.state, this.buttons, this.above, this.details, this.below].forEach((element) => put(element));
+        this.rounds.reset();
+        this.timeline.hidden = true;
+    }
+
+    /** Returns what the banner needs to know. */
+    async load() {
+        const known = await readJob(this.id ?? "", this.rounds.selected);
+        if (known.id === this.id && known.memberOf !== null) {
+            location.replace(jobUrl(known.memberOf));
+        } else if (known.id === this.id) {
+            const round = known.rounds?.shown;
+            this.known = known;
+            this.axis.fit(round ? [{ upcoming: [], recent: [{ started_at: round.planned_at }] }] : known.job ? [known.job] : []);
+            this.draw();
+        }
+        return { hasStatus: known.job !== null };
+    }
+
+    draw() {
+        if (this.known === null) {
+            return;
+        }
+        const { job, locks, firings, runs, rounds, timetable } = this.known;
+        const details = [...locks.flatMap((lock) => this.lockFacts(lock)), ...facts(this.known)];
+        patch(this.state, job?.state && stateChip(job.state));
+        patch(this.buttons, ...(job === undefined ? [] : this.actions(this.known)));
+        patch(this.above, summary(this.known), job && this.halt(job), job && lastError(job));
+        this.rounds.draw(job, rounds);
+        patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)));
+        this.timeline.hidden = !job;
+        patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
+        patch(this.below, rounds?.shown ? this.rounds.list(rounds) : firings.length > 0 && firingsTable(firings, job && timetable ? this.rerun : null),
+            runs.length > 0 && runsTable(runs));
+    }
+
+    /** @param {Job} job */
+    halt({ id, halt }) {
+        if (!halt) {
+            return null;
+        }
+        const isDown = halt.reason === "host_down";
+        const isHidden = halt.job === "*"; // outside the token's prefixes
+        return el("section", { class: "card halt", "aria-label": "Halt" }, el("h3", {}, `Halted since ${moment(halt.since)}`),
+            el("p", {}, "By ", isHidden ? "another host" : holderName(halt.host),
+                halt.job !== id && [" in ", isHidden ? "another job" : jobLink(halt.job), ` of the group ${halt.group}`], `: ${explained(halt.reason)}. `,
+                isDown ? "No other host starts until it is up again, drained or forgotten." : "No other host starts until it succeeds or you end the halt."),
+            isDown ? el("a", { href: "#hosts" }, "Show the hosts")
+                : !isHidden && this.button("Resume the other hosts…", (known) => askEndHalt(known.job?.halt ?? halt, this.changed)));
+    }
+
+    /**
+     * A button outlives the data that it was drawn from, so `act` gets the newest.
+     * @param {string} label
+     * @param {(known: Known) => void} act
+     * @param {object} attributes
+     */
+    button(label, act, attributes = {}) {
+        return el("button", { type: "button", value: label, ...attributes, on: { click: () => this.known && act(this.known) } }, label);
+    }
+
+    /** @param {Known} known */
+    actions({ job, locks, timetable, firings }) {
+        const stoppable = (/** @type {Lock[]} */ all) => all.filter((lock) => !lock.revoking && lock.remaining_ms !== null);
+        const isActive = stoppable(locks).length > 0 || (isRolling(job) && (job?.holders.length || job?.round?.waiting))
+            || (job && locks.length === 0 && firings.some((firing) => firing.state === "open" && !firing.ahead && firing.pending_reason !== "skipped"));
+        return [
+            job?.freeze ? this.button("Resume…", (known) => askResume(known.id, known.job?.freeze, this.changed))
+                : this.button("Pause…", (known) => askPause(known.id, this.changed)),
+            this.button("Stop…", (known) => askStop(known, stoppable(known.locks), this.changed), { disabled: !isActive }),
+            this.button("Rerun…", (known) => askTrigger(known, this.changed),
+                timetable === null ? { disabled: true, title: "Only a job with a timetable can be triggered." } : {}),
+        ];
+    }
+
+    /** @param {Lock} lock */
+    lockFacts(lock) {
+        const revoke = (/** @type {Known} */ { locks, began }) => {
+            const current = locks.find(({ token }) => token === lock.token) ?? lock;
+            askRevoke(current, endOf(current, began) - performance.now(), this.changed);
+        };
+        return [
+            ...fact("Running on", holderName(lock.holder), ` since ${moment(lock.acquired_at)} `,
+                lock.revoking && el("span", { class: "chip warn" }, "revoked, not yet free"), " ",
+                this.button("Revoke…", revoke, { value: lock.token, "aria-label": `Revoke the lock of ${lock.holder}` })),
+            ...fact("Metadata", lock.metadata && el("code", {}, JSON.stringify(lock.metadata))),
+        ];
+    }
+}

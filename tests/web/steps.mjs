@@ -1,0 +1,37 @@
+// Steps that the tests of jobs share: what a host does over HTTP, and what an admin does on the page.
+import { equal, request } from "./world.mjs";
+
+/** A cron expression whose only firing of the day was two hours ago, and that firing. */
+export function daily() {
+    const planned = new Date(Math.floor(Date.now() / 60000 - 120) * 60000);
+    return { cron: `${planned.getUTCMinutes()} ${planned.getUTCHours()} * * *`, planned };
+}
+
+export const occurrenceOf = (date) => date.toISOString().replace(".000", "");
+
+export async function declare(at, schedule, timetable) {
+    const { status, json } = await request("PUT", `${at}/schedules/${schedule}/timetable`, timetable);
+    equal(status, 200, JSON.stringify(json));
+    return json;
+}
+
+export async function run(at, schedule, holder, occurrence, result, fields = {}) {
+    const { json: lock } = await request("POST", `${at}/locks/${schedule}`, { holder, ttl_ms: 600000, occurrence, ...fields });
+    const query = new URLSearchParams({ token: lock.token, ...result });
+    equal((await request("DELETE", `${at}/locks/${schedule}?${query}`)).status, 200, `the release of ${schedule}`);
+}
+
+/** Presses a button, and then the one in its dialog. */
+export async function act(page, button, verb, within = page) {
+    await within.getByRole("button", { name: button, exact: true }).click();
+    const dialog = page.locator("dialog");
+    if (await dialog.getByLabel("Your name").count() > 0) {
+        await dialog.getByLabel("Your name").fill("ops");
+        await dialog.getByLabel("Reason", { exact: true }).fill("maintenance");
+    }
+    await dialog.getByRole("button", { name: verb, exact: true }).click();
+    await dialog.waitFor({ state: "detached" });
+}
+
+export const row = (page, schedule) => page.locator(`#jobs li[data-id="${schedule}"]`);
+export const pageState = (page, state) => page.locator("#job header .state", { hasText: state }).waitFor();

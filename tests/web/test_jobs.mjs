@@ -1,0 +1,154 @@
+// The list of jobs and a job's own page: states, order, search, and what an admin does there.
+import { shared, unique } from "./shared.mjs";
+import { act, daily, declare, occurrenceOf, pageState, row, run } from "./steps.mjs";
+import { check, close, equal, live, lookForBarriers, open, order, request, shoot, until } from "./world.mjs";
+
+const OUTPUT = "dumping orders\n<b>disk full</b><script>document.title = 'hit'</script>";
+
+async function search(at, text) {
+    const page = await open(at);
+    await live(page);
+    await page.getByLabel("Search jobs").fill(text);
+    return page;
+}
+
+const purge = (at, schedules) => Promise.all(schedules.map((schedule) => request("DELETE", `${at}/schedules/${schedule}?purge=true`)));
+const names = (page) => page.locator("#jobs .name").allInnerTexts();
+const shows = (page, wanted) => until(async () => String(await names(page)) === String(wanted), `the jobs ${wanted}`);
+
+export async function problems_come_first_and_end_with_a_success_or_a_purge() {
+    const { nodes: { n1: at } } = await order("single");
+    const { cron, planned } = daily();
+    const page = await open(at);
+    await live(page);
+    await run(at, "a-fine", "host-a", undefined, { outcome: "succeeded" });
+    await declare(at, "backup", { cron, source: "/etc/crontab:7", description: "Dump" });
+    await run(at, "backup", "host-a", occurrenceOf(planned), { outcome: "failed", exit_code: 3, message: OUTPUT });
+    await run(at, "export", "host-b", undefined, { outcome: "failed" });
+    await shows(page, ["backup", "export", "a-fine"]);
+    equal(await page.locator("#jobs .totals button").allInnerTexts(), ["3 jobs", "2 failing", "1 ok"], "totals");
+    const { json: { cause } } = await request("GET", `${at}/status/backup`);
+    equal(await row(page, "backup").locator(".cause > *").allTextContents(), [cause.text, OUTPUT.split("\n")[1], "Defined in /etc/crontab:7: Dump"], "the cause");
+    equal([await page.title(), await page.locator("#attention").innerText()], ["✕ baton", ""], "title and banner");
+    await page.getByRole("button", { name: "1 ok" }).click();
+    await shows(page, ["a-fine"]);
+    await page.getByRole("button", { name: "3 jobs" }).click();
+
+    await row(page, "backup").getByRole("link").click();
+    await page.waitForURL(/#\/jobs\/backup$/);
+    await page.reload();
+    const error = page.getByRole("region", { name: "Last error" });
+    await error.getByText("failed on host-a: exit code 3").waitFor();
+    equal(await error.locator("pre").textContent(), OUTPUT, "the reported output");
+    equal(await page.locator("main :is(b, script)").count(), 0, "elements made of a message");
+    await page.getByRole("region", { name: "Firings" }).getByText("exit code 3").waitFor();
+    await lookForBarriers(page, "a job with firings", "#job");
+    await shoot(page, "job-failing");
+    await act(page, "Rerun…", "Rerun");
+    const { firings } = (await request("GET", `${at}/schedules/backup/firings`)).json;
+    await run(at, "backup", "host-b", firings.find(({ trigger }) => trigger).occurrence, { outcome: "succeeded" });
+    await pageState(page, "ok");
+
+    await page.goto(`${at}/#/jobs/export`);
+    await error.getByText("Any output is on host-b. The job printed nothing, or lacks report_output: true").waitFor();
+    await purge(at, ["export"]);
+    await page.getByText("There is no job with this name.").waitFor();
+    await page.getByRole("link", { name: "All jobs" }).click();
+    await shows(page, ["a-fine", "backup"]);
+    await page.locator("#attention", { hasText: "No problems." }).waitFor();
+    equal(await page.title(), "baton", "the title");
+    await close(page);
+}
+
+export async function the_timeline_shows_missed_and_planned_firings() {
+    const { at } = await shared();
+    const prefix = unique("firings");
+    const [idle, split] = ["idle", "split"].map((name) => `${prefix}.${name}`);
+    const { cron, planned } = daily();
+    const page = await search(at, prefix.slice(2).toUpperCase());
+
+    await declare(at, idle, { every_ms: 1000 });
+    await row(page, idle).locator(".state", { hasText: "failing" }).waitFor();
+    const { next_at: next } = await declare(at, idle, { cron });
+    await row(page, idle).locator(".timetable", { hasText: `${cron} (UTC)` }).waitFor();
+    await row(page, idle).locator(`.next time[datetime="${next}"]`).waitFor();
+    await page.locator("#window").selectOption({ label: "7 days" });
+    await row(page, idle).locator(".firing.missed[title*=nobody_asked]").first().waitFor();
+    check(/missed.*: no host requested it/.test(await row(page, idle).locator(".lane").getAttribute("aria-label")), "the lane in words");
+    const lefts = await row(page, idle).locator(".planned").evaluateAll((found) => found.map((one) => parseFloat(one.style.left)));
+    check(lefts.length === 2 && lefts.every((left) => left > 75), `the firings of the next 56 hours are right of now: ${lefts}`);
+
+    await declare(at, split, { cron, holder: "host-b" });
+    await declare(at, split, { every_ms: 5400000, holder: "host-a", replace: false });
+    await run(at, split, "host-c", occurrenceOf(new Date(planned.getTime() + 7000)), { outcome: "succeeded" });
+    await page.locator(".activity li", { hasText: `${split} was requested for an unplanned time by host-c` }).waitFor();
+    await row(page, split).locator(".chip", { hasText: "conflict" }).waitFor();
+    await row(page, split).getByRole("link").click();
+    await page.locator("#job", { hasText: "A different timetable is declared by host-a." }).getByText("host-c requested").waitFor();
+    await purge(at, [idle, split]);
+    await close(page);
+}
+
+export async function a_job_is_paused_resumed_and_stopped_on_its_page() {
+    const { at } = await shared();
+    const id = unique("team:job@eu");
+    const { json: lock } = await request("POST", `${at}/locks/${id}`, { holder: "h", ttl_ms: 600000 });
+    const page = await open(`${at}/#/jobs/${encodeURIComponent(id)}`);
+    await act(page, "Pause…", "Pause");
+    await pageState(page, "paused");
+    equal((await request("GET", `${at}/freezes/${id}`)).json.reason, "maintenance", "the freeze");
+    await act(page, "Resume…", "Resume");
+    await pageState(page, "new");
+    await request("PUT", `${at}/freezes/team:*`, { actor: "ops", reason: "release", ttl_ms: 600000 });
+    await act(page, "Resume…", "Resume all of team:*");
+    await act(page, "Stop…", "Stop");
+    equal((await request("POST", `${at}/locks/${id}/renew`, { token: lock.token })).json.code, "lock_lost", "a renewal");
+    await page.locator("#job", { hasText: "revoked, not yet free" }).waitFor();
+    check(await page.getByRole("button", { name: "Stop…" }).isDisabled(), "nothing is left to stop");
+    await close(page);
+}
+
+/** In the shared cluster, db-9 sent its only heartbeat at the start, and db-8 has stopped. */
+export async function hosts_are_listed_drained_and_forgotten() {
+    const { at } = await shared();
+    const page = await open(at);
+    const host = (name) => page.locator(`#hosts tr[data-host="${name}"]`);
+    await host("db-8").locator(".state", { hasText: "stopped" }).waitFor();
+    await host("db-8").getByText("Cannot start db-dump: <b>pg_dump</b>: not found").waitFor();
+    await host("db-9").locator(".state", { hasText: "down" }).waitFor({ timeout: 120000 });
+    equal(await page.locator("#hosts tbody th").allInnerTexts(), ["db-9", "db-8"], "hosts, those that are down first");
+    await host("db-9").getByText("0.9.9").waitFor();
+    await host("db-9").getByRole("link", { name: "reindex" }).waitFor();
+    await page.locator("#attention li", { hasText: "No heartbeat from db-9" }).waitFor();
+    await page.locator("#jobs li:first-child[data-id=reindex] .state", { hasText: "stuck" }).waitFor();
+
+    await act(page, "Drain db-8", "Drain");
+    await host("db-8").getByText("Drained by ops: maintenance").waitFor();
+    equal((await request("POST", `${at}/locks/${unique("drained")}`, { holder: "db-8", ttl_ms: 60000 })).json.drained, true, "the refusal");
+    await act(page, "Undrain db-8", "Undrain");
+    await page.getByRole("button", { name: "Drain db-8", exact: true }).waitFor();
+    await act(page, "Forget db-9", "Forget");
+    await host("db-9").waitFor({ state: "detached" });
+    await page.locator("#attention li", { hasText: "No heartbeat" }).waitFor({ state: "detached" });
+    await close(page);
+}
+
+export async function during_an_upgrade_it_lists_schedules_without_states() {
+    const { nodes: { n1: at } } = await order("half_upgraded");
+    const ids = Array.from({ length: 120 }, (_, number) => `paged.${String(number).padStart(3, "0")}`);
+    const { cron } = daily();
+    await Promise.all(ids.map((id, number) => (number % 2 === 0 ? declare(at, id, { cron }) : request("PUT", `${at}/schedules/${id}`, {}))));
+    await run(at, ids[100], "host-a", undefined, { outcome: "failed", message: "no space left" });
+    const page = await open(at);
+    await page.locator("#attention li", { hasText: "Job states and hosts appear when all nodes are upgraded." }).waitFor();
+    await shows(page, ids.slice(0, 99)); // up to the 50th timetable
+    await page.locator("#jobs").getByRole("button", { name: "Next page" }).click();
+    await shows(page, ids.slice(99));
+    await shoot(page, "upgrade");
+    await row(page, ids[100]).getByRole("link").click();
+    await page.getByRole("region", { name: "Runs" }).getByText("no space left").waitFor();
+    await request("POST", `${at}/locks/${ids[100]}`, { holder: "host-a", ttl_ms: 600000 });
+    await act(page, "Stop…", "Stop");
+    await page.locator("#job", { hasText: "revoked, not yet free" }).waitFor();
+    equal(page.faults.filter((fault) => !/status of (404|503)/.test(fault)), [], "faults of the page, but for the missing routes");
+}

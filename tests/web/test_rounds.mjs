@@ -1,0 +1,139 @@
+// Rolling jobs, halts, stops, reruns and skipped firings. Each test has its own node.
+import { act, daily, declare, occurrenceOf, row, run } from "./steps.mjs";
+import { check, close, equal, live, lookForBarriers, open, order, request, shoot, until } from "./world.mjs";
+
+const SUCCEEDED = { outcome: "succeeded" };
+const RERUN = /^Rerun the firing of/;
+
+const region = (page, name) => page.getByRole("region", { name, exact: true });
+const turn = (page, host) => page.locator(`.turns tr[data-host="${host}"]`);
+const turns = (page) => page.locator(".turns tbody tr").evaluateAll((rows) => rows.map((one) => `${one.dataset.host} ${one.cells[1].textContent}`));
+const showsTurns = (page, wanted) => until(async () => String(await turns(page)) === String(wanted), `the hosts ${wanted}`);
+const firingsOf = async (at, id) => (await request("GET", `${at}/schedules/${id}/firings`)).json.firings;
+const acquire = (at, host, occurrence, fields = {}) => request("POST", `${at}/locks/compact@${host}`, { holder: host, ttl_ms: 600000, occurrence, ...fields });
+const trigger = async (at, id) => (await request("POST", `${at}/schedules/${id}/trigger`, { actor: "ops", reason: "test" })).json.occurrence;
+
+/** Starts a node with the rolling job `compact`, and returns its address. */
+async function rollingJob(hosts, cron, constraints = {}) {
+    const { nodes: { n1: at } } = await order("single");
+    for (let first = 0; first < hosts.length; first += 50) {
+        await Promise.all(hosts.slice(first, first + 50).map((holder) =>
+            declare(at, `compact@${holder}`, { cron, holder, max_attempts: 1, constraints: { job: "compact", ...constraints } })));
+    }
+    return at;
+}
+
+export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
+    const at = await rollingJob(["db-1", "db-2", "db-3", "db-4", "db-5"], "@manual", { group: "ring" });
+    const page = await open(at);
+    await live(page);
+    const round = await trigger(at, "compact");
+    await run(at, "compact@db-1", "db-1", round, SUCCEEDED);
+    await acquire(at, "db-5", round, { decline: "skipped", message: "<b>primary</b>" });
+    const { json: { token } } = await acquire(at, "db-2", round);
+    await row(page, "compact").getByText("1 of 5; db-2 running").waitFor();
+    equal(await page.locator("#jobs :is(.name, .timetable)").allInnerTexts(), ["compact", "@manual"], "the only row");
+    equal(await row(page, "compact").locator(".run .who").allTextContents(), ["db-1", "db-2"], "the timeline");
+    await page.locator("#locks").getByRole("link", { name: "compact@db-2" }).click();
+    await page.waitForURL(/#\/jobs\/compact$/);
+    await showsTurns(page, ["db-2 running", "db-3 waiting", "db-4 waiting", "db-1 succeeded", "db-5 skipped"]);
+    await turn(page, "db-5").getByText("<b>primary</b>").waitFor();
+    const details = await region(page, "Details").innerText();
+    check(/only a trigger.*each host, 1 at a time.*stop:.*ring/s.test(details), `the constraints: ${details}`);
+
+    await request("DELETE", `${at}/locks/compact@db-2?token=${token}&outcome=failed&exit_code=3`);
+    await region(page, "Halt").getByText("By db-2: the job reported a failure").waitFor();
+    equal((await acquire(at, "db-3", round)).json.blocked_by, "halt", "the next host");
+    await lookForBarriers(page, "a halted round", "#job");
+    await shoot(page, "round-halted");
+    await page.setViewportSize({ width: 360, height: 700 });
+    equal(await page.evaluate("document.documentElement.scrollWidth"), 360, "the width on a phone");
+    await shoot(page, "round-halted-phone");
+    await declare(at, "repair", { cron: "@manual", constraints: { group: "ring" } });
+    const other = await open(`${at}/#/jobs/repair`);
+    await region(other, "Halt").getByText("By db-2 in compact of the group ring").waitFor();
+    await close(other);
+    await act(page, "Resume the other hosts…", "End the halt");
+    await region(page, "Halt").waitFor({ state: "detached" });
+    equal((await acquire(at, "db-3", round)).status, 201, "the next host");
+
+    await act(page, "Stop…", "Stop");
+    await turn(page, "db-4").getByText("an admin stopped it before it started").waitFor();
+    check((await request("GET", `${at}/locks/compact@db-3`)).json.holders[0].revoking, "the running host's lock is revoked");
+    await page.goBack();
+    await page.locator(".activity li.bad", { hasText: "compact is halted by db-2, with the group ring" }).waitFor();
+    await shoot(page, "round-overview-phone");
+    await page.locator(".activity li", { hasText: "compact is no longer halted by db-2" }).getByRole("link").click();
+    await region(page, "Round").waitFor();
+    await close(page);
+}
+
+export async function a_round_is_rerun_on_one_host_or_on_all() {
+    const { cron, planned } = daily();
+    const at = await rollingJob(["db-1", "db-2"], cron);
+    await run(at, "compact@db-1", "db-1", occurrenceOf(planned), SUCCEEDED);
+    await run(at, "compact@db-2", "db-2", occurrenceOf(planned), { outcome: "failed" });
+    const page = await open(`${at}/#/jobs/compact`);
+    await act(page, RERUN, "Rerun", turn(page, "db-2"));
+    const [rerun] = await firingsOf(at, "compact@db-2");
+    equal([Date.parse(rerun.rerun_of), (await firingsOf(at, "compact@db-1")).length], [planned.getTime(), 1], "the rerun, and db-1's firings");
+    await run(at, "compact@db-2", "db-2", rerun.occurrence, SUCCEEDED, { reruns: true });
+    await showsTurns(page, ["db-2 succeeded"]);
+    await region(page, "Round").getByRole("button", { name: /^rerun of/ }).click();
+    await showsTurns(page, ["db-2 failed", "db-1 succeeded"]);
+    await shoot(page, "round-rerun");
+    await act(page, RERUN, "Rerun", region(page, "Rounds").locator("tr[aria-current]"));
+    await page.getByRole("button", { name: "Show the current round" }).click();
+    await showsTurns(page, ["db-1 waiting", "db-2 waiting"]);
+    await close(page);
+}
+
+export async function rounds_of_a_thousand_hosts_are_paged_and_searched() {
+    const at = await rollingJob(Array.from({ length: 1000 }, (_, number) => `db-${number + 1}`), "@manual", { on_error: "continue" });
+    await run(at, "compact@db-777", "db-777", await trigger(at, "compact"), { outcome: "failed" });
+    let round;
+    for (let count = 0; count < 3; count++) { // more rounds than the page reads at once
+        await request("POST", `${at}/schedules/compact/stop`);
+        round = await trigger(at, "compact");
+    }
+    await acquire(at, "db-900", round);
+    const page = await open(`${at}/#/jobs/compact`);
+    const waiting = (first, length) => Array.from({ length }, (_, number) => `db-${first + number} waiting`);
+    await showsTurns(page, ["db-900 running", ...waiting(1, 19)]);
+    await shoot(page, "round-many");
+    await region(page, "Round").getByRole("button", { name: "Next page" }).click();
+    await showsTurns(page, waiting(20, 20));
+    await page.getByRole("button", { name: "1 running" }).click();
+    await showsTurns(page, ["db-900 running"]);
+    await region(page, "Rounds").locator("tr", { hasText: "Select the round" }).last().locator(".jump").click();
+    await page.getByLabel("Search hosts").fill("B-777");
+    await showsTurns(page, ["db-777 failed"]);
+    await act(page, RERUN, "Rerun", turn(page, "db-777"));
+    await region(page, "Rounds").getByText("0 of 1", { exact: true }).waitFor();
+    await close(page);
+}
+
+export async function a_skipped_rerun_is_no_problem_and_is_linked_to_its_original() {
+    const { nodes: { n1: at } } = await order("single");
+    const { planned } = daily();
+    const timetable = { cron: `@at ${planned.toISOString().slice(0, 16).replace("T", " ")}`, window_ms: 8000 };
+    await declare(at, "report", timetable);
+    await run(at, "report", "h", occurrenceOf(planned), SUCCEEDED);
+    await declare(at, "report", { ...timetable, constraints: { after: ["backup"] } });
+    const page = await open(`${at}/#/jobs/report`);
+    const skip = async () => { // beside the browser, whose speed must not decide whether this is within the window
+        const { occurrence } = await until(async () => (await firingsOf(at, "report")).find((firing) => firing.rerun_of), "a rerun", 60);
+        await request("POST", `${at}/locks/report`, { holder: "h", ttl_ms: 60000, occurrence, reruns: true, decline: "skipped" });
+    };
+    await Promise.all([act(page, RERUN, "Rerun"), skip()]);
+    await region(page, "Details").getByText("its only firing has passed").waitFor();
+    await region(page, "Details").getByRole("link", { name: "backup" }).waitFor();
+    await page.getByRole("button", { name: /^rerun of/ }).click();
+    await page.locator("tr:focus", { hasText: "succeeded" }).getByRole("button", { name: /^rerun at/ }).click();
+    await page.locator("tr:focus .outcome", { hasText: "skipped" }).waitFor();
+    await page.locator("#job .firing.excused").waitFor();
+    await page.locator(".activity li", { hasText: "report skipped: a condition left it out" }).waitFor({ state: "attached" });
+    equal(await page.locator(":is(#job, #activity) :is(.bad, .missed)").count(), 0, "red marks");
+    await shoot(page, "job-rerun");
+    await close(page);
+}
