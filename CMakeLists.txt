@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(baton VERSION 0.4.0 LANGUAGES C)
+project(baton VERSION 0.5.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_EXTENSIONS ON) # POSIX and GNU calls of glibc
@@ -69,6 +69,9 @@ endif()
 add_compile_options(-Wall -Wextra $<$<BOOL:${BATON_WERROR}>:-Werror> -Wshadow -Wpointer-arith -Wwrite-strings -Wvla -fno-common
                     -fstack-protector-strong $<$<COMPILE_LANGUAGE:C>:-Wstrict-prototypes$<SEMICOLON>-Wmissing-prototypes>)
 add_compile_definitions(_GNU_SOURCE BATON_VERSION="${PROJECT_VERSION}")
+if(CMAKE_C_FLAGS MATCHES "--coverage") # headers are not reported, and counting in them would take most of the time
+    add_compile_options("-fprofile-exclude-files=[.]h$")
+endif()
 if(CMAKE_BUILD_TYPE MATCHES "Rel")
     if(NOT "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES "_FORTIFY_SOURCE") # the builder's choice wins
         add_compile_options(-D_FORTIFY_SOURCE=2)

@@ -1,4 +1,10 @@
-# The agent's side. It shares nothing with the server but the contract.
-foreach(part lib job time crontab firing common command agent baton)
+# Tokens and bundles use either TLS library: GnuTLS like the server, unless only OpenSSL is there or is linked in anyway.
+if(BATON_STATIC)
+    pkg_search_module(CRYPTO REQUIRED IMPORTED_TARGET libcrypto>=1.1.1)
+else()
+    pkg_search_module(CRYPTO REQUIRED IMPORTED_TARGET gnutls>=3.7 libcrypto>=1.1.1)
+endif()
+
+foreach(part lib job time crontab firing common bundle authority setup output command agent notify adopt baton)
     add_subdirectory(${part})
 endforeach()

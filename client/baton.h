@@ -89,7 +89,10 @@ struct baton_result {
     /* BATON_UNAVAILABLE: "" for a plain outage. If every endpoint is wrong, the cause at the first one: "certificate",
      * "unknown_host", "wrong_scheme" or "not_baton". */
     char endpoint_error[16];
-    uint64_t reserved[3];
+    /* The constraint behind `code`, or "": "parallel", "pause", "halt", "host_down", "dependency", "parent_skipped",
+     * "parent_frozen", "declined" or "rerun". */
+    char blocked_by[16];
+    uint64_t reserved[1];
 };
 
 enum baton_level { BATON_DEBUG, BATON_INFO, BATON_WARNING, BATON_ERROR };
@@ -136,10 +139,27 @@ struct baton_timetable {
     uint64_t reserved[8];
 };
 
+#define BATON_PARALLEL_ALL UINT64_MAX
+
+/* When a schedule may start. The service stores and enforces them; one that can't refuses the request. Zero, or NULL, is the
+ * default of each. All zero withdraws the group and parents that this holder has stated before. */
+struct baton_constraints {
+    const char *job;          /* makes the schedule JOB@HOLDER a host of this rolling job; BATON_EACH_HOST sets it */
+    uint64_t parallel;        /* hosts at a time, or BATON_PARALLEL_ALL; default: 1 */
+    uint64_t pause_ms;        /* before a host's slot goes to the next */
+    const char *on_error;     /* "stop" halts the other hosts; default, except "continue" with BATON_PARALLEL_ALL */
+    const char *group;        /* its jobs share slots, pause and halt; needs no rolling job */
+    const char *const *after; /* NULL-terminated: up to 8 jobs that must have succeeded; needs no rolling job */
+    uint64_t reserved[8];
+};
+
 /* Bits of baton_request.flags. */
 enum baton_flag {
     BATON_STANDBY = 1 << 0,        /* with wait_ms: wait only if few others wait for this occurrence */
     BATON_KEEP_TIMETABLE = 1 << 1, /* `timetable` doesn't replace a different one */
+    BATON_EACH_HOST = 1 << 2,      /* the job runs on every host in turn; this host's lock is SCHEDULE@HOLDER */
+    BATON_RERUNS = 1 << 3,         /* the caller reads baton_lock_planned_at, so it may be granted a rerun */
+    BATON_OVERLAP = 1 << 4,        /* may run beside other grants with this flag; an older service ignores it */
 };
 
 #define BATON_FIRING "@firing" /* as an occurrence: the service names the current firing of the timetable */
@@ -156,7 +176,11 @@ struct baton_request {
     uint64_t flags;              /* enum baton_flag */
     /* Declared with the request, or NULL. A declaration that the service refuses is logged, and doesn't fail the call. */
     const struct baton_timetable *timetable;
-    uint64_t reserved[6];
+    uint64_t reserved[3]; /* first, so that no pointer lies in what a 32-bit caller of 0.4.0 left as padding */
+    const struct baton_constraints *constraints; /* NULL: the stored ones stay */
+    /* "declined", "skipped" or "hosts_busy": asks for no lock, and records why this host doesn't run the firing. */
+    const char *decline;
+    const char *message; /* with `decline`; at most 1 KiB */
 };
 
 /* BATON_OK: *lock is held, until baton_release or baton_forget. After a wait it was renewed before this returns, so that its
@@ -190,7 +214,8 @@ struct baton_ending {
     enum baton_outcome outcome;
     bool has_exit_code;
     int exit_code;
-    const char *reason;  /* of BATON_FAILED: "exit_code", "interrupted", "max_runtime" or "holder_lost" */
+    /* Of BATON_FAILED: "exit_code", "interrupted", "max_runtime" or "holder_lost". Of BATON_ABANDONED: "declined" or "skipped". */
+    const char *reason;
     const char *message; /* shown with the run; cut to 1 KiB */
     /* How long to go on trying after the lock's deadline: a late success still prevents another attempt. */
     uint64_t overtime_ms;
@@ -240,6 +265,8 @@ BATON_PUBLIC uint64_t baton_lock_deadline_ns(const struct baton_lock *lock);
 BATON_PUBLIC uint64_t baton_lock_token(const struct baton_lock *lock);
 /* The occurrence as the service named it, or NULL. Lives as long as the lock. */
 BATON_PUBLIC const char *baton_lock_occurrence(const struct baton_lock *lock);
+/* For a trigger: its instant in RFC 3339, or that of the firing which it reruns. Else NULL. Lives as long as the lock. */
+BATON_PUBLIC const char *baton_lock_planned_at(const struct baton_lock *lock);
 
 /* One held slot, as the service shows it. Strings live until the callback returns; occurrence may be NULL. */
 struct baton_held {

@@ -78,6 +78,12 @@ struct Options {
     std::function<void(const std::string &key, baton_event event)> watch;
     // A line that the library has to say. On any thread, also on several at once.
     std::function<void(baton_level level, const char *line)> log;
+    // Each job runs on every node in turn. The members after it are optional: see baton_constraints.
+    bool eachHost = false;
+    std::uint64_t parallel = 0;
+    std::uint64_t pauseMs = 0;
+    std::string onError{};
+    std::string group{}; // also without eachHost
 };
 
 class DistributedLock
@@ -122,7 +128,7 @@ class DistributedLock
     }
 
     // Likewise, with all that baton.h can ask for: an occurrence or BATON_FIRING, a timetable, a wait. The request's schedule is
-    // `key`, and its grace is that of the Options unless it has one.
+    // `key`, and its grace and constraints are those of the Options unless it has its own.
     bool acquire(const std::string &key, baton_request request)
     {
         baton_result &result = threadResult() = {};
@@ -138,6 +144,8 @@ class DistributedLock
         const std::string schedule = scheduleOf(key);
         request.schedule = schedule.c_str();
         request.grace_ms = request.grace_ms != 0 ? request.grace_ms : options_.graceMs;
+        baton_constraints constraints{};
+        constrain(request, constraints);
         baton_lock *lock = nullptr;
         if (baton_acquire(client.get(), &request, &lock, &result) != BATON_OK) {
             giveBack(std::move(client));
@@ -174,7 +182,8 @@ class DistributedLock
         }
     }
 
-    // Who holds the lock: empty when it is free, unknownHolder when the service gives no answer.
+    // Who holds the lock: empty when it is free, unknownHolder when the service gives no answer. With eachHost, that is
+    // this node's own lock.
     std::string getHolderNodeId(const std::string &key) const
     {
         std::string holder;
@@ -188,7 +197,8 @@ class DistributedLock
             auto *name = static_cast<std::string *>(context);
             *name = name->empty() ? held->holder : *name;
         };
-        const baton_status status = baton_show(client.get(), scheduleOf(key).c_str(), first, &holder, &result);
+        const std::string schedule = scheduleOf(key) + (options_.eachHost ? "@" + nodeId_ : "");
+        const baton_status status = baton_show(client.get(), schedule.c_str(), first, &holder, &result);
         giveBack(std::move(client));
         return status == BATON_OK ? holder : unknownHolder;
     }
@@ -276,9 +286,30 @@ class DistributedLock
         owner->options_.watch(key, event);
     }
 
+    static const char *orNull(const std::string &text)
+    {
+        return text.empty() ? nullptr : text.c_str();
+    }
+
+    // `request` may then point to `constraints`.
+    void constrain(baton_request &request, baton_constraints &constraints) const
+    {
+        constraints.parallel = options_.parallel;
+        constraints.pause_ms = options_.pauseMs;
+        constraints.on_error = orNull(options_.onError);
+        constraints.group = orNull(options_.group);
+        const bool hasAny =
+            options_.parallel != 0 || options_.pauseMs != 0 || !options_.onError.empty() || !options_.group.empty();
+        if (hasAny && request.constraints == nullptr) {
+            request.constraints = &constraints;
+        }
+        if (options_.eachHost) {
+            request.flags |= BATON_EACH_HOST;
+        }
+    }
+
     Client open(baton_result *result) const
     {
-        const auto orNull = [](const std::string &text) { return text.empty() ? nullptr : text.c_str(); };
         baton_options options{};
         options.endpoints = endpoints_.c_str();
         options.holder = orNull(nodeId_);

@@ -5,6 +5,7 @@ add_subdirectory(config)
 add_library(baton_agent STATIC
     agent.c
     child.c
+    condition.c
     dispatch.c
     firing_log.c
     hook.c
@@ -13,18 +14,26 @@ add_library(baton_agent STATIC
     ledger.c
     link.c
     loop.c
+    obstacles.c
     outcome.c
     pending.c
     process.c
     reload.c
     report.c
     request.c
+    slots.c
     stop.c
+    survivors.c
     sync/declarations.c
     sync/feed.c
+    sync/heartbeat.c
     sync/history.c
     sync/notices.c
     sync/orphans.c
-    sync/sync.c)
+    sync/pace.c
+    sync/presence.c
+    sync/state_file.c
+    sync/sync.c
+    watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_agent PUBLIC baton_agent_config baton_agent_monitor baton_command baton_common baton_firing baton_job PkgConfig::JANSSON)

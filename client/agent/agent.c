@@ -21,12 +21,24 @@
 #include "command/run/clock.h"
 #include "common/errors.h"
 #include "common/options.h"
+#include "output/log_line.h"
+#include "output/mail.h"
 
-enum { EXIT_CONFIG = 78 }; /* as in sysexits.h; a service manager needn't try again */
+static void describe_job(const void *agent, const char *schedule, struct log_line *line)
+{
+    const struct job_state *job_state = agent_find_job_state(agent, schedule);
+    const struct config_job *job = job_state != NULL ? job_state->job : NULL;
+    if (job != NULL && job->is_crontab_line) {
+        char source[CONFIG_WHY_BYTES];
+        (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);
+        log_line_add(line, "source", source);
+        log_line_add(line, "description", job->description);
+    }
+}
 
 static int signals_open(void)
 {
-    static const int numbers[] = {SIGTERM, SIGINT, SIGHUP, SIGCHLD};
+    static const int numbers[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD};
     sigset_t set;
     (void)sigemptyset(&set);
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
@@ -42,7 +54,7 @@ static void print_firings(const struct config_job *job, int64_t now_s)
 {
     enum { FIRINGS = 3 };
     int64_t at_s = now_s;
-    printf("%s", job->schedule);
+    printf("%s", job->id);
     for (int i = 0; i < FIRINGS && timetable_next(&job->timetable, at_s, &at_s); i++) {
         int64_t offset_min = zone_offset(job->timetable.zone, at_s) / 60;
         char local[32];
@@ -54,6 +66,21 @@ static void print_firings(const struct config_job *job, int64_t now_s)
     putchar('\n');
 }
 
+static bool print_errors(const struct config *config)
+{
+    bool has_errors = false;
+    for (int i = 0; i < config->job_count; i++) {
+        if (config->jobs[i].error != NULL) {
+            command_complain("%s", config->jobs[i].error);
+            has_errors = true;
+        }
+    }
+    for (int i = 0; i < config->files.count; i++) {
+        has_errors = has_errors || config->files.list[i].is_absent;
+    }
+    return has_errors;
+}
+
 static int check(const struct config *config, int64_t now_s)
 {
     if (config->awaited != NULL) {
@@ -63,34 +90,55 @@ static int check(const struct config *config, int64_t now_s)
     for (int i = 0; i < config->warning_count; i++) {
         command_complain("%s", config->warnings[i]);
     }
+    if (print_errors(config)) {
+        return EXIT_CONFIG;
+    }
     for (int i = 0; i < config->job_count; i++) {
-        print_firings(&config->jobs[i], now_s);
+        const struct config_job *job = &config->jobs[i];
+        print_firings(job, now_s);
+        if (job->is_crontab_line) {
+            if (fflush(stdout) != 0) {
+                return EXIT_OUTPUT;
+            }
+            command_complain("%s:%d: %s runs %s", job->file->path, job->line, job->id, job->command[2]);
+        }
     }
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_OUTPUT;
 }
 
 /* systemd sets STATE_DIRECTORY, to a list if the unit has several. */
-static struct sync *sync_start(void)
+static struct sync *sync_start(const struct config *config)
 {
     const char *directory = getenv("STATE_DIRECTORY");
     char path[PATH_MAX];
     bool has_state = directory != NULL && directory[0] == '/' &&
                      snprintf(path, sizeof path, "%.*s", (int)strcspn(directory, ":"), directory) < PATH_MAX;
-    return sync_open(has_state ? path : NULL);
+    json_t *ids = json_object();
+    for (int i = 0; i < config->job_count; i++) {
+        (void)json_object_set_new(ids, config->jobs[i].schedule, json_true());
+    }
+    const struct state_owner owner = {config->name, access(config->path, F_OK) == 0 ? config->path : "", ids};
+    struct sync *sync = sync_open(has_state ? path : NULL, &owner);
+    json_decref(ids);
+    return sync;
 }
 
 /* EXIT_DONE: it is ready. */
 static int begin(struct agent *agent, struct config *config)
 {
     char why[256];
+    agent->log.describe = describe_job;
+    agent->log.context = agent;
     agent->signals = signals_open();
     agent->clock = timerfd_create(CLOCK_REALTIME, TFD_CLOEXEC | TFD_NONBLOCK);
     agent->channels = epoll_create1(EPOLL_CLOEXEC);
+    agent->checks = epoll_create1(EPOLL_CLOEXEC);
     process_raise_file_limit();
-    agent->sync = sync_start();
+    agent->sync = sync_start(config);
     agent->link = link_open();
-    if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->sync == NULL || agent->link == NULL ||
-        !agent_take_config(agent, config)) {
+    agent->obstacles = obstacles_open();
+    if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == NULL ||
+        agent->link == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {
         command_complain("the agent can't start: %s", strerror(errno));
         config_close(config);
         return EXIT_OUTPUT;
@@ -110,26 +158,50 @@ static void end(struct agent *agent)
     web_close(agent->web);
     sync_close(agent->sync);
     link_close(agent->link);
+    obstacles_close(agent->obstacles);
+    stop_detach(agent);
     agent_free_job_states(agent);
     config_close(agent->config);
     (void)close(agent->signals);
     (void)close(agent->clock);
     (void)close(agent->channels);
+    (void)close(agent->checks);
+}
+
+static int serve(struct agent *agent, struct config *config)
+{
+    int code = begin(agent, config);
+    if (code == EXIT_DONE) {
+        log_event(&agent->log, LOG_INFO, "started", "version", BATON_VERSION, "holder", config->holder, "jobs",
+                  LOG_NUMBER(config->job_count), "listen", agent->web != NULL ? config->listen : NULL, "name",
+                  config->name, "client_file",
+                  config->client_file.state == CLIENT_FILE_USED ? config->client_file.path : NULL, NULL);
+        survivors_find(agent);
+        agent_loop(agent);
+        if (!agent->detaches && !mail_await_senders()) {
+            log_event(&agent->log, LOG_WARNING, "sendmail has not exited, and is left running", NULL);
+        }
+        log_event(&agent->log, LOG_INFO, "stopped", NULL);
+    }
+    end(agent);
+    return code;
 }
 
 /* --crontab overrides BATON_CONFIG, but not --config. */
-static int choose_file(struct agent *agent, const char *crontab, bool is_system)
+static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 {
+    const char *crontab = agent->options.paths[0];
     const char *inherited = getenv("BATON_CONFIG");
-    if (crontab != NULL && agent->path != NULL && (inherited == NULL || strcmp(inherited, agent->path) != 0)) {
+    if (crontab != NULL && yaml != NULL && (inherited == NULL || strcmp(inherited, yaml) != 0)) {
         command_complain("give --config or --crontab, not both: a crontab takes every key in a # baton: comment");
-    } else if (crontab == NULL && is_system) {
-        command_complain("--system needs --crontab FILE");
-    } else if (crontab == NULL && agent->path == NULL) {
+    } else if (crontab == NULL && (is_system || agent->options.has_seconds)) {
+        command_complain("%s needs --crontab FILE", is_system ? "--system" : "--seconds");
+    } else if (crontab == NULL && yaml == NULL) {
         command_complain("no jobs given: baton agent --config FILE, or --crontab FILE (see baton agent --help)");
     } else {
-        agent->path = crontab != NULL ? crontab : agent->path;
-        agent->format = crontab == NULL ? CONFIG_YAML : is_system ? CONFIG_SYSTEM_CRONTAB : CONFIG_CRONTAB;
+        agent->options.is_tolerant = crontab != NULL;
+        agent->options.paths[0] = crontab != NULL ? crontab : yaml;
+        agent->options.format = crontab == NULL ? CONFIG_YAML : is_system ? CONFIG_SYSTEM_CRONTAB : CONFIG_CRONTAB;
         return OPTIONS_GO_ON;
     }
     return EXIT_USAGE;
@@ -137,12 +209,19 @@ static int choose_file(struct agent *agent, const char *crontab, bool is_system)
 
 static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
 {
-    const char *crontab = NULL;
+    const char *yaml = NULL;
     bool is_system = false;
     const struct option_entry entries[] = {
-        {"config", 'c', "FILE", "YAML file with this host's jobs", .text = &agent->path, .variable = "BATON_CONFIG"},
-        {"crontab", 0, "FILE", "read the jobs from a crontab instead", .text = &crontab},
+        {"config", 'c', "FILE", "YAML file with this host's jobs", .text = &yaml, .variable = "BATON_CONFIG"},
+        {"crontab", 0, "FILE", "read the jobs from a crontab or a directory of\nthem instead; may be repeated",
+         .text = agent->options.paths, .repeats_max = CONFIG_PATHS_MAX},
         {"system", 0, NULL, "the crontab has a user column, as /etc/crontab does", .flag = &is_system},
+        {"inherit", 0, NULL, "give a crontab's jobs the agent's environment and directory",
+         .flag = &agent->options.inherits},
+        {"seconds", 0, NULL, "read lines as supercronic does: up to seven time\nfields, and % is an ordinary character",
+         .flag = &agent->options.has_seconds},
+        {"set", 0, "KEY=VALUE", "set a default that the file doesn't set; may be repeated",
+         .pairs = &agent->options.settings},
         {"check", 0, NULL, "only validate FILE, warn of likely mistakes, and print the\nnext firings",
          .flag = only_check},
         {0},
@@ -151,14 +230,15 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
         .name = "agent",
         .arguments = "",
         .about =
-            "Runs jobs on a timetable. Each firing runs on one of the hosts that have the job.\n"
+            "Runs jobs on a timetable. Each firing runs on one of the hosts that have the job,\n"
+            "or with \"hosts: each\" on all of them in turn.\n"
             "\n"
             "A host that is refused stands by, and takes over if the job allows more attempts.\n"
             "\n"
-            "SIGHUP reloads FILE: running commands are not affected, and an invalid FILE changes nothing. SIGTERM "
-            "lets\n"
+            "SIGHUP and SIGUSR2 reload FILE. A crontab is also reloaded when it changes, as is YAML with watch: true.\n"
+            "Running commands are not affected, and an invalid FILE keeps its old jobs. SIGTERM lets\n"
             "running commands finish for their drain time, then stops them. SIGINT or a second SIGTERM stops them at\n"
-            "once, and one more signal, a second later, kills them.",
+            "once, and one more signal, a second later, kills them. SIGUSR1 ends the agent and leaves them running.",
         .example = "baton agent --config /etc/baton/agent.yaml\n"
                    "baton agent --crontab /etc/baton/crontab --system --check",
         .exits = "78   FILE is invalid",
@@ -166,36 +246,35 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
     };
     struct arguments arguments;
     int code = options_parse(&usage, argc, argv, &arguments);
-    return code == OPTIONS_GO_ON ? choose_file(agent, crontab, is_system) : code;
+    return code == OPTIONS_GO_ON ? choose_file(agent, yaml, is_system) : code;
 }
 
 int command_agent(int argc, char **argv)
 {
-    struct agent agent = {.signals = -1, .clock = -1, .channels = -1};
+    struct agent agent = {.signals = -1, .clock = -1, .channels = -1, .checks = -1};
     bool only_check = false;
     int code = parse(argc, argv, &agent, &only_check);
     if (code != OPTIONS_GO_ON) {
+        words_close(&agent.options.settings);
         return code;
     }
     char why[CONFIG_WHY_BYTES];
     agent.began = agent.now = run_now();
-    struct config *config = config_load(agent.path, agent.format, agent.now.wall_ms / 1000, why);
+    watch_reset(&agent);
+    struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &agent.log.is_json);
+    command_log_to(agent.log.is_json && !only_check ? log_complaint : NULL, &agent.log);
     if (config == NULL) {
         command_complain("%s", why);
-        return EXIT_CONFIG;
-    }
-    if (only_check) {
+        code = EXIT_CONFIG;
+    } else if (only_check) {
         code = check(config, agent.now.wall_ms / 1000);
         config_close(config);
-        return code;
+    } else {
+        code = serve(&agent, config);
     }
-    code = begin(&agent, config);
-    if (code == EXIT_DONE) {
-        log_event(&agent.log, LOG_INFO, "started", "version", BATON_VERSION, "holder", config->holder, "jobs",
-                  LOG_NUMBER(config->job_count), "listen", agent.web != NULL ? config->listen : NULL, NULL);
-        agent_loop(&agent);
-        log_event(&agent.log, LOG_INFO, "stopped", NULL);
-    }
-    end(&agent);
+    command_log_to(NULL, NULL);
+    log_flush();
+    watch_close(&agent.watch);
+    words_close(&agent.options.settings);
     return code;
 }

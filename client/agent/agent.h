@@ -16,12 +16,23 @@
 #include "agent/monitor/log.h"
 #include "agent/monitor/web.h"
 #include "agent/sync/sync.h"
+#include "common/words.h"
+#include "job/user.h"
 
-struct hook; /* hook.c */
+struct hook;      /* hook.c */
+struct obstacles; /* obstacles.c */
+struct survivor;  /* survivors.c */
+
+struct watch {
+    json_t *stamps;   /* config_stamps at the last poll */
+    json_t *changing; /* by path: the poll at which a changed file counts as complete */
+    json_int_t polls;
+    uint64_t due_ms;
+};
 
 struct agent {
-    const char *path; /* of the configuration */
-    enum config_format format;
+    struct watch watch;
+    struct config_options options;
     struct config *config;
     struct job_state **job_states; /* one for each job, in the file's order, then those that only run to their end */
     int job_state_count;
@@ -35,13 +46,17 @@ struct agent {
     int signals;                    /* signalfd */
     int clock;                      /* timerfd that tells when somebody sets the wall clock */
     int channels;                   /* epoll set of the children's channels */
+    int checks;                     /* epoll set of the running checks */
     struct pending *children;       /* those that have a process */
     struct hook *hooks;
+    struct survivor *survivors;
     struct sync *sync;
     struct link *link;
+    struct obstacles *obstacles;
     uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
     bool stops;
     bool drains;      /* while it stops: running commands get their `drain` */
+    bool detaches;    /* while it stops: running commands are neither stopped nor awaited */
     uint64_t stop_ms; /* CLOCK_BOOTTIME of the last signal to stop */
 };
 
@@ -57,6 +72,7 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
 /* Records a refusal or an outage as the firing's last one, and logs it unless it repeats that. */
 void firing_record_refusal(struct agent *agent, struct pending *pending, const struct outcome *refusal);
+void firing_record_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
 /* `code` as in acquire_warn, or "". */
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text);
 /* Once, until a declaration has succeeded. */
@@ -64,10 +80,19 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 
 /* hook.c */
 enum { HOOK_LIMIT_MS = 60000 };
-void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome);
+/* The variables of a check or of on_failure: those of the firing, then what the job's command gets. */
+void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
+                          const struct config_job *job, const struct user *user);
+/* `input` is a file that becomes its standard input, or -1. The caller closes it. */
+void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int input);
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status);
 /* Kills those that are over their limit. Returns the time until the next limit. */
 uint64_t hooks_tend(struct agent *agent, bool kills_all);
+
+/* condition.c. Each result goes to firing_decide. */
+void condition_start(struct agent *agent, struct pending *pending); /* sets pending->check, or declines */
+void condition_poll(struct agent *agent, struct pending *pending);  /* clears it once the check has ended */
+void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
 
 /* launch.c: starts the `baton run` for the grant in pending->request, and sets the child's pid and channel. The process holds
  * the lock, watches the command and ends it in time, also when the agent is gone. False: errno says why. */
@@ -81,6 +106,15 @@ void child_drain(struct pending *pending);
 enum firing_event child_end(struct agent *agent, struct pending *pending, int wait_status);
 void child_forget(struct agent *agent, struct pending *pending);
 
+/* obstacles.c */
+struct obstacles *obstacles_open(void);              /* NULL: errno says why */
+void obstacles_close(struct obstacles *obstacles);   /* NULL is allowed */
+int obstacles_fd(const struct obstacles *obstacles); /* readable when a check has ended */
+void obstacles_reset(struct obstacles *obstacles);   /* after a load: forgets failed starts, and checks at once */
+json_t *obstacles_list(const struct agent *agent);   /* a heartbeat's `cannot_start` */
+void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt);
+uint64_t obstacles_work(struct agent *agent); /* returns the time until the next check */
+
 /* request.c */
 struct baton_timetable request_timetable(const struct config_job *job); /* borrows from `job` */
 /* Gives it to the link. False: that failed, and was logged. */
@@ -88,8 +122,27 @@ bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
 /* Of a request that the link has returned with a reply. It borrows from that. */
 struct firing_response request_read(struct pending *pending);
 void request_log_refusal(struct agent *agent, struct pending *pending);
+bool request_has_same_checks(const struct config_job *a, const struct config_job *b);
 /* After a reload: takes the present job if that makes the same request, and else sets is_outdated. */
 void request_compare(const struct agent *agent, struct pending *pending);
+
+/* ledger.c */
+struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule); /* NULL: none */
+/* Orders job states by schedule, for `job_index`. */
+int agent_compare_job_states(const void *one, const void *other);
+/* A client for the configuration in force. NULL: `result` says why not. */
+struct baton *agent_open_client(const struct agent *agent, struct baton_result *result);
+void ledger_declare(struct agent *agent); /* the jobs and timetables of the configuration in force */
+void ledger_take_notices(struct agent *agent);
+
+/* survivors.c */
+void survivors_find(struct agent *agent); /* at the start */
+int survivors_count(const struct agent *agent, const char *limit);
+uint64_t survivors_prune(struct agent *agent); /* returns the time until the next call */
+
+/* slots.c */
+void slots_assign(struct agent *agent);                                     /* sets each pending firing's `slot` */
+bool slots_admit(const struct agent *agent, const struct pending *pending); /* whether its grant may start */
 
 /* dispatch.c */
 void dispatch_plan(struct agent *agent); /* makes what is due pending */
@@ -101,15 +154,8 @@ bool dispatch_is_idle(const struct agent *agent);
 /* stop.c */
 void stop_begin(struct agent *agent, int signal_number);
 uint64_t stop_tend(struct agent *agent); /* returns the time until its next step */
-
-/* ledger.c */
-struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule); /* NULL: none */
-/* Orders job states by schedule, for `job_index`. */
-int agent_compare_job_states(const void *one, const void *other);
-/* A client for the configuration in force. NULL: `result` says why not. */
-struct baton *agent_open_client(const struct agent *agent, struct baton_result *result);
-void ledger_declare(struct agent *agent); /* the timetables of the configuration in force */
-void ledger_take_notices(struct agent *agent);
+/* Once the port and the threads are closed: forks a process that logs the end of the remaining runs and starts their on_failure. */
+void stop_detach(struct agent *agent);
 
 /* report.c: GET /health and /metrics. A web_answer, whose context is the agent. */
 bool report_answer(void *context, const char *path, struct web_page *page);
@@ -127,6 +173,11 @@ void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
 /* Forgets the jobs that aren't in the configuration and have no firing left. */
 void agent_forget_job_states(struct agent *agent);
+
+/* watch.c */
+void watch_reset(struct agent *agent); /* before all files are read */
+void watch_close(struct watch *watch);
+uint64_t watch_work(struct agent *agent); /* returns the time until the next poll */
 
 /* loop.c: until a signal asks for the end, and then until nothing runs any more. */
 void agent_loop(struct agent *agent);

@@ -20,6 +20,7 @@ bool child_start(struct agent *agent, struct pending *pending)
 {
     struct child *child = &pending->child;
     *child = (struct child){.launched_ms = agent->now.boot_ms, .is_drained = pending_is_unwanted(pending)};
+    child->may_start = !child->is_drained;
     if (!launch_start(pending, sync_records(agent->sync))) {
         struct outcome failure = {.skip = SKIP_UNAVAILABLE};
         (void)snprintf(failure.text, sizeof failure.text, "baton run can't be started: %s", strerror(errno));
@@ -57,7 +58,8 @@ static void handle_start(struct agent *agent, struct pending *pending, const str
     }
 }
 
-static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome)
+/* `output` is a file with the end of what the command printed, or -1. */
+static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int output)
 {
     pending->child.has_ended = true;
     pending->child.attempt = *outcome;
@@ -65,7 +67,7 @@ static void end_attempt(struct agent *agent, struct pending *pending, const stru
     firing_log_run(agent, pending, outcome);
     job_state_attempt_ended(pending, outcome, &agent->now);
     if (outcome->run != RUN_SUCCEEDED && pending->job->on_failure != NULL) {
-        hook_start(agent, pending, outcome);
+        hook_start(agent, pending, outcome, output);
     }
 }
 
@@ -74,13 +76,16 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
     pending->child.has_exited = true;
     pending->child.hands_back = json_is_true(json_object_get(event, "hands_back"));
     pending->firing.has_yielded = json_is_true(json_object_get(event, "has_yielded"));
+    if (handover_read_decline(event, &pending->child.decline)) {
+        return;
+    }
     /* The agent knows better why a firing was drained or came too late. */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
         firing_record_refusal(agent, pending, skip);
     }
 }
 
-static void handle_event(struct agent *agent, struct pending *pending, const json_t *event)
+static void handle_event(struct agent *agent, struct pending *pending, const json_t *event, int output)
 {
     const char *kind = result_string(event, "event");
     struct outcome outcome;
@@ -92,7 +97,7 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
     } else if (strcmp(kind, "started") == 0) {
         handle_start(agent, pending, &outcome);
     } else if (strcmp(kind, "ended") == 0 && outcome.has_run) {
-        end_attempt(agent, pending, &outcome);
+        end_attempt(agent, pending, &outcome, output);
     } else if (strcmp(kind, "ended") == 0) {
         pending->phase = PENDING_STANDBY; /* the grant came too late to start the command */
     } else if (strcmp(kind, "exited") == 0) {
@@ -114,7 +119,8 @@ static void read_channel(struct agent *agent, struct pending *pending)
 {
     while (pending->child.channel >= 0) {
         char bytes[HANDOVER_MESSAGE_BYTES];
-        ssize_t len = recv(pending->child.channel, bytes, sizeof bytes, MSG_DONTWAIT);
+        int output;
+        ssize_t len = handover_receive_event(pending->child.channel, bytes, &output);
         if (len < 0 && (errno == EAGAIN || errno == EINTR)) {
             return;
         }
@@ -123,8 +129,11 @@ static void read_channel(struct agent *agent, struct pending *pending)
             return;
         }
         json_t *event = json_loadb(bytes, (size_t)len, 0, NULL);
-        handle_event(agent, pending, event);
+        handle_event(agent, pending, event, output);
         json_decref(event);
+        if (output >= 0) {
+            (void)close(output);
+        }
     }
 }
 
@@ -161,7 +170,7 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
     if (pending->phase == PENDING_RUNNING) {
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
-        end_attempt(agent, pending, &crash);
+        end_attempt(agent, pending, &crash, -1);
         sync_find_orphans(agent->sync);
     } else if (!pending->child.has_ended) {
         firing_record_refusal(agent, pending, &crash);
@@ -177,6 +186,9 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
     child_forget(agent, pending);
     if (!pending->child.has_exited) {
         return handle_crash(agent, pending, wait_status);
+    }
+    if (pending->child.decline.reason != DECLINE_NONE) {
+        return FIRING_DECLINED;
     }
     return pending->child.hands_back || (pending->is_outdated && !pending->child.has_started) ? FIRING_HANDED_BACK
                                                                                               : FIRING_FINISHED;

@@ -1,11 +1,14 @@
 /* Carries out the decisions of firing_decide for all pending firings, without blocking: requests go to the link, and grants to a
  * `baton run`, whose end is the next response. */
+#include <stdio.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "agent/agent.h"
 
 /* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
+enum { RESERVED_MS = 50 }; /* until the next look at a slot that is reserved */
 
 /* For a response whose consequences the next pass carries out. */
 static void record_event(const struct agent *agent, struct pending *pending, enum firing_event event)
@@ -17,11 +20,17 @@ static void record_event(const struct agent *agent, struct pending *pending, enu
 
 static void handle_reply(struct agent *agent, struct pending *pending)
 {
+    const struct decline decline = pending->firing.decline;
     const struct firing_response response = request_read(pending);
     const struct firing_decision decision = firing_decide(&pending->firing, &response, &agent->now);
+    if (response.event == FIRING_GRANTED && !slots_admit(agent, pending)) {
+        pending->is_outdated = true;
+    }
     if (response.event == FIRING_GRANTED && !child_start(agent, pending)) {
         pending->phase = PENDING_STANDBY;
         record_event(agent, pending, FIRING_ERROR);
+    } else if (response.event == FIRING_REFUSED && strcmp(response.result->blocked_by, "declined") == 0) {
+        firing_record_decline(agent, pending, &decline);
     } else if (response.event == FIRING_REFUSED && !decision.is_silent) {
         pending->phase = PENDING_STANDBY;
         request_log_refusal(agent, pending);
@@ -52,7 +61,15 @@ bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status)
         pending = pending->child.next;
     }
     if (pending != NULL) {
-        record_event(agent, pending, child_end(agent, pending, wait_status));
+        enum firing_event event = child_end(agent, pending, wait_status);
+        if (event == FIRING_DECLINED) {
+            condition_decline(agent, pending, &pending->child.decline);
+        } else {
+            record_event(agent, pending, event);
+        }
+        if (pending->child.has_ended) {
+            obstacles_record_attempt(agent, pending->job_state->schedule, &pending->child.attempt);
+        }
         pending->phase = PENDING_STANDBY;
         pending_drop_key(pending);
     }
@@ -75,13 +92,33 @@ static void give_up(struct agent *agent, struct pending *pending)
         reason = SKIP_OTHER;
         text = pending->firing.is_cancelled ? pending->cancelled_by : "baton run was stopped";
     }
-    if (!pending->has_run && (!pending->was_refused || outcome_is_dropped(refusal))) {
+    if (!pending->has_run && !pending->has_moved &&
+        (!pending->was_refused || (outcome_is_dropped(refusal) && !refusal->is_drained))) {
         firing_log_drop(agent, job_state, pending->firing.name, reason, text);
     }
     job_state_finish(pending, reason);
 }
 
-/* For a firing without a request or a process. May free it. Returns how long that will do. */
+/* A decline needs no slot. Nor does the first check, since a firing that is skipped has no reason to wait. */
+static bool needs_slot(const struct pending *pending, enum firing_action action)
+{
+    return action == FIRING_CHECK ? pending->was_busy
+                                  : action == FIRING_ASK && pending->firing.decline.reason == DECLINE_NONE;
+}
+
+static uint64_t await_slot(struct agent *agent, struct pending *pending)
+{
+    if (pending->slot == SLOT_RESERVED) {
+        return RESERVED_MS;
+    }
+    struct decline decline = {.reason = DECLINE_BUSY};
+    (void)snprintf(decline.message, sizeof decline.message, "the limit \"%.60s\" is reached on %.64s",
+                   pending->job_state->job->limit->name, pending->job_state->holder);
+    condition_decline(agent, pending, &decline);
+    return 0;
+}
+
+/* For an idle firing. May free it. Returns how long that will do. */
 static uint64_t decide(struct agent *agent, struct pending *pending)
 {
     if (pending->is_outdated) {
@@ -89,10 +126,21 @@ static uint64_t decide(struct agent *agent, struct pending *pending)
         pending->firing.has_asked = false; /* its `wait` begins anew */
         record_event(agent, pending, FIRING_HANDED_BACK);
     }
+    if (pending->awaits_slot && pending->slot == SLOT_FREE && pending->firing.decline.reason == DECLINE_NONE) {
+        pending->awaits_slot = false;
+        pending->firing.ask_ms = 0;
+    }
     const struct firing_decision decision =
         firing_decide(&pending->firing, &(struct firing_response){.event = FIRING_NOTHING}, &agent->now);
     if (decision.action == FIRING_WAIT) {
-        return decision.ms;
+        return pending->awaits_slot && pending->slot == SLOT_RESERVED ? MIN(decision.ms, RESERVED_MS) : decision.ms;
+    }
+    if (pending->slot != SLOT_FREE && needs_slot(pending, decision.action)) {
+        return await_slot(agent, pending);
+    }
+    if (decision.action == FIRING_CHECK) {
+        condition_start(agent, pending);
+        return pending->check != NULL ? UINT64_MAX : 0;
     }
     if (decision.action == FIRING_GIVE_UP) {
         give_up(agent, pending);
@@ -130,6 +178,9 @@ void dispatch_plan(struct agent *agent)
         job_state_order(job_state, &agent->now);
         for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
             withdraw_unwanted(agent, pending);
+            if (pending->check != NULL) {
+                condition_poll(agent, pending);
+            }
         }
     }
 }
@@ -152,13 +203,14 @@ uint64_t dispatch_work(struct agent *agent)
 {
     dispatch_plan(agent); /* first, so that no grant starts what is no longer wanted */
     handle_replies(agent);
+    slots_assign(agent);
     uint64_t wake_ms = UINT64_MAX;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
         for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
             next = pending->next;
             job_state_order(job_state, &agent->now); /* each reply and each end may change who is the oldest */
-            if (!pending->is_asking && pending->child.pid == 0) {
+            if (pending_is_idle(pending)) {
                 uint64_t decided_ms = decide(agent, pending);
                 wake_ms = MIN(wake_ms, decided_ms);
             }
@@ -172,8 +224,10 @@ uint64_t dispatch_work(struct agent *agent)
 bool dispatch_is_idle(const struct agent *agent)
 {
     for (int i = 0; i < agent->job_state_count; i++) {
-        if (agent->job_states[i]->pendings != NULL) {
-            return false;
+        for (const struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+            if (!agent->detaches || pending->child.pid == 0) {
+                return false;
+            }
         }
     }
     return true;

@@ -27,11 +27,22 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
               outcome_skip_names[reason], NULL);
 }
 
+/* Another host may run what this one declines. If none does, the ledger's record is the warning. */
+static bool is_decline(enum outcome_skip reason)
+{
+    return reason == SKIP_SKIPPED || reason == SKIP_DECLINED || reason == SKIP_HOSTS_BUSY;
+}
+
 void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
                      enum outcome_skip reason, const char *text)
 {
-    log_skip(agent, reason == SKIP_DENIED || reason == SKIP_INVALID ? LOG_ERROR : LOG_WARNING, job_state->schedule,
-             occurrence, reason, reason == SKIP_LOCK_HELD ? "another run still holds the lock" : text);
+    bool is_error = reason == SKIP_DENIED || reason == SKIP_INVALID;
+    log_skip(agent,
+             is_error             ? LOG_ERROR
+             : is_decline(reason) ? LOG_DEBUG
+                                  : LOG_WARNING,
+             job_state->schedule, occurrence, reason,
+             reason == SKIP_LOCK_HELD ? "another run still holds the lock" : text);
 }
 
 /* Also makes the job's health degraded. */
@@ -57,8 +68,10 @@ void firing_record_refusal(struct agent *agent, struct pending *pending, const s
         log_outage(agent, pending, refusal, is_new);
     } else {
         job_state->lacks_service = false;
-        if (refusal->skip <= SKIP_FROZEN && (is_new || strcmp(pending->refusal.text, refusal->text) != 0)) {
-            log_skip(agent, LOG_DEBUG, job_state->schedule, pending->firing.name, refusal->skip, refusal->text);
+        if (refusal->skip < SKIP_DENIED && (is_new || strcmp(pending->refusal.text, refusal->text) != 0)) {
+            bool is_notable = is_new && (refusal->skip == SKIP_HALTED || is_decline(refusal->skip));
+            log_skip(agent, is_notable ? LOG_INFO : LOG_DEBUG, job_state->schedule, pending->firing.name, refusal->skip,
+                     refusal->text);
         }
     }
     pending->was_refused = true;
@@ -68,9 +81,28 @@ void firing_record_refusal(struct agent *agent, struct pending *pending, const s
     }
 }
 
+void firing_record_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
+{
+    struct outcome refusal = {.skip = decline->reason == DECLINE_SKIP   ? SKIP_SKIPPED
+                                      : decline->reason == DECLINE_BUSY ? SKIP_HOSTS_BUSY
+                                                                        : SKIP_DECLINED,
+                              .is_conditional = true};
+    (void)snprintf(refusal.text, sizeof refusal.text, "%s", decline->message);
+    if (decline->is_error && strcmp(pending->refusal.text, refusal.text) != 0) {
+        firing_log_warning(agent, pending, "", decline->message);
+    }
+    firing_record_refusal(agent, pending, &refusal);
+}
+
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text)
 {
     struct job_state *job_state = pending->job_state;
+    if (strcmp(code, "no_overlap") == 0) {
+        if (job_state->has_overlap_warning) {
+            return;
+        }
+        job_state->has_overlap_warning = true;
+    }
     bool is_about_timetable = strcmp(code, "timetable") == 0;
     /* Sync warns of a service without a ledger, and the agent's own declaration may still be on its way. */
     if (is_about_timetable && job_state->is_declared && pending->job == job_state->job) {
@@ -91,11 +123,17 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
+    const struct config_job *job = pending->job;
+    char source[CONFIG_WHY_BYTES];
+    if (job != NULL) {
+        (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);
+    }
     log_event(&agent->log, outcome->run == RUN_SUCCEEDED ? LOG_INFO : LOG_WARNING, "job ended", "schedule",
               pending->job_state->schedule, "occurrence", pending->firing.name, "outcome",
               outcome_run_names[outcome->run], "duration_ms", LOG_NUMBER(outcome->duration_ms), "exit_code",
               outcome->exit_code >= 0 ? LOG_NUMBER(outcome->exit_code) : NULL, "token",
               outcome->token != 0 ? LOG_NUMBER(outcome->token) : NULL, "attempt",
               outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : NULL, "reason",
-              outcome->text[0] != 0 ? outcome->text : NULL, NULL);
+              outcome->text[0] != 0 ? outcome->text : NULL, "source", job != NULL ? source : NULL, "description",
+              job != NULL ? job->description : NULL, NULL);
 }

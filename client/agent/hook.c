@@ -10,6 +10,8 @@
 
 #include "agent/agent.h"
 #include "agent/process.h"
+#include "command/run/clock.h"
+#include "output/relay.h"
 
 enum { HOOKS_PER_SCHEDULE = 8 };
 
@@ -37,12 +39,8 @@ static void add_number(struct words *environment, const char *name, int64_t numb
     }
 }
 
-static void add_facts(struct words *environment, const struct hook *hook, const char *holder,
-                      const struct outcome *outcome)
+static void add_facts(struct words *environment, const struct outcome *outcome)
 {
-    words_add(environment, "BATON_SCHEDULE=%s", hook->schedule);
-    words_add(environment, "BATON_OCCURRENCE=%s", hook->occurrence);
-    words_add(environment, "BATON_HOLDER=%s", holder);
     words_add(environment, "BATON_OUTCOME=%s", outcome_run_names[outcome->run]);
     words_add(environment, "BATON_REASON=%s", outcome->reason);
     words_add(environment, "BATON_MESSAGE=%s", outcome->text);
@@ -68,13 +66,56 @@ static void add_job(struct words *environment, const struct config_job *job, con
     }
     if (!job->has_clean_environment) {
         words_inherit(environment, user == NULL || user->is_caller);
+    } else if (getenv(CLIENT_FILE_VARIABLE) != NULL) {
+        char variable[sizeof CLIENT_FILE_VARIABLE + PATH_MAX];
+        (void)snprintf(variable, sizeof variable, CLIENT_FILE_VARIABLE "=%s", getenv(CLIENT_FILE_VARIABLE));
+        words_set(environment, variable);
     }
 }
 
-/* False: `why` says why not. */
-static bool start(struct hook *hook, const struct config *config, const struct config_job *job,
-                  const struct outcome *outcome, char *why, size_t why_size)
+void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
+                          const struct config_job *job, const struct user *user)
 {
+    char planned_at[RUN_TIME_BYTES];
+    run_time_format_s(pending->planned_at_s, planned_at);
+    words_add(environment, "BATON_SCHEDULE=%s", job->schedule);
+    words_add(environment, "BATON_OCCURRENCE=%s", pending->firing.name);
+    words_add(environment, "BATON_PLANNED_AT=%s", planned_at);
+    words_add(environment, "BATON_HOLDER=%s", config->holder);
+    if (job->prefix != NULL) {
+        words_add(environment, "BATON_PREFIX=%s", job->prefix);
+    }
+    add_job(environment, job, user);
+}
+
+/* What it prints is labelled like the job's output. Its relay ends by itself, and the agent's loop reaps it. */
+static pid_t start_process(const struct hook *hook, const struct config *config, const struct config_job *job,
+                           struct process process)
+{
+    struct relay relay = {0};
+    const struct relay_options options = {.is_labelled = job->is_labelled || config->logs_json,
+                                          .is_json = config->logs_json,
+                                          .schedule = hook->schedule,
+                                          .occurrence = hook->occurrence,
+                                          .source = "on_failure",
+                                          .user = process.user};
+    if (options.is_labelled && !relay_open(&relay, &options)) {
+        return -1;
+    }
+    process.output_fds = options.is_labelled ? relay.fds : NULL;
+    pid_t pid = process_start(&process);
+    int error = errno;
+    relay_close(&relay);
+    errno = error;
+    return pid;
+}
+
+/* False: `why` says why not. */
+static bool start(struct hook *hook, const struct pending *pending, const struct outcome *outcome, int input, char *why,
+                  size_t why_size)
+{
+    const struct config *config = pending->config;
+    const struct config_job *job = pending->job;
     struct user *user = job->user != NULL ? user_open(job->user, why, why_size) : NULL;
     if (job->user != NULL && user == NULL) {
         return false;
@@ -84,13 +125,15 @@ static bool start(struct hook *hook, const struct config *config, const struct c
     for (char **word = job->on_failure; *word != NULL; word++) {
         words_add(&arguments, "%s", *word);
     }
-    add_facts(&environment, hook, config->holder, outcome);
-    add_job(&environment, job, user);
-    hook->pid = process_start(&(struct process){.program = job->on_failure[0],
-                                                .arguments = &arguments,
-                                                .environment = &environment,
-                                                .user = user,
-                                                .directory = job->directory});
+    add_facts(&environment, outcome);
+    hook_add_environment(&environment, pending, config, job, user);
+    hook->pid = start_process(hook, config, job,
+                              (struct process){.program = job->on_failure[0],
+                                               .arguments = &arguments,
+                                               .environment = &environment,
+                                               .input_fd = input,
+                                               .user = user,
+                                               .directory = job->directory});
     (void)snprintf(why, why_size, "it can't be started: %s", strerror(errno));
     words_close(&arguments);
     words_close(&environment);
@@ -98,7 +141,7 @@ static bool start(struct hook *hook, const struct config *config, const struct c
     return hook->pid > 0;
 }
 
-void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
+void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int input)
 {
     const struct config_job *job = pending->job;
     const char *occurrence = pending->firing.name;
@@ -116,7 +159,7 @@ void hook_start(struct agent *agent, const struct pending *pending, const struct
         *hook = (struct hook){.next = agent->hooks, .deadline_ms = agent->now.boot_ms + HOOK_LIMIT_MS};
         (void)snprintf(hook->schedule, sizeof hook->schedule, "%s", job->schedule);
         (void)snprintf(hook->occurrence, sizeof hook->occurrence, "%s", occurrence);
-        if (start(hook, pending->config, job, outcome, why, sizeof why)) {
+        if (start(hook, pending, outcome, input, why, sizeof why)) {
             agent->hooks = hook;
             return;
         }

@@ -115,6 +115,9 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     pending->next = *link;
     *link = pending;
     struct firing *firing = &pending->firing;
+    if (job_state->job->is_rolling && job_state_count(job_state, PENDING_RUNNING) > 0) {
+        job_state->recent_runs |= 1; /* it has had its turn */
+    }
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
     int64_t from_ms = pending->is_trigger ? now->wall_ms : firing->planned_ms;
     firing->ask_ms = now->boot_ms + (uint64_t)MAX(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
@@ -126,7 +129,8 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
 
 static struct pending pending_planned(struct job_state *job_state, int64_t planned_s, int64_t least_end_s)
 {
-    struct pending pending = {.job_state = job_state, .firing.planned_ms = planned_s * SECOND_MS};
+    struct pending pending = {
+        .job_state = job_state, .planned_at_s = planned_s, .firing.planned_ms = planned_s * SECOND_MS};
     run_time_format_s(planned_s, pending.firing.name);
     if (!timetable_next(&job_state->job->timetable, planned_s, &pending.ends_s)) {
         pending.ends_s = planned_s + YEAR_S;
@@ -171,6 +175,21 @@ void job_state_close(struct job_state *job_state)
         pending_remove(job_state, job_state->pendings);
     }
     free(job_state->schedule);
+}
+
+void job_state_switch(struct job_state *job_state, struct job_state *previous, const struct moment *now)
+{
+    job_state->switched_s = now->wall_ms / SECOND_MS;
+    job_state_plan(job_state, now);
+    for (struct pending *old = previous != NULL ? previous->pendings : NULL; old != NULL; old = old->next) {
+        if (!old->is_trigger && !old->is_catch_up && !old->has_run && old->child.pid == 0 &&
+            !old->firing.is_cancelled) {
+            const struct pending pending = pending_planned(job_state, old->planned_at_s, 0);
+            old->has_moved =
+                job_state_find(job_state, old->firing.name) == NULL && pending_add(job_state, &pending, now) != NULL;
+            pending_cancel(old, "its job has another schedule now");
+        }
+    }
 }
 
 /* ---- what is due ---- */
@@ -224,7 +243,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
     int64_t late_ms = now->wall_ms - MAX(planned_s * SECOND_MS, job_state->excused_ms);
-    if (late_ms > on_time_ms(job_state->job) && !job_state->job->makes_up) {
+    if (late_ms > on_time_ms(job_state->job) && !job_state->job->makes_up && !job_state->job->is_rolling) {
         return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
     bool is_catch_up = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;
@@ -274,6 +293,12 @@ static void cancel_surplus(struct job_state *job_state)
     }
 }
 
+/* Parents and checks are judged for each firing, so one that they keep out must not hold up the next. */
+static bool has_own_obstacle(const struct pending *pending)
+{
+    return pending->was_refused && pending->refusal.is_conditional;
+}
+
 /* A newer firing still asks once, so that the ledger has its reason. The oldest then asks with it, and before it. */
 void job_state_order(struct job_state *job_state, const struct moment *now)
 {
@@ -281,7 +306,8 @@ void job_state_order(struct job_state *job_state, const struct moment *now)
     struct firing *oldest = NULL;
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         struct firing *firing = &pending->firing;
-        bool is_backlog = firing->rules.has_window && !pending->is_trigger && is_waiting(pending);
+        bool is_backlog =
+            firing->rules.has_window && !pending->is_trigger && is_waiting(pending) && !has_own_obstacle(pending);
         firing->is_held = pending->is_catch_up || (is_backlog && oldest != NULL && firing->is_blocked);
         if (is_backlog && oldest != NULL && !firing->has_asked && !firing->is_held && firing->ask_ms <= now->boot_ms) {
             oldest->ask_ms = 0;
@@ -329,15 +355,27 @@ void job_state_declared(struct job_state *job_state, int64_t changed_ms)
     }
 }
 
+static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress)
+{
+    switch (progress) {
+    case JOB_STATE_UNASKED: /* no other host, or no later firing, makes up for it */
+        return job->is_rolling || timetable_is_at(&job->timetable);
+    case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
+        return job->constraints.after != NULL;
+    case JOB_STATE_REFUSED:
+        return (job->window_ms != 0 && !job->skips_if_blocked) || config_job_has_constraints(job) || job->limit != NULL;
+    default:
+        return true;
+    }
+}
+
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now)
 {
     const struct config_job *job = job_state->job;
     int64_t late_ms = now->wall_ms - planned_s * SECOND_MS;
-    bool is_wanted = late_ms <= on_time_ms(job) || progress == JOB_STATE_ATTEMPTED ||
-                     progress == JOB_STATE_SERVICE_DOWN ||
-                     (progress == JOB_STATE_REFUSED && job->window_ms != 0 && !job->skips_if_blocked);
-    if (late_ms < 0 || !is_wanted) {
+    bool is_wanted = late_ms <= on_time_ms(job) || is_worth_resuming(job, progress);
+    if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }
     /* The next firing of an earlier expression is unknown. */
@@ -352,11 +390,11 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     }
 }
 
-void job_state_trigger(struct job_state *job_state, const char *occurrence, const struct moment *now)
+struct pending *job_state_trigger(struct job_state *job_state, const char *occurrence, const struct moment *now)
 {
     for (int i = 0; i < JOB_STATE_TRIGGERS; i++) {
         if (strcmp(job_state->triggers[i], occurrence) == 0) {
-            return;
+            return NULL;
         }
     }
     int64_t now_s = now->wall_ms / SECOND_MS;
@@ -366,10 +404,13 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, cons
                               .is_trigger = true};
     (void)snprintf(pending.firing.name, sizeof pending.firing.name, "%s", occurrence);
     pending_apply_job(&pending, job_state->job);
-    if (job_state_find(job_state, occurrence) == NULL && pending_add(job_state, &pending, now) != NULL) {
+    struct pending *added =
+        job_state_find(job_state, occurrence) == NULL ? pending_add(job_state, &pending, now) : NULL;
+    if (added != NULL) {
         (void)snprintf(job_state->triggers[job_state->trigger_count++ % JOB_STATE_TRIGGERS], JOB_STATE_TRIGGER_BYTES,
                        "%s", occurrence);
     }
+    return added;
 }
 
 /* ---- what becomes of a firing ---- */
@@ -378,7 +419,9 @@ void job_state_started(struct pending *pending)
 {
     pending->phase = PENDING_RUNNING;
     pending->has_run = true;
-    pending->job_state->recent_runs |= 1;
+    if (!pending->firing.rules.is_member) {
+        pending->job_state->recent_runs |= 1;
+    }
 }
 
 void job_state_lost(struct job_state *job_state)
@@ -405,11 +448,12 @@ void job_state_attempt_ended(struct pending *pending, const struct outcome *outc
     job_state->last_end_s = now->wall_ms / SECOND_MS;
     if (outcome->run == RUN_SUCCEEDED) {
         job_state->last_success_s = job_state->last_end_s;
+        job_state->recent_runs |= pending->firing.rules.is_member ? 1 : 0;
     }
 }
 
 void job_state_finish(struct pending *pending, enum outcome_skip reason)
 {
-    pending->job_state->skips[reason] += !pending->has_run;
+    pending->job_state->skips[reason] += !pending->has_run && !pending->has_moved;
     pending_remove(pending->job_state, pending);
 }

@@ -34,6 +34,7 @@ struct job_state {
 
     /* Which past firings are this schedule's. */
     int64_t since_s;       /* those up to then may have run under another id; 0: none did */
+    int64_t switched_s;    /* those up to then were this host's under the job's other schedule; see job_state_switch */
     int64_t new_until_s;   /* those up to then count only … */
     int64_t known_since_s; /* … if the cluster knew the id by then */
     int64_t changed_ms;    /* when expression or zone last changed in the service; 0: never */
@@ -49,6 +50,7 @@ struct job_state {
     bool lacks_service; /* the last request got no answer … */
     char why[512];      /* … for this reason */
     bool has_timetable_warning;
+    bool has_overlap_warning;
 
     uint64_t runs[RUN_KINDS];
     uint64_t skips[SKIP_KINDS];
@@ -61,6 +63,9 @@ struct job_state {
 
 /* For a job that is new to this agent. Its latest firing is due if it is on time, or with misfire: run within its window. */
 void job_state_begin(struct job_state *job_state, const struct moment *now);
+/* After that, for a job that had another schedule here, because `hosts` or the holder has changed. Of the past firings, it only
+ * takes over those that `previous` was still waiting for. That is NULL after a restart. */
+void job_state_switch(struct job_state *job_state, struct job_state *previous, const struct moment *now);
 /* After the timetable changed, or the clock was set back far: what is due begins at `now`. Pending firings stay. */
 void job_state_plan(struct job_state *job_state, const struct moment *now);
 /* The wall clock was set by `by_ms`. What it had been set forward over comes after all, what was dealt with doesn't come again. */
@@ -92,13 +97,19 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 void job_state_declared(struct job_state *job_state, int64_t changed_ms);
 
 /* How far a firing has come that the ledger shows as open or running. */
-enum job_state_progress { JOB_STATE_UNASKED, JOB_STATE_SERVICE_DOWN, JOB_STATE_REFUSED, JOB_STATE_ATTEMPTED };
+enum job_state_progress {
+    JOB_STATE_UNASKED,
+    JOB_STATE_SERVICE_DOWN,
+    JOB_STATE_SKIPPED,
+    JOB_STATE_REFUSED,
+    JOB_STATE_ATTEMPTED
+};
 
 /* Takes up a firing from before the agent's start, if an agent that had stayed up would still ask for it. */
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now);
-/* Takes up a trigger, once. */
-void job_state_trigger(struct job_state *job_state, const char *occurrence, const struct moment *now);
+/* Takes up a trigger, once. NULL: it was known, or memory ran out. */
+struct pending *job_state_trigger(struct job_state *job_state, const char *occurrence, const struct moment *now);
 
 /* ---- what becomes of a firing ---- */
 

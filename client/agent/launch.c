@@ -46,11 +46,25 @@ static void add_arguments(struct words *arguments, const struct pending *pending
     add_number(arguments, "--attempts", job->attempts > 1 ? job->attempts : 0, "");
     add_number(arguments, "--retry-delay", job->retry_delay_ms, "ms");
     add_number(arguments, "--max-runtime", job->max_runtime_ms, "ms");
+    if (job->keeps_children) {
+        words_add(arguments, "--children=keep");
+    }
     add_number(arguments, "--kill-after", job->kill_after_ms, "ms");
     add_number(arguments, "--retry", job->retry, "");
+    add(arguments, "--success-codes", job->success_codes);
+    add(arguments, "--prefix", job->prefix);
     add(arguments, "--user", job->user);
     add(arguments, "--directory", job->directory);
     add_number(arguments, "--input-fd", job->input != NULL ? INPUT_FD : 0, "");
+    add(arguments, "--output", job->is_labelled ? "labelled" : NULL);
+    add(arguments, "--log-format", config->logs_json ? "json" : NULL);
+    add(arguments, "--mailer", job->mailer);
+    if (job->mails_only_failure) {
+        words_add(arguments, "--mail-only-failure");
+    }
+    if (job->reports_output) {
+        words_add(arguments, "--report-output");
+    }
     if (job->has_clean_environment) {
         words_add(arguments, "--clean-environment");
     }
@@ -122,6 +136,10 @@ bool launch_start(struct pending *pending, const char *records)
                                       .timetable = json_object_get(item->body, "timetable"),
                                       .sent_ns = item->sent_ns,
                                       .endpoint = item->endpoint,
+                                      .only_if = pending->job->only_if,
+                                      .skip_if = pending->job->skip_if,
+                                      .is_directory_optional = pending->job->is_directory_optional,
+                                      .checks_expiry = pending->job->checks_expiry,
                                       .records = records};
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {

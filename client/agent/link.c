@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "command/run/clock.h"
+#include "lib/acquire_body.h"
 #include "lib/client.h"
 #include "lib/deadline.h"
 
@@ -143,8 +144,16 @@ static bool is_in_time(const struct link_request *request)
     return deadline_now_ns() < request->item.repeat_until_ns;
 }
 
-/* False: the service has no route for that. */
-static bool send_together(struct link *link, const struct queue *batch)
+/* An old node rejects fields that it does not know. The single route explains that, and spares the other requests. */
+static bool needs_single_route(const struct acquire_item *item)
+{
+    return item->reply.result.http_status == 400 &&
+           (item->reply.response == NULL || acquire_body_is_restricted(item->body) ||
+            json_object_get(item->body, "overlap") != NULL);
+}
+
+/* Those that it leaves without a reply are to be sent one by one. */
+static void send_together(struct link *link, const struct queue *batch)
 {
     struct acquire_item *items[ACQUIRE_BATCH_MAX];
     size_t count = 0;
@@ -154,22 +163,23 @@ static bool send_together(struct link *link, const struct queue *batch)
     acquire_batch_send(link->client, items, count);
     bool is_served = !is_route_refused(&batch->first->item.reply);
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
-        request->has_reply = is_served;
+        request->has_reply = is_served && !needs_single_route(&request->item);
     }
     link->unsupported_until_ms = is_served ? 0 : run_boot_ms() + UNSUPPORTED_MS;
-    return is_served;
 }
 
 /* Returns the reply of an outage, or NULL. */
 static const struct acquire_reply *send_batch(struct link *link, const struct queue *batch)
 {
     baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
-    if (run_boot_ms() >= link->unsupported_until_ms && send_together(link, batch)) {
-        return is_outage(&batch->first->item.reply) ? &batch->first->item.reply : NULL;
+    if (run_boot_ms() >= link->unsupported_until_ms) {
+        send_together(link, batch);
     }
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
-        request->has_reply = is_in_time(request);
-        if (request->has_reply) {
+        if (!request->has_reply && is_in_time(request)) {
+            json_decref(request->item.reply.response);
+            request->item.reply = (struct acquire_reply){0};
+            request->has_reply = true;
             acquire_item_send(link->client, &request->item);
         }
         if (request->has_reply && is_outage(&request->item.reply)) {
@@ -190,6 +200,7 @@ static void share_outage(struct link *link, struct queue *batch, const struct ac
     (void)pthread_mutex_unlock(&link->mutex);
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
         if (!request->has_reply || is_outage(&request->item.reply)) {
+            json_decref(request->item.reply.response);
             request->item.reply = *outage;
             request->has_reply = is_real;
         }

@@ -28,7 +28,7 @@ static void read_time(struct agent *agent)
     struct moment now = run_now();
     int64_t set_ms = now.wall_ms - agent->now.wall_ms - (int64_t)(now.boot_ms - agent->now.boot_ms);
     agent->now = now;
-    config_refresh_zones(agent->config, now.wall_ms / 1000);
+    zone_cache_refresh(&agent->config->zones, now.wall_ms / 1000);
     if (set_ms > -STEP_LEAST_MS && set_ms < STEP_LEAST_MS) {
         return;
     }
@@ -55,10 +55,11 @@ static void read_signals(struct agent *agent)
     while (read(agent->signals, &info, sizeof info) == (ssize_t)sizeof info) {
         if (info.ssi_signo == SIGCHLD) {
             reap(agent);
-        } else if (info.ssi_signo != SIGHUP) {
+        } else if (info.ssi_signo != SIGHUP && info.ssi_signo != SIGUSR2) {
             stop_begin(agent, (int)info.ssi_signo);
         } else if (!agent->stops) {
             dispatch_plan(agent); /* what was due up to now is so by the old timetable */
+            watch_reset(agent);
             agent_reload(agent);
         }
     }
@@ -67,11 +68,15 @@ static void read_signals(struct agent *agent)
 /* Acts on the state as it is now. Returns how long that will do. */
 static int work(struct agent *agent)
 {
+    uint64_t watch_ms = watch_work(agent);
     agent_end_retirements(agent);
+    uint64_t survivors_ms = survivors_prune(agent);
     uint64_t firings_ms = dispatch_work(agent);
     uint64_t hooks_ms = hooks_tend(agent, false);
-    uint64_t stop_ms = agent->stops ? stop_tend(agent) : UINT64_MAX;
+    uint64_t check_ms = obstacles_work(agent);
+    uint64_t stop_ms = agent->stops && !agent->detaches ? stop_tend(agent) : UINT64_MAX;
     uint64_t timeout_ms = MIN(MIN(firings_ms, hooks_ms), MIN(stop_ms, LOOK_MOST_MS));
+    timeout_ms = MIN(MIN(timeout_ms, watch_ms), MIN(check_ms, survivors_ms));
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = run_boot_ms(); /* starting many jobs takes a while */
@@ -88,8 +93,10 @@ void agent_loop(struct agent *agent)
             {.fd = agent->clock, .events = POLLIN},
             {.fd = agent->signals, .events = POLLIN},
             {.fd = agent->channels, .events = POLLIN},
+            {.fd = agent->checks, .events = POLLIN},
             {.fd = sync_fd(agent->sync), .events = POLLIN},
             {.fd = link_fd(agent->link), .events = POLLIN},
+            {.fd = obstacles_fd(agent->obstacles), .events = POLLIN},
             {.fd = agent->web != NULL ? web_fd(agent->web) : -1, .events = POLLIN},
         };
         (void)poll(fds, sizeof fds / sizeof fds[0], timeout_ms);

@@ -65,13 +65,33 @@ void outcome_parse(const json_t *event, struct outcome *outcome)
     }
 }
 
+/* The service reports these as `frozen`. */
+static enum outcome_skip skip_of_refusal(const struct baton_result *result)
+{
+    static const struct {
+        const char *blocked_by;
+        enum outcome_skip skip;
+    } obstacles[] = {{"halt", SKIP_HALTED},
+                     {"host_down", SKIP_HALTED},
+                     {"dependency", SKIP_DEPENDENCY},
+                     {"parent_skipped", SKIP_SKIPPED}};
+    for (size_t i = 0; i < sizeof obstacles / sizeof obstacles[0]; i++) {
+        if (strcmp(result->blocked_by, obstacles[i].blocked_by) == 0) {
+            return obstacles[i].skip;
+        }
+    }
+    return skip_find(result->code);
+}
+
 void outcome_of_result(const struct baton_result *result, struct outcome *outcome)
 {
     static const enum outcome_skip skips[] = {
         [REFUSAL_DENIED] = SKIP_DENIED, [REFUSAL_INVALID] = SKIP_INVALID, [REFUSAL_UNAVAILABLE] = SKIP_UNAVAILABLE};
     enum refusal_kind kind = result->status == BATON_UNAVAILABLE ? REFUSAL_UNAVAILABLE : refusal_kind_of(result);
     *outcome = (struct outcome){
-        .skip = kind == REFUSAL_SKIP ? skip_find(result->code) : skips[kind],
+        .skip = kind == REFUSAL_SKIP ? skip_of_refusal(result) : skips[kind],
+        .is_conditional =
+            strcmp(result->blocked_by, "dependency") == 0 || strstr(result->blocked_by, "parent_") != NULL,
         .is_other_occurrence = result->status == BATON_HELD && (result->facts & BATON_SAME_OCCURRENCE) == 0,
     };
     memcpy(outcome->endpoint_error, result->endpoint_error, sizeof outcome->endpoint_error);

@@ -18,7 +18,7 @@
     X(ABANDONED, "abandoned")                                                                                          \
     X(UNKNOWN, "unknown")
 
-/* It wasn't started. The first are codes of the contract, then come outcomes of the status file, then the agent's own. */
+/* It wasn't started. The first are codes and reasons of the contract, then come outcomes of the status file, then the agent's own. */
 #define OUTCOME_SKIPS(X)                                                                                               \
     X(LOCK_HELD, "lock_held")                                                                                          \
     X(GROUP_FULL, "group_full")                                                                                        \
@@ -26,6 +26,11 @@
     X(ATTEMPTS_EXHAUSTED, "attempts_exhausted")                                                                        \
     X(COOLING_DOWN, "cooling_down")                                                                                    \
     X(FROZEN, "frozen")                                                                                                \
+    X(HALTED, "halted")                                                                                                \
+    X(DEPENDENCY, "dependency")                                                                                        \
+    X(DECLINED, "declined")                                                                                            \
+    X(SKIPPED, "skipped")                                                                                              \
+    X(HOSTS_BUSY, "hosts_busy")                                                                                        \
     X(DENIED, "denied")                                                                                                \
     X(INVALID, "invalid")                                                                                              \
     X(UNAVAILABLE, "unavailable")                                                                                      \
@@ -58,6 +63,8 @@ struct outcome {
     int64_t attempt;       /* of the firing, on any host; -1: unknown */
     int64_t attempts_left; /* -1: unknown */
 
+    bool is_drained;          /* refused because an operator has drained this host */
+    bool is_conditional;      /* refused by a check or a parent, whose verdict on the next firing may differ */
     bool is_other_occurrence; /* holds the lock that refused it, … */
     bool is_held_here;        /* … and runs on this host */
 };

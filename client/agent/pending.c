@@ -16,6 +16,10 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .has_window = has_window && !job->skips_if_blocked,
         .stands_by = true,
         .asks_in_batches = true,
+        .is_member = job->is_rolling,
+        /* The service enforces those that an edit removes until it has the new declaration. */
+        .has_constraints = firing->rules.has_constraints || config_job_has_constraints(job),
+        .has_checks = job->only_if != NULL || job->skip_if != NULL,
         .attempts = job->attempts,
         .retry_delay_ms = job->retry_delay_ms,
         .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->wait_ms,
@@ -51,16 +55,22 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     uint64_t room_ms = MIN(gap_ms, firing_left_ms(firing, firing->planned_ms));
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
+    if (job->is_rolling) { /* those that the last round left out go first, with a gap for differences between clocks */
+        uint64_t fifth_ms = MAX(jitter_ms, spread_ms) / 5;
+        return ((recent_runs & 1) != 0 ? 4 * fifth_ms : 0) +
+               firing_times_draw_ms(holder, job->schedule, firing->name, fifth_ms);
+    }
     uint64_t percent = (recent_runs & 1) != 0 ? 80 : (recent_runs & 2) != 0 ? 55 : (recent_runs & 4) != 0 ? 30 : 0;
     uint64_t least_ms = spread_ms * percent / 100;
     return least_ms + firing_times_draw_ms(holder, job->schedule, firing->name, MAX(jitter_ms, spread_ms) - least_ms);
 }
 
 /* In whole seconds, so that a start on time has the window's full length. With several attempts the window is no default, since
- * it would leave no time for a takeover. In a crontab it ends with the next firing, which a dead host's lock would block. */
+ * it would leave no time for a takeover. In a crontab it ends with the next firing, which a dead host's lock would block.
+ * A dead host of a rolling job would keep its slot for the whole round. */
 struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms)
 {
-    if (job->window_ms == 0 || (job->ttl_ms == 0 && job->attempts > 1)) {
+    if (job->window_ms == 0 || job->is_rolling || (job->ttl_ms == 0 && job->attempts > 1)) {
         return (struct ttl){.ms = job->ttl_ms};
     }
     int64_t late_ms = wall_ms - pending->firing.planned_ms;

@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "common/client_file.h"
 #include "job/process.h"
 
 static bool has_prefix(const char *text, const char *prefix)
@@ -19,7 +20,8 @@ void words_inherit(struct words *words, bool has_token)
 {
     for (char **at = environ; at != NULL && *at != NULL; at++) {
         if (!has_prefix(*at, "BATON_") || has_prefix(*at, "BATON_ENDPOINT=") || has_prefix(*at, "BATON_CA_FILE=") ||
-            has_prefix(*at, "BATON_TIMEOUT=") || (has_token && has_prefix(*at, "BATON_TOKEN_FILE="))) {
+            has_prefix(*at, "BATON_TIMEOUT=") || has_prefix(*at, CLIENT_FILE_VARIABLE "=") ||
+            (has_token && has_prefix(*at, "BATON_TOKEN_FILE="))) {
             words_set(words, *at);
         }
     }
@@ -40,8 +42,11 @@ void process_raise_file_limit(void)
 static bool arrange_files(const struct process *process)
 {
     static const int kept[PROCESS_FDS] = {PROCESS_FIRST_FD, PROCESS_FIRST_FD + 1};
-    int null = open("/dev/null", O_RDONLY);
-    bool is_arranged = null >= 0 && dup2(null, STDIN_FILENO) >= 0;
+    int input = process->input_fd > STDERR_FILENO ? process->input_fd : open("/dev/null", O_RDONLY);
+    bool is_arranged = input >= 0 && dup2(input, STDIN_FILENO) >= 0;
+    for (int i = 0; is_arranged && process->output_fds != NULL && i < 2; i++) {
+        is_arranged = dup2(process->output_fds[i], STDOUT_FILENO + i) >= 0;
+    }
     for (int i = 0; is_arranged && i < process->fd_count; i++) {
         is_arranged = dup2(process->fds[i], PROCESS_FIRST_FD + i) >= 0;
     }

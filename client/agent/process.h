@@ -20,6 +20,8 @@ struct process {
     const struct words *environment;
     int fds[PROCESS_FDS]; /* become PROCESS_FIRST_FD and the next; only the first `fd_count` */
     int fd_count;
+    int input_fd;            /* above 2: its standard input; else /dev/null */
+    const int *output_fds;   /* two: its standard output and error; NULL: the agent's */
     const struct user *user; /* NULL: the agent's */
     const char *directory;   /* NULL: the agent's. If it can't be entered: the root directory */
 };
@@ -27,7 +29,7 @@ struct process {
 /* Each process and each waiting firing costs the agent a few descriptors. Processes get the limit that it had before. */
 void process_raise_file_limit(void);
 
-/* Starts it in a process group of its own, with default signals, /dev/null as input, and none of the agent's other
+/* Starts it in a process group of its own, with default signals and none of the agent's other
  * descriptors. Doesn't wait for the exec, which may hang on a mount. -1: errno says why. */
 pid_t process_start(const struct process *process);
 

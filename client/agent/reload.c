@@ -145,6 +145,21 @@ void agent_end_retirements(struct agent *agent)
     }
 }
 
+/* For a new schedule: continues the job if `previous` has it as JOB, or as JOB@HOST. */
+static void follow_switch(const struct agent *agent, struct job_state *job_state, const json_t *previous)
+{
+    const struct config_job *job = job_state->job;
+    char member[2 * BATON_NAME_MAX + 2];
+    (void)snprintf(member, sizeof member, "%s@%s", job->id,
+                   agent->config != NULL ? agent->config->holder : job_state->holder);
+    const char *other = json_object_get(previous, job->id) != NULL ? job->id : member;
+    struct job_state *old = agent_find_job_state(agent, other);
+    bool is_still_configured = old != NULL && old->holder == job_state->holder;
+    if (json_object_get(previous, other) != NULL && !is_still_configured) {
+        job_state_switch(job_state, old, &agent->now);
+    }
+}
+
 /* Firings that are under way stay, whatever has changed. */
 static void give_job(const struct agent *agent, struct job_state *job_state, const struct config *config,
                      const struct config_job *job, int64_t new_since_s)
@@ -164,15 +179,17 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
     }
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         pending_apply_job(pending, job);
+        if (old != NULL && !request_has_same_checks(old, job) && pending->child.pid == 0) {
+            pending->is_outdated = true;
+            pending->firing.decline = (struct decline){0};
+            pending->firing.ask_ms = pending->refusal.is_conditional ? 0 : pending->firing.ask_ms;
+        }
     }
 }
 
-bool agent_take_config(struct agent *agent, struct config *config)
+/* Returns whether a crontab line may have been edited. */
+static bool give_jobs(const struct agent *agent, struct job_state **job_states, const struct config *config)
 {
-    struct job_state **job_states = job_states_gather(agent, config);
-    if (job_states == NULL) {
-        return false;
-    }
     json_t *previous = previous_ids(agent);
     bool may_be_renamed = has_lost_id(previous, config);
     bool may_have_edits = false;
@@ -182,7 +199,37 @@ bool agent_take_config(struct agent *agent, struct config *config)
         give_job(agent, job_states[i], config, &config->jobs[i],
                  since_s(agent, &config->jobs[i], previous, may_be_renamed));
     }
+    for (int i = 0; i < config->job_count; i++) {
+        if (json_object_get(previous, job_states[i]->schedule) == NULL) {
+            follow_switch(agent, job_states[i], previous);
+        }
+    }
     json_decref(previous);
+    return may_have_edits;
+}
+
+static void log_errors(struct agent *agent)
+{
+    agent->refused[0] = 0;
+    for (int i = 0; i < agent->config->job_count; i++) {
+        const struct config_job *job = &agent->config->jobs[i];
+        if (job->error != NULL) {
+            bool is_kept = job->file->text != NULL && text_is_same(job->error, job->file->error);
+            (void)snprintf(agent->refused, sizeof agent->refused, "%s", job->problem);
+            log_event(&agent->log, LOG_ERROR,
+                      is_kept ? "configuration rejected, keeping the previous one" : "jobs not loaded", "reason",
+                      job->error, NULL);
+        }
+    }
+}
+
+bool agent_take_config(struct agent *agent, struct config *config)
+{
+    struct job_state **job_states = job_states_gather(agent, config);
+    if (job_states == NULL) {
+        return false;
+    }
+    bool may_have_edits = give_jobs(agent, job_states, config);
     int count = config->job_count;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
@@ -199,6 +246,8 @@ bool agent_take_config(struct agent *agent, struct config *config)
     agent->config = config;
     agent->loaded_s = agent->now.wall_ms / 1000;
     agent->log.level = config->log_level;
+    agent->log.is_json = config->logs_json;
+    log_errors(agent);
     if (config->awaited != NULL) {
         log_event(&agent->log, LOG_ERROR, "waiting for a file", "reason", config->awaited, NULL);
     }
@@ -212,6 +261,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
     }
     struct baton_result failure;
     link_configure(agent->link, agent_open_client(agent, &failure), &failure);
+    obstacles_reset(agent->obstacles);
     ledger_declare(agent);
     return true;
 }
@@ -256,7 +306,9 @@ void agent_reload(struct agent *agent)
 {
     char why[CONFIG_WHY_BYTES];
     char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
-    struct config *config = config_load(agent->path, agent->format, agent->now.wall_ms / 1000, why);
+    bool logs_json;
+    agent->options.previous = agent->config;
+    struct config *config = config_load_first(&agent->options, agent->now.wall_ms / 1000, why, &logs_json);
     /* A new path that leads to no secret is more likely a typo, and would stop the jobs that run now. */
     bool is_typo = config != NULL && config->awaited != NULL &&
                    !(text_is_same(config->token_file, agent->config->token_file) &&
@@ -269,9 +321,8 @@ void agent_reload(struct agent *agent)
     if (config == NULL) {
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);
         log_event(&agent->log, LOG_ERROR, "configuration rejected, keeping the previous one", "reason", why, NULL);
-    } else {
-        agent->refused[0] = 0;
-        log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->path, "jobs",
+    } else if (!config->files.is_single || config->files.count == 0 || config->files.list[0].error == NULL) {
+        log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->options.paths[0], "jobs",
                   LOG_NUMBER(config->job_count), NULL);
         if (!agent_open_web(agent, listen_before, why, sizeof why)) {
             log_event(&agent->log, LOG_ERROR, "monitoring endpoint not started", "reason", why, NULL);

@@ -42,15 +42,18 @@ static struct run_options options_of(const struct config_job *job)
 static struct baton_request request_of(const struct pending *pending, struct baton_timetable *timetable)
 {
     *timetable = request_timetable(pending->job);
-    return (struct baton_request){
+    struct baton_request request = {
         .schedule = pending->job->schedule,
         .ttl_ms = pending->ttl.ms,
         .estimated_duration_ms = pending->job->estimate_ms,
         .occurrence = pending->firing.name,
         .wait_ms = pending->request.item.wait_ms,
-        .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE,
+        .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->may_overlap ? BATON_OVERLAP : 0u),
         .timetable = timetable,
+        .constraints = config_job_has_constraints(pending->job) ? &pending->job->constraints : NULL,
     };
+    firing_amend_request(&pending->firing, &request);
+    return request;
 }
 
 /* ---- sending ---- */
@@ -130,6 +133,16 @@ static void log_warning(void *context, const char *code, const char *line)
     firing_log_warning(to->agent, to->pending, code, line);
 }
 
+static void add_resume_hint(const json_t *problem, char *text, size_t size)
+{
+    const char *scope = result_string(problem, "scope");
+    const char *quote = strchr(scope, '*') != NULL ? "'" : "";
+    size_t len = strlen(text);
+    if (scope[0] != 0 && json_object_get(problem, "blocked_by") == NULL) {
+        (void)snprintf(text + len, size - len, "; baton resume %s%s%s ends the pause", quote, scope, quote);
+    }
+}
+
 void request_log_refusal(struct agent *agent, struct pending *pending)
 {
     const struct acquire_reply *reply = &pending->request.item.reply;
@@ -142,7 +155,11 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
         acquire_each_warning(&request, reply, log_warning, &(struct warning_context){agent, pending});
     }
     outcome_of_result(&reply->result, &refusal);
+    refusal.is_drained = json_is_true(json_object_get(reply->response, "drained"));
     run_describe_refusal(&options, &reply->result, text, sizeof text);
+    if (refusal.skip == SKIP_FROZEN && !refusal.is_drained) {
+        add_resume_hint(reply->response, text, sizeof text);
+    }
     result_clean(refusal.text, sizeof refusal.text, text);
     firing_record_refusal(agent, pending, &refusal);
     if (!outcome_is_dropped(&refusal)) {
@@ -152,6 +169,29 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
 }
 
 /* ---- edits ---- */
+
+/* Each is NULL, or ends with NULL. */
+static bool is_same_list(const char *const *a, const char *const *b)
+{
+    for (; a != NULL && b != NULL && text_is_same(*a, *b); a++, b++) {
+        if (*a == NULL) {
+            return true;
+        }
+    }
+    return a == b;
+}
+
+bool request_has_same_checks(const struct config_job *a, const struct config_job *b)
+{
+    return is_same_list((const char *const *)a->only_if, (const char *const *)b->only_if) &&
+           is_same_list((const char *const *)a->skip_if, (const char *const *)b->skip_if);
+}
+
+static bool has_same_constraints(const struct baton_constraints *a, const struct baton_constraints *b)
+{
+    return a->parallel == b->parallel && a->pause_ms == b->pause_ms && text_is_same(a->on_error, b->on_error) &&
+           text_is_same(a->group, b->group) && is_same_list(a->after, b->after);
+}
 
 static bool is_same_request(const struct pending *pending, const struct config *config, const struct config_job *job)
 {
@@ -166,7 +206,8 @@ static bool is_same_request(const struct pending *pending, const struct config *
            old->window_ms == job->window_ms && old->attempts == job->attempts &&
            old->retry_delay_ms == job->retry_delay_ms && old->ttl_ms == job->ttl_ms && old->wait_ms == job->wait_ms &&
            old->estimate_ms == job->estimate_ms && old->margin_ms == job->margin_ms &&
-           old->kill_after_ms == job->kill_after_ms;
+           old->may_overlap == job->may_overlap && old->kill_after_ms == job->kill_after_ms &&
+           has_same_constraints(&old->constraints, &job->constraints);
 }
 
 void request_compare(const struct agent *agent, struct pending *pending)
@@ -177,8 +218,8 @@ void request_compare(const struct agent *agent, struct pending *pending)
         return;
     }
     if (pending->child.pid != 0) { /* it waits out a retry delay that the service does not enforce */
-        pending->is_outdated =
-            !pending->child.has_started && agent->now.boot_ms > pending->child.launched_ms + START_MS;
+        pending->is_outdated = !pending->child.has_started &&
+                               (pending->is_outdated || agent->now.boot_ms > pending->child.launched_ms + START_MS);
         return;
     }
     pending->is_outdated = pending->is_outdated || !is_same_request(pending, config, job);

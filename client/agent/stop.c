@@ -1,15 +1,30 @@
 /* The agent's end: nothing more starts, a running command may finish for its `drain`, and is then stopped with its grace.
  *
- * Every step has a bound, so a service manager needs no time-out of its own. */
+ * Every step has a bound, so a service manager needs no time-out of its own.
+ *
+ * After SIGUSR1 the agent detaches instead: it exits, and each `baton run` continues under its lock. */
+#include <errno.h>
+#include <poll.h>
 #include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "agent/agent.h"
+#include "command/run/clock.h"
 #include "common/run_defaults.h"
+#include "output/log_queue.h"
 
 enum { REPORT_MS = 15000 }; /* for killing what is left, and for the release */
 
 void stop_begin(struct agent *agent, int signal_number)
 {
+    agent->detaches = signal_number == SIGUSR1 && getpid() != 1; /* nothing outlives a container's first process */
+    if (signal_number == SIGUSR1 && agent->stops) {
+        return;
+    }
     int running = 0;
     for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
         running += pending->phase == PENDING_RUNNING;
@@ -18,10 +33,10 @@ void stop_begin(struct agent *agent, int signal_number)
             pending->child.is_stopped = true;
         }
     }
-    log_event(&agent->log, LOG_INFO, "stopping", "signal", signal_number == SIGINT ? "SIGINT" : "SIGTERM", "running",
-              LOG_NUMBER(running), NULL);
+    const char *name = signal_number == SIGINT ? "SIGINT" : signal_number == SIGTERM ? "SIGTERM" : "SIGUSR1";
+    log_event(&agent->log, LOG_INFO, "stopping", "signal", name, "running", LOG_NUMBER(running), NULL);
     (void)hooks_tend(agent, agent->stops);
-    agent->drains = !agent->stops && signal_number == SIGTERM;
+    agent->drains = !agent->stops && signal_number != SIGINT;
     agent->stops = true;
     agent->stop_ms = agent->now.boot_ms;
 }
@@ -73,4 +88,52 @@ uint64_t stop_tend(struct agent *agent)
         }
     }
     return wake_ms;
+}
+
+static bool has_open_channel(const struct agent *agent)
+{
+    const struct pending *pending = agent->children;
+    while (pending != NULL && pending->child.channel < 0) {
+        pending = pending->child.next;
+    }
+    return pending != NULL;
+}
+
+/* The runs are not this process's children, so a closed channel marks the end of each. */
+static void follow_runs(struct agent *agent)
+{
+    while (has_open_channel(agent) || agent->hooks != NULL) {
+        struct pollfd fds[] = {{.fd = agent->channels, .events = POLLIN}, {.fd = agent->signals, .events = POLLIN}};
+        uint64_t wake_ms = hooks_tend(agent, false);
+        (void)poll(fds, sizeof fds / sizeof fds[0], wake_ms == UINT64_MAX ? -1 : (int)wake_ms);
+        agent->now = run_now();
+        children_read(agent);
+        for (struct signalfd_siginfo info; read(agent->signals, &info, sizeof info) > 0;) {
+            if (info.ssi_signo == SIGTERM || info.ssi_signo == SIGINT) {
+                return;
+            }
+        }
+        int status;
+        for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;) {
+            hooks_reap(agent, pid, status);
+        }
+    }
+}
+
+void stop_detach(struct agent *agent)
+{
+    if (!has_open_channel(agent)) {
+        return;
+    }
+    pid_t pid = fork();
+    if (pid == 0) {
+        (void)prctl(PR_SET_NAME, "baton-detached");
+        log_queue_bypass();
+        follow_runs(agent);
+        _exit(0);
+    }
+    if (pid < 0) {
+        log_event(&agent->log, LOG_WARNING, "running jobs continue without on_failure", "reason", strerror(errno),
+                  NULL);
+    }
 }

@@ -1,5 +1,5 @@
 add_executable(baton main.c)
-target_link_libraries(baton PRIVATE baton_command baton_agent)
+target_link_libraries(baton PRIVATE baton_command baton_agent baton_notify baton_adopt)
 target_link_options(baton PRIVATE -Wl,-z,stack-size=1048576) # for musl's threads, which get 128 KiB by default
 if(BATON_STATIC)
     # Not position-independent: relocating OpenSSL's tables would double the page faults of a skipped run.

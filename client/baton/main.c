@@ -9,14 +9,29 @@
 #include <nss.h>
 #endif
 
+#include "adopt/command.h"
 #include "agent/command.h"
 #include "command/cmd/command.h"
+#include "command/fleet/fleet.h"
+#include "common/client_file.h"
 #include "common/environment.h"
+#include "notify/command.h"
 
 /* In the order of --help. */
 static const struct command commands[] = {
     {"run", "run a command under a lock; stop it if the lock is lost", command_run},
     {"agent", "run jobs on a timetable, each firing on one host", command_agent},
+    {"adopt", "move lines of this host's crontabs from cron to an agent", command_adopt},
+    {"status", "show the problems of jobs, hosts and the cluster, or one job", fleet_status},
+    {"next", "list the coming firings of all jobs", fleet_next},
+    {"trigger", "run a job now, or rerun a past firing", fleet_trigger},
+    {"stop", "stop a running job; no other host starts that firing", fleet_stop},
+    {"pause", "keep jobs from starting until a given time", fleet_pause},
+    {"resume", "end a pause, or the halt of a rolling job", fleet_resume},
+    {"hosts", "list the hosts that run an agent, or show one", fleet_hosts},
+    {"drain", "keep new jobs off a host", fleet_drain},
+    {"undrain", "end a drain", fleet_undrain},
+    {"host", "manage hosts: rm", command_host},
     {"acquire", "acquire a lock and print its fencing token, for shell scripts", command_acquire},
     {"renew", "extend a lock", command_renew},
     {"release", "release a lock and report the job's outcome", command_release},
@@ -25,8 +40,8 @@ static const struct command commands[] = {
     {"list", "list held locks", command_list},
     {"runs", "list the recent runs of a schedule", command_runs},
     {"firings", "list a schedule's firings, and why any was missed or failed", command_firings},
-    {"trigger", "open an extra firing now", command_trigger},
     {"watch", "stream events", command_watch},
+    {"notify", "send a message when a job, a host or the cluster breaks or recovers", command_notify},
     {"schedule", "manage policies and timetables: set, get, list, rm", command_schedule},
     {"group", "manage concurrency groups: set, get, list, rm", command_group},
     {"freeze", "block new locks for a period", command_freeze},
@@ -37,6 +52,10 @@ static const struct command commands[] = {
     {"health", "check whether a node can serve requests", command_health},
     {"fence-check", "reject a stale fencing token, using a local file", command_fence_check},
     {"token", "create API tokens: new", command_token},
+    {"init", "create a cluster's CA, and a bundle for each host", command_init},
+    {"bundle", "add nodes and hosts, renew certificates, rotate tokens", command_bundle},
+    {"setup", "install a bundle for a job host or the admin", command_setup},
+    {"service", "run the agent or notifier that setup installed, without systemd", command_service},
     {NULL, NULL, NULL},
 };
 
@@ -67,6 +86,7 @@ int main(int argc, char **argv)
     open_standard_files();
     use_builtin_name_services();
     environment_trim();
+    client_file_anchor_variable();
     int code = command_dispatch("baton", commands, argc, argv);
     if (fflush(stdout) != 0 && code == EXIT_DONE) { /* of --help; the others have looked themselves */
         command_complain("can't write the output: %s", strerror(errno));

@@ -4,7 +4,7 @@
 //     baton::themisdb::attach(orchestrator, "http://10.0.0.1:7420,http://10.0.0.2:7420,http://10.0.0.3:7420");
 //
 // Each firing of a schedule then runs on one node, its result is recorded, and a job that loses its lock is cancelled.
-// docs/guides/themisdb.md has the details.
+// With Options::eachHost it runs on every node in turn. docs/guides/themisdb.md has the details.
 //
 // The orchestrator's types are template parameters, so no header of ThemisDB is needed before this one. The adapter calls
 // getSchedule, listSchedules, listJobs, getJob and cancelJob: inside its own methods, and from a renewal thread between tryAcquire
@@ -18,6 +18,7 @@
 #include <cstdio>
 #include <iterator>
 #include <set>
+#include <thread>
 
 #include "baton.hpp"
 #include "baton/themisdb_cron.hpp"
@@ -29,11 +30,19 @@
 namespace baton::themisdb
 {
 
-// The schedule of which Options::estimateMs is asked.
+// The schedule of which Options::estimateMs or Options::eachHost is asked.
 struct Schedule {
     std::string id; // of this node's copy
     std::string tenant;
     std::string name;
+};
+
+// How the nodes take turns at a schedule that runs on each of them.
+struct EachHost {
+    std::uint64_t parallel = 1; // nodes at a time, or BATON_PARALLEL_ALL
+    std::uint64_t pauseMs = 0;  // for a node to settle before its slot goes to the next
+    std::string onError{};      // "stop" or "continue"; empty: "stop", except with BATON_PARALLEL_ALL
+    std::string group{};        // of schedules that share slots, pause and halt; Options::prefix goes before it
 };
 
 struct Options {
@@ -53,6 +62,8 @@ struct Options {
     // How long a job of the schedule takes; 0: unknown. The TTL is then at least 30 s longer, and replaces ThemisDB's default.
     // Called before each request for a lock, on the job's thread, and must not throw.
     std::function<std::uint64_t(const Schedule &schedule)> estimateMs = nullptr;
+    // A value runs the schedule on every node in turn, and std::nullopt on one. Called like estimateMs.
+    std::function<std::optional<EachHost>(const Schedule &schedule)> eachHost = nullptr;
 };
 
 namespace detail
@@ -67,6 +78,7 @@ struct Ending {
 
 constexpr std::uint64_t marginMs = 30000;             // of a TTL beyond the estimate
 constexpr std::int64_t sendableMs = INT64_C(1) << 40; // longer than any TTL of the service
+constexpr std::int64_t rollingTtlMs = 60000; // replaces ThemisDB's default, with which a crash would block the round
 
 // What to lock, and for which firing.
 struct Plan {
@@ -79,6 +91,8 @@ struct Plan {
     std::uint64_t estimateMs = 0;
     std::int64_t plannedMs = 0; // with an occurrence: the firing and the job's start, since 1970
     std::int64_t startedMs = 0;
+    std::optional<EachHost> eachHost;
+    std::function<bool()> wantsTurn; // whether to keep waiting for this node's turn; empty: the job doesn't wait
 };
 
 // Bounded, so that adding it to a time point cannot overflow.
@@ -177,6 +191,7 @@ class Locks
     using Lines = std::vector<std::pair<baton_level, std::string>>;
 
     static constexpr std::uint64_t reportOvertimeMs = 600000;
+    static constexpr std::uint64_t turnPollMs = 1000; // how soon a waiting job notices its cancellation
 
     // While this thread acquires, libbaton's lines wait here: a refused TTL is no error if the corrected one is accepted.
     static std::optional<Lines> &deferred()
@@ -220,10 +235,38 @@ class Locks
                 return own;
             }
         }
-        if (!ask(plan)) {
+        const baton_result first = ask(plan, 0);
+        const baton_result result = plan.wantsTurn && mayGetTurn(first) ? awaitTurn(plan, first) : first;
+        if (result.status != BATON_OK) {
             forget(plan.name);
         }
-        return DistributedLock::lastResult();
+        return result;
+    }
+
+    static bool mayGetTurn(const baton_result &result)
+    {
+        const std::string code = result.code;
+        const std::string obstacle = result.blocked_by;
+        return code == "group_full" || code == "cooling_down" || obstacle == "halt" || obstacle == "host_down";
+    }
+
+    // ThemisDB asks only during the firing's minute, and a round takes longer. So the job's thread waits here, also through an outage.
+    baton_result awaitTurn(const Plan &plan, baton_result refusal)
+    {
+        while (plan.wantsTurn()) {
+            const auto pollAt = std::chrono::steady_clock::now() + durationOf(turnPollMs);
+            const baton_result result = ask(plan, turnPollMs);
+            if (result.status == BATON_OK && !plan.wantsTurn()) { // a cancelled job would fail, and halt the others
+                lock_.release(plan.name, BATON_ABANDONED);
+                break;
+            }
+            if (result.status != BATON_UNAVAILABLE && !mayGetTurn(result)) {
+                return result;
+            }
+            refusal = result;
+            std::this_thread::sleep_until(pollAt);
+        }
+        return refusal;
     }
 
     // Whether a refusal of the shared lock is no reason to skip: a namesake is running, or the firing may have another attempt,
@@ -234,41 +277,52 @@ class Locks
                                            : std::string(result.code) == "attempts_exhausted" && options_.attempts > 1;
     }
 
-    bool askOnce(const Plan &plan, std::uint64_t ttlMs, std::uint64_t estimateMs)
+    bool askOnce(const Plan &plan, baton_request request)
     {
         baton_timetable timetable{};
         timetable.cron = plan.cron.c_str();
         timetable.timezone = zone_.c_str();
         timetable.max_attempts = options_.attempts;
-        baton_request request{};
-        request.ttl_ms = ttlMs;
-        request.estimated_duration_ms = estimateMs;
         request.occurrence = plan.occurrence.empty() ? nullptr : plan.occurrence.c_str();
         request.timetable = plan.cron.empty() || zone_.empty() ? nullptr : &timetable;
+        baton_constraints constraints{};
+        std::string group;
+        if (const std::optional<EachHost> &each = plan.eachHost) {
+            group = scheduleOf(options_.prefix + each->group);
+            constraints.parallel = each->parallel;
+            constraints.pause_ms = each->pauseMs;
+            constraints.on_error = each->onError.empty() ? nullptr : each->onError.c_str();
+            constraints.group = each->group.empty() ? nullptr : group.c_str();
+            request.constraints = &constraints;
+            request.flags = BATON_EACH_HOST;
+        }
         deferred().emplace();
         return lock_.acquire(plan.name, request);
     }
 
-    bool ask(const Plan &plan)
+    baton_result ask(const Plan &plan, std::uint64_t waitMs)
     {
         const baton_result &result = DistributedLock::lastResult();
         const std::string subject = "schedule " + scheduleOf(plan.name) + ": ";
-        std::uint64_t ttlMs =
-            std::max({static_cast<std::uint64_t>(std::clamp<std::int64_t>(plan.ttlMs, 1000, sendableMs)),
-                      options_.minTtlMs, plan.estimateMs != 0 ? plan.estimateMs + marginMs : 0});
-        bool isHeld = askOnce(plan, ttlMs, plan.estimateMs);
+        baton_request request{};
+        request.wait_ms = waitMs;
+        request.estimated_duration_ms = plan.estimateMs;
+        request.ttl_ms = std::max({static_cast<std::uint64_t>(std::clamp<std::int64_t>(plan.ttlMs, 1000, sendableMs)),
+                                   options_.minTtlMs, plan.estimateMs != 0 ? plan.estimateMs + marginMs : 0});
+        bool isHeld = askOnce(plan, request);
         if (!isHeld && result.minimum_ms != 0) {
-            ttlMs = result.minimum_ms;
-            isHeld = askOnce(plan, ttlMs, plan.estimateMs);
+            request.ttl_ms = result.minimum_ms;
+            isHeld = askOnce(plan, request);
         }
         if (!isHeld && result.maximum_ms != 0) { // the service grants no more, so renewals have to cover the rest
-            ttlMs = result.maximum_ms;
-            isHeld = askOnce(plan, ttlMs, 0);
+            request.ttl_ms = result.maximum_ms;
+            request.estimated_duration_ms = 0;
+            isHeld = askOnce(plan, request);
         }
         Lines lines = *std::exchange(deferred(), std::nullopt);
-        if (isHeld && static_cast<std::int64_t>(ttlMs) != plan.ttlMs) {
-            lines.emplace_back(BATON_WARNING, subject + "using a TTL of " + std::to_string(ttlMs) + " ms instead of " +
-                                                  std::to_string(plan.ttlMs) + " ms");
+        if (isHeld && static_cast<std::int64_t>(request.ttl_ms) != plan.ttlMs) {
+            lines.emplace_back(BATON_WARNING, subject + "using a TTL of " + std::to_string(request.ttl_ms) +
+                                                  " ms instead of " + std::to_string(plan.ttlMs) + " ms");
         }
         if (isHeld && !plan.cron.empty() && zone_.empty()) {
             lines.emplace_back(BATON_WARNING, subject + "missed firings aren't recorded, because the local time zone "
@@ -286,7 +340,7 @@ class Locks
         for (const auto &[level, line] : lines) {
             log.write(level, line);
         }
-        return isHeld;
+        return result;
     }
 
     static std::string describe(const baton_result &result)
@@ -296,6 +350,9 @@ class Locks
         }
         if (result.status == BATON_UNAVAILABLE && result.endpoint_error[0] == 0) {
             return "(none: lock service unavailable)";
+        }
+        if (result.blocked_by[0] != 0) {
+            return std::string("(none: blocked by ") + result.blocked_by + ")";
         }
         return std::string("(none: ") + (result.status == BATON_REFUSED ? result.code : result.text) + ")";
     }
@@ -343,6 +400,15 @@ inline std::optional<std::time_t> firingOf(const Cron &cron, std::int64_t starte
     return std::nullopt;
 }
 
+// The TTL of a schedule without lock_ttl_ms, for which ThemisDB asks for `windowMs`.
+inline std::int64_t defaultTtlMs(const Plan &plan, std::int64_t windowMs)
+{
+    if (plan.estimateMs != 0) {
+        return static_cast<std::int64_t>(plan.estimateMs + marginMs);
+    }
+    return plan.eachHost ? rollingTtlMs : windowMs;
+}
+
 // Whether a lock that is never released would cover the whole minute of a later firing. Looks a day ahead at most.
 inline bool blocksNextFiring(const Cron &cron, const Plan &plan)
 {
@@ -353,6 +419,18 @@ inline bool blocksNextFiring(const Cron &cron, const Plan &plan)
         }
     }
     return false;
+}
+
+// When a node stops waiting for its turn: just before the next firing, or when a job would no longer belong to this one.
+inline std::int64_t windowEndMs(const Cron &cron, const Plan &plan, std::uint64_t lateMs)
+{
+    const std::int64_t latestMs = plan.plannedMs + 60000 + durationOf(lateMs).count();
+    for (std::int64_t atMs = plan.plannedMs + 60000; atMs <= latestMs; atMs += 60000) {
+        if (cron.matches(static_cast<std::time_t>(atMs / 1000))) {
+            return atMs - 1000;
+        }
+    }
+    return latestMs;
 }
 
 // When a node asks again for a firing on which it failed at `failedMs`. The scheduler tries every second of the firing's minute,
@@ -387,7 +465,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     // Throws std::invalid_argument for an invalid endpoint, node ID, token file or CA file. Makes no connection.
     Lock(Orchestrator &orchestrator, std::string endpoints, const Options &options = {})
         : orchestrator_(orchestrator), prefix_(options.prefix), lateMs_(options.lateMs),
-          estimateMs_(options.estimateMs), locks_(new detail::Locks(std::move(endpoints), options))
+          estimateMs_(options.estimateMs), eachHost_(options.eachHost),
+          locks_(new detail::Locks(std::move(endpoints), options))
     {
     }
 
@@ -402,15 +481,15 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         const detail::Entry entry = detail::entryOf(prefix_, *schedule);
         const std::vector<detail::Entry> namesakes = detail::namesakesOf(entry, entries());
         detail::Plan plan = planOf(entry, detail::lockNameOf(entry, namesakes), jobs);
-        plan.sharedName = sharesFiring(entry, namesakes, plan) ? entry.name : "";
+        plan.eachHost = eachHostOf(*schedule);
+        plan.wantsTurn = turnConditionOf(entry, plan, jobs);
+        plan.sharedName = !plan.eachHost && sharesFiring(entry, namesakes, plan) ? entry.name : "";
         if (estimateMs_) {
             plan.estimateMs =
                 std::min<std::uint64_t>(estimateMs_({key, schedule->tenant_id, schedule->name}), detail::sendableMs);
         }
         const bool hasDefaultTtl = schedule->lock_ttl_ms <= 0;
-        plan.ttlMs = hasDefaultTtl && plan.estimateMs != 0
-                         ? static_cast<std::int64_t>(plan.estimateMs + detail::marginMs)
-                         : ttl_ms;
+        plan.ttlMs = hasDefaultTtl ? detail::defaultTtlMs(plan, ttl_ms) : ttl_ms;
         if (isHoldingBack(key, plan)) {
             return refuse(key, "(none: another node goes first)");
         }
@@ -454,7 +533,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         if (run) {
             noteLeftRunning(key, run.mapped());
             const detail::Ending ending = endingOf(key, run.mapped());
-            if (ending.outcome == BATON_FAILED) {
+            if (ending.outcome == BATON_FAILED && !run.mapped().plan.eachHost) {
                 holdBack(key, run.mapped());
             }
             const detail::Plan &plan = run.mapped().plan;
@@ -476,7 +555,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
             return "";
         }
         const detail::Entry entry = detail::entryOf(prefix_, *schedule);
-        return locks_->lock().getHolderNodeId(detail::lockNameOf(entry, detail::namesakesOf(entry, entries())));
+        const std::string name = detail::lockNameOf(entry, detail::namesakesOf(entry, entries()));
+        return locks_->lock().getHolderNodeId(eachHostOf(*schedule) ? name + '@' + nodeId() : name);
     }
 
     std::string nodeId() const override
@@ -511,6 +591,28 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         std::string occurrence;
         std::int64_t untilMs;
     };
+
+    template <class Stored> std::optional<EachHost> eachHostOf(const Stored &schedule) const
+    {
+        return eachHost_ ? eachHost_({schedule.id, schedule.tenant_id, schedule.name}) : std::nullopt;
+    }
+
+    // A firing waits for its turn until its window ends, its job is cancelled, or its schedule is disabled or deleted.
+    template <class Jobs>
+    std::function<bool()> turnConditionOf(const detail::Entry &entry, const detail::Plan &plan, const Jobs &jobs) const
+    {
+        const auto cron = detail::Cron::parse(entry.cron);
+        if (!plan.eachHost || plan.occurrence.empty() || !cron) {
+            return nullptr;
+        }
+        const auto end = std::chrono::steady_clock::now() +
+                         std::chrono::milliseconds(detail::windowEndMs(*cron, plan, lateMs_) - plan.startedMs);
+        return [this, key = entry.id, end, hadJob = !jobs.empty()] {
+            const auto schedule = orchestrator_.getSchedule(key);
+            const bool isCancelled = hadJob && startingJobs(key).empty();
+            return schedule && schedule->enabled && !isCancelled && std::chrono::steady_clock::now() < end;
+        };
+    }
 
     // ThemisDB's default TTL is the maintenance window. Without an estimate it is kept, because a task cannot be stopped.
     void checkDefaultTtl(const detail::Entry &entry, const detail::Plan &plan)
@@ -685,6 +787,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     const std::string prefix_;
     const std::uint64_t lateMs_;
     const decltype(Options::estimateMs) estimateMs_;
+    const decltype(Options::eachHost) eachHost_;
     const std::unique_ptr<detail::Locks, detail::DeleteUnlessForked> locks_;
     mutable std::mutex mutex_; // guards what follows; never held during a request or a call of the orchestrator
     std::map<std::string, Run> runs_;

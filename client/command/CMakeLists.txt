@@ -1,10 +1,14 @@
 # The subcommands, for the program and for tests.
 add_library(baton_command STATIC
     api/actor.c
+    api/health.c
     api/listing.c
     api/request.c
+    api/rolling.c
     api/statefulset.c
+    api/suggest.c
     cmd/acquire.c
+    cmd/bundle.c
     cmd/cluster.c
     cmd/dispatch.c
     cmd/fence_check.c
@@ -12,15 +16,29 @@ add_library(baton_command STATIC
     cmd/firings.c
     cmd/freeze.c
     cmd/group.c
+    cmd/host.c
     cmd/list.c
     cmd/locks.c
     cmd/member.c
     cmd/member_sync.c
     cmd/run.c
     cmd/schedule.c
+    cmd/setup.c
     cmd/token.c
-    cmd/token_secret.c
     cmd/watch.c
+    fleet/drain.c
+    fleet/finding.c
+    fleet/forecast.c
+    fleet/hosts.c
+    fleet/job.c
+    fleet/lookup.c
+    fleet/next.c
+    fleet/pause.c
+    fleet/period.c
+    fleet/status.c
+    fleet/trigger.c
+    fleet/trigger_rerun.c
+    fleet/trigger_wait.c
     format/event_line.c
     format/explain.c
     format/output.c
@@ -30,7 +48,10 @@ add_library(baton_command STATIC
     format/timetable_summary.c
     run/ask.c
     run/attempt.c
+    run/capture.c
+    run/check.c
     run/clock.c
+    run/conditions.c
     run/control.c
     run/cron_zone.c
     run/environment.c
@@ -46,22 +67,12 @@ add_library(baton_command STATIC
     run/progress.c
     run/record.c
     run/refusal.c
-    run/release.c
     run/status.c
+    run/target.c
     run/ttl.c
     run/zone_change.c
     schedule/get.c
     schedule/list.c
     schedule/rm.c
     schedule/set.c)
-target_link_libraries(baton_command PUBLIC baton_common baton_firing baton_job baton_lib PkgConfig::JANSSON PkgConfig::CRYPTO)
-
-# `baton token new` uses either TLS library: GnuTLS like the server, unless only OpenSSL is there or is linked in anyway.
-if(BATON_STATIC)
-    pkg_search_module(CRYPTO REQUIRED IMPORTED_TARGET libcrypto>=1.1.1)
-else()
-    pkg_search_module(CRYPTO REQUIRED IMPORTED_TARGET gnutls>=3.7 libcrypto>=1.1.1)
-endif()
-if(CRYPTO_MODULE_NAME STREQUAL libcrypto)
-    set_property(SOURCE cmd/token_secret.c APPEND PROPERTY COMPILE_DEFINITIONS BATON_OPENSSL)
-endif()
+target_link_libraries(baton_command PUBLIC baton_authority baton_common baton_firing baton_job baton_lib baton_output baton_setup PkgConfig::JANSSON)

@@ -1,10 +1,13 @@
 # What the subcommands and `baton agent` share.
 add_library(baton_common STATIC
+    client_file.c
     environment.c
-    errors.c
     global_options.c
     options.c
     options_nearest.c
-    text.c
     words.c)
-target_link_libraries(baton_common PUBLIC baton_lib baton_time)
+target_link_libraries(baton_common PUBLIC baton_system baton_lib baton_time)
+
+# The part that batond links too.
+add_library(baton_system STATIC errors.c system.c text.c)
+target_include_directories(baton_system PUBLIC ${PROJECT_SOURCE_DIR}/client)

@@ -3,8 +3,29 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/text.h"
+
+static command_sink *log_sink;
+static void *log_context;
+
+void command_log_to(command_sink *sink, void *context)
+{
+    log_sink = sink;
+    log_context = context;
+}
+
+void command_log(const char *level, const char *text)
+{
+    if (log_sink != NULL) {
+        log_sink(log_context, level, text);
+        return;
+    }
+    char *escaped = text_escape(text);
+    (void)fprintf(stderr, "baton: %s\n", escaped);
+    free(escaped);
+}
 
 void command_complain(const char *format, ...)
 {
@@ -13,7 +34,5 @@ void command_complain(const char *format, ...)
     va_start(values, format);
     (void)vsnprintf(line, sizeof line, format, values);
     va_end(values);
-    char *escaped = text_escape(line);
-    (void)fprintf(stderr, "baton: %s\n", escaped);
-    free(escaped);
+    command_log(strncmp(line, "warning: ", 9) == 0 ? "warning" : "error", line);
 }

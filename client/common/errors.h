@@ -10,11 +10,19 @@ enum command_exit {
     EXIT_OUTPUT = 74, /* a file or standard output couldn't be written or read */
     EXIT_LOST = 76,   /* the lock isn't held any more */
     EXIT_DENIED = 77, /* 401 or 403 */
+    EXIT_CONFIG = 78, /* the agent's file is invalid; a service manager needn't try again */
     EXIT_MAX_RUNTIME = 124,
     EXIT_UNAVAILABLE = 125, /* no answer, or none that decides */
 };
 
 /* One line on standard error, "baton: …", in which nothing can harm a terminal. */
 void command_complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* The same for a finished `text`. `level` is "error", "warning", "info" or "debug". */
+void command_log(const char *level, const char *text);
+
+/* From now on both call `sink` instead; NULL ends that. No other thread may be logging. */
+typedef void command_sink(void *context, const char *level, const char *text);
+void command_log_to(command_sink *sink, void *context);
 
 #endif

@@ -1,15 +1,21 @@
 #include "common/global_options.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "common/client_file.h"
 #include "common/errors.h"
 #include "lib/client.h"
+#include "lib/result.h"
+
+static const char *const level_names[] = {
+    [BATON_DEBUG] = "debug", [BATON_INFO] = "info", [BATON_WARNING] = "warning", [BATON_ERROR] = "error"};
 
 void common_options(struct common *common, struct option_entry table[COMMON_OPTIONS])
 {
     *common = (struct common){.timeout_ms = OPTION_ABSENT};
     const struct option_entry entries[COMMON_OPTIONS] = {
-        {"endpoint", 0, "URL,URL", "URLs of one or more nodes\n(default: http://127.0.0.1:7420)",
+        {"endpoint", 0, "URL,URL", "URLs of one or more nodes\n(default: from client.env, else http://127.0.0.1:7420)",
          .text = &common->endpoints, .variable = "BATON_ENDPOINT"},
         {"holder", 0, "NAME", "this client's name, unique per host (default: the host name)", .text = &common->holder,
          .variable = "BATON_HOLDER"},
@@ -29,12 +35,10 @@ void common_options(struct common *common, struct option_entry table[COMMON_OPTI
 
 bool common_check(struct common *common)
 {
-    static const char *const names[] = {
-        [BATON_DEBUG] = "debug", [BATON_INFO] = "info", [BATON_WARNING] = "warning", [BATON_ERROR] = "error"};
     common->log_level = BATON_WARNING;
     const char *text = common->log_level_text;
     for (int i = BATON_DEBUG; text != NULL && i <= BATON_ERROR; i++) {
-        if (strcasecmp(text, names[i]) == 0 || (i == BATON_WARNING && strcasecmp(text, "warn") == 0)) {
+        if (strcasecmp(text, level_names[i]) == 0 || (i == BATON_WARNING && strcasecmp(text, "warn") == 0)) {
             common->log_level = (enum baton_level)i;
             text = NULL;
         }
@@ -58,8 +62,21 @@ static void common_log(void *context, enum baton_level level, const char *line)
 {
     const struct common *common = context;
     if (level >= common->log_level) {
-        command_complain("%s", line);
+        command_log(level_names[level], line);
     }
+}
+
+static bool apply_client_file(const struct common *common, struct client_file *file, struct baton_options *options)
+{
+    bool can_open = client_file_apply(file, options);
+    if (file->state == CLIENT_FILE_USED) {
+        char line[sizeof "using the client file " + PATH_MAX];
+        (void)snprintf(line, sizeof line, "using the client file %s", file->path);
+        common_log((void *)common, BATON_DEBUG, line);
+    } else if (can_open && file->why[0] != 0) {
+        common_log((void *)common, BATON_DEBUG, file->why);
+    }
+    return can_open;
 }
 
 int common_open(const struct common *common, struct baton **client)
@@ -74,9 +91,17 @@ int common_open(const struct common *common, struct baton **client)
         .log = common_log,
         .log_context = (void *)common,
     };
+    struct client_file file = {.state = CLIENT_FILE_ABSENT};
+    if (!common->ignores_client_file && !apply_client_file(common, &file, &options)) {
+        *client = NULL;
+        command_complain("%s", file.why);
+        return EXIT_USAGE;
+    }
     if (common->is_patient
             ? client_open_patient(&options, client, &result) == BATON_OK
             : baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result)) {
+        (*client)->is_ca_scoped = options.ca_file == file.ca_file;
+        result_clean((*client)->credentials_hint, sizeof(*client)->credentials_hint, file.why);
         return OPTIONS_GO_ON;
     }
     baton_close(*client);

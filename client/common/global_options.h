@@ -9,14 +9,15 @@
 #include "common/options.h"
 
 struct common {
-    const char *endpoints;  /* --endpoint, BATON_ENDPOINT; NULL: the library's default */
-    const char *holder;     /* --holder, BATON_HOLDER; NULL: the host's name */
-    const char *token_file; /* --token-file, BATON_TOKEN_FILE */
-    const char *ca_file;    /* --ca-file, BATON_CA_FILE */
-    uint64_t timeout_ms;    /* --timeout, BATON_TIMEOUT; 0: the library's default */
-    bool is_patient;        /* see client_open_patient */
-    bool json;              /* --json */
-    bool verbose;           /* -v: as BATON_LOG_LEVEL=debug */
+    const char *endpoints;    /* --endpoint, BATON_ENDPOINT; NULL: the client file's, or the library's default */
+    const char *holder;       /* --holder, BATON_HOLDER; NULL: the host's name */
+    const char *token_file;   /* --token-file, BATON_TOKEN_FILE */
+    const char *ca_file;      /* --ca-file, BATON_CA_FILE */
+    uint64_t timeout_ms;      /* --timeout, BATON_TIMEOUT; 0: the library's default */
+    bool is_patient;          /* see client_open_patient */
+    bool ignores_client_file; /* the caller has applied it already */
+    bool json;                /* --json */
+    bool verbose;             /* -v: as BATON_LOG_LEVEL=debug */
     const char *log_level_text;
     enum baton_level log_level; /* BATON_LOG_LEVEL; "warning" when neither is given */
 };

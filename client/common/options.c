@@ -8,6 +8,7 @@
 
 #include "common/errors.h"
 #include "common/global_options.h"
+#include "common/words.h"
 #include "lib/result.h"
 #include "time/duration.h"
 
@@ -45,18 +46,44 @@ static bool flag_parse(const char *text, bool *flag)
     return true;
 }
 
+static bool list_parse(const char *text, struct words *list)
+{
+    for (;; text++) {
+        text += strspn(text, " ");
+        size_t len = strcspn(text, ",");
+        words_add(list, "%.*s", (int)len, text);
+        text += len;
+        if (len == 0 || *text == 0) {
+            return len > 0 && !list->is_broken;
+        }
+    }
+}
+
 /* `from` is "--ttl" or "BATON_TTL". */
 static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
 {
     const char *wanted = NULL;
     if (entry->text != NULL) {
-        *entry->text = value;
+        int at = 0;
+        while (at < entry->repeats_max && entry->text[at] != NULL) {
+            at++;
+        }
+        if (at > 0 && at == entry->repeats_max) {
+            command_complain("%s can be given at most %d times", from, at);
+            return false;
+        }
+        entry->text[at] = value;
         bool is_bad_path = strcmp(entry->value, "FILE") == 0 && name_has_control(value);
         wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : NULL;
     } else if (entry->duration_ms != NULL) {
         wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as 90s, 10m or 1h30m";
     } else if (entry->number != NULL) {
         wanted = options_parse_number(value, entry->number) ? NULL : "a whole number";
+    } else if (entry->pairs != NULL) {
+        words_add(entry->pairs, "%s", value);
+        wanted = strchr(value, '=') != NULL && !entry->pairs->is_broken ? NULL : "KEY=VALUE";
+    } else if (entry->list != NULL) {
+        wanted = list_parse(value, entry->list) ? NULL : "one value, or several with commas between them";
     } else {
         wanted = flag_parse(value, entry->flag) ? NULL : "1 or 0";
     }
@@ -339,8 +366,8 @@ static void count_arguments(struct parser *parser)
     const char *word = parser->usage->arguments;
     while (*word != 0 && strncmp(word, "[--]", strlen("[--]")) != 0) {
         parser->least += word[0] != '[';
-        parser->most++;
         word += strcspn(word, " ");
+        parser->most = word[-1] == '.' ? OPTIONS_ARGUMENTS : parser->most + 1;
         word += strspn(word, " ");
     }
 }

@@ -24,10 +24,11 @@
 #include <stdint.h>
 
 struct common; /* global_options.h */
+struct words;  /* words.h */
 
 #define OPTION_ABSENT UINT64_MAX /* what a number or a duration begins as, when 0 is a value like any other */
 
-enum { OPTIONS_GO_ON = -1, OPTIONS_ARGUMENTS = 4 };
+enum { OPTIONS_GO_ON = -1, OPTIONS_ARGUMENTS = 128 };
 
 /* One option. Exactly one of the places is given, and says what kind it is; it is written when the option (or its variable)
  * is there, and left alone otherwise. Texts point into argv or the environment. */
@@ -41,6 +42,9 @@ struct option_entry {
     uint64_t *duration_ms; /* as duration.h has it */
     uint64_t *number;      /* decimal, below 2^53 */
     bool *flag;
+    int repeats_max;     /* with `text`: the option may be repeated, and fills a zeroed array of this length */
+    struct words *list;  /* comma-separated, and the option may be repeated; the caller closes it */
+    struct words *pairs; /* KEY=VALUE, and the option may be repeated; the caller closes it */
 
     /* Read when the option isn't given; an empty one counts as unset. For a flag "1" and "0". Beware of what `baton run`
      * gives to its command (BATON_TOKEN, BATON_OCCURRENCE, …): a baton in there would take it for its own. */
@@ -48,11 +52,12 @@ struct option_entry {
 };
 
 struct usage {
-    const char *name;      /* "acquire", "schedule set" */
-    const char *arguments; /* "SCHEDULE [TOKEN]": at most OPTIONS_ARGUMENTS words; those in brackets are optional */
-    const char *about;     /* what it does, in sentences; lines end where they should */
-    const char *example;   /* one command a line, without indentation */
-    const char *exits;     /* lines "CODE  what it means", beside the usual ones or instead of them; NULL: none */
+    const char *name; /* "acquire", "schedule set" */
+    const char
+        *arguments;    /* "SCHEDULE [TOKEN]": those in brackets are optional; "JOB..." takes up to OPTIONS_ARGUMENTS */
+    const char *about; /* what it does, in sentences; lines end where they should */
+    const char *example; /* one command a line, without indentation */
+    const char *exits;   /* lines "CODE  what it means", beside the usual ones or instead of them; NULL: none */
     const struct option_entry *options; /* NULL: none of its own */
     struct common *common;              /* filled from the common options; NULL: it takes none */
     /* After the arguments before "[--]", or after "--", a command of others follows: nothing in it is looked at. */

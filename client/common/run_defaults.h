@@ -4,9 +4,13 @@
 
 enum { RUN_MARGIN_MS = 30000 }; /* the API's safety margin for schedules without a policy */
 enum { RUN_KILL_AFTER_MS = 10000 };
+enum { RUN_PARALLEL_MAX = 10000, RUN_PARENTS_MAX = 8 }; /* the API's limits */
 
 /* The message of a run that a signal has ended. */
 #define RUN_SIGNAL_MESSAGE "ended by signal %d"
+
+/* How the first line of a message begins if it only counts what the command left behind. */
+#define RUN_CHILDREN_NOTE "baton: background processes"
 
 /* With --user, the variable RUN_USER_ENV_PREFIX "NAME" sets NAME for the command alone. `baton run` is root then, and must not
  * be steered by what is meant for the user, such as LD_LIBRARY_PATH. */

@@ -66,26 +66,29 @@ bool text_is_plain(const char *text)
     return true;
 }
 
+size_t text_escape_character(const char *at, size_t *len, char escaped[TEXT_CHARACTER_BYTES])
+{
+    int32_t value = text_decode(at, len);
+    if ((value >= ' ' && value <= '~') || is_shown(value)) {
+        memcpy(escaped, at, *len);
+        return *len;
+    }
+    const char *form = value > 0xffff ? "\\U%08x" : value > 0xff ? "\\u%04x" : "\\x%02x";
+    unsigned number = value < 0 ? (unsigned char)*at : (unsigned)value;
+    return (size_t)(value == '\n'   ? sprintf(escaped, "\\n")
+                    : value == '\t' ? sprintf(escaped, "\\t")
+                                    : sprintf(escaped, form, number));
+}
+
 char *text_escape(const char *text)
 {
-    enum { LONGEST = 10 }; /* "\U000e0001", of four bytes; of one byte it is "\x1b" */
-    size_t room = strlen(text) * 4 + LONGEST + 1;
-    char *escaped = malloc(room);
+    char *escaped = malloc(strlen(text) * 4 + TEXT_CHARACTER_BYTES); /* of one byte the longest is "\x1b" */
     if (escaped == NULL) {
         abort();
     }
     char *to = escaped;
-    size_t len;
-    for (; *text != 0; text += len) {
-        int32_t value = text_decode(text, &len);
-        if (is_shown(value)) {
-            memcpy(to, text, len);
-            to += len;
-            continue;
-        }
-        const char *form = value > 0xffff ? "\\U%08x" : value > 0xff ? "\\u%04x" : "\\x%02x";
-        unsigned number = value < 0 ? (unsigned char)*text : (unsigned)value;
-        to += value == '\n' ? sprintf(to, "\\n") : value == '\t' ? sprintf(to, "\\t") : sprintf(to, form, number);
+    for (size_t len; *text != 0; text += len) {
+        to += text_escape_character(text, &len, to);
     }
     *to = 0;
     return escaped;

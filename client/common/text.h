@@ -17,6 +17,11 @@ int32_t text_decode(const char *at, size_t *len);
  * "\n", "\x1b", "\u202e". A backslash stays as it is: this is for reading, not for undoing. */
 char *text_escape(const char *text);
 
+enum { TEXT_CHARACTER_BYTES = sizeof "\\U000e0001" };
+
+/* The same for the one character at `at`, which may be the zero byte. *len is its length. Returns the length of `escaped`. */
+size_t text_escape_character(const char *at, size_t *len, char escaped[TEXT_CHARACTER_BYTES]);
+
 /* Whether text_escape would change nothing. */
 bool text_is_plain(const char *text);
 

@@ -1,5 +1,6 @@
 #include "crontab/crontab.h"
 
+#include <ctype.h>
 #include <search.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -18,6 +19,7 @@ struct parser {
     size_t capacity;
     int line;
     bool has_users;
+    bool has_seconds;
 };
 
 static bool __attribute__((format(printf, 2, 3))) fail(struct parser *parser, const char *format, ...)
@@ -153,11 +155,47 @@ static bool parse_comment(struct parser *parser, char *text)
 
 /* ---- jobs ---- */
 
+static int count_time_fields(const char *first, const char *rest)
+{
+    if (strcasecmp(first, "@at") == 0) { /* a date and a time, which a T may join */
+        return rest[strcspn(rest, BLANKS ":")] == ':' ? 2 : 3;
+    }
+    return first[0] != '@' ? TIME_FIELDS : strcasecmp(first, "@every") == 0 ? 2 : 1;
+}
+
+static char *skip_words(char *text, int count)
+{
+    for (int i = 0; i < count; i++) {
+        text = skip_blanks(text + strcspn(text, BLANKS));
+    }
+    return text;
+}
+
+static bool is_year(const char *text)
+{
+    size_t len = strcspn(text, BLANKS);
+    return strspn(text, "0123456789*?/,-") == len &&
+           (text[0] == '*' || text[0] == '?' || strspn(text, "0123456789") == 4);
+}
+
+/* Tells a field from a command such as `monitor` or `7z`. The timetable's parser checks the rest. */
+static bool is_weekday(const char *text)
+{
+    static const char *const days[] = {"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"};
+    size_t len = strcspn(text, BLANKS "0123456789*?/,-#Ll");
+    for (size_t i = 0; len >= 3 && i < sizeof days / sizeof days[0]; i++) {
+        if (strncasecmp(text, days[i], len) == 0) {
+            return true;
+        }
+    }
+    return strspn(text, "0123456789*?L") > 0 && strspn(text, "0123456789*?/#Ll") == strcspn(text, BLANKS ",-");
+}
+
 /* Joins the time fields in place. */
-static const char *take_timetable(char **rest)
+static const char *take_timetable(char **rest, bool has_seconds)
 {
     char *timetable = take_word(rest);
-    int fields = timetable[0] != '@' ? TIME_FIELDS : strcasecmp(timetable, "@every") == 0 ? 2 : 1;
+    int fields = count_time_fields(timetable, *rest) + (has_seconds ? 1 : 0);
     for (int i = 1; i < fields && **rest != 0; i++) {
         char *end = timetable + strlen(timetable);
         const char *field = take_word(rest);
@@ -179,12 +217,21 @@ static bool parse_job(struct parser *parser, char *line)
         return fail(parser, "\"%.60s\" is neither a job (five time fields and a command) nor NAME=value%s", line,
                     strchr(line, '=') != NULL ? "; a value that begins with a quote must end with it" : "");
     }
-    struct crontab_item job = {.kind = CRONTAB_JOB, .timetable = take_timetable(&line)};
+    bool may_have_year = parser->has_seconds && line[0] != '@';
+    bool has_seconds =
+        may_have_year && is_weekday(skip_words(line, TIME_FIELDS)) && is_year(skip_words(line, TIME_FIELDS + 1));
+    struct crontab_item job = {.kind = CRONTAB_JOB, .timetable = take_timetable(&line, has_seconds)};
+    if (may_have_year && (is_year(line) || (isdigit((unsigned char)line[0]) && is_weekday(line))) &&
+        strcmp(take_word(&line), "*") != 0) {
+        return fail(parser, "the last of six or seven time fields is the year, which must be *; seconds need seven");
+    }
     if (strstr(job.timetable, NO_BREAK_SPACE) != NULL) {
         return fail(parser, "the time fields have a no-break space, as text from a web page can: use plain spaces");
     }
     if (begins_with_time_field(line)) {
-        return fail(parser, "a crontab line has five time fields, without seconds or years");
+        return fail(
+            parser,
+            "a crontab line has five time fields, without seconds or years; --seconds reads those of supercronic");
     }
     job.user = parser->has_users ? take_word(&line) : NULL;
     trim_end(line);
@@ -242,11 +289,10 @@ static bool count_repeats(struct parser *parser)
     return has_memory || fail(parser, "out of memory");
 }
 
-bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *crontab)
+static bool parse_file(struct parser parser, char *text, size_t len)
 {
-    struct parser parser = {.crontab = crontab, .has_users = has_users};
     const char *end = text + len;
-    *crontab = (struct crontab){0};
+    *parser.crontab = (struct crontab){0};
     for (char *line = text + (strncmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0); line < end;) {
         size_t line_len = strcspn(line, "\n");
         parser.line++;
@@ -263,4 +309,14 @@ bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *cront
         line += line_len + 1;
     }
     return count_repeats(&parser);
+}
+
+bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *crontab)
+{
+    return parse_file((struct parser){.crontab = crontab, .has_users = has_users}, text, len);
+}
+
+bool crontab_parse_with_seconds(char *text, size_t len, bool has_users, struct crontab *crontab)
+{
+    return parse_file((struct parser){.crontab = crontab, .has_users = has_users, .has_seconds = true}, text, len);
 }

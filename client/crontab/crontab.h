@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 enum { CRONTAB_ID_BYTES = 64, CRONTAB_WHY_BYTES = 256, CRONTAB_SPLIT_EXTRA_BYTES = 2 };
 
@@ -42,6 +43,9 @@ struct crontab {
 /* Cuts up `text`, which has a zero byte after its `len` bytes. False: see error_line and why. */
 bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *crontab);
 
+/* The same, but a line may end its time fields with a year, and then begin them with seconds, as for supercronic. */
+bool crontab_parse_with_seconds(char *text, size_t len, bool has_users, struct crontab *crontab);
+
 /* Cuts up a line that is NAME=value. False: it is something else, and unchanged. */
 bool crontab_parse_variable(char *line, const char **name, const char **value);
 
@@ -52,5 +56,9 @@ char *crontab_split_command(const char *command, char *line);
 /* The schedule id of a job: "cron.PROGRAM-HASH". It depends only on the job's own line, and on how many equal lines precede it.
  * All releases must derive the same id, or a fleet would run the job twice during an upgrade. */
 void crontab_schedule_id(const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
+
+/* Adds `text` and its terminating zero to an FNV-1a hash. */
+#define CRONTAB_HASH_START UINT64_C(0xcbf29ce484222325)
+uint64_t crontab_hash(uint64_t hash, const char *text);
 
 #endif

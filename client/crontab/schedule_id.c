@@ -10,8 +10,7 @@
 
 enum { PROGRAM_BYTES = 32 };
 
-/* FNV-1a, with the terminating zero. */
-static uint64_t hash_text(uint64_t hash, const char *text)
+uint64_t crontab_hash(uint64_t hash, const char *text)
 {
     do {
         hash = (hash ^ (unsigned char)*text) * UINT64_C(0x100000001b3);
@@ -21,8 +20,8 @@ static uint64_t hash_text(uint64_t hash, const char *text)
 
 static uint64_t hash_job(const struct crontab_item *job)
 {
-    uint64_t hash = hash_text(UINT64_C(0xcbf29ce484222325), job->timetable);
-    return hash_text(hash_text(hash, job->user != NULL ? job->user : ""), job->command);
+    uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->timetable);
+    return crontab_hash(crontab_hash(hash, job->user != NULL ? job->user : ""), job->command);
 }
 
 /* `words` have a space before and after each. */

@@ -5,6 +5,7 @@
 
 #include "firing/refusal.h"
 #include "firing/times.h"
+#include "lib/acquire.h"
 #include "lib/result.h"
 
 #define FOREVER UINT64_MAX
@@ -23,6 +24,7 @@ enum {
         15000, /* for a known host: its clock may be behind, or it backs off, or a dead standby precedes it */
     YIELD_AGAIN_MS = 2000, /* a host that has missed its first chance is probably down */
     PEER_CHECK_MS = 500,
+    CHECK_FRESH_MS = 2000, /* a grant that takes longer counts as a wait */
 };
 
 /* One decision in the making. */
@@ -42,6 +44,20 @@ uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms)
 uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms)
 {
     return FIRING_ON_TIME_MS + jitter_ms + wait_ms;
+}
+
+const char *decline_reason_name(enum decline_reason reason)
+{
+    static const char *const names[] = {
+        [DECLINE_CONDITION] = "declined", [DECLINE_SKIP] = "skipped", [DECLINE_BUSY] = "hosts_busy"};
+    return names[reason];
+}
+
+void firing_amend_request(const struct firing *firing, struct baton_request *request)
+{
+    request->decline = decline_reason_name(firing->decline.reason);
+    request->message = result_nonempty(firing->decline.message);
+    request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
 }
 
 /* Until `until_ms`, or the last start if that is earlier. */
@@ -83,7 +99,31 @@ static bool awaits_last_attempt(const struct firing *firing)
     return firing->standby_until_ms != 0 && firing->standby_until_ms == firing->last_attempt_until_ms;
 }
 
+static void reset_standby(struct firing *firing)
+{
+    firing->standby_until_ms = 0;
+    firing->queues = false;
+    firing->is_checked = false;
+}
+
 /* ---- refusals ---- */
+
+/* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. Without a timetable a member
+ * still waits for a slot, or most hosts would never run the job. A late turn in one round must not cost it the next. */
+static uint64_t turn_until_ms(const struct step *step, const struct baton_result *result)
+{
+    const struct firing_rules *rules = step->rules;
+    bool is_in_last_round = rules->is_member && rules->has_timetable && strcmp(result->code, "lock_held") == 0 &&
+                            !refusal_is_own_firing(result);
+    if (!rules->has_constraints || (!refusal_is_constraint(result) && !is_in_last_round)) {
+        return 0;
+    }
+    if (rules->has_timetable && (rules->has_window || rules->stands_by || rules->wait_ms == 0)) {
+        return FOREVER;
+    }
+    bool awaits_slot = rules->is_member && rules->wait_ms == 0 && !refusal_is_frozen(result);
+    return awaits_slot ? after_planned(step, FIRING_WAIT_MOST_MS) : step->firing->wait_until_ms;
+}
 
 /* Another host has the firing. Its last attempt comes to this host only if it never starts. */
 static uint64_t attempt_until_ms(const struct step *step, const struct firing_response *response)
@@ -121,12 +161,27 @@ static uint64_t blocked_until_ms(const struct step *step, const struct firing_re
     return MAX(rules->attempts > 1 ? on_time_until_ms : 0, is_provisional ? lapse_ms : 0);
 }
 
+/* A round that is paused while this host waits for its turn goes on after the pause, even without a window. */
+static bool outlasts_pause(const struct step *step, const struct firing_response *response)
+{
+    return step->rules->is_member && step->firing->standby_until_ms == FOREVER && refusal_is_frozen(response->result) &&
+           !json_is_true(json_object_get(response->problem, "drained"));
+}
+
 static uint64_t standby_until_ms(const struct step *step, const struct firing_response *response)
 {
     const struct baton_result *result = response->result;
     bool is_own = refusal_is_own_firing(result);
-    if (is_plain(step->rules) || (result->facts & BATON_ENOUGH_STANDBYS) != 0 ||
-        (!is_own && !refusal_is_blocked(result))) {
+    if ((result->facts & BATON_ENOUGH_STANDBYS) != 0 || (!is_own && !refusal_is_blocked(result))) {
+        return 0;
+    }
+    if (turn_until_ms(step, result) != 0) {
+        return turn_until_ms(step, result);
+    }
+    if (outlasts_pause(step, response)) {
+        return FOREVER;
+    }
+    if (is_plain(step->rules) && (step->firing->queues || refusal_is_frozen(result))) {
         return 0;
     }
     uint64_t until_ms = !step->rules->stands_by ? 0
@@ -149,6 +204,16 @@ static void plan_poll(const struct step *step, const struct baton_result *result
     ask_after(step, MIN(pause_ms, time_until(step, firing->standby_until_ms)));
 }
 
+/* The pause grows with the wait, and is up to a quarter shorter so that hosts drift apart. */
+static void plan_obstacle_poll(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    uint64_t waited_ms = step->now->boot_ms + POLLING_MS - firing->poll_until_ms;
+    uint64_t pause_ms = MIN(acquire_poll_pause_ms(waited_ms), MAX(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
+    pause_ms -= firing_times_mix(firing->seed + step->now->boot_ms) % (pause_ms / 4);
+    ask_after(step, MIN(pause_ms, time_until(step, firing->standby_until_ms)));
+}
+
 static void handle_refusal(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -162,9 +227,11 @@ static void handle_refusal(const struct step *step, const struct firing_response
     firing->poll_until_ms = firing->poll_until_ms != 0 ? firing->poll_until_ms : step->now->boot_ms + POLLING_MS;
     bool polls = step->rules->asks_in_batches && !firing->is_blocked &&
                  (step->now->boot_ms < firing->poll_until_ms || awaits_last_attempt(firing));
-    bool is_frozen = strcmp(result->code, "frozen") == 0; /* the service lets no request wait for that */
+    bool is_frozen = refusal_is_frozen(result);
     if (polls) {
         plan_poll(step, result);
+    } else if (is_frozen && turn_until_ms(step, result) != 0) {
+        plan_obstacle_poll(step);
     } else if (is_frozen || firing->queues) {
         back_off(step, firing->setbacks++, firing->standby_until_ms);
     }
@@ -180,12 +247,57 @@ static void handle_outage(struct step *step, uint64_t retry_after_ms)
                         : awaits_last_attempt(firing) ? firing->standby_until_ms
                         : rules->has_timetable        ? FOREVER
                                                       : firing->heard_ms + FIRING_WAIT_MOST_MS;
+    until_ms = rules->has_constraints ? MAX(until_ms, firing->standby_until_ms) : until_ms;
     step->decision.is_silent = awaits_last_attempt(firing); /* another host has the firing, so the refusal stands */
     firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
     firing->is_settled = time_until(step, until_ms) == 0;
     firing->queues = firing->queues && !rules->asks_in_batches;
     back_off(step, 0, until_ms);
     firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(retry_after_ms, time_until(step, until_ms)));
+}
+
+/* ---- conditions ---- */
+
+static void handle_check(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    reset_standby(firing);
+    firing->checked_ms = step->now->boot_ms;
+    firing->is_checked = response->event == FIRING_CHECK_PASSED;
+    firing->needs_recheck = false;
+    firing->decline = (struct decline){0};
+    if (!firing->is_checked) {
+        firing->decline = *response->decline;
+    }
+}
+
+/* A condition may come to hold while the firing waits for a parent or a halt, also within a short window. */
+static uint64_t recheck_ms(const struct step *step, const struct baton_result *result)
+{
+    uint64_t quarter_ms = MAX(step->left_ms / 4, POLL_PAUSE_MS);
+    return turn_until_ms(step, result) != 0 ? MIN(quarter_ms, FIRING_RECHECK_MS) : FIRING_RECHECK_MS;
+}
+
+static bool checks_again(const struct step *step, const struct baton_result *result)
+{
+    const struct firing_rules *rules = step->rules;
+    enum decline_reason reason = step->firing->decline.reason;
+    bool is_over =
+        refusal_kind_of(result) == REFUSAL_SKIP && !refusal_is_blocked(result) && !refusal_is_own_firing(result);
+    if (reason == DECLINE_SKIP || is_over || (!rules->asks_in_batches && refusal_is_rejection(result))) {
+        return false;
+    }
+    bool waits = rules->has_window || rules->is_member || turn_until_ms(step, result) != 0;
+    return reason == DECLINE_BUSY || (waits && rules->has_timetable && step->left_ms > recheck_ms(step, result));
+}
+
+static void handle_decline_response(const struct step *step, const struct baton_result *result)
+{
+    struct firing *firing = step->firing;
+    firing->is_settled = !checks_again(step, result);
+    firing->is_blocked = true;
+    firing->ask_ms = firing->checked_ms + recheck_ms(step, result);
+    firing->decline = (struct decline){0};
 }
 
 /* ---- grants ---- */
@@ -215,12 +327,22 @@ static bool is_key_spent(const struct firing_rules *rules, const struct firing_r
 static void handle_response(struct step *step, const struct firing_response *response)
 {
     const struct baton_result *result = response->result;
-    if (result->status == BATON_UNAVAILABLE) {
+    struct firing *firing = step->firing;
+    bool is_decline = firing->decline.reason != DECLINE_NONE;
+    /* During an outage only a standby repeats its decline, and only until the next check is due. */
+    bool drops_decline =
+        is_decline && (!step->rules->stands_by || step->now->boot_ms >= firing->checked_ms + FIRING_RECHECK_MS);
+    firing->needs_recheck = true;
+    if (result->status == BATON_UNAVAILABLE && !drops_decline) {
         handle_outage(step, result->remaining_ms);
         return;
     }
-    step->firing->heard_ms = step->now->boot_ms;
-    if (is_key_spent(step->rules, response) && retry_grant(step)) {
+    firing->heard_ms = step->now->boot_ms;
+    if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
+        firing->is_rerun = step->decision.is_silent = true;
+    } else if (is_decline) {
+        handle_decline_response(step, result);
+    } else if (is_key_spent(step->rules, response) && retry_grant(step)) {
         step->decision.needs_new_key = true;
     } else if (step->rules->asks_in_batches && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
         back_off(step, step->firing->setbacks++, FOREVER);
@@ -231,12 +353,6 @@ static void handle_response(struct step *step, const struct firing_response *res
 
 /* ---- attempts ---- */
 
-static void reset_standby(struct firing *firing)
-{
-    firing->standby_until_ms = 0;
-    firing->queues = false;
-}
-
 /* Each pause leaves enough of the window for a host that turns out to be alone. */
 static void handle_failure(const struct step *step, const struct firing_response *response)
 {
@@ -245,6 +361,9 @@ static void handle_failure(const struct step *step, const struct firing_response
     reset_standby(firing);
     firing->setbacks = firing->unused_grants = 0;
     firing->is_settled = response->attempts_left == 0 || !rules->stands_by;
+    if (rules->is_member) { /* the service enforces the retry delay */
+        return;
+    }
     uint64_t delay_ms = response->event == FIRING_FAILED ? MIN(rules->retry_delay_ms, step->left_ms) : 0;
     uint64_t spare_ms = step->left_ms - delay_ms;
     uint64_t delay_end_ms = step->now->boot_ms + delay_ms;
@@ -272,6 +391,8 @@ static void handle_event(struct step *step, const struct firing_response *respon
         firing->heard_ms = step->now->boot_ms;
         firing->is_blocked = false;
         firing->last_attempt_until_ms = 0;
+        firing->needs_recheck =
+            firing->needs_recheck || (firing->is_checked && step->now->boot_ms > firing->checked_ms + CHECK_FRESH_MS);
         return;
     case FIRING_REFUSED:
         handle_response(step, response);
@@ -289,6 +410,10 @@ static void handle_event(struct step *step, const struct firing_response *respon
         return;
     case FIRING_NO_PEER:
         firing->yield_until_ms = 0;
+        return;
+    case FIRING_CHECK_PASSED:
+    case FIRING_DECLINED:
+        handle_check(step, response);
         return;
     case FIRING_HANDED_BACK:
         reset_standby(firing);
@@ -310,7 +435,7 @@ static void begin_asking(const struct step *step)
     firing->has_asked = true;
     firing->heard_ms = step->now->boot_ms;
     firing->wait_until_ms = step->rules->wait_ms > 0 ? step->now->boot_ms + step->rules->wait_ms : 0;
-    firing->queues = is_plain(step->rules);
+    firing->queues = is_plain(step->rules) && step->rules->wait_ms > 0 && firing->decline.reason == DECLINE_NONE;
     firing->standby_until_ms = firing->queues ? firing->wait_until_ms : 0;
 }
 
@@ -329,12 +454,15 @@ struct firing_decision firing_decide(struct firing *firing, const struct firing_
         decision->ms = time_until(&step, firing->is_held ? FOREVER : firing->ask_ms);
     } else if (firing->yield_until_ms > now->boot_ms) {
         decision->action = FIRING_CHECK_PEERS;
+    } else if (firing->rules.has_checks && !firing->is_checked && firing->decline.reason == DECLINE_NONE) {
+        decision->action = FIRING_CHECK;
     } else {
         if (!firing->has_asked) {
             begin_asking(&step);
         }
         decision->action = FIRING_ASK;
         decision->ms = firing->queues ? MIN(time_until(&step, firing->standby_until_ms), FIRING_WAIT_MOST_MS) : 0;
+        firing->needs_recheck = firing->needs_recheck || decision->ms > 0;
     }
     return *decision;
 }

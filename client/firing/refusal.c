@@ -7,6 +7,11 @@ static bool has_code(const struct baton_result *result, const char *code)
     return strcmp(result->code, code) == 0;
 }
 
+static bool is_blocked_by(const struct baton_result *result, const char *obstacle)
+{
+    return strcmp(result->blocked_by, obstacle) == 0;
+}
+
 static bool is_temporary(const struct baton_result *result)
 {
     return has_code(result, "lock_held") || has_code(result, "group_full") || has_code(result, "cooling_down") ||
@@ -28,6 +33,11 @@ enum refusal_kind refusal_kind_of(const struct baton_result *result)
     return is_rejected && !has_grant_ended ? REFUSAL_INVALID : REFUSAL_UNAVAILABLE;
 }
 
+bool refusal_is_rejection(const struct baton_result *result)
+{
+    return refusal_kind_of(result) == REFUSAL_DENIED || refusal_kind_of(result) == REFUSAL_INVALID;
+}
+
 bool refusal_is_own_firing(const struct baton_result *result)
 {
     return (result->facts & (BATON_SAME_OCCURRENCE | BATON_RETRY_DELAY)) != 0;
@@ -36,4 +46,15 @@ bool refusal_is_own_firing(const struct baton_result *result)
 bool refusal_is_blocked(const struct baton_result *result)
 {
     return is_temporary(result) && !refusal_is_own_firing(result);
+}
+
+bool refusal_is_constraint(const struct baton_result *result)
+{
+    return has_code(result, "group_full") ||
+           (result->blocked_by[0] != 0 && !is_blocked_by(result, "declined") && !is_blocked_by(result, "rerun"));
+}
+
+bool refusal_is_frozen(const struct baton_result *result)
+{
+    return has_code(result, "frozen");
 }

@@ -15,10 +15,19 @@ enum refusal_kind {
 
 enum refusal_kind refusal_kind_of(const struct baton_result *result);
 
+/* REFUSAL_DENIED or REFUSAL_INVALID. */
+bool refusal_is_rejection(const struct baton_result *result);
+
 /* Whether an attempt of this very firing, or the delay after one, is the cause. */
 bool refusal_is_own_firing(const struct baton_result *result);
 
 /* Whether something else keeps the firing from starting for now: another run, a full group, a cool-down or a freeze. */
 bool refusal_is_blocked(const struct baton_result *result);
+
+/* Whether a constraint is the cause: the slots or pause of the job or its group, a halt, or a parent. */
+bool refusal_is_constraint(const struct baton_result *result);
+
+/* A freeze, a drain, a halt or a parent. The service lets no request wait for these. */
+bool refusal_is_frozen(const struct baton_result *result);
 
 #endif

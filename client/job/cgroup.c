@@ -2,12 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { NAMES_TRIED = 100 };
+enum { NAMES_TRIED = 100, DISSOLVE_ROUNDS = 100 };
 
 /* Where cgroup v2 is mounted, and which part of it. */
 struct mount {
@@ -102,9 +103,54 @@ bool cgroup_remove(const struct cgroup *cgroup)
     return cgroup->path[0] != 0 && rmdir(cgroup->path) == 0;
 }
 
+static void move_to_parent(int directory)
+{
+    int from = openat(directory, "cgroup.procs", O_RDONLY | O_CLOEXEC);
+    int to = openat(directory, "../cgroup.procs", O_WRONLY | O_CLOEXEC);
+    char pid[16];
+    for (size_t len = 0; from >= 0 && to >= 0 && len < sizeof pid && read(from, pid + len, 1) == 1;) {
+        if (pid[len++] == '\n') {
+            (void)!write(to, pid, len);
+            len = 0;
+        }
+    }
+    if (from >= 0) {
+        (void)close(from);
+    }
+    if (to >= 0) {
+        (void)close(to);
+    }
+}
+
+void cgroup_dissolve(const struct cgroup *cgroup)
+{
+    int directory = open(cgroup->path, O_PATH | O_CLOEXEC);
+    if (directory < 0) {
+        return;
+    }
+    for (int i = 0; i < DISSOLVE_ROUNDS && !cgroup_remove(cgroup); i++) { /* they may fork meanwhile */
+        move_to_parent(directory);
+        (void)poll(NULL, 0, 1); /* a process that is exiting can't be moved */
+    }
+    (void)close(directory);
+}
+
+/* If the caller is a kept process of another job, that job's group could not be removed while ours was inside it. */
+static void remove_empty_parents(struct cgroup *cgroup)
+{
+    for (char *end; (end = strrchr(cgroup->path, '/')) != NULL;) {
+        *end = 0;
+        if (strncmp(basename(cgroup->path), CGROUP_NAME_PREFIX, strcspn(CGROUP_NAME_PREFIX, "%")) != 0 ||
+            !cgroup_remove(cgroup)) {
+            return;
+        }
+    }
+}
+
 void cgroup_close(struct cgroup *cgroup)
 {
     (void)cgroup_remove(cgroup);
+    remove_empty_parents(cgroup);
     if (cgroup->join >= 0) {
         (void)close(cgroup->join);
     }

@@ -23,6 +23,9 @@ void cgroup_join(const struct cgroup *cgroup);   /* the process that calls it */
 void cgroup_kill(const struct cgroup *cgroup);   /* SIGKILL to all in it */
 bool cgroup_remove(const struct cgroup *cgroup); /* true: it was there, and all that were in it are dead */
 
+/* Moves its processes to the parent group, and removes it. Async-signal-safe. */
+void cgroup_dissolve(const struct cgroup *cgroup);
+
 void cgroup_close(struct cgroup *cgroup); /* removes it, too */
 
 #endif

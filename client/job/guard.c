@@ -60,9 +60,13 @@ void guard_give_reason(struct guard_shared *shared, enum job_end reason)
     int none = GUARD_NO_REASON;
     pid_t command = atomic_load(&shared->command);
     bool is_exiting = command > 0 && tree_is_exiting(command);
-    if (atomic_load(&shared->ended_ns) == 0 && atomic_compare_exchange_strong(&shared->reason, &none, (int)reason)) {
-        atomic_store(&shared->had_exited, is_exiting);
+    if (atomic_load(&shared->ended_ns) != 0 || atomic_load(&shared->reason) != GUARD_NO_REASON) {
+        return;
     }
+    if (is_exiting) {
+        atomic_store(&shared->had_exited, true); /* first: another process may act on the reason at once */
+    }
+    (void)atomic_compare_exchange_strong(&shared->reason, &none, (int)reason);
 }
 
 uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shared, struct tree *tree,
@@ -148,20 +152,36 @@ static void guard_wait(struct guard *guard, uint64_t until_ns)
     }
 }
 
-/* False: no child is left, so nothing is, since whatever is orphaned becomes ours. */
+/* Both processes store the child's pid, since either may be frozen or killed before it runs again. */
+static pid_t guard_fork(_Atomic int *child)
+{
+    pid_t pid = fork();
+    if (pid >= 0) {
+        atomic_store(child, pid == 0 ? getpid() : pid);
+    }
+    return pid;
+}
+
+/* False: no child is left, so nothing is, since whatever is orphaned becomes ours. The command's status is stored before
+ * the command is reaped, so that it is not lost with this guard. */
 static bool guard_reap(struct guard *guard)
 {
     struct guard_shared *shared = guard->shared;
-    int status;
-    pid_t pid;
-    while ((pid = waitpid(-1, &status, WNOHANG | __WALL)) > 0) {
+    siginfo_t child = {0};
+    while (waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0) {
+        pid_t pid = child.si_pid;
+        if (pid == 0) {
+            return true;
+        }
         if (pid == atomic_load(&shared->command) && atomic_load(&shared->ended_ns) == 0) {
+            int status = child.si_code == CLD_EXITED ? child.si_status << 8 : child.si_status;
             atomic_store(&shared->status, status);
             atomic_store(&shared->ended_ns, guard_now_ns());
         }
         guard->inner_died = guard->inner_died || pid == atomic_load(&shared->inner);
+        (void)waitpid(pid, NULL, WNOHANG | __WALL);
     }
-    return pid == 0;
+    return false;
 }
 
 static _Noreturn void guard_end(struct guard *guard)
@@ -185,6 +205,12 @@ static uint64_t guard_kill(struct guard *guard)
 
 /* ---- the inner guard ---- */
 
+static bool inner_may_keep(const struct guard_shared *shared)
+{
+    return atomic_load(&shared->keeps_children) && atomic_load(&shared->reason) == GUARD_NO_REASON &&
+           WIFEXITED(atomic_load(&shared->status));
+}
+
 /* Why to stop it now; GUARD_NO_REASON: not yet, ask again at *wake. */
 static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
 {
@@ -198,7 +224,7 @@ static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
     if (atomic_load(&shared->stops) > 0 || guard->caller_died || getppid() != guard->outer) {
         return JOB_STOPPED;
     }
-    uint64_t end = ended_ns != 0                 ? later(ended_ns, JOB_LINGER_MS)
+    uint64_t end = ended_ns != 0                 ? later(ended_ns, inner_may_keep(shared) ? JOB_KEEP_MS : JOB_LINGER_MS)
                    : options->max_runtime_ms > 0 ? later(atomic_load(&shared->started_ns), options->max_runtime_ms)
                                                  : UINT64_MAX;
     *wake = MIN(*wake, end);
@@ -223,6 +249,11 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
     if (guard->stopped_ns == 0) {
         uint64_t wake;
         int reason = inner_reason(guard, now, &wake);
+        if (reason == JOB_EXITED && inner_may_keep(shared)) {
+            atomic_store(&shared->kept, tree_count(tree, getpid()));
+            cgroup_dissolve(&guard->setup->cgroup);
+            guard_end(guard);
+        }
         if (reason == GUARD_NO_REASON) {
             return wake;
         }
@@ -252,7 +283,7 @@ static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
         guard_give_reason(setup->shared, JOB_LATE);
         guard_end(&guard);
     }
-    pid_t command = is_open ? fork() : -1;
+    pid_t command = is_open ? guard_fork(&setup->shared->command) : -1;
     if (command == 0) {
         process_become(setup, self);
     }
@@ -260,7 +291,6 @@ static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
         atomic_store(&setup->shared->fork_error, errno);
         guard_end(&guard);
     }
-    atomic_store(&setup->shared->command, command);
     guard_settle(&guard);
     while (guard_reap(&guard)) {
         guard_wait(&guard, inner_step(&guard, guard_now_ns()));
@@ -311,7 +341,7 @@ void guard_run(struct guard_setup *setup)
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     atomic_store(&setup->shared->started_ns, guard_now_ns()); /* until the inner one knows better */
     pid_t self = getpid();
-    pid_t inner = guard_open(&guard) ? fork() : -1;
+    pid_t inner = guard_open(&guard) ? guard_fork(&setup->shared->inner) : -1;
     if (inner == 0) {
         inner_run(setup, self);
     }
@@ -319,7 +349,6 @@ void guard_run(struct guard_setup *setup)
         atomic_store(&setup->shared->fork_error, errno);
         guard_end(&guard);
     }
-    atomic_store(&setup->shared->inner, inner);
     guard_settle(&guard);
     while (guard_reap(&guard) && !(guard.inner_died && atomic_load(&guard.shared->over))) {
         guard_wait(&guard, outer_step(&guard, guard_now_ns()));

@@ -31,6 +31,8 @@ struct guard_shared {
     _Atomic uint64_t ended_ns; /* the command itself; 0: it runs */
     _Atomic int status;        /* as waitpid has it, once ended_ns is set */
     _Atomic unsigned left_behind;
+    _Atomic bool keeps_children; /* written by the caller */
+    _Atomic unsigned kept;
     _Atomic unsigned survivors;
     _Atomic bool over; /* nothing is left, or nothing more can be done */
 };

@@ -151,6 +151,7 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     if (started) {
         atomic_store(&job->shared->deadline_ns, options->deadline_ns);
         atomic_store(&job->shared->reason, GUARD_NO_REASON);
+        atomic_store(&job->shared->keeps_children, options->keeps_children);
         started = job_fork(job, &setup);
     }
     result->error = errno;
@@ -194,6 +195,11 @@ void job_stop(struct job *job)
     job_wake(job);
 }
 
+void job_keep_nothing(struct job *job)
+{
+    atomic_store(&job->shared->keeps_children, false);
+}
+
 void job_signal(struct job *job, int number)
 {
     if (number >= 1 && number <= 64) {
@@ -226,6 +232,7 @@ static void job_judge(const struct job *job, struct job_result *result)
     int reason = atomic_load(&shared->reason);
     *result = (struct job_result){
         .left_behind = atomic_load(&shared->left_behind),
+        .kept = atomic_load(&shared->kept),
         .survivors = atomic_load(&shared->survivors),
         .duration_ms = ((ended_ns != 0 ? ended_ns : guard_now_ns()) - atomic_load(&shared->started_ns)) / NS_PER_MS,
         .exit_code = ended_ns != 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1,
@@ -252,16 +259,16 @@ static void job_judge(const struct job *job, struct job_result *result)
     }
 }
 
-/* Only a guard can reap the command. If that had exited by itself, a frozen outer guard gets a moment to record its
+/* Only a guard can reap the command. If that had exited by itself, the frozen `guard` gets a moment to record its
  * status. Nothing else of the job is alive by now. */
-static bool job_awaits_status(struct job *job)
+static bool job_awaits_status(struct job *job, pid_t guard)
 {
     if (!atomic_load(&job->shared->had_exited) || atomic_load(&job->shared->ended_ns) != 0) {
         return false;
     }
     if (job->status_until_ns == 0) {
         job->status_until_ns = guard_now_ns() + (uint64_t)STATUS_PATIENCE_MS * NS_PER_MS;
-        (void)kill(job->outer, SIGCONT);
+        (void)kill(guard, SIGCONT);
     }
     guard_set_timer(job->timer, job->status_until_ns);
     return guard_now_ns() < job->status_until_ns;
@@ -273,12 +280,16 @@ static void job_end_it(struct job *job, bool outer_died)
 {
     pid_t root = outer_died ? atomic_load(&job->shared->inner) : job->outer;
     guard_give_reason(job->shared, JOB_DEADLINE);
+    if (root == 0) { /* the inner guard has not run yet, and will find it too late to start the command */
+        atomic_store(&job->shared->over, true);
+        return;
+    }
     uint64_t next = guard_kill_below(&job->ending, job->shared, &job->tree, &job->cgroup, root);
     if (next != 0) {
         guard_set_timer(job->timer, next);
         return;
     }
-    if (job_awaits_status(job)) {
+    if (job_awaits_status(job, root)) {
         return;
     }
     (void)kill(root, SIGKILL);
@@ -325,8 +336,10 @@ bool job_poll(struct job *job, struct job_result *result)
         (void)kill(atomic_load(&job->shared->inner),
                    SIGKILL); /* the number is its own until the outer one has reaped it */
     }
-    (void)kill(job->outer, SIGKILL);
-    (void)waitpid(job->outer, NULL, 0);
+    if (waitpid(job->outer, NULL, WNOHANG) == 0) { /* the agent may have reaped it, with all its other children */
+        (void)kill(job->outer, SIGKILL);
+        (void)waitpid(job->outer, NULL, 0);
+    }
     job_judge(job, result);
     job_free(job);
     return true;

@@ -30,6 +30,7 @@ enum {
     JOB_REAP_MS =
         500, /* the least for killing: it takes some milliseconds, and on a machine that is overloaded longer */
     JOB_LINGER_MS = 1000, /* what the command left running may end by itself for so long, before it is stopped */
+    JOB_KEEP_MS = 100,    /* the same before it is kept: a signal to the process group may end the command first */
     JOB_FILES = 1024,     /* descriptors whose inheritance is known */
 };
 
@@ -46,11 +47,15 @@ struct job_options {
     const struct job_heritage *heritage; /* as job_heritage_get found it, before the caller changed it */
     const struct user *user;             /* who the command runs as; NULL: the caller */
     const char *directory;               /* entered as that user; NULL: the caller's */
+    bool is_directory_optional;          /* if it can't be entered, the command starts in / */
     uint64_t deadline_ns;                /* CLOCK_BOOTTIME: by then nothing of it is left */
     uint64_t max_runtime_ms;             /* 0: none */
     uint64_t kill_after_ms;              /* from the stop signal to SIGKILL */
     uint64_t reap_ms;                    /* from SIGKILL to the deadline; 0: JOB_REAP_MS */
     int stop_signal;                     /* SIGTERM unless given */
+    bool keeps_children;                 /* if the command exits by itself, what it started runs on */
+    const int *output_fds;               /* two, above 2: its standard output and error; NULL: the caller's */
+    int input_fd;                        /* above 2: its standard input; else the caller's */
     int held_fd;                         /* a descriptor above 2 that the guards keep open until they end; else none */
 };
 
@@ -76,6 +81,7 @@ struct job_result {
     uint64_t duration_ms;
     unsigned
         left_behind;    /* processes that still ran a second after the command had ended by itself, and were stopped */
+    unsigned kept;      /* processes that run on, with keeps_children */
     unsigned survivors; /* processes that couldn't be killed by the deadline: another user's, or stuck in the kernel */
 };
 
@@ -90,7 +96,7 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
 /* Readable when the job has something to say: then call job_poll. Belongs to the job. */
 int job_fd(const struct job *job);
 
-/* True: it and all that it started are gone (but for JOB_UNGUARDED and survivors), `result` is filled, and the job is
+/* True: it and all that it started are gone (but for JOB_UNGUARDED, kept and survivors), `result` is filled, and the job is
  * freed. Never waits. */
 bool job_poll(struct job *job, struct job_result *result);
 
@@ -100,6 +106,9 @@ void job_extend(struct job *job, uint64_t deadline_ns);
 /* Ends it: the stop signal to all of it, then SIGKILL after kill_after_ms. Again: SIGKILL at once. Async-signal-safe, any
  * thread. */
 void job_stop(struct job *job);
+
+/* Withdraws keeps_children, without stopping the command. */
+void job_keep_nothing(struct job *job);
 
 /* Passes a signal on to the command itself, as if it had been sent there. Async-signal-safe, any thread. */
 void job_signal(struct job *job, int number);

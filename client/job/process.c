@@ -71,6 +71,12 @@ void process_become(const struct guard_setup *setup, pid_t guard)
     die_with(guard);
     cgroup_join(&setup->cgroup);
     restore_signals(setup->options.heritage);
+    for (int i = 0; setup->options.output_fds != NULL && i < 2; i++) {
+        (void)dup2(setup->options.output_fds[i], STDOUT_FILENO + i);
+    }
+    if (setup->options.input_fd > STDERR_FILENO) {
+        (void)dup2(setup->options.input_fd, STDIN_FILENO);
+    }
     close_others_on_exec(setup->options.heritage);
     if (setup->options.user != NULL && !setup->options.user->is_caller) {
         process_close_but(NULL, 0); /* root may have opened what the user must not reach */
@@ -82,7 +88,8 @@ void process_become(const struct guard_setup *setup, pid_t guard)
         }
         die_with(guard); /* a change of user clears the parent-death signal */
     }
-    if (setup->options.directory != NULL && chdir(setup->options.directory) != 0) {
+    if (setup->options.directory != NULL && chdir(setup->options.directory) != 0 &&
+        (!setup->options.is_directory_optional || chdir("/") != 0)) {
         atomic_store(&setup->shared->directory_error, errno);
         _exit(126);
     }

@@ -3,6 +3,7 @@
 #include <grp.h>
 #include <linux/capability.h>
 #include <pwd.h>
+#include <shadow.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,17 +11,29 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
-/* By name or numeric id; valid until the next look-up. NULL: there is none. */
-static const struct passwd *user_find_account(const char *name)
+enum { DAY_S = 86400 };
+
+struct account {
+    struct passwd entry;
+    char strings[16384];
+};
+
+/* By name or numeric id; points into `account`. NULL: there is none. */
+static const struct passwd *user_find_account(const char *name, struct account *account)
 {
-    const struct passwd *account = getpwnam(name);
-    if (account != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
-        return account;
+    struct passwd *found = NULL;
+    (void)getpwnam_r(name, &account->entry, account->strings, sizeof account->strings, &found);
+    if (found != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
+        return found;
     }
     unsigned long long id = strtoull(name, NULL, 10);
-    return id < UINT32_MAX ? getpwuid((uid_t)id) : NULL;
+    if (id < UINT32_MAX) {
+        (void)getpwuid_r((uid_t)id, &account->entry, account->strings, sizeof account->strings, &found);
+    }
+    return found;
 }
 
 /* Without CAP_KILL the guards couldn't stop the command when its lock ends. */
@@ -43,7 +56,8 @@ static bool groups_load(struct user *user)
 
 struct user *user_open(const char *name, char *why, size_t why_size)
 {
-    const struct passwd *account = user_find_account(name);
+    struct account storage;
+    const struct passwd *account = user_find_account(name, &storage);
     if (account == NULL) {
         (void)snprintf(why, why_size, "there is no user \"%.60s\" on this host", name);
         return NULL;
@@ -80,6 +94,26 @@ void user_close(struct user *user)
         free(user->home);
         free(user);
     }
+}
+
+bool user_has_expired(const struct user *user, char *why, size_t why_size)
+{
+    struct spwd entry;
+    struct spwd *found = NULL;
+    char strings[4096];
+    if (user == NULL || getspnam_r(user->name, &entry, strings, sizeof strings, &found) != 0 || found == NULL) {
+        return false;
+    }
+    explicit_bzero(strings, sizeof strings); /* the password's hash */
+    long today = (long)(time(NULL) / DAY_S);
+    bool is_account = entry.sp_expire >= 0 && today >= entry.sp_expire;
+    bool is_password =
+        entry.sp_lstchg == 0 || (entry.sp_lstchg > 0 && entry.sp_max >= 0 && today - entry.sp_lstchg > entry.sp_max);
+    if (is_account || is_password) {
+        (void)snprintf(why, why_size, "the %s of \"%.60s\" has expired on this host",
+                       is_account ? "account" : "password", user->name);
+    }
+    return is_account || is_password;
 }
 
 bool user_become(const struct user *user)

@@ -20,9 +20,13 @@ struct user {
 };
 
 /* Looks up a name or numeric id, and checks that this process may run and kill commands as that user. NULL: `why` says what
- * is wrong. Not thread-safe. */
+ * is wrong. Any thread. */
 struct user *user_open(const char *name, char *why, size_t why_size);
 void user_close(struct user *user); /* NULL is allowed */
+
+/* Whether the account or its password has expired, by the rules of pam_unix; `why` then says which. An account without a
+ * readable shadow entry has not, nor has NULL. Any thread. */
+bool user_has_expired(const struct user *user, char *why, size_t why_size);
 
 /* Irreversibly becomes the user, between fork and exec. False: errno is set, and the process must exit. */
 bool user_become(const struct user *user);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/acquire_body.h"
 #include "lib/call.h"
@@ -13,6 +14,7 @@
 #include "lib/result.h"
 
 enum { LEGACY_MEMORY_MS = 60000 }; /* an upgrade of the service is noticed after so long */
+enum { POLL_FIRST_MS = 500, POLL_MOST_MS = 5000 };
 
 /* ---- the request ---- */
 
@@ -26,23 +28,67 @@ static void shorten(struct baton_call *call, const struct baton *client, uint64_
     call->timeout_ms = deadline_left_ms(end_ns, now_ns) - call->wait_ms + 1;
 }
 
-/* A 0.3.0 node refuses the newer fields, and the request is repeated without them. They aren't part of the idempotency
+static bool has_unknown_field(const struct baton_result *result)
+{
+    return result->status == BATON_REFUSED && strcmp(result->code, "unknown_field") == 0;
+}
+
+bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result)
+{
+    return strstr(result->text, "feature version 5") != NULL ||
+           (has_unknown_field(result) && acquire_body_is_restricted(body));
+}
+
+void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result)
+{
+    if (json_object_get(body, "decline") != NULL && json_object_size(json_object_get(body, "constraints")) == 0 &&
+        acquire_awaits_upgrade(body, result)) {
+        *result = (struct baton_result){.status = BATON_REFUSED,
+                                        .http_status = 409,
+                                        .code = "frozen",
+                                        .text = "this host declined, and the service is too old to record that",
+                                        .blocked_by = "declined"};
+    }
+}
+
+/* Without its restrictions the request could be granted, so it is never repeated. */
+static enum baton_status send_restricted(struct baton *client, struct baton_call *call, json_t **response,
+                                         struct baton_result *result)
+{
+    (void)baton_call(client, call, response, result);
+    acquire_accept_unrecorded_decline(call->body, result);
+    if (has_unknown_field(result)) {
+        (void)snprintf(
+            result->text, sizeof result->text,
+            "the service is too old for each-host, group, after, reruns, @manual and @at: upgrade all its nodes "
+            "(cluster feature version 5)");
+    }
+    return result->status;
+}
+
+/* An older node refuses the newer fields, and the request is repeated without them. They aren't part of the idempotency
  * fingerprint, so in a mixed cluster the repeat finds a grant that a newer node has made meanwhile. */
-enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
-                               struct baton_result *result)
+static enum baton_status send_downgrading(struct baton *client, json_t *body, struct baton_call *call,
+                                          json_t **response, struct baton_result *result)
 {
     /* 0.3.0 would take the word for a name, and grant it once ever. */
     bool may_downgrade = !result_has_string(body, "occurrence", BATON_FIRING);
-    call->method = "POST";
-    call->body = body;
-    call->may_repeat = true;
-    call->is_acquire = true;
+    if (acquire_body_is_restricted(body)) {
+        return send_restricted(client, call, response, result);
+    }
     uint64_t begin_ns = deadline_now_ns();
     if (may_downgrade && begin_ns < client->is_legacy_until_ns) {
         (void)acquire_body_downgrade(body);
     }
     enum baton_status status = baton_call(client, call, response, result);
-    if (status != BATON_REFUSED || strcmp(result->code, "unknown_field") != 0 || !acquire_body_downgrade(body)) {
+    if (has_unknown_field(result) && result_has_string(*response, "field", "constraints") &&
+        acquire_body_drop_empty_constraints(body)) {
+        json_decref(*response);
+        shorten(call, client, begin_ns);
+        begin_ns = deadline_now_ns();
+        status = baton_call(client, call, response, result);
+    }
+    if (!has_unknown_field(result) || !acquire_body_downgrade(body)) {
         return status;
     }
     if (!may_downgrade) {
@@ -55,6 +101,29 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
     json_decref(*response);
     shorten(call, client, begin_ns);
     return baton_call(client, call, response, result);
+}
+
+/* A request without `overlap` is only stricter. The response says that it was dropped, since another process may adopt it. */
+enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
+                               struct baton_result *result)
+{
+    call->method = "POST";
+    call->body = body;
+    call->may_repeat = true;
+    call->is_acquire = true;
+    if (json_object_get(body, "overlap") == NULL) {
+        return send_downgrading(client, body, call, response, result);
+    }
+    uint64_t begin_ns = deadline_now_ns();
+    enum baton_status status = baton_call(client, call, response, result);
+    if (has_unknown_field(result)) {
+        (void)json_object_del(body, "overlap");
+        json_decref(*response);
+        shorten(call, client, begin_ns);
+        status = send_downgrading(client, body, call, response, result);
+        (void)json_object_set_new(*response, "overlap", json_false());
+    }
+    return status;
 }
 
 static struct baton_lock *lock_open(struct baton *client, const struct baton_request *request,
@@ -97,6 +166,7 @@ static enum baton_status take_grant(struct baton *client, const struct baton_req
         return result_set(&reply->result, BATON_INVALID, "no memory");
     }
     result_clean(lock->occurrence, sizeof lock->occurrence, result_string(reply->response, "occurrence"));
+    result_clean(lock->planned_at, sizeof lock->planned_at, result_string(reply->response, "planned_at"));
     lock->is_provisional = json_is_true(json_object_get(reply->response, "provisional"));
     lock->was_awaited = request->wait_ms > 0;
     return BATON_OK;
@@ -150,6 +220,11 @@ static bool run_ended_as(const json_t *problem, const char *outcome)
 static bool expired_unseen(const struct acquire_reply *reply)
 {
     return strcmp(reply->result.code, "grant_ended") == 0 && run_ended_as(reply->response, "expired");
+}
+
+uint64_t acquire_poll_pause_ms(uint64_t waited_ms)
+{
+    return MIN(POLL_FIRST_MS + waited_ms / 8, POLL_MOST_MS);
 }
 
 /* ---- the confirmation ---- */
@@ -284,15 +359,33 @@ static void conclude(const struct baton *client, const struct baton_request *req
     }
 }
 
-enum baton_status baton_acquire(struct baton *client, const struct baton_request *request, struct baton_lock **lock,
-                                struct baton_result *result)
+/* The service lets no request wait for a halt or a parent, so these are polled. False: there is nothing to wait for. */
+static bool await_obstacle(struct baton *client, const struct baton_request *request, const struct baton_result *result,
+                           uint64_t begin_ns)
+{
+    uint64_t now_ns = deadline_now_ns();
+    uint64_t left_ms = deadline_left_ms(begin_ns + request->wait_ms * NS_PER_MS, now_ns);
+    if (left_ms == 0 || request->decline != NULL || strcmp(result->code, "frozen") != 0 || result->blocked_by[0] == 0 ||
+        strcmp(result->blocked_by, "rerun") == 0) {
+        return false;
+    }
+    client_pause(client, now_ns + MIN(acquire_poll_pause_ms(request->wait_ms - left_ms), left_ms) * NS_PER_MS);
+    return true;
+}
+
+static enum baton_status acquire(struct baton *client, const struct baton_request *request, struct baton_lock **lock,
+                                 struct baton_result *result)
 {
     struct acquire_reply reply = {0};
-    struct baton_call times = {.wait_ms = request->wait_ms};
+    const struct baton_call whole = {.wait_ms = request->wait_ms};
     uint64_t begin_ns = deadline_now_ns();
-    if (try_once(client, request, &times, &reply)) {
-        shorten(&times, client, begin_ns);
-        (void)try_once(client, request, &times, &reply);
+    unsigned unused_grants = 0;
+    for (struct baton_call times = whole;; shorten(&times, client, begin_ns)) {
+        bool was_unused = try_once(client, request, &times, &reply);
+        if (was_unused ? ++unused_grants > 1 : !await_obstacle(client, request, &reply.result, begin_ns)) {
+            break;
+        }
+        times = whole;
     }
     conclude(client, request, &reply.result);
     *lock = reply.lock;
@@ -300,4 +393,22 @@ enum baton_status baton_acquire(struct baton *client, const struct baton_request
         *result = reply.result;
     }
     return reply.result.status;
+}
+
+enum baton_status baton_acquire(struct baton *client, const struct baton_request *request, struct baton_lock **lock,
+                                struct baton_result *result)
+{
+    if ((request->flags & BATON_EACH_HOST) == 0 || request->schedule == NULL || !name_is_schedule(request->schedule)) {
+        return acquire(client, request, lock, result);
+    }
+    char id[BATON_NAME_MAX + 1];
+    struct baton_constraints constraints =
+        request->constraints != NULL ? *request->constraints : (struct baton_constraints){0};
+    struct baton_request member = *request;
+    constraints.job = request->schedule;
+    member.schedule = id;
+    member.constraints = &constraints;
+    *lock = NULL;
+    return name_member(constraints.job, client->holder, id, result) ? acquire(client, &member, lock, result)
+                                                                    : BATON_INVALID;
 }

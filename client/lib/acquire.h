@@ -31,6 +31,16 @@ enum baton_status acquire_adopt(struct baton *client, const struct baton_request
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result);
 
+/* Whether `body` was rejected for a feature that needs the upgrade of all nodes. An old node does not know the field, and a new one
+ * responds with 503 while there is an old one. */
+bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result);
+
+/* Turns that rejection of a decline without constraints into the usual response. */
+void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result);
+
+/* The time until the next request, after `waited_ms` of waiting for a halt to end or for a parent. */
+uint64_t acquire_poll_pause_ms(uint64_t waited_ms);
+
 enum confirmation {
     CONFIRMATION_DONE,
     CONFIRMATION_LAPSED, /* too late: reply->lock is freed, and no attempt was used */

@@ -21,6 +21,19 @@ static bool is_occurrence(const char *text)
     return len <= LOCK_OCCURRENCE_MAX && text[len] == 0;
 }
 
+/* The service checks the ranges. */
+static const char *constraints_complaint(const struct baton_constraints *constraints)
+{
+    const char *on_error = constraints->on_error;
+    if (constraints->job == NULL && (constraints->parallel != 0 || constraints->pause_ms != 0 || on_error != NULL)) {
+        return "parallel, pause_ms, on_error: they need BATON_EACH_HOST";
+    }
+    if (on_error != NULL && strcmp(on_error, "stop") != 0 && strcmp(on_error, "continue") != 0) {
+        return "on_error: it is \"stop\" or \"continue\"";
+    }
+    return NULL;
+}
+
 /* NULL, or what is wrong with the request. */
 static const char *complaint(const struct baton_request *request)
 {
@@ -46,7 +59,7 @@ static const char *complaint(const struct baton_request *request)
     if (request->ttl_ms != 0 && request->grace_ms >= request->ttl_ms - request->ttl_ms / 1000) {
         return "grace_ms: it leaves no time within ttl_ms";
     }
-    return NULL;
+    return request->constraints != NULL ? constraints_complaint(request->constraints) : NULL;
 }
 
 static bool put_number(json_t *body, const char *key, uint64_t number)
@@ -81,6 +94,39 @@ static bool put_timetable(json_t *body, const struct baton_request *request)
             json_object_set_new(timetable, "replace", json_false()) == 0);
 }
 
+static bool put_text(json_t *body, const char *key, const char *text)
+{
+    return text == NULL || json_object_set_new(body, key, json_string(text)) == 0;
+}
+
+static bool put_list(json_t *body, const char *key, const char *const *texts)
+{
+    if (texts == NULL || texts[0] == NULL) {
+        return true;
+    }
+    json_t *list = json_array();
+    bool is_put = json_object_set_new(body, key, list) == 0;
+    for (; is_put && *texts != NULL; texts++) {
+        is_put = json_array_append_new(list, json_string(*texts)) == 0;
+    }
+    return is_put;
+}
+
+json_t *acquire_body_constraints(const struct baton_constraints *constraints)
+{
+    json_t *object = json_object();
+    bool is_all = constraints->parallel == BATON_PARALLEL_ALL;
+    if (!put_text(object, "job", constraints->job) ||
+        !(is_all ? put_text(object, "parallel", "all") : put_number(object, "parallel", constraints->parallel)) ||
+        !put_number(object, "pause_ms", constraints->pause_ms) ||
+        !put_text(object, "on_error", constraints->on_error) || !put_text(object, "group", constraints->group) ||
+        !put_list(object, "after", constraints->after)) {
+        json_decref(object);
+        return NULL;
+    }
+    return object;
+}
+
 static bool put_metadata(json_t *body, const char *text)
 {
     json_t *metadata = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
@@ -94,12 +140,21 @@ static const char *fill(json_t *body, const struct baton_request *request)
 {
     if (body == NULL || !put_number(body, "ttl_ms", request->ttl_ms) ||
         !put_number(body, "estimated_duration_ms", request->estimated_duration_ms) ||
-        !put_flag(body, "provisional", true) ||
+        !put_flag(body, "provisional", true) || !put_flag(body, "reruns", (request->flags & BATON_RERUNS) != 0) ||
+        !put_flag(body, "overlap", (request->flags & BATON_OVERLAP) != 0) ||
         !put_flag(body, "standby", (request->flags & BATON_STANDBY) != 0 && request->wait_ms > 0)) {
         return "no memory for the request";
     }
     if (request->metadata != NULL && !put_metadata(body, request->metadata)) {
         return "metadata: it isn't a JSON object";
+    }
+    if (request->constraints != NULL &&
+        json_object_set_new(body, "constraints", acquire_body_constraints(request->constraints)) != 0) {
+        return "constraints: its strings must be UTF-8";
+    }
+    if (request->decline != NULL &&
+        (!put_text(body, "decline", request->decline) || !put_text(body, "message", request->message))) {
+        return "decline, message: they must be UTF-8";
     }
     return request->timetable == NULL || put_timetable(body, request) ? NULL : "timetable: its strings must be UTF-8";
 }
@@ -120,8 +175,20 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
     return body;
 }
 
+bool acquire_body_is_restricted(const json_t *body)
+{
+    return json_object_size(json_object_get(body, "constraints")) > 0 || json_object_get(body, "decline") != NULL ||
+           json_object_get(body, "reruns") != NULL;
+}
+
+bool acquire_body_drop_empty_constraints(json_t *body)
+{
+    return json_object_size(json_object_get(body, "constraints")) == 0 && json_object_del(body, "constraints") == 0;
+}
+
 bool acquire_body_downgrade(json_t *body)
 {
+    (void)acquire_body_drop_empty_constraints(body);
     (void)json_object_del(body, "timetable");
     (void)json_object_del(body, "standby");
     return json_object_del(body, "provisional") == 0;

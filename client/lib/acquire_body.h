@@ -9,6 +9,15 @@
 /* To be decref'd. NULL: the request is invalid, and `result` says why. */
 json_t *acquire_body_make(const char *holder, const struct baton_request *request, struct baton_result *result);
 
+/* To be decref'd. NULL: no memory, or a text isn't UTF-8. */
+json_t *acquire_body_constraints(const struct baton_constraints *constraints);
+
+/* Whether it has fields of feature version 5 that must never be dropped. */
+bool acquire_body_is_restricted(const json_t *body);
+
+/* Removes `"constraints": {}`, which 0.4.0 doesn't know. False: the body has no such member. */
+bool acquire_body_drop_empty_constraints(json_t *body);
+
 /* Removes the fields that 0.3.0 doesn't know. False: there were none. */
 bool acquire_body_downgrade(json_t *body);
 

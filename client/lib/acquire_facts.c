@@ -121,5 +121,8 @@ void acquire_each_warning(const struct baton_request *request, const struct acqu
              "the timetable wasn't declared, so missed firings aren't recorded: upgrade all nodes of the "
              "service from 0.3.0");
     }
+    if (reply->lock != NULL && json_is_false(json_object_get(reply->response, "overlap"))) {
+        tell(&listener, "no_overlap", "the job runs without overlap until all nodes of the service are upgraded");
+    }
     check_conflicts(&listener, json_object_get(timetable, "conflicts"));
 }

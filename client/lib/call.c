@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "lib/attempts.h"
 #include "lib/exchange.h"
@@ -10,6 +11,25 @@
 #include "lib/result.h"
 #include "lib/retry.h"
 #include "lib/secret.h"
+
+static void add_credentials_hint(const struct baton *client, struct baton_result *result)
+{
+    char text[sizeof result->text + sizeof client->credentials_hint + sizeof " ()"];
+    if (client->credentials_hint[0] != 0) {
+        (void)snprintf(text, sizeof text, "%s (%s)", result->text, client->credentials_hint);
+        result_clean(result->text, sizeof result->text, text);
+    }
+}
+
+static bool has_certificate_fault(const struct retry_plan *plan)
+{
+    for (size_t i = 0; i < plan->client->n_endpoints; i++) {
+        if (plan->findings[i].fault == FAULT_CERTIFICATE) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* Nobody decided: why, and what the last one said, as far as it is the contract's. */
 static enum baton_status unavailable(struct retry_plan *plan, const json_t *answer, struct baton_result *result)
@@ -24,6 +44,9 @@ static enum baton_status unavailable(struct retry_plan *plan, const json_t *answ
         result->remaining_ms = retry_after_ms(plan);
         (void)snprintf(result->code, sizeof result->code, "%s", code != NULL ? code : "");
         (void)snprintf(result->endpoint_error, sizeof result->endpoint_error, "%s", cause);
+        if (plan->client->ca_file == NULL && (has_certificate_fault(plan) || strcmp(cause, "wrong_scheme") == 0)) {
+            add_credentials_hint(plan->client, result);
+        }
     }
     return BATON_UNAVAILABLE;
 }
@@ -39,6 +62,9 @@ static enum baton_status conclude(struct retry_plan *plan, const json_t *answer,
         if (result != NULL && plan->http_status == 429) {
             result->remaining_ms = retry_after_ms(plan);
         }
+        if (result != NULL && plan->http_status == 401 && plan->client->token_file == NULL) {
+            add_credentials_hint(plan->client, result);
+        }
         return status;
     }
     (void)result_set(result, BATON_OK, "%s", "");
@@ -46,6 +72,29 @@ static enum baton_status conclude(struct retry_plan *plan, const json_t *answer,
         result->http_status = plan->http_status;
     }
     return BATON_OK;
+}
+
+static bool token_was_replaced(const struct baton *client, const struct stat *before)
+{
+    struct stat now;
+    return S_ISREG(before->st_mode) && stat(client->token_file, &now) == 0 &&
+           (now.st_ino != before->st_ino || now.st_ctim.tv_sec != before->st_ctim.tv_sec ||
+            now.st_ctim.tv_nsec != before->st_ctim.tv_nsec);
+}
+
+/* A waiting request can outlive its token. It is repeated if the token file has changed meanwhile. */
+static json_t *attempt_with_current_token(struct retry_plan *plan, struct baton_call *call)
+{
+    for (;;) {
+        struct stat before;
+        bool has_file = plan->client->token_file != NULL && stat(plan->client->token_file, &before) == 0;
+        json_t *answer = attempts_run(plan, call);
+        if (!has_file || !plan->is_answered || plan->http_status != 401 || !token_was_replaced(plan->client, &before)) {
+            return answer;
+        }
+        json_decref(answer);
+        retry_restart(plan);
+    }
 }
 
 enum baton_status baton_call(struct baton *client, struct baton_call *call, json_t **answer,
@@ -62,7 +111,7 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
         return BATON_INVALID;
     }
     retry_begin(&plan, client, call);
-    json_t *got = attempts_run(&plan, call);
+    json_t *got = attempt_with_current_token(&plan, call);
     enum baton_status status = conclude(&plan, got, result);
     if (answer != NULL) {
         *answer = got;

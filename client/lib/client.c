@@ -180,6 +180,8 @@ struct baton *client_copy(const struct baton *client)
         return NULL;
     }
     copy->is_patient = client->is_patient;
+    copy->is_ca_scoped = client->is_ca_scoped;
+    memcpy(copy->credentials_hint, client->credentials_hint, sizeof copy->credentials_hint);
     copy->piped_secret = client->piped_secret;
     for (size_t i = 0; i < client->n_endpoints; i++) {
         copy->endpoints[i].suspects = client->endpoints[(client->current + i) % client->n_endpoints].suspects;

@@ -35,12 +35,15 @@ struct baton {
     struct endpoint endpoints[CLIENT_ENDPOINTS_MAX];
     size_t n_endpoints;
     size_t current;           /* the one that is asked first */
+    bool ignores_leader;      /* `current` stays with an endpoint for as long as it responds */
     bool has_reached_service; /* some endpoint has decided a call */
     char holder[BATON_NAME_MAX + 1];
     char *token_file;
     struct secret_pipe piped_secret;
     char *ca_file;
-    bool is_patient; /* see client_open_patient */
+    bool is_ca_scoped; /* `ca_file` comes from the program's client file, and is only for that file's endpoints */
+    char credentials_hint[512]; /* added to an error that the lack of a token or CA explains; "": none */
+    bool is_patient;            /* see client_open_patient */
     uint64_t timeout_ms;
     baton_log *log;
     void *log_context;
@@ -84,6 +87,9 @@ void client_say(const struct baton *client, enum baton_level level, const char *
 /* Reads the endpoints of a comma-separated list. False: `result` says what is wrong. */
 bool endpoints_parse(struct baton *client, const char *list, struct baton_result *result);
 void endpoints_close(struct baton *client);
+
+/* Compares scheme, host, port and path, however they are spelled. Names are not resolved. */
+bool endpoints_contain(const struct baton *client, const struct endpoint *endpoint);
 
 /* The next call begins at the leader, when it is one of the endpoints and hasn't failed lately. */
 void endpoints_follow(struct baton *client, const char *leader);

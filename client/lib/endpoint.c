@@ -165,9 +165,21 @@ void endpoints_close(struct baton *client)
     client->n_endpoints = 0;
 }
 
+bool endpoints_contain(const struct baton *client, const struct endpoint *endpoint)
+{
+    size_t path_at = strcspn(endpoint->url, ":") + strlen("://") + strlen(endpoint->address);
+    for (size_t i = 0; i < client->n_endpoints; i++) {
+        const char *url = client->endpoints[i].url;
+        if (strncasecmp(url, endpoint->url, path_at) == 0 && strcmp(url + path_at, endpoint->url + path_at) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void endpoints_follow(struct baton *client, const char *leader)
 {
-    for (size_t i = 0; i < client->n_endpoints; i++) {
+    for (size_t i = 0; !client->ignores_leader && i < client->n_endpoints; i++) {
         const struct endpoint *endpoint = &client->endpoints[i];
         if (strcasecmp(endpoint->address, leader) == 0 &&
             (endpoint->failed_ns == 0 || deadline_now_ns() - endpoint->failed_ns > FORGIVEN_AFTER_NS)) {

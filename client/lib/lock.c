@@ -111,3 +111,8 @@ const char *baton_lock_occurrence(const struct baton_lock *lock)
 {
     return lock->occurrence[0] != 0 ? lock->occurrence : NULL;
 }
+
+const char *baton_lock_planned_at(const struct baton_lock *lock)
+{
+    return result_nonempty(lock->planned_at);
+}

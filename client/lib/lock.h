@@ -20,11 +20,13 @@ struct baton_lock {
     struct keeper *keeper;   /* renews it in the background, or NULL */
     char schedule[BATON_NAME_MAX + 1];
     char occurrence[LOCK_OCCURRENCE_MAX + 1]; /* "": none */
+    char planned_at[40];                      /* "": the grant has none */
     uint64_t token;
     uint64_t ttl_ms; /* of the grant */
     uint64_t grace_ms;
     bool is_provisional;          /* until the first renewal is acknowledged */
     bool was_awaited;             /* the request waited, so the grant's age is unknown */
+    bool reports_lines;           /* the newlines in its release's message stay, and don't become spaces */
     uint64_t sent_ns;             /* of the request that set the deadline; belongs to whoever renews */
     _Atomic uint64_t deadline_ns; /* any thread reads it; whoever renews writes it */
 };

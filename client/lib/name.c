@@ -31,3 +31,16 @@ enum baton_status baton_escape_name(const char *name, char id[BATON_NAME_MAX + 1
     memcpy(id, escaped, len + 1);
     return result_set(result, BATON_OK, "%s", "");
 }
+
+bool name_member(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result)
+{
+    if (snprintf(id, BATON_NAME_MAX + 1, "%s@%s", job, holder) <= BATON_NAME_MAX && name_is_schedule(id)) {
+        return true;
+    }
+    (void)result_set(
+        result, BATON_INVALID,
+        "the host name \"%s\" doesn't fit into the id %s@HOST, which is at most %d of A-Z a-z 0-9 . _ : @ ~ -: "
+        "set another holder",
+        holder, job, BATON_NAME_MAX);
+    return false;
+}

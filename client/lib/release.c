@@ -15,10 +15,25 @@ enum {
     ROUND_PAUSE_MS = 200,
 };
 
-static void append_text(char path[PATH_BYTES], const char *name, const char *text, size_t most)
+/* result_clean for each line. */
+static void clean_lines(char to[MESSAGE_MAX + 1], const char *text)
 {
-    char clean[MESSAGE_MAX + 1];
-    result_clean(clean, most + 1, text != NULL ? text : "");
+    for (size_t used = 0;; text++) {
+        char line[MESSAGE_MAX + 1];
+        size_t len = strcspn(text, "\n");
+        (void)snprintf(line, sizeof line, "%.*s", (int)len, text);
+        result_clean(to + used, MESSAGE_MAX + 1 - used, line);
+        used += strlen(to + used);
+        text += len;
+        if (*text == 0 || used == MESSAGE_MAX) {
+            return;
+        }
+        to[used++] = '\n';
+    }
+}
+
+static void append_text(char path[PATH_BYTES], const char *name, char *clean)
+{
     result_make_utf8(clean);
     char *escaped = clean[0] != 0 ? baton_call_escape(clean) : NULL;
     if (escaped != NULL) {
@@ -26,6 +41,15 @@ static void append_text(char path[PATH_BYTES], const char *name, const char *tex
         (void)snprintf(path + len, PATH_BYTES - len, "&%s=%s", name, escaped);
     }
     free(escaped);
+}
+
+static bool has_reason(const struct baton_ending *ending)
+{
+    if (ending->reason == NULL) {
+        return false;
+    }
+    bool is_decline = strcmp(ending->reason, "declined") == 0 || strcmp(ending->reason, "skipped") == 0;
+    return ending->outcome == (is_decline ? BATON_ABANDONED : BATON_FAILED);
 }
 
 static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, const struct baton_ending *ending)
@@ -37,8 +61,18 @@ static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, con
     if (ending->has_exit_code) {
         (void)snprintf(path + len, PATH_BYTES - (size_t)len, "&exit_code=%d", ending->exit_code);
     }
-    append_text(path, "reason", ending->outcome == BATON_FAILED ? ending->reason : NULL, REASON_MAX);
-    append_text(path, "message", ending->message, MESSAGE_MAX);
+    char reason[REASON_MAX + 1] = "";
+    char message[MESSAGE_MAX + 1] = "";
+    if (has_reason(ending)) {
+        result_clean(reason, sizeof reason, ending->reason);
+    }
+    if (ending->message != NULL && lock->reports_lines) {
+        clean_lines(message, ending->message);
+    } else if (ending->message != NULL) {
+        result_clean(message, sizeof message, ending->message);
+    }
+    append_text(path, "reason", reason);
+    append_text(path, "message", message);
 }
 
 /* Each round is a call of its own, so that the pauses between attempts stay short however long the outage is. */

@@ -101,6 +101,7 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
         result->http_status = http_status;
         (void)snprintf(result->code, sizeof result->code, "%s", code != NULL ? code : "");
         (void)snprintf(result->holder, sizeof result->holder, "%s", is_held ? holder : "");
+        result_clean(result->blocked_by, sizeof result->blocked_by, result_string(problem, "blocked_by"));
         (void)result_number(problem, "minimum_ms", &result->minimum_ms);
         (void)result_number(problem, "maximum_ms", &result->maximum_ms);
         (void)result_number(problem, "remaining_ms", &result->remaining_ms);

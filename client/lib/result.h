@@ -42,6 +42,9 @@ void result_make_utf8(char *text);
 bool name_is_printable(const char *name, size_t most);
 bool name_is_schedule(const char *name);
 
+/* Writes JOB@HOLDER, the schedule of one host of a rolling job. False: that is no valid ID, and `result` says why. */
+bool name_member(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result);
+
 /* In a path, a control character is a stray line end or escape sequence rather than part of a name. */
 bool name_has_control(const char *name);
 

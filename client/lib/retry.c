@@ -39,6 +39,15 @@ void retry_begin(struct retry_plan *plan, struct baton *client, const struct bat
     plan->patience_ms = share_ms < PATIENCE_MOST_MS ? share_ms + 1 : PATIENCE_MOST_MS;
 }
 
+void retry_restart(struct retry_plan *plan)
+{
+    uint64_t wait_until_ns = plan->wait_until_ns;
+    uint64_t deadline_ns = plan->deadline_ns;
+    retry_begin(plan, plan->client, plan->call);
+    plan->wait_until_ns = wait_until_ns;
+    plan->deadline_ns = deadline_ns;
+}
+
 uint64_t retry_wait_left_ms(const struct retry_plan *plan)
 {
     return deadline_left_ms(plan->wait_until_ns, deadline_now_ns());

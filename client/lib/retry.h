@@ -37,6 +37,9 @@ struct retry_plan {
 
 void retry_begin(struct retry_plan *plan, struct baton *client, const struct baton_call *call);
 
+/* Forgets the attempts so far, and keeps the deadlines. */
+void retry_restart(struct retry_plan *plan);
+
 uint64_t retry_wait_left_ms(const struct retry_plan *plan);
 
 /* When the first endpoint may be asked again. */

@@ -59,9 +59,18 @@ static int64_t last_second_in_day(const struct cron *cron, int64_t until_s)
     return hour < 0 ? -1 : hour * HOUR_S + minute * MINUTE_S + second;
 }
 
+static bool is_at_between(const struct cron *cron, int64_t from_s, int64_t until_s)
+{
+    return cron->kind == CRON_AT && cron->at_local_s >= from_s && cron->at_local_s < until_s;
+}
+
 /* The first firing from `from_s` on and before `until_s`, both local. */
 static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
+    if (cron->kind != CRON_REPEATING) {
+        *found_s = cron->at_local_s;
+        return is_at_between(cron, from_s, until_s);
+    }
     int64_t first_day = calendar_day_of(from_s);
     int64_t second = second_in_day(cron, from_s - first_day * DAY_S);
     int64_t day;
@@ -75,6 +84,10 @@ static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s,
 /* The last firing from `from_s` on and before `until_s`, both local. */
 static bool local_latest(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
+    if (cron->kind != CRON_REPEATING) {
+        *found_s = cron->at_local_s;
+        return is_at_between(cron, from_s, until_s);
+    }
     int64_t last_day = calendar_day_of(until_s - 1);
     int64_t second = last_second_in_day(cron, until_s - 1 - last_day * DAY_S);
     int64_t day;
@@ -114,6 +127,9 @@ static uint64_t count_today(const struct cron *cron, int64_t until_s)
 /* The firings from `from_s` on and before `until_s`, both local and in that order. */
 static uint64_t local_count(const struct cron *cron, int64_t from_s, int64_t until_s)
 {
+    if (cron->kind != CRON_REPEATING) {
+        return is_at_between(cron, from_s, until_s);
+    }
     uint64_t days = cron_days_count(cron, calendar_day_of(from_s), calendar_day_of(until_s) - 1);
     return days * count_in_day(cron, DAY_S) + count_today(cron, until_s) - count_today(cron, from_s);
 }

@@ -8,6 +8,7 @@
  *
  * When both days are restricted, one of them is enough; a field that begins with `*` or `?`, with a step or without, counts
  * as unrestricted, as in Vixie's cron. Also @hourly, @daily (@midnight), @weekly, @monthly, @yearly (@annually).
+ * "@at 2027-01-08 02:00" matches one local time, and @manual none.
  *
  * When the clocks change, every node has to come to the same instants, so this is the whole rule:
  *   - An expression that follows the clock fires whenever the wall clock shows one of its times: twice in a repeated hour,
@@ -29,8 +30,12 @@
 #define CRON_BLANKS     " \t\r\n" /* between and around the fields */
 #define CRON_DST_MARKER "DST=cron"
 
+enum cron_kind { CRON_REPEATING, CRON_AT, CRON_MANUAL };
+
 struct cron {
-    uint64_t seconds; /* bit n: second n; and so on */
+    enum cron_kind kind;
+    int64_t at_local_s; /* of CRON_AT. The members below are those of CRON_REPEATING */
+    uint64_t seconds;   /* bit n: second n; and so on */
     uint64_t minutes;
     uint32_t hours;
     uint32_t days;             /* of the month, from bit 1 */

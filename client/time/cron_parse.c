@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "time/cron.h"
+#include "time/datetime.h"
 
 enum field_id { SECOND, MINUTE, HOUR, DAY, MONTH, WEEKDAY, FIELDS };
 enum { WEEK_DAYS = 7, WEEKS_MAX = 5, MONTH_DAYS_MAX = 31, ALL_HOURS = 0xffffff };
@@ -213,12 +214,17 @@ static size_t split(const char *text, const char *words[FIELDS])
     return count;
 }
 
+static bool is_word(const char *word, const char *name)
+{
+    size_t len = strcspn(word, CRON_BLANKS);
+    return len == strlen(name) && strncasecmp(word, name, len) == 0;
+}
+
 /* The fields that a nickname stands for; NULL: `word` is none. */
 static const char *nickname_expand(const char *word)
 {
-    size_t len = strcspn(word, CRON_BLANKS);
     for (size_t i = 0; i < sizeof nicknames / sizeof nicknames[0]; i++) {
-        if (len == strlen(nicknames[i].name) && strncasecmp(word, nicknames[i].name, len) == 0) {
+        if (is_word(word, nicknames[i].name)) {
             return nicknames[i].means;
         }
     }
@@ -268,15 +274,37 @@ static bool is_ascii(const char *text)
     return *text == 0;
 }
 
+/* `text` is what follows "@at". */
+static bool at_parse(const char *text, struct cron *cron, char *why, size_t why_size)
+{
+    *cron = (struct cron){.kind = CRON_AT};
+    const char *rest = datetime_read_wall_time(text + strspn(text, CRON_BLANKS), &cron->at_local_s);
+    if (rest == NULL || rest[strspn(rest, CRON_BLANKS)] != 0) {
+        (void)snprintf(why, why_size,
+                       "@at takes a valid date and time in the job's time zone, as in @at 2027-01-08 02:00");
+        return false;
+    }
+    return true;
+}
+
 static bool expression_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
     const char *words[FIELDS + 1] = {"0"}; /* five fields mean second 0 */
     size_t count = split(text, words + 1);
+    if (count > 0 && is_word(words[1], "@at")) {
+        return at_parse(words[1] + strlen("@at"), cron, why, why_size);
+    }
+    if (count == 1 && is_word(words[1], "@manual")) {
+        *cron = (struct cron){.kind = CRON_MANUAL};
+        return true;
+    }
     if (count > 0 && words[1][0] == '@') {
         const char *expanded = count == 1 ? nickname_expand(words[1]) : NULL;
         if (expanded == NULL) {
-            (void)snprintf(why, why_size, "\"%.60s\" is none of @hourly, @daily, @weekly, @monthly, @yearly, @every 1h",
-                           words[1]);
+            (void)snprintf(
+                why, why_size,
+                "\"%.60s\" is none of @hourly, @daily, @weekly, @monthly, @yearly, @every 1h, @at TIME, @manual",
+                words[1]);
             return false;
         }
         count = split(expanded, words + 1);

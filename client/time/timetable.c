@@ -131,6 +131,30 @@ bool timetable_has_fixed_times(const struct timetable *timetable)
     return timetable->every_s == 0 && !timetable->cron.follows_clock;
 }
 
+bool timetable_is_manual(const struct timetable *timetable)
+{
+    return timetable->every_s == 0 && timetable->cron.kind == CRON_MANUAL;
+}
+
+bool timetable_is_at(const struct timetable *timetable)
+{
+    return timetable->every_s == 0 && timetable->cron.kind == CRON_AT;
+}
+
+bool timetable_is_spent(const struct timetable *timetable, int64_t now_s)
+{
+    int64_t next_s;
+    return timetable_is_at(timetable) && timetable->cron.at_local_s < now_s + CALENDAR_DAY_S &&
+           !timetable_next(timetable, now_s, &next_s);
+}
+
+bool timetable_never_fires(const struct timetable *timetable, int64_t now_s)
+{
+    int64_t next_s;
+    return !timetable_next(timetable, now_s, &next_s) && !timetable_is_manual(timetable) &&
+           !timetable_is_spent(timetable, now_s);
+}
+
 bool timetable_fires_at(const struct timetable *timetable, int64_t at_s)
 {
     int64_t next_s;

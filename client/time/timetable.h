@@ -12,7 +12,8 @@
 
 enum {
     TIMETABLE_EARLY_MS = 60000,
-    TIMETABLE_MARKED_BYTES = 257, /* the service stores expressions of up to 256 bytes */
+    TIMETABLE_AT_WINDOW_MS = 3600000, /* the default window of @at */
+    TIMETABLE_MARKED_BYTES = 257,     /* the service stores expressions of up to 256 bytes */
 };
 
 struct timetable {
@@ -49,6 +50,15 @@ uint64_t timetable_count(const struct timetable *timetable, int64_t after_s, int
 
 /* Whether it names times of the day, each of which fires once, rather than following the time that passes. */
 bool timetable_has_fixed_times(const struct timetable *timetable);
+
+bool timetable_is_manual(const struct timetable *timetable);
+bool timetable_is_at(const struct timetable *timetable);
+
+/* Whether it is an @at whose instant is not after `now_s`. */
+bool timetable_is_spent(const struct timetable *timetable, int64_t now_s);
+
+/* Whether it has no firing within the zone's table by mistake, that is, without being @manual or spent. */
+bool timetable_never_fires(const struct timetable *timetable, int64_t now_s);
 
 bool timetable_fires_at(const struct timetable *timetable, int64_t at_s);
 

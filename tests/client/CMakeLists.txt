@@ -1,3 +1,3 @@
-foreach(part lib job time firing command agent)
+foreach(part lib job time firing output command agent notify)
     add_subdirectory(${part})
 endforeach()

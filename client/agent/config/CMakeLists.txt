@@ -3,13 +3,22 @@ pkg_check_modules(YAML REQUIRED IMPORTED_TARGET GLOBAL yaml-0.1)
 add_library(baton_agent_config STATIC
     command.c
     config.c
+    constraints.c
     crontab_file.c
+    crontab_parts.c
+    crontabs.c
+    files.c
+    identity.c
     job.c
     keys.c
+    limits.c
     loader.c
+    mailer.c
+    parents.c
+    program.c
+    settings.c
     variables.c
     yaml_file.c
-    yaml_syntax.c
-    zones.c)
+    yaml_syntax.c)
 target_include_directories(baton_agent_config PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent_config PUBLIC baton_agent_monitor baton_common baton_crontab baton_job PkgConfig::YAML)
+target_link_libraries(baton_agent_config PUBLIC baton_agent_monitor baton_common baton_crontab baton_job baton_output PkgConfig::JANSSON PkgConfig::YAML)

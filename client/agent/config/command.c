@@ -1,60 +1,24 @@
-/* What a job runs: its program, user, directory and failure hook. What this host lacks is only a warning, because it
+/* What a job runs: its program, user, directory, checks and failure hook. What this host lacks is only a warning, because it
  * may be installed or mounted before the first firing. */
-#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "agent/config/loader.h"
+#include "agent/config/program.h"
 #include "job/user.h"
 #include "lib/result.h"
 
-static bool is_executable(const char *path, const struct user *user)
-{
-    struct stat file;
-    return stat(path, &file) == 0 && S_ISREG(file.st_mode) && access(path, X_OK) == 0 &&
-           (user == NULL || user_may_access(user, path, X_OK));
-}
-
-/* Searches as execvp will, in the job's PATH. */
-static bool is_in_path(const struct config_job *job, const struct user *user)
-{
-    const char *own = job->environment != NULL ? job->environment->path : NULL;
-    const char *inherited = getenv("PATH");
-    for (const char *folder = own != NULL ? own : inherited != NULL ? inherited : "/bin:/usr/bin";; folder++) {
-        int len = (int)strcspn(folder, ":");
-        char path[PATH_MAX];
-        if (snprintf(path, sizeof path, "%.*s%s%s", len, folder, len > 0 ? "/" : "", job->command[0]) < PATH_MAX &&
-            is_executable(path, user)) {
-            return true;
-        }
-        folder += len;
-        if (*folder == 0) {
-            return false;
-        }
-    }
-}
+enum { CHECK_BYTES_MAX = 4096 };
 
 static void warn_of_program(struct loader *loader, struct place place, const struct config_job *job,
                             const struct user *user)
 {
-    const char *program = job->command[0];
-    bool is_path = strchr(program, '/') != NULL;
-    char joined[PATH_MAX];
-    if (is_path && program[0] != '/' && job->directory != NULL) {
-        (void)snprintf(joined, sizeof joined, "%s/%s", job->directory, program);
-        program = joined;
-    }
-    if (is_path ? is_executable(program, user) : is_in_path(job, user)) {
-        return;
-    }
-    if (is_path && access(program, F_OK) == 0) {
-        loader_warn(loader, place, "command: \"%.200s\" isn't executable", program);
-    } else {
-        const char *hint = strchr(program, ' ') != NULL ? ": " COMMAND_HINT : is_path ? "" : " in the job's PATH";
-        loader_warn(loader, place, "command: there is no such program as \"%.200s\"%s", program, hint);
+    char why[PROGRAM_WHY_BYTES];
+    const struct program program = program_of(job);
+    if (!program_check(&program, user, why)) {
+        loader_warn(loader, place, "command: %s", why);
     }
 }
 
@@ -82,33 +46,86 @@ static bool read_command(struct loader *loader, const struct value *mapping, con
     const struct value *command = value_get(mapping, "command");
     const struct value *shell = value_or_default(mapping, defaults, "shell");
     if (command != NULL && value_get(mapping, "shell") != NULL) {
-        return loader_fail(loader, place, "job \"%.60s\" has both command and shell: remove one of them",
-                           job->schedule);
+        return loader_fail(loader, place, "job \"%.60s\" has both command and shell: remove one of them", job->id);
     }
     if (command != NULL) {
         job->command = command->words;
         return check_program_name(loader, place, "command", job->command[0]);
     }
     if (shell == NULL) {
-        return loader_fail(loader, place, "job \"%.60s\" needs either command or shell", job->schedule);
+        return loader_fail(loader, place, "job \"%.60s\" needs either command or shell", job->id);
     }
     return wrap_in_shell(loader, job, shell->text, &job->command) &&
            check_program_name(loader, place, "SHELL", job->command[0]);
 }
 
 /* A list or a shell line. An empty value or null turns the default off. */
-static bool read_on_failure(struct loader *loader, const struct value *value, struct config_job *job)
+static bool read_hook(struct loader *loader, const struct value *value, const struct config_job *job, char ***words)
 {
-    if (value->text != NULL) {
-        return value->text[0] == 0 || value_is_null(value) || wrap_in_shell(loader, job, value->text, &job->on_failure);
+    if (value == NULL || value->text != NULL) {
+        return value == NULL || value_is_off(value) || wrap_in_shell(loader, job, value->text, words);
     }
     if (value->words == NULL || value->count > CONFIG_ARGUMENTS_MAX) {
         return loader_fail(loader, value->place,
-                           "on_failure: write a shell line, or [program, argument, ...] with at most %d words",
+                           "%s: write a shell line, or [program, argument, ...] with at most %d words", value->key,
                            CONFIG_ARGUMENTS_MAX);
     }
-    job->on_failure = value->count > 0 ? value->words : NULL;
-    return value->count == 0 || check_program_name(loader, value->place, "on_failure", value->words[0]);
+    *words = value->count > 0 ? value->words : NULL;
+    return value->count == 0 || check_program_name(loader, value->place, value->key, value->words[0]);
+}
+
+/* A check travels as JSON in the handover, whose size is limited. */
+static bool read_check(struct loader *loader, const struct value *value, const struct config_job *job, char ***words)
+{
+    if (!read_hook(loader, value, job, words)) {
+        return false;
+    }
+    if (*words == NULL && value != NULL && value->is_plain && value->text[0] == 0) {
+        return loader_fail(loader, value->place, "\"%s\" is empty: give a command, or null for none", value->key);
+    }
+    size_t bytes = 0;
+    for (char **word = *words; word != NULL && *word != NULL; word++) {
+        bytes += strlen("\"\",");
+        for (const char *at = *word; *at != 0; at++) {
+            bytes += strchr("\"\\\n\t", *at) != NULL ? 2 : (unsigned char)*at < ' ' ? strlen("\\u0000") : 1;
+        }
+    }
+    if (bytes > CHECK_BYTES_MAX) {
+        return loader_fail(loader, value->place, "%s: it is longer than %d bytes: move it into a script", value->key,
+                           CHECK_BYTES_MAX);
+    }
+    /* YAML takes the shell's [ -f FILE ] for a list. */
+    if (*words != NULL && value->count == 1 && value->first->is_plain && strchr(value->first->text, ' ') != NULL) {
+        return loader_fail(loader, value->place,
+                           "%s: YAML reads [%.60s] as a list with one word: put the whole shell line in quotes",
+                           value->key, value->first->text);
+    }
+    return true;
+}
+
+static bool read_success_codes(struct loader *loader, const struct value *value, struct config_job *job)
+{
+    struct value list;
+    if (value_is_off(value)) {
+        return true;
+    }
+    if (!value_as_list(loader, value, &list)) {
+        return false;
+    }
+    if (list.count == 0 || list.count > UINT8_MAX + 1) {
+        return loader_fail(loader, value->place, "success_codes: name 1 to 256 exit codes, as in [0, 1]");
+    }
+    char *end = config_arena_alloc(&loader->config->arena, (size_t)list.count * sizeof "255,");
+    job->success_codes = end;
+    for (const struct value *entry = list.first; end != NULL && entry != NULL; entry = entry->next) {
+        uint64_t code;
+        if (!value_parse_count(entry, UINT8_MAX, &code)) {
+            return loader_fail(loader, entry->place, "success_codes: \"%.60s\" isn't a number from 0 to 255",
+                               entry->text);
+        }
+        end += snprintf(end, sizeof "255,", "%d%s", (uint8_t)code, entry->next != NULL ? "," : "");
+    }
+    return end != NULL;
 }
 
 static bool check_directory(struct loader *loader, const struct value *value)
@@ -126,7 +143,7 @@ static bool check_directory(struct loader *loader, const struct value *value)
 const struct user *accounts_get(struct loader *loader, const struct value *name)
 {
     struct account *account = loader->accounts;
-    while (account != NULL && strcmp(account->name, name->text) != 0) {
+    while (account != NULL && (account->user == NULL || strcmp(account->name, name->text) != 0)) {
         account = account->next;
     }
     if (account == NULL && (account = config_arena_alloc(&loader->arena, sizeof *account)) != NULL) {
@@ -144,7 +161,8 @@ static bool read_user(struct loader *loader, const struct value *name, const str
 {
     const char *secret = config_client_options(loader->config).token_file;
     *user = accounts_get(loader, name);
-    if (*user != NULL && secret != NULL && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
+    bool is_shared = secret == loader->config->client_file.token_file; /* with a group, on purpose */
+    if (*user != NULL && secret != NULL && !is_shared && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
         loader_warn(loader, name->place,
                     "user: \"%.60s\" may read the token file %.200s: give it to root, with mode 600", name->text,
                     secret);
@@ -167,7 +185,10 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
                                           : read_command(loader, mapping, defaults, place, job)) &&
                     (name == NULL || read_user(loader, name, &user)) &&
                     (directory == NULL || check_directory(loader, directory)) &&
-                    (on_failure == NULL || read_on_failure(loader, on_failure, job));
+                    read_hook(loader, on_failure, job, &job->on_failure) &&
+                    read_check(loader, value_or_default(mapping, defaults, "only_if"), job, &job->only_if) &&
+                    read_check(loader, value_or_default(mapping, defaults, "skip_if"), job, &job->skip_if) &&
+                    read_success_codes(loader, value_or_default(mapping, defaults, "success_codes"), job);
     if (is_valid && !job->is_crontab_line) {
         warn_of_program(loader, place, job, user);
     }

@@ -1,5 +1,4 @@
 /* A configuration's lifetime. loader.h describes the steps of a load. */
-#include <errno.h>
 #include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,30 +7,6 @@
 #include "agent/config/loader.h"
 #include "job/user.h"
 
-/* *text is malloc'd, also after an error, and has a zero byte after its *len bytes. The file may be a pipe. */
-static bool read_file(struct loader *loader, char **text, size_t *len)
-{
-    FILE *file = fopen(loader->file.file, "re");
-    int error = file == NULL ? errno : 0;
-    for (size_t size = BUFSIZ; error == 0 && !feof(file) && *len <= CONFIG_FILE_BYTES_MAX; size *= 2) {
-        char *grown = realloc(*text, size + 1);
-        if (grown != NULL) {
-            *text = grown;
-            *len += fread(grown + *len, 1, size - *len, file);
-            grown[*len] = 0;
-        }
-        error = grown == NULL || ferror(file) ? errno : 0;
-    }
-    if (file != NULL) {
-        (void)fclose(file);
-    }
-    if (error != 0) {
-        return loader_fail(loader, loader->file, "it can't be read: %s", strerror(error));
-    }
-    return *len <= CONFIG_FILE_BYTES_MAX ||
-           loader_fail(loader, loader->file, "it is larger than %d MiB", CONFIG_FILE_BYTES_MAX >> 20);
-}
-
 static void keep_value(void *value)
 {
     (void)value; /* the arena owns it */
@@ -39,24 +14,78 @@ static void keep_value(void *value)
 
 struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES])
 {
-    struct loader loader = {.config = calloc(1, sizeof(struct config)), .file = {path, 0}, .now_s = now_s, .why = why};
-    char *text = NULL;
-    size_t len = 0;
-    (void)loader_fail(&loader, loader.file, "out of memory"); /* any other failure replaces the message */
-    bool is_valid = loader.config != NULL && read_file(&loader, &text, &len) &&
-                    (format == CONFIG_YAML ? yaml_file_read(&loader, text, len)
-                                           : crontab_file_read(&loader, text, len, format == CONFIG_SYSTEM_CRONTAB));
-    for (struct account *account = loader.accounts; account != NULL; account = account->next) {
+    bool logs_json;
+    return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &logs_json);
+}
+
+static bool read_yaml(struct loader *loader, const struct config_file *file)
+{
+    loader->source = file;
+    return file->refusal != NULL ? loader_fail(loader, loader->file, "%s", file->refusal)
+                                 : yaml_file_read(loader, file->text, file->len);
+}
+
+/* Gives the file at fault its last valid text, or none. False: the error ends the load. */
+static bool fall_back(const struct loader *loader, struct config_files *files)
+{
+    const struct config *previous = loader->options->previous;
+    struct config_file *file = NULL;
+    for (int i = 0; i < files->count; i++) {
+        file = files->list[i].path == loader->failed.file ? &files->list[i] : file;
+    }
+    if (!loader->options->is_tolerant || file == NULL || (files->is_single && previous == NULL) ||
+        (file->error != NULL && file->text == NULL)) {
+        return false;
+    }
+    free(file->text);
+    file->text = NULL;
+    if (file->error != NULL) {
+        return true;
+    }
+    file->error = config_arena_copy(&files->arena, loader->why);
+    file->error_line = loader->failed.line;
+    file->summary = file->refusal != NULL ? file->refusal : "the file is invalid: see the agent's log";
+    file->refusal = NULL;
+    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
+    bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
+    return file->error != NULL && (!keeps_jobs || files_copy_text(files, file, old));
+}
+
+/* Leaves loader->config NULL after an error. */
+static void load_once(struct loader *loader, const struct config_files *files, bool *logs_json)
+{
+    loader->config = calloc(1, sizeof(struct config));
+    (void)loader_fail(loader, loader->file, "out of memory"); /* any other failure replaces the message */
+    bool is_valid = loader->config != NULL && settings_check_options(loader) &&
+                    (files->format == CONFIG_YAML ? read_yaml(loader, files->list) : crontabs_read(loader, files));
+    for (struct account *account = loader->accounts; account != NULL; account = account->next) {
         user_close(account->user);
     }
-    tdestroy(loader.schedules, keep_value);
-    config_arena_close(loader.arena);
-    free(text);
+    tdestroy(loader->schedules, keep_value);
+    config_arena_close(loader->arena);
+    *logs_json = loader->config != NULL && loader->config->logs_json;
     if (!is_valid) {
-        config_close(loader.config);
-        return NULL;
+        config_close(loader->config);
+        loader->config = NULL;
     }
-    return loader.config;
+}
+
+struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
+                                 bool *logs_json)
+{
+    struct config_files files;
+    (void)snprintf(why, CONFIG_WHY_BYTES, "out of memory");
+    for (bool goes_on = files_read(options, &files); goes_on;) {
+        struct loader loader = {.options = options, .file = {options->paths[0], 0}, .now_s = now_s, .why = why};
+        load_once(&loader, &files, logs_json);
+        if (loader.config != NULL) {
+            loader.config->files = files;
+            return loader.config;
+        }
+        goes_on = fall_back(&loader, &files);
+    }
+    files_close(&files);
+    return NULL;
 }
 
 struct config *config_retain(struct config *config)
@@ -70,8 +99,9 @@ void config_close(struct config *config)
     if (config == NULL || config->retained-- > 0) {
         return;
     }
+    files_close(&config->files);
     free(config->jobs);
-    free((void *)config->zones);
+    zone_cache_close(&config->zones);
     free((void *)config->warnings);
     config_arena_close(config->arena);
     free(config);

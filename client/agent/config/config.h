@@ -1,26 +1,72 @@
-/* config: the YAML file or crontab of `baton agent`, accepted or rejected as a whole. keys.c has the table of keys, and
+/* config: the YAML file or the crontabs of `baton agent`. keys.c has the table of keys, and
  * docs/reference/agent.md their meaning. A configuration owns everything that it and its jobs point to. */
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #include "agent/monitor/log.h"
 #include "baton.h"
+#include "common/client_file.h"
+#include "common/words.h"
 #include "time/timetable.h"
+#include "time/zone_cache.h"
 
 enum {
     CONFIG_JOBS_MAX = 10000,
+    CONFIG_PATHS_MAX = 256,
     CONFIG_ARGUMENTS_MAX = 1024,
+    CONFIG_DESCRIPTION_BYTES_MAX = 1024,
     CONFIG_FILE_BYTES_MAX = 16 << 20,
     CONFIG_WHY_BYTES = 1024
 };
 
 #define CONFIG_LISTEN "127.0.0.1:7480"
 
+/* How many jobs of one kind may run on this host at once. */
+struct config_limit {
+    const char *name;
+    uint64_t slots;
+};
+
+enum config_format { CONFIG_YAML, CONFIG_CRONTAB, CONFIG_SYSTEM_CRONTAB /* with a user column */ };
+
+struct config_file {
+    const char *path, *absolute;
+    char *text; /* malloc'd; after an error, the last valid text or NULL */
+    size_t len;
+    const char *owner;   /* the user whose own crontab a root agent runs; else NULL */
+    uid_t unknown_uid;   /* its owner, if that has no account; else 0 */
+    uid_t foreign_uid;   /* its owner, if a root agent trusts it only because the command line names it; else 0 */
+    const char *refusal; /* why it was not read, until the load makes that its error */
+    const char *error;   /* for this host only, since it may quote the file; NULL: none */
+    const char *summary; /* of the error, for the service */
+    int error_line;
+    bool is_in_directory, is_absent;
+};
+
+struct config_files {
+    struct config_file *list;
+    int count;
+    enum config_format format;
+    bool is_single; /* the command line names one file and no directory */
+    struct config_arena *arena;
+};
+
 struct config_job {
-    const char *schedule;
+    const struct config_file *file;
+    const char *prefix; /* of its file; NULL: none */
+    /* Set in a placeholder: a job that never fires, and shows a rejected file or line in the status. The service gets only
+     * `problem`, which quotes nothing. */
+    const char *problem, *error, *awaited_user;
+
+    const char *id;          /* with the prefix */
+    const char *schedule;    /* what this host locks: `id`, or ID@HOST if the job is rolling */
+    const char *description; /* NULL: none */
+    int line;                /* where the job begins in the file */
+    int after_line;
     const char *cron; /* as written, but a crontab line may gain the DST marker; unused if timetable.every_s is set */
     struct timetable timetable;
     const char *user;                          /* NULL: the agent's own */
@@ -28,6 +74,10 @@ struct config_job {
     const struct config_variable *environment; /* shared between jobs: see config_job_environment */
     char **command;                            /* ends with NULL */
     char **on_failure;                         /* ends with NULL; NULL: none */
+    char **only_if, **skip_if;                 /* the same */
+    const char *success_codes;                 /* comma-separated; NULL: only 0 */
+    struct baton_constraints constraints;      /* all zero: none */
+    const struct config_limit *limit;          /* NULL: none */
     char *input;                               /* the command's standard input; NULL: /dev/null */
     bool has_clean_environment;                /* the command inherits none of the agent's variables */
     uint64_t attempts;                         /* at least 1 */
@@ -41,37 +91,75 @@ struct config_job {
     uint64_t jitter_ms;
     uint64_t wait_ms;
     uint64_t retry;
-    uint64_t kill_after_ms;  /* 0: as `baton run` has it */
-    uint64_t max_runtime_ms; /* 0: none */
-    bool makes_up;           /* misfire: run */
-    bool skips_if_blocked;   /* in spite of a window */
+    uint64_t kill_after_ms;     /* 0: as `baton run` has it */
+    uint64_t max_runtime_ms;    /* 0: none */
+    bool is_rolling;            /* hosts: each */
+    bool makes_up;              /* misfire: run */
+    bool skips_if_blocked;      /* in spite of a window */
+    bool is_directory_optional; /* it is a crontab's HOME: while it can't be entered, commands start in / */
+    bool checks_expiry;         /* nothing starts while the account of `user` has expired */
+    bool keeps_children;
+    bool may_overlap;
+    bool is_labelled; /* output: labelled; log_format: json implies it without setting it */
+    bool reports_output;
+    bool mails_only_failure;
+    const char *mailer; /* the path of sendmail; NULL: no mail */
     bool is_crontab_line;
 };
 
+static inline bool config_job_has_constraints(const struct config_job *job)
+{
+    return job->is_rolling || job->constraints.group != NULL || job->constraints.after != NULL;
+}
+
 struct config {
+    struct config_files files;
+    bool is_watched;
     const char *holder; /* never NULL */
-    char *endpoints;    /* comma-separated; NULL: the default */
+    const char *name;   /* of this agent on its host; never NULL */
+    const char *path;   /* of the file, absolute */
+    const char *prefix; /* of the file that is being loaded; NULL: none */
+    uint64_t forget_after_ms;
+    char *endpoints; /* comma-separated; NULL: the default */
     const char *token_file;
     const char *ca_file;
+    struct client_file client_file; /* the three above may point into it */
     const char *awaited; /* "FILE:LINE: reason" if client_check_files found a file empty or absent; else NULL */
     const char *listen;  /* NULL: off */
     bool is_listen_given;
     enum log_level log_level;
+    bool logs_json;
     struct config_job *jobs;
     int job_count;
-    struct zone **zones; /* each once; jobs point to them */
-    int zone_count;
-    char **warnings; /* "FILE:LINE: warning: …" for what is valid but probably a mistake */
+    struct config_limit *limits;
+    int limit_count;
+    struct zone_cache zones; /* jobs point to them */
+    char **warnings;         /* "FILE:LINE: warning: …" for what is valid but probably a mistake */
     int warning_count;
-    struct config_arena *arena; /* holds the texts, lists, variables and zones */
+    struct config_arena *arena; /* holds the texts, lists and variables */
     int retained;               /* config_close calls that it outlives */
 };
 
-enum config_format { CONFIG_YAML, CONFIG_CRONTAB, CONFIG_SYSTEM_CRONTAB /* with a user column */ };
+/* What the command line says about a load. Lists end with NULL. */
+struct config_options {
+    const char *paths[CONFIG_PATHS_MAX + 1];
+    enum config_format format;
+    bool is_tolerant;              /* a crontab's error costs only its file or line */
+    const struct config *previous; /* has the last valid texts; NULL at the start */
+    const struct json_t *changing; /* its keys are paths that stay as in `previous`, as pipes do; NULL: read all */
+    bool inherits;                 /* jobs get the agent's environment and directory */
+    bool has_seconds;              /* lines may have supercronic's six or seven fields */
+    struct words settings;         /* KEY=VALUE of each --set */
+};
 
 /* NULL: `why` is "FILE:LINE: reason", or without the line when it is about the file. `now_s` is where the time zones' tables
  * begin. */
 struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES]);
+/* The same, but it also tells the log format of an invalid file, if the load got that far. */
+struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
+                                 bool *logs_json);
+/* A new JSON object with a value for the path of each file, which changes whenever that file does. */
+struct json_t *config_stamps(const struct config_options *options);
 struct config *config_retain(struct config *config); /* it takes one more config_close to free it */
 void config_close(struct config *config);            /* NULL is allowed */
 
@@ -81,9 +169,5 @@ char **config_job_environment(const struct config_job *job);
 
 /* Who asks, and where: the file's settings, else the environment's. Borrows from `config`. */
 struct baton_options config_client_options(const struct config *config);
-
-/* Updates each zone in place if its file has changed or its table is a day old. It looks once per value of `now_s`, with
- * one stat for an unchanged zone. A zone whose file is missing or damaged keeps its rules. */
-void config_refresh_zones(struct config *config, int64_t now_s);
 
 #endif

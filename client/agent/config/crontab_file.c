@@ -4,14 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "agent/config/loader.h"
 #include "common/text.h"
 #include "crontab/crontab.h"
+#include "crontab/host_local.h"
 #include "job/user.h"
 
+enum { CRONTAB_DRAIN_MS = 7 * 24 * 3600000 }; /* the largest `drain` */
 enum { VARIABLES_MAX = 1000, USER_MISSES_MAX = 100 };
 
 /* What applies to the next job of the file. */
@@ -24,7 +25,10 @@ struct reader {
     const struct crontab_item *zone; /* the latest CRON_TZ; NULL: none */
     const char *home;                /* the latest HOME; NULL: the user's */
     const char *own_name, *own_home; /* of the agent's user; NULL: it has no account */
+    const char *mailer;              /* NULL unless the latest MAILTO has recipients */
     int user_misses;                 /* first words of commands that turned out not to be users */
+    bool is_packaged;
+    bool inherits; /* --inherit, unless this is another user's own crontab */
 };
 
 static struct place place_of(const struct reader *reader, const struct crontab_item *item)
@@ -63,6 +67,9 @@ static bool check_characters(struct loader *loader, const struct value *parent)
 static bool add_file_setting(struct reader *reader, struct value *agent, const struct crontab_item *item)
 {
     struct loader *loader = reader->loader;
+    if (!crontabs_check_rights(loader, item->line, item->name)) {
+        return false;
+    }
     if (strcmp(item->name, "command") == 0 || strcmp(item->name, "shell") == 0) {
         return loader_fail(loader, place_of(reader, item),
                            "%s: the job's line is its command, and SHELL=PATH its shell", item->name);
@@ -70,16 +77,9 @@ static bool add_file_setting(struct reader *reader, struct value *agent, const s
     if (strcmp(item->name, "environment") == 0) {
         return loader_fail(loader, place_of(reader, item), "environment: write NAME=value on a line of its own");
     }
-    if (strcmp(item->name, "endpoints") == 0) { /* a list with one entry, which libbaton splits at the commas */
-        struct value *list = value_add(loader, agent, item->name, NULL, item->line);
-        if (list != NULL) {
-            list->kind = VALUE_LIST;
-        }
-        return list != NULL && value_add(loader, list, NULL, item->value, item->line) != NULL;
-    }
     bool is_agents = key_is_in_scope(item->name, SCOPE_AGENT);
     return (!is_agents && item->kind != CRONTAB_DEFAULT) ||
-           value_add(loader, is_agents ? agent : &reader->defaults, item->name, item->value, item->line) != NULL;
+           settings_add(loader, is_agents ? agent : &reader->defaults, item->name, item->value, item->line);
 }
 
 static bool read_file_settings(struct reader *reader, const struct crontab *crontab)
@@ -92,6 +92,11 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
             !add_file_setting(reader, &agent, item)) {
             return false;
         }
+    }
+    /* In the first pass, an agent's key from --set would hide that of a later file. */
+    if (!settings_add_options(loader, &reader->defaults, SCOPE_DEFAULTS) ||
+        (loader->settings == NULL && !settings_add_options(loader, &agent, SCOPE_AGENT))) {
+        return false;
     }
     if (value_get(&reader->defaults, "timezone") == NULL) {
         char zone[ZONE_NAME_BYTES];
@@ -106,7 +111,7 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
     }
     return check_characters(loader, &agent) && check_characters(loader, &reader->defaults) &&
            keys_check(loader, &agent, SCOPE_AGENT) && keys_check(loader, &reader->defaults, SCOPE_DEFAULTS) &&
-           keys_read_agent(loader, &agent);
+           crontabs_add_settings(loader, &agent);
 }
 
 /* ---- variables ---- */
@@ -134,6 +139,44 @@ static bool add_system_variables(struct reader *reader, const char *path)
     return is_added;
 }
 
+static void set_mailer(struct reader *reader, const struct crontab_item *item)
+{
+    struct loader *loader = reader->loader;
+    reader->mailer = NULL;
+    if (item->value[0] == '-' || strchr(item->value, '|') != NULL) {
+        loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: write addresses with commas between them");
+    } else if (item->value[0] != 0 && (reader->mailer = mailer_find(loader)) == NULL && !loader->has_warned_of_mailer) {
+        loader->has_warned_of_mailer = true;
+        loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: install sendmail, then reload the agent");
+    }
+}
+
+/* The agent's BATON_ variables are left out, since they lead to its secret. So is SHELL, which only the file sets. */
+static bool inherit_variables(struct reader *reader)
+{
+    struct loader *loader = reader->loader;
+    reader->inherits = loader->options->inherits && loader->source->owner == NULL;
+    if (loader->options->inherits && !reader->inherits) {
+        loader_warn(
+            loader, loader->file,
+            "--inherit does not apply to the crontab of user \"%s\": set variables in the file, or run the agent "
+            "as that user",
+            loader->source->owner);
+    }
+    for (char **at = environ; reader->inherits && *at != NULL; at++) {
+        char *value = config_arena_copy(&loader->arena, *at);
+        const char *name = strsep(&value, "=");
+        if (value == NULL || strncmp(name, "BATON_", strlen("BATON_")) == 0 || strcmp(name, "SHELL") == 0 ||
+            strcmp(name, "CREDENTIALS_DIRECTORY") == 0) {
+            continue;
+        }
+        if (!variables_add(loader, &reader->variables, name, value)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool add_variable(struct reader *reader, const struct crontab_item *item)
 {
     struct loader *loader = reader->loader;
@@ -148,10 +191,8 @@ static bool add_variable(struct reader *reader, const struct crontab_item *item)
         reader->zone = item->value[0] != 0 ? item : NULL;
     } else if (strcmp(item->name, "HOME") == 0) {
         reader->home = reader->variables->value;
-    } else if (strcmp(item->name, "MAILTO") == 0 && item->value[0] != 0) {
-        loader_warn(loader, place,
-                    "MAILTO sends no mail: output goes to the agent's log. To be notified of failures, use "
-                    "# baton defaults: on_failure='LINE', or the alerts for missed and failed firings");
+    } else if (strcmp(item->name, "MAILTO") == 0) {
+        set_mailer(reader, item);
     } else if (strcmp(item->name, "RANDOM_DELAY") == 0) {
         loader_warn(loader, place, "RANDOM_DELAY has no effect: use # baton defaults: jitter=DURATION");
     } else if (strncmp(item->name, "BATON_", strlen("BATON_")) == 0) {
@@ -186,13 +227,19 @@ static bool set_account(struct reader *reader, struct config_job *job)
     const struct user *user = user_name != NULL ? accounts_get(loader, user_name) : NULL;
     const char *name = user != NULL ? user->name : reader->own_name;
     const char *home = user != NULL ? user->home : name != NULL ? reader->own_home : "/";
+    const char *inherited = reader->inherits && (user == NULL || user->is_caller) ? getenv("HOME") : NULL;
+    home = inherited != NULL ? inherited : home;
     if (reader->home == NULL && !variables_add(loader, &job->environment, "HOME", home)) {
         return false;
     }
     home = reader->home != NULL ? reader->home : job->environment->value;
-    struct stat file;
-    if (job->directory == NULL) {
-        job->directory = home[0] == '/' && stat(home, &file) == 0 && S_ISDIR(file.st_mode) ? home : "/";
+    job->checks_expiry = true;
+    if (job->directory == NULL && !reader->inherits) {
+        job->directory = home[0] == '/' ? home : "/";
+        job->is_directory_optional = true;
+    }
+    if (reader->inherits && user != NULL && !variables_add(loader, &job->environment, "USER", name)) {
+        return false;
     }
     return name == NULL || variables_add(loader, &job->environment, "LOGNAME", name);
 }
@@ -220,15 +267,87 @@ static void warn_of_user_column(struct reader *reader, const struct crontab_item
     }
 }
 
+/* An explicit `hosts` shows that the operator has decided. */
+static void warn_of_host_local(struct reader *reader, const struct crontab_item *item)
+{
+    const char *what = reader->is_packaged ? "a package's line" : host_local_program(item->command);
+    if (what != NULL && value_or_default(&reader->settings, &reader->defaults, "hosts") == NULL) {
+        loader_warn(reader->loader, place_of(reader, item),
+                    "%s looks host-local, but runs on only one host: leave it with cron, or add "
+                    "# baton: hosts=each parallel=all",
+                    what);
+    }
+}
+
+/* In a directory the file's name counts, and among several files the owner. The path only tells equal lines apart. */
+static void derive_id(const struct loader *loader, const struct crontab_item *item, char id[CRONTAB_ID_BYTES])
+{
+    const struct config_file *file = loader->source;
+    const char *const scopes[] = {NULL, basename(file->path), file->absolute};
+    bool is_scoped = file->is_in_directory || (file->owner != NULL && loader->options->paths[1] != NULL);
+    size_t level = is_scoped ? 1 : 0;
+    do {
+        char user[CONFIG_WHY_BYTES];
+        struct crontab_item scoped = *item;
+        if (level > 0) {
+            const char *name = item->user != NULL ? item->user : file->owner;
+            (void)snprintf(user, sizeof user, "%s %s", name != NULL ? name : "", scopes[level]);
+            scoped.user = user;
+        }
+        crontab_schedule_id(&scoped, id);
+    } while (loader->options->paths[1] != NULL && job_is_defined(loader, id) &&
+             ++level < sizeof scopes / sizeof scopes[0]);
+}
+
+static bool add_owner(struct reader *reader, const struct crontab_item *item)
+{
+    const char *owner = reader->loader->source->owner;
+    if (owner != NULL && item->user != NULL && strcmp(owner, item->user) != 0) {
+        return loader_fail(reader->loader, place_of(reader, item),
+                           "user: the file's owner \"%s\" cannot run jobs as another user: give the file to root",
+                           owner);
+    }
+    return owner == NULL || add_unless_set(reader, "user", owner, item->line);
+}
+
+/* An unknown user or a `line_error` costs only its line. `accounts` is the loader's list before that line. */
+static bool skip_line(struct reader *reader, const struct crontab_item *item, const struct account *accounts)
+{
+    struct loader *loader = reader->loader;
+    const char *user = loader->accounts != accounts && loader->accounts->user == NULL ? loader->accounts->name : NULL;
+    const char *summary = user != NULL ? "its user is unknown or not available to the agent" : loader->line_error;
+    if (!loader->options->is_tolerant || summary == NULL ||
+        !crontabs_add_problem(loader, item->line, summary, loader->why)) {
+        return false;
+    }
+    loader->config->jobs[loader->config->job_count - 1].awaited_user = user;
+    loader->line_error = NULL;
+    reader->settings = (struct value){0};
+    return true;
+}
+
+/* Returns the standard input. For supercronic, % and backslashes belong to the shell. */
+static char *split_command(const struct loader *loader, const char *command, char *line)
+{
+    if (loader->options->has_seconds) {
+        memcpy(line, command, strlen(command) + 1);
+        return NULL;
+    }
+    return crontab_split_command(command, line);
+}
+
 static bool add_job(struct reader *reader, const struct crontab_item *item)
 {
     struct loader *loader = reader->loader;
     struct place place = reader->settings.place = place_of(reader, item);
-    if (loader->config->job_count == CONFIG_JOBS_MAX) {
+    if (loader->config->job_count >= CONFIG_JOBS_MAX) {
         return loader_fail(loader, place, "the file has more than %d jobs: split it", CONFIG_JOBS_MAX);
     }
     char id[CRONTAB_ID_BYTES];
-    crontab_schedule_id(item, id);
+    derive_id(loader, item, id);
+    if (!add_owner(reader, item)) {
+        return false;
+    }
     char *line = config_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
     if (line == NULL || !add_unless_set(reader, "schedule", id, item->line) || !add_timetable(reader, item) ||
         (reader->zone != NULL && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
@@ -236,16 +355,30 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
         !check_characters(loader, &reader->settings)) {
         return false;
     }
-    char *input = crontab_split_command(item->command, line);
+    size_t blanks = strncmp(item->command, "-n", 2) == 0 ? strspn(item->command + 2, " \t") : 0;
+    char *input = split_command(loader, item->command + (blanks > 0 ? 2 + blanks : 0), line);
+    const struct account *accounts = loader->accounts;
     struct config_job *job = job_read(loader, &reader->settings, &reader->defaults, reader->variables, line);
-    if (job == NULL || !set_account(reader, job)) {
+    if (job == NULL) {
+        return skip_line(reader, item, accounts);
+    }
+    if (!set_account(reader, job)) {
         return false;
     }
+    if (value_or_default(&reader->settings, &reader->defaults, "children") == NULL) {
+        job->keeps_children = true;
+    }
+    if (value_or_default(&reader->settings, &reader->defaults, "drain") == NULL) {
+        job->drain_ms = CRONTAB_DRAIN_MS;
+    }
     job->input = input;
+    job->mailer = reader->mailer;
+    job->mails_only_failure = blanks > 0;
     job->has_clean_environment = true;
     if (job->command[0][0] != '/' || access(job->command[0], X_OK) != 0) {
         loader_warn(loader, place, "SHELL=%.200s isn't the absolute path of an executable file", job->command[0]);
     }
+    warn_of_host_local(reader, item);
     warn_of_user_column(reader, item);
     reader->settings = (struct value){0};
     return true;
@@ -283,23 +416,29 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
 
 bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users)
 {
-    struct reader reader = {.loader = loader};
+    struct reader reader = {.loader = loader, .is_packaged = host_local_is_packaged(loader->file.file)};
     const struct passwd *own = getpwuid(geteuid());
     if (own != NULL && ((reader.own_name = config_arena_copy(&loader->arena, own->pw_name)) == NULL ||
                         (reader.own_home = config_arena_copy(&loader->arena, own->pw_dir)) == NULL)) {
         return false;
     }
-    struct crontab crontab;
-    bool is_valid = crontab_parse(text, len, has_users, &crontab) ||
-                    loader_fail(loader, (struct place){loader->file.file, crontab.error_line}, "%s", crontab.why);
-    is_valid = is_valid && read_file_settings(&reader, &crontab) && add_system_variables(&reader, "/etc/environment") &&
+    struct crontab crontab = {0};
+    bool is_valid =
+        (loader->options->has_seconds ? crontab_parse_with_seconds : crontab_parse)(text, len, has_users, &crontab) ||
+        loader_fail(loader, (struct place){loader->file.file, crontab.error_line}, "%s", crontab.why);
+    is_valid = is_valid && read_file_settings(&reader, &crontab);
+    if (loader->settings != NULL) {
+        free(crontab.items);
+        return is_valid;
+    }
+    is_valid = is_valid && add_system_variables(&reader, "/etc/environment") &&
                add_system_variables(&reader, "/etc/default/locale") &&
                variables_add(loader, &reader.variables, "PATH", "/usr/bin:/bin") &&
-               variables_add(loader, &reader.variables, "SHELL", "/bin/sh");
+               variables_add(loader, &reader.variables, "SHELL", "/bin/sh") && inherit_variables(&reader);
     for (size_t i = 0; is_valid && i < crontab.count; i++) {
         is_valid = read_item(&reader, &crontab.items[i]);
     }
     drop_settings(&reader);
     free(crontab.items);
-    return is_valid;
+    return is_valid && constraints_check_defaults(loader, &reader.defaults);
 }

@@ -6,7 +6,6 @@
 #include "agent/config/loader.h"
 #include "common/run_defaults.h"
 #include "job/job.h"
-#include "lib/result.h"
 #include "time/duration.h"
 
 enum { HOUR_MS = 3600000, YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
@@ -16,23 +15,31 @@ static int compare_texts(const void *a, const void *b)
     return strcmp(((const struct value *)a)->text, ((const struct value *)b)->text);
 }
 
+bool job_is_defined(const struct loader *loader, const char *id)
+{
+    return tfind(&(struct value){.text = (char *)id}, &loader->schedules, compare_texts) != NULL;
+}
+
 static bool read_schedule(struct loader *loader, const struct value *mapping, struct config_job *job)
 {
     const struct value *value = value_get(mapping, "schedule");
     if (value == NULL) {
         return loader_fail(loader, mapping->place, "\"schedule\" is missing");
     }
-    const char *id = job->schedule = value->text;
-    if (!name_is_schedule(id)) {
-        return loader_fail(
-            loader, value->place,
-            "schedule: \"%.60s\" isn't 1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit", id);
+    const char *id = job->id = job->schedule = id_read(loader, "schedule", value);
+    if (id == NULL) {
+        return false;
     }
     if (value_is_null(value)) {
         loader_warn(loader, value->place, "schedule: the schedule is named \"%s\": quote the name if that is meant",
                     id);
     }
     const struct value *const *first = tsearch(value, &loader->schedules, compare_texts);
+    if (first != NULL && (*first)->place.file != value->place.file) {
+        loader->line_error = "another file has a job with its id";
+        return loader_fail(loader, value->place, "schedule \"%.60s\" already has a job, in %s:%d: rename one of them",
+                           id, (*first)->place.file, (*first)->place.line);
+    }
     if (first != NULL && *first != value) {
         return loader_fail(loader, value->place,
                            "schedule \"%.60s\" already has a job, in line %d: two jobs of one schedule would take each "
@@ -42,38 +49,66 @@ static bool read_schedule(struct loader *loader, const struct value *mapping, st
     return first != NULL;
 }
 
-static bool check_times(struct loader *loader, struct place place, struct config_job *job)
+static bool check_description(struct loader *loader, const struct value *value)
 {
+    return value == NULL || strlen(value->text) <= CONFIG_DESCRIPTION_BYTES_MAX ||
+           loader_fail(loader, value->place, "description: shorten it to %d bytes", CONFIG_DESCRIPTION_BYTES_MAX);
+}
+
+bool job_check_times(struct loader *loader, struct config_job *job)
+{
+    const struct place place = {job->file->path, job->line};
+    if (job->window_ms == 0 && timetable_is_at(&job->timetable)) {
+        job->window_ms = TIMETABLE_AT_WINDOW_MS;
+    }
     /* The shortest lock under which `baton run` can still stop a command in time. */
     uint64_t least_ms = job->kill_after_ms != 0 ? 2 * (job->kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
     uint64_t expected_ms = job->estimate_ms + job->margin_ms;
     job->needs_ms = expected_ms > least_ms ? expected_ms : least_ms;
     if (job->wait_ms > HOUR_MS) {
-        return loader_fail(loader, place, "job \"%.60s\": the service limits waiting to 1h", job->schedule);
+        return loader_fail(loader, place, "job \"%.60s\": the service limits waiting to 1h", job->id);
     }
     if (job->window_ms != 0 && job->needs_ms + job->jitter_ms > job->window_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\" could never start: with estimate, margin, jitter and the time to stop it, "
                            "it needs %s, and the window is %s",
-                           job->schedule, DURATION_TEXT(job->needs_ms + job->jitter_ms), DURATION_TEXT(job->window_ms));
+                           job->id, DURATION_TEXT(job->needs_ms + job->jitter_ms), DURATION_TEXT(job->window_ms));
     }
     if (job->ttl_ms != 0 && job->needs_ms > job->ttl_ms) {
         return loader_fail(
             loader, place,
-            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s",
-            job->schedule, DURATION_TEXT(job->needs_ms), DURATION_TEXT(job->ttl_ms));
+            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s", job->id,
+            DURATION_TEXT(job->needs_ms), DURATION_TEXT(job->ttl_ms));
     }
-    if (job->ttl_ms == 0 && job->window_ms == 0 && job->estimate_ms != 0 && job->kill_after_ms != 0 &&
-        expected_ms < least_ms) {
+    if (job->ttl_ms == 0 && (job->window_ms == 0 || job->is_rolling) && job->estimate_ms != 0 &&
+        job->kill_after_ms != 0 && expected_ms < least_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\": with the time to stop it, its lock has to last %s, and estimate and "
                            "margin are %s: give it a ttl",
-                           job->schedule, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
+                           job->id, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
     }
     return !job->makes_up || job->window_ms != 0 ||
            loader_fail(loader, place,
                        "job \"%.60s\": misfire: run needs a window, the time within which a late firing may start",
-                       job->schedule);
+                       job->id);
+}
+
+/* `source` is the value that names the zone, for messages. */
+static const struct zone *zone_load(struct loader *loader, const char *name, const struct value *source)
+{
+    struct zone_cache *zones = &loader->config->zones;
+    const struct zone_cache_entry *newest = zones->newest;
+    char why[256];
+    const struct zone *zone = zone_cache_get(zones, name, loader->now_s, why, sizeof why);
+    if (zone == NULL && source != NULL) {
+        (void)loader_fail(loader, source->place, "%s: %s", source->key, why);
+    } else if (source != NULL && zones->newest != newest && strcasecmp(name, "localtime") == 0) {
+        loader_warn(loader, source->place,
+                    "%s: localtime is each host's own zone, so hosts that differ each run the job: name the zone, as "
+                    "in Europe/Berlin",
+                    source->key);
+    }
+    return zone;
 }
 
 /* The zone in the expression, else the job's, else the default, else UTC. */
@@ -89,13 +124,13 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
     const struct value *source = value_or_default(mapping, defaults, is_in_cron ? "cron" : "timezone");
     const char *name = is_in_cron ? cron_zone : source != NULL ? source->text : "UTC";
     struct timetable *timetable = &job->timetable;
-    timetable->zone = zones_get(loader, name, source);
+    timetable->zone = zone_load(loader, name, source);
     if (timetable->zone != NULL && timetable->every_s != 0 && source != NULL && strcasecmp(name, "UTC") != 0 &&
         (own != NULL || is_in_cron || zone_offset(timetable->zone, loader->now_s) % timetable->every_s != 0)) {
         loader_warn(loader, source->place,
                     "job \"%.60s\": timezone does not move every, which is aligned to 1970-01-01T00:00:00Z: use a cron "
                     "expression for a local time",
-                    job->schedule);
+                    job->id);
     }
     return timetable->zone != NULL;
 }
@@ -116,14 +151,16 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
 {
     const struct value *cron = value_get(mapping, "cron");
     const struct value *every = value_get(mapping, "every");
+    if (cron == NULL && every == NULL && job->constraints.after != NULL) { /* parents_resolve gives it one */
+        return value_get(mapping, "timezone") == NULL || read_zone(loader, mapping, defaults, "", job);
+    }
     if ((cron == NULL) == (every == NULL)) {
         return loader_fail(loader, cron != NULL ? cron->place : mapping->place,
-                           "job \"%.60s\" needs a timetable: either cron or every", job->schedule);
+                           "job \"%.60s\" needs a timetable: either cron or every", job->id);
     }
     const struct value *value = cron != NULL ? cron : every;
     char cron_zone[ZONE_NAME_BYTES] = "";
     char why[256];
-    int64_t next_s;
     if (cron != NULL ? !timetable_parse(value->text, &job->timetable, cron_zone, why, sizeof why)
                      : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
         return loader_fail(loader, value->place, "%s: %s", value->key, why);
@@ -131,9 +168,13 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
     if (!read_zone(loader, mapping, defaults, cron_zone, job) || (job->is_crontab_line && !mark_dst(loader, job))) {
         return false;
     }
-    if (!timetable_next(&job->timetable, loader->now_s, &next_s)) {
+    if (timetable_never_fires(&job->timetable, loader->now_s)) {
+        loader->line_error = "its date never comes";
         return loader_fail(loader, value->place,
                            "cron: \"%.60s\" never fires: there is no such day in the next 12 years", value->text);
+    }
+    if (timetable_is_spent(&job->timetable, loader->now_s)) {
+        loader_warn(loader, value->place, "cron: \"%.60s\" is in the past, so it will not fire again", value->text);
     }
     if (job->timetable.cron.may_be_quartz) {
         loader_warn(loader, value->place,
@@ -161,7 +202,7 @@ static void warn_of_long_ttl(struct loader *loader, const struct value *window, 
             loader_warn(loader, window->place,
                         "job \"%.60s\": the lock's TTL defaults to the window of %s, but the next firing can follow "
                         "after %s, so a dead host's lock would block later firings: set ttl",
-                        job->schedule, DURATION_TEXT(job->window_ms), DURATION_TEXT(gap_ms));
+                        job->id, DURATION_TEXT(job->window_ms), DURATION_TEXT(gap_ms));
             return;
         }
     }
@@ -171,17 +212,24 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
                             const struct config_variable *variables, const char *crontab_command)
 {
     struct config *config = loader->config;
-    struct config_job job = {.environment = variables,
+    struct config_job job = {.file = loader->source,
+                             .prefix = config->prefix,
+                             .line = mapping->place.line,
+                             .environment = variables,
                              .is_crontab_line = crontab_command != NULL,
                              .attempts = 1,
                              .margin_ms = RUN_MARGIN_MS};
     if (!keys_check(loader, mapping, SCOPE_JOB) || !read_schedule(loader, mapping, &job) ||
-        !keys_read_job(loader, mapping, defaults, &job) || !check_times(loader, mapping->place, &job) ||
+        !check_description(loader, value_get(mapping, "description")) ||
+        !keys_read_job(loader, mapping, defaults, &job) || !constraints_read(loader, mapping, defaults, &job) ||
+        !limits_read_job(loader, value_or_default(mapping, defaults, "limit"), &job) ||
         !read_timetable(loader, mapping, defaults, &job) ||
+        (job_has_timetable(&job) && !job_check_times(loader, &job)) ||
         !command_read(loader, mapping, defaults, crontab_command, &job)) {
         return NULL;
     }
-    if (!job.is_crontab_line && job.attempts == 1 && job.window_ms != 0 && job.ttl_ms == 0) {
+    if (job_has_timetable(&job) && !job.is_crontab_line && !job.is_rolling && job.attempts == 1 && job.window_ms != 0 &&
+        job.ttl_ms == 0) {
         warn_of_long_ttl(loader, value_or_default(mapping, defaults, "window"), &job);
     }
     struct config_job *jobs = array_grow(config->jobs, config->job_count, sizeof job);

@@ -1,5 +1,4 @@
 /* The keys of a configuration, for YAML and crontabs alike. A new key is one row of `keys`. */
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -18,6 +17,13 @@ enum key_type {
     KEY_COUNT,    /* uint64_t, from `least` to `most` */
     KEY_MISFIRE,  /* bool: run, and not skip */
     KEY_BLOCKED,  /* bool: skip, and not wait */
+    KEY_OVERLAP,  /* bool: allow, and not forbid */
+    KEY_CHILDREN, /* bool: keep, and not stop */
+    KEY_OUTPUT,   /* bool: labelled, and not raw */
+    KEY_FORMAT,   /* bool: json, and not text */
+    KEY_SWITCH,   /* bool: true, and not false */
+    KEY_HOSTS,    /* bool: each, and not one */
+    KEY_OPTIONAL, /* a text that may be "", but not left out, as a template would */
     KEY_WORDS,    /* a list of `least` to `most` texts */
     KEY_JOBS,     /* a list of at most `most` mappings */
     KEY_MAPPING,
@@ -39,11 +45,17 @@ enum { JOB_OR_DEFAULTS = SCOPE_JOB | SCOPE_DEFAULTS };
 
 static const struct key keys[] = {
     {"holder", SCOPE_AGENT, KEY_TEXT, AGENT(holder), 0, 0},
+    {"name", SCOPE_AGENT, KEY_TEXT, AGENT(name), 0, 0},
+    {"forget_after", SCOPE_AGENT, KEY_DURATION, AGENT(forget_after_ms), 0, 0},
     {"endpoints", SCOPE_AGENT, KEY_WORDS, BY_NAME, 1, ENDPOINTS_MAX},
     {"token_file", SCOPE_AGENT, KEY_TEXT, AGENT(token_file), 0, 0},
     {"ca_file", SCOPE_AGENT, KEY_TEXT, AGENT(ca_file), 0, 0},
     {"listen", SCOPE_AGENT, KEY_TEXT, AGENT(listen), 0, 0},
     {"log_level", SCOPE_AGENT, KEY_TEXT, BY_NAME, 0, 0},
+    {"log_format", SCOPE_AGENT, KEY_FORMAT, AGENT(logs_json), 0, 0},
+    {"watch", SCOPE_AGENT, KEY_SWITCH, AGENT(is_watched), 0, 0},
+    {"prefix", SCOPE_AGENT, KEY_OPTIONAL, BY_NAME, 0, 0},
+    {"limits", SCOPE_AGENT, KEY_MAPPING, BY_NAME, 0, 0},
     {"defaults", SCOPE_YAML_ROOT, KEY_MAPPING, BY_NAME, 0, 0},
     {"jobs", SCOPE_YAML_ROOT, KEY_JOBS, BY_NAME, 0, CONFIG_JOBS_MAX},
     {"timezone", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
@@ -53,9 +65,11 @@ static const struct key keys[] = {
     {"ttl", JOB_OR_DEFAULTS, KEY_DURATION, JOB(ttl_ms), 0, WEEK_MS},
     {"misfire", JOB_OR_DEFAULTS, KEY_MISFIRE, JOB(makes_up), 0, 0},
     {"if_blocked", JOB_OR_DEFAULTS, KEY_BLOCKED, JOB(skips_if_blocked), 0, 0},
+    {"overlap", JOB_OR_DEFAULTS, KEY_OVERLAP, JOB(may_overlap), 0, 0},
     {"retry", JOB_OR_DEFAULTS, KEY_COUNT, JOB(retry), 0, 100},
     {"wait", JOB_OR_DEFAULTS, KEY_DURATION, JOB(wait_ms), 0, WEEK_MS},
     {"jitter", JOB_OR_DEFAULTS, KEY_DURATION, JOB(jitter_ms), 0, WEEK_MS},
+    {"children", JOB_OR_DEFAULTS, KEY_CHILDREN, JOB(keeps_children), 0, 0},
     {"kill_after", JOB_OR_DEFAULTS, KEY_DURATION, JOB(kill_after_ms), 0, WEEK_MS},
     {"max_runtime", JOB_OR_DEFAULTS, KEY_DURATION, JOB(max_runtime_ms), 0, UINT64_MAX},
     {"user", JOB_OR_DEFAULTS, KEY_TEXT, JOB(user), 0, 0},
@@ -63,10 +77,23 @@ static const struct key keys[] = {
     {"retry_delay", JOB_OR_DEFAULTS, KEY_DURATION, JOB(retry_delay_ms), 0, WEEK_MS},
     {"drain", JOB_OR_DEFAULTS, KEY_DURATION, JOB(drain_ms), 0, WEEK_MS},
     {"directory", JOB_OR_DEFAULTS, KEY_TEXT, JOB(directory), 0, 0},
+    {"output", JOB_OR_DEFAULTS, KEY_OUTPUT, JOB(is_labelled), 0, 0},
+    {"report_output", JOB_OR_DEFAULTS, KEY_SWITCH, JOB(reports_output), 0, 0},
     {"shell", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
     {"on_failure", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
     {"environment", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
+    {"hosts", JOB_OR_DEFAULTS, KEY_HOSTS, JOB(is_rolling), 0, 0},
+    {"parallel", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
+    {"pause", JOB_OR_DEFAULTS, KEY_DURATION, JOB(constraints.pause_ms), 0, WEEK_MS},
+    {"on_error", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
+    {"group", JOB_OR_DEFAULTS, KEY_OPTIONAL, BY_NAME, 0, 0},
+    {"limit", JOB_OR_DEFAULTS, KEY_OPTIONAL, BY_NAME, 0, 0},
+    {"after", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
+    {"only_if", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
+    {"skip_if", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
+    {"success_codes", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
     {"schedule", SCOPE_JOB, KEY_TEXT, BY_NAME, 0, 0},
+    {"description", SCOPE_JOB, KEY_TEXT, JOB(description), 0, 0},
     {"cron", SCOPE_JOB, KEY_TEXT, JOB(cron), 0, 0},
     {"every", SCOPE_JOB, KEY_TEXT, BY_NAME, 0, 0},
     {"command", SCOPE_JOB, KEY_WORDS, BY_NAME, 1, CONFIG_ARGUMENTS_MAX},
@@ -75,11 +102,17 @@ enum { KEYS = sizeof keys / sizeof keys[0] };
 
 /* What other schedulers call these keys. */
 static const char *const synonyms[][2] = {
-    {"timeout", "max_runtime"}, {"time_limit", "max_runtime"}, {"deadline", "max_runtime"},
-    {"name", "schedule"},       {"interval", "every"},         {"retries", "retry"},
-    {"run_as", "user"},         {"username", "user"},          {"args", "command"},
-    {"token", "token_file"},    {"secret", "token_file"},      {"max_attempts", "attempts"},
-    {"cwd", "directory"},       {"workdir", "directory"},      {"script", "shell"},
+    {"timeout", "max_runtime"},  {"time_limit", "max_runtime"},
+    {"deadline", "max_runtime"}, {"name", "schedule"},
+    {"interval", "every"},       {"retries", "retry"},
+    {"run_as", "user"},          {"username", "user"},
+    {"args", "command"},         {"token", "token_file"},
+    {"secret", "token_file"},    {"max_attempts", "attempts"},
+    {"cwd", "directory"},        {"workdir", "directory"},
+    {"script", "shell"},         {"depends_on", "after"},
+    {"needs", "after"},          {"serial", "parallel"},
+    {"when", "only_if"},         {"condition", "only_if"},
+    {"unless", "skip_if"},       {"at", "cron"},
 };
 
 static const struct key *key_find(const char *name, unsigned scopes)
@@ -148,7 +181,8 @@ static bool check_shape(struct loader *loader, const struct key *key, const stru
     if (!check_kind(loader, key, value, is_list ? VALUE_LIST : VALUE_TEXT)) {
         return false;
     }
-    if (is_list ? (uint64_t)value->count < key->least : value->text[0] == 0) {
+    bool may_be_empty = key->type == KEY_OPTIONAL && !value->is_plain;
+    if (is_list ? (uint64_t)value->count < key->least : value->text[0] == 0 && !may_be_empty) {
         return loader_fail(loader, value->place, "\"%s\" is empty", key->name);
     }
     if ((uint64_t)value->count > key->most) {
@@ -173,7 +207,8 @@ bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
                 return false;
             }
             link = &value->next;
-        } else if (key->type == KEY_ANY) { /* an error would reject files that are in use */
+        } else if (strcmp(key->name, "on_failure") == 0 || strcmp(key->name, "environment") == 0) {
+            /* an error would reject files that are in use */
             loader_warn(loader, value->place, "\"%s\" appears twice: only the first one counts", key->name);
             *link = value->next;
         } else {
@@ -189,25 +224,31 @@ static bool parse_value(struct loader *loader, const struct key *key, const stru
 {
     const char *text = value->text;
     uint64_t *number = member;
-    char *end;
     switch (key->type) {
     case KEY_DURATION:
         return duration_parse(text, number) ||
                loader_fail(loader, value->place, "%s: \"%.60s\" isn't a duration, such as 90s, 10m or 1h30m", key->name,
                            text);
     case KEY_COUNT:
-        *number = strtoull(text, &end, 10);
-        return (isdigit((unsigned char)text[0]) && *end == 0 && *number >= key->least && *number <= key->most) ||
+        return (value_parse_count(value, key->most, number) && *number >= key->least) ||
                loader_fail(loader, value->place, "%s: \"%.60s\" isn't a number from %d to %d", key->name, text,
                            (int)key->least, (int)key->most);
     case KEY_MISFIRE:
-        *(bool *)member = strcmp(text, "run") == 0;
-        return *(bool *)member || strcmp(text, "skip") == 0 ||
-               loader_fail(loader, value->place, "%s: \"%.60s\" is neither skip nor run", key->name, text);
+        return value_parse_choice(loader, value, "skip", "run", member);
     case KEY_BLOCKED:
-        *(bool *)member = strcmp(text, "skip") == 0;
-        return *(bool *)member || strcmp(text, "wait") == 0 ||
-               loader_fail(loader, value->place, "%s: \"%.60s\" is neither wait nor skip", key->name, text);
+        return value_parse_choice(loader, value, "wait", "skip", member);
+    case KEY_OVERLAP:
+        return value_parse_choice(loader, value, "forbid", "allow", member);
+    case KEY_CHILDREN:
+        return value_parse_choice(loader, value, "stop", "keep", member);
+    case KEY_OUTPUT:
+        return value_parse_choice(loader, value, "raw", "labelled", member);
+    case KEY_FORMAT:
+        return value_parse_choice(loader, value, "text", "json", member);
+    case KEY_HOSTS:
+        return value_parse_choice(loader, value, "one", "each", member);
+    case KEY_SWITCH:
+        return value_parse_choice(loader, value, "false", "true", member);
     default:
         *(const char **)member = text;
         return true;
@@ -254,11 +295,38 @@ struct baton_options config_client_options(const struct config *config)
     };
 }
 
+/* The file's values become the agent's own, so that `baton run` gets them as arguments and no job inherits them. */
+static bool apply_client_file(struct loader *loader, struct baton_options *options)
+{
+    struct config *config = loader->config;
+    struct client_file *file = &config->client_file;
+    const struct config *previous = loader->options->previous;
+    bool was_used = previous != NULL && previous->client_file.state == CLIENT_FILE_USED;
+    bool is_complete = options->token_file != NULL && options->ca_file != NULL;
+    if (!client_file_apply(file, options) || (was_used && !is_complete && file->state == CLIENT_FILE_INVALID)) {
+        return loader_fail(loader, loader->file, "%s", file->why);
+    }
+    if (was_used && options->endpoints == NULL) {
+        return loader_fail(loader, loader->file, "client file %.300s is gone: restore it, or give endpoints",
+                           previous->client_file.path);
+    }
+    if (file->state == CLIENT_FILE_INVALID) {
+        loader_warn(loader, loader->file, "ignoring the %s", file->why);
+    }
+    config->endpoints = options->endpoints == file->endpoints ? file->endpoints : config->endpoints;
+    config->token_file = options->token_file == file->token_file ? file->token_file : config->token_file;
+    config->ca_file = options->ca_file == file->ca_file ? file->ca_file : config->ca_file;
+    return true;
+}
+
 /* libbaton validates its options without a connection. Its message begins with the name of the wrong one. */
 static bool read_client(struct loader *loader, const struct value *mapping)
 {
     struct config *config = loader->config;
     struct baton_options options = config_client_options(config);
+    if (!apply_client_file(loader, &options)) {
+        return false;
+    }
     struct baton *client = NULL;
     struct baton_result result;
     bool is_open = client_open_patient(&options, &client, &result) == BATON_OK;
@@ -293,6 +361,7 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping)
     struct config *config = loader->config;
     config->listen = CONFIG_LISTEN;
     config->log_level = LOG_INFO;
+    config->is_watched = loader->options->format != CONFIG_YAML;
     for (const struct value *value = mapping->first; value != NULL; value = value->next) {
         const struct key *key = key_find(value->key, SCOPE_AGENT);
         if (key != NULL && key->offset != BY_NAME && !parse_value(loader, key, value, (char *)config + key->offset)) {
@@ -316,5 +385,6 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping)
                            listen->text, CONFIG_LISTEN);
     }
     const struct value *endpoints = value_get(mapping, "endpoints");
-    return (endpoints == NULL || read_endpoints(config, endpoints)) && read_client(loader, mapping);
+    return (endpoints == NULL || read_endpoints(config, endpoints)) && read_client(loader, mapping) &&
+           identity_read(loader, mapping) && limits_read(loader, value_get(mapping, "limits"));
 }

@@ -1,6 +1,7 @@
 /* Memory, messages and values. */
 #include "agent/config/loader.h"
 
+#include <ctype.h>
 #include <stdalign.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -66,6 +67,7 @@ bool loader_fail(struct loader *loader, struct place place, const char *format, 
 {
     va_list arguments;
     va_start(arguments, format);
+    loader->failed = place;
     render(loader->why, place, "", format, arguments);
     va_end(arguments);
     return false;
@@ -120,4 +122,42 @@ const struct value *value_or_default(const struct value *job, const struct value
 bool value_is_null(const struct value *value)
 {
     return value->is_plain && (strcmp(value->text, "~") == 0 || strcasecmp(value->text, "null") == 0);
+}
+
+bool value_is_off(const struct value *value)
+{
+    return value == NULL || (value->text != NULL && (value->text[0] == 0 || value_is_null(value)));
+}
+
+bool value_parse_count(const struct value *value, uint64_t most, uint64_t *count)
+{
+    char *end;
+    if (value->text == NULL || !isdigit((unsigned char)value->text[0])) {
+        return false;
+    }
+    *count = strtoull(value->text, &end, 10);
+    return *end == 0 && *count <= most;
+}
+
+bool value_parse_choice(struct loader *loader, const struct value *value, const char *off, const char *on, bool *is_on)
+{
+    *is_on = strcasecmp(value->text, on) == 0;
+    return *is_on || strcasecmp(value->text, off) == 0 ||
+           loader_fail(loader, value->place, "%s: \"%.60s\" is neither %s nor %s", value->key, value->text, off, on);
+}
+
+bool value_as_list(struct loader *loader, const struct value *value, struct value *list)
+{
+    if (value->text == NULL) {
+        *list = *value;
+        return value->words != NULL ||
+               loader_fail(loader, value->place, "\"%s\" has to be a value, or a list such as [a, b]", value->key);
+    }
+    *list = (struct value){.kind = VALUE_LIST};
+    char *rest = config_arena_copy(&loader->arena, value->text);
+    bool has_memory = rest != NULL;
+    for (const char *word; has_memory && (word = strsep(&rest, "[], \t")) != NULL;) {
+        has_memory = word[0] == 0 || value_add(loader, list, NULL, word, value->place.line) != NULL;
+    }
+    return has_memory;
 }

@@ -1,7 +1,7 @@
 /* loader: what the files of this folder share while a configuration is loaded.
  *
  *     yaml_file.c ────┐   values: key, text,    ┌─ keys.c   the table of keys; the agent's own settings
- *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with command.c, variables.c, zones.c
+ *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with command.c, constraints.c, …
  *
  * The first error ends the load. A function that returns false or NULL has either set the message or run out of memory. */
 #ifndef BATON_AGENT_CONFIG_LOADER_H
@@ -10,6 +10,7 @@
 #include "agent/config/config.h"
 
 #define COMMAND_HINT "write [program, argument, ...], or use \"shell\" for a shell line"
+#define ID_RULE      "1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit"
 
 struct place {
     const char *file;
@@ -31,9 +32,15 @@ struct value {
 };
 
 struct loader {
+    const struct config_options *options;
     struct config *config;
     struct place file;
+    const struct config_file *source; /* the file that is being read */
+    struct value *settings;           /* collects the agent's keys in the first pass over crontabs; else NULL */
+    struct place failed;              /* of the last error */
+    const char *line_error;           /* the summary of an error that costs a crontab only one line; else NULL */
     int64_t now_s;
+    bool has_warned_of_mailer;
     char *why;                  /* CONFIG_WHY_BYTES */
     struct config_arena *arena; /* freed when the load ends */
     void *schedules;            /* tsearch tree of the jobs' `schedule` values */
@@ -74,6 +81,14 @@ void loader_warn(struct loader *loader, struct place place, const char *format, 
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line);
 struct value *value_get(const struct value *mapping, const char *key); /* NULL: no such key, or no mapping */
 bool value_is_null(const struct value *value);                         /* an unquoted null or ~ */
+bool value_is_off(const struct value *value); /* absent, null or empty, which turns a default off */
+
+/* A decimal number up to `most`. It sets no message. */
+bool value_parse_count(const struct value *value, uint64_t most, uint64_t *count);
+/* In any letter case: YAML and its generators also write True and TRUE. */
+bool value_parse_choice(struct loader *loader, const struct value *value, const char *off, const char *on, bool *is_on);
+/* Of a list of texts, or of one text with commas, as a crontab has it. */
+bool value_as_list(struct loader *loader, const struct value *value, struct value *list);
 
 /* A job's own value, else the default. */
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key);
@@ -93,27 +108,82 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping);
 bool keys_read_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                    struct config_job *job);
 
-/* ---- variables.c, zones.c, command.c, job.c ---- */
+/* ---- constraints.c, limits.c, parents.c ---- */
+
+const char *id_read(struct loader *loader, const char *key, const struct value *value); /* with the prefix */
+
+/* After keys_read_job. A rolling job gets this host's schedule. */
+bool constraints_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      struct config_job *job);
+
+/* The values may be NULL. */
+bool limits_read(struct loader *loader, const struct value *mapping);
+bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job);
+
+/* Both follow the last job. Defaults for rolling jobs are an error in a file without such a job. */
+bool constraints_check_defaults(struct loader *loader, const struct value *defaults);
+bool parents_resolve(struct loader *loader);
+
+/* ---- identity.c, variables.c, command.c, job.c ---- */
+
+/* Checks the agent's `name`, `prefix` and `forget_after`, gives them their defaults, and sets the path. */
+bool identity_read(struct loader *loader, const struct value *mapping);
 
 bool variables_add(struct loader *loader, const struct config_variable **list, const char *name, const char *value);
 
 /* Adds the entries of an `environment` value, which may be NULL. */
 bool variables_read(struct loader *loader, const struct config_variable **list, const struct value *mapping);
 
-/* Reads each zone once. `source` is the value that names it, for messages. */
-const struct zone *zones_get(struct loader *loader, const char *name, const struct value *source);
-
 /* Looks each user up once; the loader owns the result. `name` is a job's `user` value. */
 const struct user *accounts_get(struct loader *loader, const struct value *name);
 
-/* Sets the job's environment, command and on_failure, and checks them with its user and directory. */
+/* Sets the job's environment, commands and success codes, and checks them with its user and directory. */
 bool command_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                   const char *crontab_command, struct config_job *job);
+
+/* False until parents_resolve for a job that takes its parent's. */
+static inline bool job_has_timetable(const struct config_job *job)
+{
+    return job->cron != NULL || job->timetable.every_s != 0;
+}
+
+/* Once the job has its timetable. Sets `needs_ms`, and the default window of @at. */
+bool job_check_times(struct loader *loader, struct config_job *job);
 
 /* Appends a job to the configuration; the result is valid until the next call. The job inherits `variables`.
  * `crontab_command` is the shell line of a crontab's job, in the configuration's arena; NULL for a YAML job. */
 struct config_job *job_read(struct loader *loader, struct value *mapping, const struct value *defaults,
                             const struct config_variable *variables, const char *crontab_command);
+
+bool job_is_defined(const struct loader *loader, const char *id);            /* without the prefix */
+void identity_make_absolute(const char *path, char *absolute);               /* PATH_MAX bytes */
+bool identity_read_prefix(struct loader *loader, const struct value *value); /* NULL: BATON_PREFIX */
+
+/* ---- files.c, crontabs.c, crontab_parts.c ---- */
+
+bool files_read(const struct config_options *options, struct config_files *files); /* close them even if it fails */
+const struct config_file *files_find(const struct config_files *files, const char *absolute);
+bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old);
+void files_close(struct config_files *files);
+
+bool crontabs_read(struct loader *loader, const struct config_files *files);
+/* Collects a file's agent keys in the first pass, and applies its prefix in the second. */
+bool crontabs_add_settings(struct loader *loader, const struct value *agent);
+/* Refuses a setting through which a user's own crontab would affect others. */
+bool crontabs_check_rights(struct loader *loader, int line, const char *key);
+/* Appends a placeholder job. */
+bool crontabs_add_problem(struct loader *loader, int line, const char *summary, const char *error);
+
+/* ---- mailer.c, settings.c ---- */
+
+const char *mailer_find(struct loader *loader); /* sendmail, on the agent's PATH or where cron has it; NULL: none */
+
+/* Like value_add, but `endpoints` becomes a list and `limits` a mapping. */
+bool settings_add(struct loader *loader, struct value *mapping, const char *key, const char *text, int line);
+/* Adds each --set of SCOPE_AGENT or of SCOPE_DEFAULTS, unless `mapping` has its key. */
+bool settings_add_options(struct loader *loader, struct value *mapping, enum scope scope);
+/* Before any file is read, so that none is blamed for a wrong --set. */
+bool settings_check_options(struct loader *loader);
 
 /* ---- the formats; a zero byte follows the `len` bytes of `text` ---- */
 

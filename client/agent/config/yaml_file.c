@@ -107,6 +107,12 @@ static bool read_value(struct reader *reader, struct value *parent, const char *
         return false;
     }
     value->is_plain = value->text != NULL && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
+    bool is_check = key != NULL && (strcmp(key, "only_if") == 0 || strcmp(key, "skip_if") == 0);
+    if (is_check && value->text != NULL && reader->event.data.scalar.tag != NULL &&
+        reader->event.data.scalar.tag[0] == '!') {
+        reject(reader, line,
+               "YAML drops a leading !, which would invert the check: put the whole shell line in quotes");
+    }
     return reader->event.type == YAML_SEQUENCE_START_EVENT  ? read_list(reader, value)
            : reader->event.type == YAML_MAPPING_START_EVENT ? read_mapping(reader, value)
                                                             : true;
@@ -129,13 +135,26 @@ static bool read_stream(struct reader *reader, struct value *stream)
     return reader->parser.error == YAML_NO_ERROR;
 }
 
+/* A watched file may end in "jobs:" until its first job is appended. Where there were jobs, that is more likely a truncation. */
+static bool accept_bare_jobs(struct loader *loader, const struct value *root)
+{
+    struct value *jobs = value_get(root, "jobs");
+    const struct config *previous = loader->options->previous;
+    if (jobs == NULL || !jobs->is_plain || jobs->text[0] != 0 || value_get(root, "watch") == NULL) {
+        return true;
+    }
+    jobs->kind = VALUE_LIST;
+    return previous == NULL || previous->job_count == 0 ||
+           loader_fail(loader, jobs->place, "\"jobs\" is empty: to remove all jobs, write jobs: []");
+}
+
 static bool read_root(struct loader *loader, struct value *root)
 {
     if (root == NULL || root->kind != VALUE_MAPPING) {
         return loader_fail(loader, loader->file, "the file %s",
                            root == NULL ? "is empty" : "has to be keys with values");
     }
-    if (!keys_check(loader, root, SCOPE_AGENT | SCOPE_YAML_ROOT)) {
+    if (!accept_bare_jobs(loader, root) || !keys_check(loader, root, SCOPE_AGENT | SCOPE_YAML_ROOT)) {
         return false;
     }
     struct value *defaults = value_get(root, "defaults");
@@ -144,14 +163,18 @@ static bool read_root(struct loader *loader, struct value *root)
     if (jobs == NULL) {
         return loader_fail(loader, root->place, "\"jobs\" is missing");
     }
+    defaults = defaults != NULL ? defaults : value_add(loader, root, "defaults", NULL, 0);
+    if (defaults == NULL || !settings_add_options(loader, root, SCOPE_AGENT) ||
+        !settings_add_options(loader, defaults, SCOPE_DEFAULTS)) {
+        return false;
+    }
     /* Like every default, the variables are checked only if a job uses them. */
-    bool is_valid = (defaults == NULL || keys_check(loader, defaults, SCOPE_DEFAULTS)) &&
-                    keys_read_agent(loader, root) &&
+    bool is_valid = keys_check(loader, defaults, SCOPE_DEFAULTS) && keys_read_agent(loader, root) &&
                     (jobs->count == 0 || variables_read(loader, &variables, value_get(defaults, "environment")));
     for (struct value *job = jobs->first; is_valid && job != NULL; job = job->next) {
         is_valid = job_read(loader, job, defaults, variables, NULL) != NULL;
     }
-    return is_valid;
+    return is_valid && constraints_check_defaults(loader, defaults) && parents_resolve(loader);
 }
 
 bool yaml_file_read(struct loader *loader, const char *text, size_t len)

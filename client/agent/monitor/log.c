@@ -1,85 +1,26 @@
 #include "agent/monitor/log.h"
 
 #include <inttypes.h>
-#include <limits.h>
-#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
+
+#include "output/log_line.h"
+#include "output/log_queue.h"
 
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
 
-/* What a pipe that is writable takes in one piece. */
-struct line {
-    char text[PIPE_BUF];
-    size_t len;
-};
+/* Precedes the digits of LOG_NUMBER, which JSON has without quotes. */
+#define NUMBER_MARK '\x01'
 
-/* Leaves room for the end. */
-static void line_add(struct line *line, char byte)
+static void add_field(struct log_line *line, const char *name, const char *value)
 {
-    if (line->len < sizeof line->text - 2) {
-        line->text[line->len++] = byte;
+    bool is_marked = value != NULL && value[0] == NUMBER_MARK && value[1] != 0;
+    if (is_marked && value[1 + strspn(value + 1, "-0123456789")] == 0) {
+        log_line_add_literal(line, name, value + 1);
+    } else {
+        log_line_add(line, name, value);
     }
-}
-
-static void line_add_text(struct line *line, const char *text)
-{
-    while (*text != 0) {
-        line_add(line, *text++);
-    }
-}
-
-/* In quotes when it has to be; control bytes become \xNN, so that a line stays one. */
-static void line_add_value(struct line *line, const char *value)
-{
-    bool is_plain = value[0] != 0;
-    for (const char *at = value; *at != 0; at++) {
-        is_plain = is_plain && *at != ' ' && *at != '"' && *at != '=' && (unsigned char)*at > 31 && *at != 127;
-    }
-    if (is_plain) {
-        line_add_text(line, value);
-        return;
-    }
-    line_add(line, '"');
-    for (const char *at = value; *at != 0; at++) {
-        if ((unsigned char)*at < 32 || *at == 127) {
-            char escaped[8];
-            (void)snprintf(escaped, sizeof escaped, "\\x%02x", (unsigned char)*at);
-            line_add_text(line, escaped);
-            continue;
-        }
-        if (*at == '"' || *at == '\\') {
-            line_add(line, '\\');
-        }
-        line_add(line, *at);
-    }
-    line_add(line, '"');
-}
-
-static void line_begin(struct line *line, enum log_level level)
-{
-    struct timespec now = {0};
-    struct tm tm;
-    char text[64] = "";
-    (void)clock_gettime(CLOCK_REALTIME, &now);
-    if (gmtime_r(&now.tv_sec, &tm) != NULL) {
-        (void)strftime(text, sizeof text, "time=%Y-%m-%dT%H:%M:%S", &tm);
-    }
-    line_add_text(line, text);
-    (void)snprintf(text, sizeof text, ".%03dZ level=", (int)(now.tv_nsec / 1000000));
-    line_add_text(line, text);
-    line_add_text(line, level_names[level]);
-    line_add_text(line, " msg=");
-}
-
-static bool line_write(struct line *line)
-{
-    struct pollfd writable = {.fd = STDERR_FILENO, .events = POLLOUT};
-    line->text[line->len++] = '\n';
-    return poll(&writable, 1, 0) == 1 && write(STDERR_FILENO, line->text, line->len) == (ssize_t)line->len;
 }
 
 void log_event(struct log *log, enum log_level level, const char *message, ...)
@@ -87,33 +28,44 @@ void log_event(struct log *log, enum log_level level, const char *message, ...)
     if (level > log->level) {
         return;
     }
-    struct line line = {.len = 0};
-    line_begin(&line, level);
-    line_add_value(&line, message);
+    struct log_line line;
+    log_line_begin(&line, log->is_json, level_names[level]);
+    log_line_add(&line, "msg", message);
+    const char *schedule = NULL;
+    bool has_source = false;
     va_list fields;
     va_start(fields, message);
     for (const char *name; (name = va_arg(fields, const char *)) != NULL;) {
         const char *value = va_arg(fields, const char *);
-        if (value != NULL) {
-            line_add(&line, ' ');
-            line_add_text(&line, name);
-            line_add(&line, '=');
-            line_add_value(&line, value);
-        }
+        add_field(&line, name, value);
+        schedule = strcmp(name, "schedule") == 0 ? value : schedule;
+        has_source = has_source || strcmp(name, "source") == 0;
     }
     va_end(fields);
-    if (log->dropped > 0) {
-        char text[48];
-        (void)snprintf(text, sizeof text, " lines_dropped=%" PRIu64, log->dropped);
-        line_add_text(&line, text);
+    if (schedule != NULL && !has_source && log->describe != NULL) {
+        log->describe(log->context, schedule, &line);
     }
-    log->dropped = line_write(&line) ? 0 : log->dropped + 1;
+    add_field(&line, "lines_dropped", log->dropped > 0 ? LOG_NUMBER(log->dropped) : NULL);
+    log_line_end(&line);
+    log->dropped = log_queue_add(line.text, line.len) ? 0 : log->dropped + 1;
 }
 
 const char *log_render_number(int64_t number, char text[24])
 {
-    (void)snprintf(text, 24, "%" PRId64, number);
+    (void)snprintf(text, 24, "%c%" PRId64, NUMBER_MARK, number);
     return text;
+}
+
+void log_complaint(void *context, const char *level, const char *text)
+{
+    enum log_level parsed = LOG_ERROR;
+    (void)log_level_parse(level, &parsed);
+    log_event(context, parsed, text, NULL);
+}
+
+void log_flush(void)
+{
+    log_queue_flush(LOG_QUEUE_EXIT_MS);
 }
 
 bool log_level_parse(const char *text, enum log_level *level)

@@ -1,10 +1,12 @@
-/* Each job's timetable is declared once per configuration, and again for a restored cluster. It is not repeated otherwise:
- * the latest declaration wins, so two hosts with different files would overwrite each other forever. */
+/* Each job's timetable is declared once per configuration, and again for a restored cluster. The latest declaration
+ * wins, so two hosts with different files would overwrite each other forever if they repeated theirs. When a heartbeat's response
+ * asks for the timetables, they are therefore sent with "replace": false. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/sync/sync_private.h"
+#include "lib/acquire.h"
 #include "lib/call.h"
 #include "lib/random.h"
 #include "lib/result.h"
@@ -15,7 +17,7 @@ enum {
     BLOCKED_MS = 10000,   /* when no declaration can succeed, as before an upgrade */
     REFUSED_MS = 300000,  /* when this one can't */
     LONE_FAILURES = 4,    /* in a row, so more than an election lies between the first and the last */
-    PATH_BYTES = 4 * BATON_NAME_MAX + 64,
+    PATH_BYTES = 5 * BATON_NAME_MAX + 64,
 };
 
 /* ---- what is declared, and what is withdrawn ---- */
@@ -103,6 +105,7 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
         declarations->list[declarations->count++] =
             (struct declaration){.schedule = json_object_iter_key(at),
                                  .body = json_object_get(entry, "body"),
+                                 .details = json_object_get(entry, "details"),
                                  .since_s = json_integer_value(json_object_get(entry, "since_s"))};
     }
     declarations->paused_until_ms = 0;
@@ -122,11 +125,19 @@ void declarations_withdraw(struct sync *sync, const json_t *schedules)
     state_save(sync, holder);
 }
 
-void declarations_repeat(struct sync *sync)
+void declarations_confirm(struct sync *sync)
 {
     for (size_t i = 0; i < sync->declarations.count; i++) {
         sync->declarations.list[i].due_ms = 0;
         sync->declarations.list[i].is_unmarked = false;
+    }
+}
+
+void declarations_repeat(struct sync *sync)
+{
+    declarations_confirm(sync);
+    for (size_t i = 0; i < sync->declarations.count; i++) {
+        sync->declarations.list[i].is_accepted = false;
     }
 }
 
@@ -267,24 +278,57 @@ static json_t *body_without_marker(const json_t *body)
     return copy;
 }
 
-/* A node of 0.4.0 rejects the DST marker, so it gets the expression without. Once the service is upgraded, the next acquire
- * adds the marker. */
+/* `body` is decref'd. *timetable is replaced by the response. */
+static void put_body(struct sync *sync, const char *path, json_t *body, json_t **timetable, struct baton_result *result)
+{
+    struct baton_call call = {.method = "PUT", .path = path, .body = body, .may_repeat = true, .is_one_round = true};
+    json_decref(*timetable);
+    (void)baton_call(sync->client, &call, timetable, result);
+    json_decref(body);
+}
+
+static json_t *body_with_details(const struct declaration *declaration)
+{
+    json_t *body = json_copy(declaration->body);
+    (void)json_object_update(body, declaration->details);
+    if (declaration->is_accepted) {
+        (void)json_object_set_new(body, "replace", json_false());
+    }
+    return body;
+}
+
+/* A node of 0.4.0 rejects the details and the DST marker, so it gets the timetable without. Both follow after the upgrade, when
+ * the first heartbeat is accepted. */
 static bool put_timetable(struct sync *sync, const char *path, struct declaration *declaration, json_t **timetable,
                           struct baton_result *result)
 {
-    struct baton_call call = {
-        .method = "PUT", .path = path, .body = declaration->body, .may_repeat = true, .is_one_round = true};
-    bool is_accepted = baton_call(sync->client, &call, timetable, result) == BATON_OK;
+    bool may_take_details = sync->news.state != HEARTBEAT_UNSUPPORTED;
+    if (may_take_details) {
+        put_body(sync, path, body_with_details(declaration), timetable, result);
+    }
+    if (!may_take_details || strcmp(result->code, "unknown_field") == 0) {
+        put_body(sync, path, json_incref(declaration->body), timetable, result);
+    }
     json_t *unmarked = result->http_status == 400 ? body_without_marker(declaration->body) : NULL;
     if (unmarked != NULL) {
-        json_decref(*timetable);
-        *timetable = NULL;
-        call.body = unmarked;
-        is_accepted = baton_call(sync->client, &call, timetable, result) == BATON_OK;
+        put_body(sync, path, unmarked, timetable, result);
     }
+    bool is_accepted = result->status == BATON_OK;
     declaration->is_unmarked = is_accepted && unmarked != NULL;
-    json_decref(unmarked);
+    declaration->is_accepted = declaration->is_accepted || is_accepted;
     return is_accepted;
+}
+
+static void report_rejection(struct sync *sync, struct declaration *declaration, const struct baton_result *result)
+{
+    char problem[512];
+    (void)snprintf(problem, sizeof problem, "%s: %.430s",
+                   acquire_awaits_upgrade(declaration->body, result)
+                       ? "the job does not start until all nodes of the service are upgraded"
+                       : "the declaration was rejected",
+                   result->text);
+    answer(sync, declaration, -1, problem);
+    declaration->due_ms = run_boot_ms() + REFUSED_MS;
 }
 
 static void declare(struct sync *sync, struct declaration *declaration)
@@ -303,18 +347,34 @@ static void declare(struct sync *sync, struct declaration *declaration)
     }
     json_t *timetable = NULL;
     bool is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
-    if (is_accepted || !pause_if_general(sync, &result)) {
+    if (is_accepted || acquire_awaits_upgrade(declaration->body, &result) || !pause_if_general(sync, &result)) {
         clear_failures(&sync->declarations);
         if (is_accepted) {
             take_timetable(sync, declaration, timetable);
         } else {
-            char problem[512];
-            (void)snprintf(problem, sizeof problem, "the declaration was rejected: %.470s", result.text);
-            answer(sync, declaration, -1, problem);
-            declaration->due_ms = run_boot_ms() + REFUSED_MS;
+            report_rejection(sync, declaration, &result);
         }
     }
     json_decref(timetable);
+}
+
+/* With the agent's name, the declaration stays if another agent of the host has the job. A node of 0.4.0 rejects the name. */
+static void delete_timetable(struct sync *sync, const json_t *pair, struct baton_result *result)
+{
+    char *holder = baton_call_escape(json_string_value(json_array_get(pair, 0)));
+    char path[PATH_BYTES];
+    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
+    if (holder == NULL) {
+        (void)result_set(result, BATON_UNAVAILABLE, "out of memory");
+        return;
+    }
+    (void)snprintf(path, sizeof path, "/schedules/%s/timetable?holder=%s&agent=%s",
+                   json_string_value(json_array_get(pair, 1)), holder, sync->listing.agent);
+    free(holder);
+    if (baton_call(sync->client, &call, NULL, result) != BATON_OK && result->http_status == 400) {
+        *strrchr(path, '&') = 0;
+        (void)baton_call(sync->client, &call, NULL, result);
+    }
 }
 
 static void withdraw_first(struct sync *sync)
@@ -322,15 +382,8 @@ static void withdraw_first(struct sync *sync)
     json_t *withdrawals = sync->declarations.withdrawals;
     const json_t *pair = json_array_get(withdrawals, 0);
     const char *schedule = json_string_value(json_array_get(pair, 1));
-    char *holder = baton_call_escape(json_string_value(json_array_get(pair, 0)));
-    char path[PATH_BYTES];
-    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
-    struct baton_result result = {.status = BATON_UNAVAILABLE, .text = "out of memory"};
-    if (holder != NULL) {
-        (void)snprintf(path, sizeof path, "/schedules/%s/timetable?holder=%s", schedule, holder);
-        (void)baton_call(sync->client, &call, NULL, &result);
-        free(holder);
-    }
+    struct baton_result result;
+    delete_timetable(sync, pair, &result);
     if (result.status != BATON_OK && result.http_status != 404) {
         if (pause_if_general(sync, &result)) {
             return;

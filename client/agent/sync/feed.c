@@ -1,19 +1,21 @@
 /* The event stream, and the list of triggers. A `triggered` event only prompts a look at the list, which is the truth: the
- * event may be a replay. The list is also polled, since a node may refuse the stream and a proxy may buffer it. */
+ * event may be a replay. A node may refuse the stream and a proxy may buffer it, so the responses to heartbeats
+ * bring the triggers too. Without heartbeats the list is polled. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "agent/sync/pace.h"
 #include "agent/sync/sync_private.h"
 #include "lib/random.h"
+#include "lib/response.h"
 #include "lib/result.h"
 
 enum {
     POLL_MS = 10000, /* without a stream */
     POLL_STREAMING_MS = 60000,
     POLL_RETRY_MS = 2000,
-    RETRY_FIRST_MS = 500, /* doubled for each round over the endpoints */
-    RETRY_DOUBLINGS = 6,
     CONNECT_MS = 2000,
     LASTING_MS = 30000,       /* a stream that lived so long was a good one */
     WITHOUT_LEADER_MS = 5000, /* an election takes less */
@@ -21,7 +23,7 @@ enum {
 
 static uint64_t in_about_ms(uint64_t ms)
 {
-    return run_boot_ms() + ms * 3 / 4 + random_below(ms / 2 + 1);
+    return run_boot_ms() + pace_about_ms(ms, random_below(UINT32_MAX));
 }
 
 static bool is_ours(const struct sync *sync, const char *schedule)
@@ -46,7 +48,7 @@ static void take_reset(struct sync *sync, const json_t *data)
     }
     feed->has_generation = true;
     feed->generation = generation;
-    feed->poll_ms = 0;
+    feed->list_ms = 0;
     (void)snprintf(feed->last_id, sizeof feed->last_id, "%" PRIu64 "-%" PRIu64 "-0", generation, index);
 }
 
@@ -65,7 +67,7 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
     } else if (strcmp(kind, "leader") == 0) {
         feed->open_ms = json_is_string(json_object_get(data, "leader")) ? SYNC_NEVER : in_about_ms(WITHOUT_LEADER_MS);
     } else if (is_ours(sync, schedule) && strcmp(kind, "triggered") == 0) {
-        feed->poll_ms = 0;
+        feed->list_ms = 0;
     } else if (is_ours(sync, schedule) && sync_notice_parse(SYNC_CLOSED, schedule, data, &notice)) {
         sync_notify(sync, &notice);
     }
@@ -79,7 +81,7 @@ static bool take_bytes(void *context, const char *bytes, size_t len)
     if (!feed->is_heard) {
         feed->is_heard = true;
         feed->open_ms = feed->stream.leader[0] != 0 ? SYNC_NEVER : in_about_ms(WITHOUT_LEADER_MS);
-        feed->poll_ms = 0;
+        feed->list_ms = 0;
     }
     return event_stream_feed(&feed->parser, bytes, len);
 }
@@ -119,6 +121,18 @@ static void stream_open(struct sync *sync)
     (void)exchange_begin(sync->client, feed->endpoint, &feed->stream); /* else it has ended at once */
 }
 
+/* For a stream that has ended. */
+static uint64_t stream_pause_ms(struct sync *sync)
+{
+    struct feed *feed = &sync->feed;
+    json_t *problem = response_take_json(&feed->stream);
+    const struct pace_stream last = {.rounds = feed->failures / (unsigned)sync->client->n_endpoints,
+                                     .is_refused = result_has_string(problem, "code", "overloaded"),
+                                     .has_heartbeats = sync->news.state == HEARTBEAT_ACCEPTED};
+    json_decref(problem);
+    return feed->stream.retry_after_ms + pace_stream_ms(&last, random_below(UINT32_MAX));
+}
+
 static void stream_tend(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
@@ -130,9 +144,8 @@ static void stream_tend(struct sync *sync)
         return;
     }
     feed->failures = run_boot_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
-    size_t rounds = feed->failures++ / sync->client->n_endpoints;
-    feed->open_ms = feed->stream.retry_after_ms +
-                    in_about_ms((uint64_t)RETRY_FIRST_MS << (rounds < RETRY_DOUBLINGS ? rounds : RETRY_DOUBLINGS));
+    feed->open_ms = run_boot_ms() + stream_pause_ms(sync);
+    feed->failures++;
     uint64_t poll_ms = in_about_ms(POLL_MS);
     feed->poll_ms = poll_ms < feed->poll_ms ? poll_ms : feed->poll_ms;
     stream_close(sync);
@@ -181,7 +194,13 @@ void feed_reset(struct sync *sync)
     stream_close(sync);
     sync->feed.failures = 0;
     sync->feed.open_ms = 0;
-    sync->feed.poll_ms = 0;
+    sync->feed.list_ms = 0;
+}
+
+static uint64_t list_due_ms(const struct sync *sync)
+{
+    bool polls = sync->news.state != HEARTBEAT_ACCEPTED || sync->news.has_more_triggers || !sync->listing.is_complete;
+    return MIN(sync->feed.list_ms, polls ? sync->feed.poll_ms : SYNC_NEVER);
 }
 
 uint64_t feed_work(struct sync *sync)
@@ -192,14 +211,14 @@ uint64_t feed_work(struct sync *sync)
         feed_reset(sync);
         return SYNC_NEVER;
     }
-    if (declarations->failures == 0 && run_boot_ms() >= feed->poll_ms) {
-        /* Set first, since an event may ask for the next poll while this one is under way. */
-        uint64_t next_ms = feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
+    if (declarations->failures == 0 && run_boot_ms() >= list_due_ms(sync)) {
+        feed->list_ms = SYNC_NEVER; /* first, since an event may ask for the next list while this one is under way */
+        feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
         struct baton_result result;
-        if (list_triggers(sync, &result) == BATON_UNAVAILABLE && feed->poll_ms == next_ms) {
-            feed->poll_ms = result.remaining_ms + in_about_ms(POLL_RETRY_MS);
+        if (list_triggers(sync, &result) == BATON_UNAVAILABLE && feed->list_ms == SYNC_NEVER) {
+            feed->list_ms = feed->poll_ms = result.remaining_ms + in_about_ms(POLL_RETRY_MS);
         }
     }
     stream_tend(sync);
-    return declarations->failures > 0 || feed->open_ms < feed->poll_ms ? feed->open_ms : feed->poll_ms;
+    return declarations->failures > 0 ? feed->open_ms : MIN(feed->open_ms, list_due_ms(sync));
 }

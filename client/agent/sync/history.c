@@ -4,6 +4,7 @@
 
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
+#include "time/datetime.h"
 
 static enum baton_status get(struct sync *sync, const char *schedule, const char *rest, json_t **response,
                              struct baton_result *result)
@@ -20,8 +21,8 @@ static int64_t earliest_s(const json_t *list)
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *entry = json_array_get(list, i);
         int64_t at_s;
-        if (run_time_parse(result_string(entry, "occurrence"), &at_s) ||
-            run_time_parse(result_string(entry, "acquired_at"), &at_s)) {
+        if (datetime_parse(result_string(entry, "occurrence"), &at_s) ||
+            datetime_parse(result_string(entry, "acquired_at"), &at_s)) {
             found_s = at_s < found_s ? at_s : found_s;
         }
     }
@@ -41,6 +42,19 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
     }
 }
 
+static void notify_last_success(struct sync *sync, const char *schedule, const json_t *firings)
+{
+    size_t i = 0;
+    while (result_has_string(json_array_get(firings, i), "state", "open")) {
+        i++;
+    }
+    struct sync_notice notice;
+    if (sync_notice_parse(SYNC_FINISHED, schedule, json_array_get(firings, i), &notice) &&
+        strcmp(notice.state, "succeeded") == 0) {
+        sync_notify(sync, &notice);
+    }
+}
+
 /* For a schedule with an empty ledger. Its timetable may have just been declared, so it counts from its first firing on. */
 static enum baton_status find_known_since(struct sync *sync, const char *schedule, int64_t *since_s,
                                           struct baton_result *result)
@@ -54,7 +68,7 @@ static enum baton_status find_known_since(struct sync *sync, const char *schedul
     }
     int64_t next_s;
     status = get(sync, schedule, "/timetable", &response, result);
-    if (run_time_parse(result_string(response, "next_at"), &next_s) && next_s < *since_s) {
+    if (datetime_parse(result_string(response, "next_at"), &next_s) && next_s < *since_s) {
         *since_s = next_s;
     }
     json_decref(response);
@@ -74,6 +88,7 @@ enum baton_status history_read(struct sync *sync, const char *schedule, struct b
     if (status == BATON_OK) {
         result_clean(notice.schedule, sizeof notice.schedule, schedule);
         sync_notify(sync, &notice);
+        notify_last_success(sync, schedule, firings);
         notify_open_firings(sync, schedule, firings);
     }
     json_decref(ledger);

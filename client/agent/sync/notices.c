@@ -6,6 +6,7 @@
 #include "agent/sync/sync_private.h"
 #include "lib/call.h"
 #include "lib/result.h"
+#include "time/datetime.h"
 
 _Static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
 
@@ -29,7 +30,7 @@ bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *
     const char *occurrence = result_string(firing, "occurrence");
     int64_t planned_s;
     if (!name_is_printable(occurrence, sizeof notice->occurrence - 1) ||
-        !run_time_parse(result_string(firing, "planned_at"), &planned_s)) {
+        !datetime_parse(result_string(firing, "planned_at"), &planned_s)) {
         return false;
     }
     *notice = (struct sync_notice){.kind = kind, .planned_s = planned_s};
@@ -39,6 +40,7 @@ bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *
     result_clean(notice->reason, sizeof notice->reason,
                  result_string(firing, kind == SYNC_OPEN ? "pending_reason" : "reason"));
     result_clean(notice->holder, sizeof notice->holder, result_string(firing, "holder"));
+    (void)datetime_parse(result_string(firing, "rerun_of"), &notice->rerun_of_s);
     (void)result_number(firing, "attempts", &notice->attempts);
     (void)result_number(firing, "count", &notice->count);
     return true;

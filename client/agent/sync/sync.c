@@ -5,10 +5,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "agent/sync/sync_private.h"
+#include "lib/result.h"
 
 /* ---- the thread ---- */
 
@@ -18,7 +20,9 @@ static void reconfigure(struct sync *sync, struct baton *client, json_t *timetab
     declarations_replace(sync, baton_holder(client), timetables);
     json_decref(sync->timetables);
     sync->timetables = timetables;
+    sync->configured_ms = run_boot_ms();
     client->wake_fds[0] = (struct curl_waitfd){.fd = sync->wake, .events = CURL_WAIT_POLLIN};
+    client->wake_fds[1] = (struct curl_waitfd){.fd = heartbeat_fd(sync->heartbeat), .events = CURL_WAIT_POLLIN};
     client->n_wake_fds = 1;
     (void)pthread_mutex_lock(&sync->mutex);
     struct baton *old = sync->client;
@@ -38,6 +42,7 @@ static bool take_over(struct sync *sync)
     json_t *timetables = sync->next_timetables;
     json_t *withdrawals = sync->next_withdrawals;
     bool is_closing = sync->is_closing;
+    sync->listing = sync->next_listing;
     sync->next_client = NULL;
     sync->next_timetables = sync->next_withdrawals = NULL;
     (void)pthread_mutex_unlock(&sync->mutex);
@@ -51,6 +56,19 @@ static bool take_over(struct sync *sync)
     return !is_closing;
 }
 
+/* Returns when there is more to do. */
+static uint64_t work(struct sync *sync)
+{
+    uint64_t orphans_ms = orphans_work(sync);
+    uint64_t held_until_ms = presence_work(sync);
+    if (run_boot_ms() < held_until_ms) {
+        return MIN(orphans_ms, held_until_ms);
+    }
+    uint64_t declare_ms = declarations_work(sync);
+    uint64_t feed_ms = feed_work(sync);
+    return MIN(orphans_ms, MIN(declare_ms, feed_ms));
+}
+
 static void *sync_run(void *context)
 {
     struct sync *sync = context;
@@ -60,13 +78,11 @@ static void *sync_run(void *context)
             (void)poll(&(struct pollfd){.fd = sync->wake, .events = POLLIN}, 1, -1);
             continue;
         }
-        uint64_t due_ms = orphans_work(sync);
-        uint64_t declare_ms = declarations_work(sync);
-        uint64_t feed_ms = feed_work(sync);
-        due_ms = declare_ms < due_ms ? declare_ms : due_ms;
-        due_ms = feed_ms < due_ms ? feed_ms : due_ms;
+        uint64_t due_ms = work(sync);
         uint64_t now_ms = run_boot_ms();
+        sync->client->n_wake_fds = 2; /* only here: during a request, nobody would clear the heartbeat's descriptor */
         client_turn(sync->client, due_ms > now_ms ? due_ms - now_ms : 0);
+        sync->client->n_wake_fds = 1;
     }
     feed_reset(sync);
     declarations_close(sync);
@@ -77,6 +93,7 @@ static void *sync_run(void *context)
 
 static void sync_free(struct sync *sync)
 {
+    heartbeat_close(sync->heartbeat);
     baton_close(sync->client);
     baton_close(sync->next_client);
     json_decref(sync->timetables);
@@ -86,6 +103,7 @@ static void sync_free(struct sync *sync)
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
     json_decref(sync->orphans);
+    (void)close(sync->state_lock);
     free(sync->state_file);
     free(sync->records);
     free(sync);
@@ -98,7 +116,7 @@ static char *path_in(const char *directory, const char *name)
     return directory != NULL && asprintf(&path, "%s/%s", directory, name) >= 0 ? path : NULL;
 }
 
-struct sync *sync_open(const char *directory)
+struct sync *sync_open(const char *directory, const struct state_owner *owner)
 {
     struct sync *sync = malloc(sizeof *sync);
     if (sync == NULL) {
@@ -106,17 +124,18 @@ struct sync *sync_open(const char *directory)
     }
     *sync = (struct sync){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .notices = {-1, -1},
-                          .state_file = path_in(directory, "timetables.json"),
+                          .state_lock = -1,
                           .records = path_in(directory, "locks"),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* before a second thread makes objects */
+    sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
     sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
     if (sync->records != NULL) {
         (void)mkdir(sync->records, 0700);
     }
     atomic_init(&sync->may_have_orphans, true);
-    bool is_ready =
-        sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 && fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0;
+    bool is_ready = sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 &&
+                    fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0 && (sync->heartbeat = heartbeat_open()) != NULL;
     int error = is_ready ? pthread_create(&sync->thread, NULL, sync_run, sync) : errno;
     if (error == 0) {
         return sync;
@@ -136,15 +155,33 @@ static void interrupt(struct sync *sync)
     (void)eventfd_write(sync->wake, 1);
 }
 
-void sync_configure(struct sync *sync, struct baton *client, json_t *timetables)
+bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat)
 {
+    struct baton *second = timetables != NULL && heartbeat != NULL ? client_copy(client) : NULL;
+    if (second == NULL) {
+        baton_close(client);
+        json_decref(timetables);
+        json_decref(heartbeat);
+        return false;
+    }
+    struct listing listing = {.is_complete =
+                                  json_array_size(json_object_get(heartbeat, "jobs")) == json_object_size(timetables)};
+    result_clean(listing.agent, sizeof listing.agent, result_string(heartbeat, "agent"));
+    heartbeat_configure(sync->heartbeat, second, heartbeat);
     (void)pthread_mutex_lock(&sync->mutex);
     baton_close(sync->next_client);
     json_decref(sync->next_timetables);
     sync->next_client = client;
     sync->next_timetables = timetables;
+    sync->next_listing = listing;
     interrupt(sync);
     (void)pthread_mutex_unlock(&sync->mutex);
+    return true;
+}
+
+void sync_set_cannot_start(struct sync *sync, json_t *list)
+{
+    heartbeat_set_cannot_start(sync->heartbeat, list);
 }
 
 void sync_withdraw(struct sync *sync, const char *schedule)

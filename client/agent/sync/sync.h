@@ -2,7 +2,7 @@
  * job, follows the events for triggers and for missed and failed firings, and releases the locks of jobs that are gone.
  *
  * All of it happens on one background thread, so a slow service never delays the loop or a firing. The thread knows nothing of
- * job states and logs nothing: it sends notices. */
+ * job states and logs nothing: it sends notices. Heartbeats have a second thread (heartbeat.h). */
 #ifndef BATON_AGENT_SYNC_SYNC_H
 #define BATON_AGENT_SYNC_SYNC_H
 
@@ -10,17 +10,20 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "agent/sync/state_file.h"
 #include "baton.h"
 
 enum sync_kind {
     SYNC_DECLARED,    /* accepted or not; `changed_age_ms`, and `text` if something is wrong with it */
     SYNC_UNAVAILABLE, /* declarations get no answer: `text` */
     SYNC_HISTORY, /* before the first SYNC_DECLARED: the cluster knows the id from `planned_s` on; INT64_MAX: it is new */
-    SYNC_OPEN,    /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
+    SYNC_FINISHED,  /* follows it if the newest closed firing has succeeded */
+    SYNC_OPEN,      /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
     SYNC_TRIGGERED, /* `occurrence` is an open or running trigger; repeated while it is */
     SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
     SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */
     SYNC_WARNING,   /* `message` and `text` */
+    SYNC_INFO,      /* the same, and nothing is wrong */
 };
 
 /* Texts are "" where they don't apply. */
@@ -32,6 +35,7 @@ struct sync_notice {
     char reason[32];
     char holder[BATON_NAME_MAX + 1];
     int64_t planned_s;
+    int64_t rerun_of_s;     /* 0: it is no rerun */
     int64_t changed_age_ms; /* -1: never changed, or unknown */
     uint64_t attempts;
     uint64_t count;
@@ -44,8 +48,8 @@ struct sync;
 
 /* `directory` (may be NULL) keeps the agent's state: what was declared, so that a job that left the configuration while the agent
  * was down is withdrawn too, and the records of running jobs. Call it with signals blocked. NULL: errno says why. */
-struct sync *sync_open(const char *directory);
-void sync_close(struct sync *sync); /* withdraws nothing; NULL is allowed */
+struct sync *sync_open(const char *directory, const struct state_owner *owner);
+void sync_close(struct sync *sync); /* reports the agent as stopped, and withdraws nothing; NULL is allowed */
 
 /* What an earlier run had declared: an object of `since_s` by schedule id, to be decref'd. NULL: there is no state file. */
 json_t *sync_saved_ids(const struct sync *sync);
@@ -56,9 +60,12 @@ void sync_find_orphans(struct sync *sync);
 /* The directory for command/run/record.h; NULL: there is none. */
 const char *sync_records(const struct sync *sync);
 
-/* Declares `timetables`, an object by schedule id, and withdraws what was declared before and isn't in it. Each value has
- * the PUT's `body`, and `since_s` for the state file. Takes over both arguments. */
-void sync_configure(struct sync *sync, struct baton *client, json_t *timetables);
+/* Sends `heartbeat`, which is in the full form. Then declares `timetables`, an object by schedule id, and withdraws what was
+ * declared before and isn't in it. Each value has the PUT's `body`, the `details` that a 0.4.0 node doesn't take in it, and
+ * `since_s` for the state file. Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
+bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat);
+
+void sync_set_cannot_start(struct sync *sync, json_t *list); /* of the heartbeat; takes over `list` */
 
 /* Withdraws a timetable once more, unless it is configured. */
 void sync_withdraw(struct sync *sync, const char *schedule);

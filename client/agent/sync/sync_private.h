@@ -4,6 +4,7 @@
 
 #include <pthread.h>
 
+#include "agent/sync/heartbeat.h"
 #include "agent/sync/sync.h"
 #include "command/run/clock.h"
 #include "lib/event_stream.h"
@@ -13,11 +14,13 @@
 
 /* Times are milliseconds on CLOCK_BOOTTIME. */
 struct declaration {
-    const char *schedule; /* both borrowed from sync->timetables */
-    const json_t *body;
+    const char *schedule; /* all three borrowed from sync->timetables */
+    json_t *body;
+    json_t *details;
     json_int_t since_s;
     uint64_t due_ms;
     bool is_answered; /* the loop has had its SYNC_DECLARED */
+    bool is_accepted; /* so a repetition must not replace another host's timetable */
     bool is_unmarked; /* the service took it only without the DST marker */
 };
 
@@ -46,25 +49,38 @@ struct feed {
     unsigned failures; /* streams that ended soon, in a row */
     uint64_t opened_ms;
     uint64_t open_ms; /* when to open the next stream, or to leave a node without a leader */
-    uint64_t poll_ms; /* when to list the triggers */
+    uint64_t list_ms; /* when to list the triggers for a reason, such as an event */
+    uint64_t poll_ms; /* when to list them anyway, unless heartbeats bring them */
+};
+
+/* What the thread needs to know of the heartbeat's body. */
+struct listing {
+    char agent[BATON_NAME_MAX + 1];
+    bool is_complete; /* it has every job */
 };
 
 struct sync {
     pthread_t thread;
-    int wake;       /* eventfd: something was handed over */
-    int notices[2]; /* a pipe of struct sync_notice */
+    int wake;                    /* eventfd: something was handed over */
+    int notices[2];              /* a pipe of struct sync_notice */
+    struct heartbeat *heartbeat; /* used by both threads */
+    int state_lock;
     char *state_file;
     char *records; /* a directory, or NULL; read by both threads */
     json_t *saved; /* its content at the start, or NULL; read by both threads */
 
-    pthread_mutex_t mutex; /* for these four, and for replacing `client` */
+    pthread_mutex_t mutex; /* for these five, and for replacing `client` */
     struct baton *next_client;
     json_t *next_timetables;
+    struct listing next_listing;
     json_t *next_withdrawals; /* an array of schedules, or NULL */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
     json_t *timetables;
+    struct listing listing;
+    uint64_t configured_ms;
+    struct heartbeat_news news;
     struct declarations declarations;
     struct feed feed;
     json_t *orphans; /* an array: the paths of the records to watch */
@@ -84,13 +100,17 @@ void declarations_open(struct sync *sync);
 void declarations_replace(struct sync *sync, const char *holder,
                           json_t *timetables); /* before sync's own are replaced */
 void declarations_withdraw(struct sync *sync, const json_t *schedules);
-void declarations_repeat(struct sync *sync);
+void declarations_repeat(struct sync *sync);  /* as at the start */
+void declarations_confirm(struct sync *sync); /* again, but only a missing or orphaned timetable is replaced */
 uint64_t declarations_work(struct sync *sync);
 void declarations_close(struct sync *sync);
 
 /* history.c: reads what the cluster has of a schedule, and sends SYNC_HISTORY and SYNC_OPEN. Unless it returns BATON_OK, `result`
  * is that of the request that failed. */
 enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result);
+
+/* presence.c: acts on the heartbeats' news. Returns until when declarations and the feed have to wait for the first heartbeat. */
+uint64_t presence_work(struct sync *sync);
 
 /* orphans.c */
 uint64_t orphans_work(struct sync *sync);

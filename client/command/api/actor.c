@@ -2,6 +2,7 @@
 
 #include <pwd.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "common/errors.h"
@@ -44,4 +45,14 @@ bool reason_check(const char *reason, const char *command)
         command_complain("a reason is required: --reason \"…\" (see baton %s --help)", command);
     }
     return reason != NULL;
+}
+
+void actor_warn_of_holder(const struct request *request, const char *command)
+{
+    const char *holder = request->common.holder;
+    if (holder != NULL && holder != getenv("BATON_HOLDER")) {
+        command_complain("warning: --holder only names this client, and the %s applies to all hosts: to keep jobs off "
+                         "one, use baton drain %s",
+                         command, holder);
+    }
 }

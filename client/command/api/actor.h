@@ -20,4 +20,7 @@ json_t *actor_body(struct request *request, const char *actor, const char *reaso
 /* False: it was said that --reason is missing. */
 bool reason_check(const char *reason, const char *command);
 
+/* Points to drain if --holder was given to a command that affects all hosts. */
+void actor_warn_of_holder(const struct request *request, const char *command);
+
 #endif

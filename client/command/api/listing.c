@@ -20,7 +20,7 @@ static bool page_turn(struct pages *pages)
     if (!json_is_string(next) || !output_flush(&pages->request->output)) {
         return false;
     }
-    if (pages->at == 0 || json_equal(next, pages->after)) {
+    if ((pages->at == 0 && !pages->has_empty_pages) || json_equal(next, pages->after)) {
         command_complain("the server's pagination does not advance after \"%s\"", json_string_value(next));
         request_fail(pages->request, EXIT_UNAVAILABLE);
         return false;
@@ -116,7 +116,7 @@ void listing_close(struct listing *listing)
 {
     const struct request *request = listing->request;
     table_close(listing->table);
-    if (request->code == 0 && listing->is_empty && request->output.is_terminal) {
+    if (request->code == 0 && listing->is_empty && request->output.is_terminal && listing->layout->none != NULL) {
         (void)fprintf(request->output.file, "%s\n", listing->layout->none);
     }
 }
@@ -152,6 +152,21 @@ void listing_print(struct request *request, char *path, const char *key, const s
         print_table(&pages, layout);
     }
     pages_close(&pages);
+}
+
+void listing_print_response(struct request *request, json_t *response, const char *key,
+                            const struct list_layout *layout)
+{
+    if (response != NULL && !request->common.json) {
+        const json_t *rows = json_object_get(response, key);
+        struct listing listing;
+        listing_open(&listing, request, layout);
+        for (size_t i = 0; i < json_array_size(rows); i++) {
+            listing_add(&listing, json_array_get(rows, i));
+        }
+        listing_close(&listing);
+    }
+    request_print(request, response, NULL);
 }
 
 int listing_command(int argc, char **argv, const struct listed *listed)

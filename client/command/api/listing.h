@@ -4,12 +4,13 @@
 
 #include "command/api/request.h"
 
-/* A cursor over one list. Set the first four members, and zero the rest. */
+/* A cursor over one list. Set the first five members, and zero the rest. */
 struct pages {
     struct request *request;
-    char *path;       /* owned */
-    const char *key;  /* of the array in each page */
-    bool is_optional; /* a server without this route has an empty list */
+    char *path;           /* owned */
+    const char *key;      /* of the array in each page */
+    bool is_optional;     /* a server without this route has an empty list */
+    bool has_empty_pages; /* the server bounds its scan, so more may follow an empty page */
 
     json_t *page;  /* NULL before the first */
     size_t at;     /* index of the current row in it */
@@ -28,7 +29,7 @@ void pages_print_json(struct pages *pages, const char *before);
 
 struct list_layout {
     const struct show_field *fields;
-    const char *none; /* shown on a terminal for an empty list */
+    const char *none; /* shown on a terminal for an empty list; may be NULL */
     /* If not 0: in a pipe, a row has only this many columns unless a later one has a value. Scripts that were written before
      * the later columns existed then keep reading the lines that they know. */
     int base_columns;
@@ -50,6 +51,10 @@ void listing_close(struct listing *listing);
 
 /* Prints a complete list: as a table, or with --json as one document of the service's form. Frees `path`. */
 void listing_print(struct request *request, char *path, const char *key, const struct list_layout *layout);
+
+/* The same for a response that has been read, unless it is NULL. Releases it. */
+void listing_print_response(struct request *request, json_t *response, const char *key,
+                            const struct list_layout *layout);
 
 /* A subcommand that prints a list, complete or by [PREFIX]. */
 struct listed {

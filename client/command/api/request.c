@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command/api/suggest.h"
 #include "command/format/explain.h"
 #include "common/errors.h"
 
@@ -65,7 +66,14 @@ void request_report_error(struct request *request, const struct baton_result *re
     } else {
         explain(result, problem, text, sizeof text);
     }
-    command_complain("%s", text);
+    char names[SUGGESTION_BYTES] = "";
+    if (request->names_job && (request_is_not_found(result) || strcmp(result->code, "no_timetable") == 0)) {
+        suggest_if_unknown(request->client, &collection_jobs, request->arguments.list[0], names);
+    }
+    if (names[0] != 0 && request->what == NULL) {
+        (void)snprintf(text, sizeof text, "there is no timetable for schedule %s", request->arguments.list[0]);
+    }
+    command_complain("%s%s", text, names);
     request_fail(request, common_exit(result));
 }
 
@@ -185,6 +193,27 @@ json_t *request_fetch(struct request *request, const char *method, char *path, c
     return answer;
 }
 
+json_t *request_try(struct request *request, const char *method, char *path)
+{
+    struct baton_call call = {.method = method, .path = path, .may_repeat = true};
+    json_t *response = request->code == 0 ? request_find(request, &call) : NULL;
+    free(path);
+    return response;
+}
+
+json_t *request_peek(struct baton *client, char *path)
+{
+    struct baton_call call = {.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS, .may_repeat = true};
+    struct baton_result result;
+    json_t *response = NULL;
+    if (baton_call(client, &call, &response, &result) != BATON_OK) {
+        json_decref(response);
+        response = NULL;
+    }
+    free(path);
+    return response;
+}
+
 void request_record(struct request *request, const char *method, char *path, const json_t *body,
                     const struct show_field *fields)
 {
@@ -198,6 +227,7 @@ int request_by_name(int argc, char **argv, const struct named *named)
         .name = named->name, .arguments = named->argument, .about = named->about, .example = named->example};
     if (request_open(&request, &usage, argc, argv)) {
         request.what = named->what;
+        request.names_job = named->names_job;
         request_record(&request, named->method, request_path(named->path, request.arguments.list[0], ""), NULL,
                        named->fields);
     }

@@ -19,6 +19,8 @@
 /* A cheap read that is 404 on a server without timetables. */
 #define TIMETABLES_PROBE "/timetables?limit=1"
 
+enum { REQUEST_PEEK_MS = 5000 };
+
 struct request {
     struct common common;
     struct arguments arguments;
@@ -27,6 +29,7 @@ struct request {
     const char *what;    /* what the first argument names, for a 404: "freeze"; NULL: the service's sentence will do */
     const char *feature; /* what this request needs that 0.3.0 lacks, for the error message; NULL: nothing */
     int code;            /* of the first thing that went wrong; 0 so far */
+    bool names_job;      /* the first argument does, so an error about an unknown one gets the closest names */
     bool has_begun;      /* a document is half printed, so that a problem can't be */
 };
 
@@ -67,6 +70,12 @@ void request_set_number(json_t *body, const char *key, uint64_t value);
 /* request_call for what may be sent twice. Frees `path`. */
 json_t *request_fetch(struct request *request, const char *method, char *path, const json_t *body);
 
+/* The same without a body, but a 404 returns NULL without being an error. Sends nothing if the request has failed already. */
+json_t *request_try(struct request *request, const char *method, char *path);
+
+/* Reads what only a hint needs: any failure returns NULL and is not reported. Frees `path`. */
+json_t *request_peek(struct baton *client, char *path);
+
 /* Prints `answer`, unless it is NULL, as request_record does, and releases it. */
 void request_print(struct request *request, json_t *answer, const struct show_field *fields);
 
@@ -81,8 +90,9 @@ struct named {
     const char *about;
     const char *example;
     const char *method;
-    const char *path;                /* in front of the name */
-    const char *what;                /* "there is no WHAT NAME" */
+    const char *path; /* in front of the name */
+    const char *what; /* "there is no WHAT NAME" */
+    bool names_job;
     const struct show_field *fields; /* NULL: a success prints nothing without --json */
 };
 int request_by_name(int argc, char **argv, const struct named *named);

@@ -1,39 +1,8 @@
 /* baton cluster and health: what the nodes say of themselves. */
-#include <pthread.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#include "command/api/request.h"
+#include "command/api/health.h"
 #include "command/cmd/command.h"
-#include "lib/result.h"
-
-enum {
-    ENDPOINTS_MAX = 32, /* as many as the library takes */
-    PATIENCE_MS = 3000, /* unless --timeout says more: a node that is silent for so long isn't well */
-};
-static const char default_endpoint[] = "http://127.0.0.1:7420";
-
-/* One question. A node that can't serve answers 503, and yet in full: then there is an answer and no BATON_OK. */
-static enum baton_status health_ask(struct baton *client, json_t **answer, struct baton_result *result)
-{
-    struct baton_call call = {.method = "GET", .path = "/health", .is_one_round = true};
-    (void)baton_call(client, &call, answer, result);
-    if (json_string_value(json_object_get(*answer, "status")) == NULL) { /* a problem has a number there */
-        json_decref(*answer);
-        *answer = NULL;
-    }
-    if (result->status == BATON_OK && *answer == NULL) {
-        *result = (struct baton_result){
-            .status = BATON_UNAVAILABLE, .text = "the server isn't baton", .endpoint_error = "not_baton"};
-    }
-    return result->status;
-}
-
-static void be_impatient(struct common *common)
-{
-    common->timeout_ms = common->timeout_ms != 0 ? common->timeout_ms : PATIENCE_MS;
-}
 
 /* ---- health ---- */
 
@@ -65,7 +34,7 @@ int command_health(int argc, char **argv)
     if (!request_parse(&request, &usage, argc, argv)) {
         return request_close(&request);
     }
-    be_impatient(&request.common);
+    health_limit_timeout(&request.common);
     if (!request_connect(&request)) {
         return request_close(&request);
     }
@@ -75,6 +44,7 @@ int command_health(int argc, char **argv)
     if (health == NULL) {
         request_report_error(&request, &result, NULL);
     }
+    (void)json_object_del(health, "certificate_expires_at"); /* for `baton notify`; scripts may compare this output */
     request_print(&request, health, health_fields);
     if (status != BATON_OK) {
         request_fail(&request, EXIT_UNAVAILABLE);
@@ -83,102 +53,6 @@ int command_health(int argc, char **argv)
 }
 
 /* ---- cluster ---- */
-
-/* One endpoint, asked on a thread of its own: dead ones are silent all at the same time. */
-struct probe {
-    struct common common; /* with this endpoint only */
-    struct baton *client;
-    pthread_t thread;
-    char *endpoint;
-    json_t *health; /* NULL: no answer */
-    struct baton_result result;
-};
-
-static void *probe_run(void *context)
-{
-    struct probe *probe = context;
-    (void)health_ask(probe->client, &probe->health, &probe->result);
-    return NULL;
-}
-
-/* Opens a client for each endpoint of the list. False: it was said what is wrong. */
-static bool probes_open(struct request *request, struct probe *probes, int *n)
-{
-    char *list = strdup(request->common.endpoints != NULL ? request->common.endpoints : default_endpoint);
-    char *rest = NULL;
-    int code = OPTIONS_GO_ON;
-    for (char *part = strtok_r(list, ", ", &rest); part != NULL && code == OPTIONS_GO_ON;
-         part = strtok_r(NULL, ", ", &rest)) {
-        if (*n == ENDPOINTS_MAX) {
-            command_complain("there are more than %d endpoints: query fewer at once", ENDPOINTS_MAX);
-            code = EXIT_USAGE;
-            break;
-        }
-        struct probe *probe = &probes[*n];
-        *n += 1;
-        probe->endpoint = strdup(part);
-        probe->common = request->common;
-        probe->common.endpoints = probe->endpoint;
-        code = common_open(&probe->common, &probe->client);
-    }
-    free(list);
-    if (*n == 0) {
-        command_complain("--endpoint names no endpoint");
-        code = EXIT_USAGE;
-    }
-    request_fail(request, code == OPTIONS_GO_ON ? 0 : code);
-    return code == OPTIONS_GO_ON;
-}
-
-static void probes_run(struct probe *probes, int n)
-{
-    bool runs[ENDPOINTS_MAX];
-    for (int i = 0; i < n; i++) {
-        runs[i] = pthread_create(&probes[i].thread, NULL, probe_run, &probes[i]) == 0;
-        if (!runs[i]) {
-            (void)probe_run(&probes[i]);
-        }
-    }
-    for (int i = 0; i < n; i++) {
-        if (runs[i]) {
-            (void)pthread_join(probes[i].thread, NULL);
-        }
-    }
-}
-
-/* 0 when there is none, or a negative one, so that differences are numbers, too. */
-static json_int_t number_of(const json_t *object, const char *key)
-{
-    json_int_t number = json_integer_value(json_object_get(object, key));
-    return number > 0 ? number : 0;
-}
-
-/* Who leads in the newest term that anybody knows of, and who the members are. */
-static json_t *summary(const struct probe *probes, int n)
-{
-    const json_t *newest = NULL;
-    json_int_t committed = 0;
-    json_t *nodes = json_array();
-    for (int i = 0; i < n; i++) {
-        const json_t *health = probes[i].health;
-        bool leads = json_is_string(json_object_get(health, "leader"));
-        bool is_newer = newest == NULL || number_of(health, "term") > number_of(newest, "term") ||
-                        (number_of(health, "term") == number_of(newest, "term") && leads);
-        newest = health != NULL && is_newer ? health : newest;
-        json_int_t own = number_of(health, "commit_index");
-        committed = own > committed ? own : committed;
-    }
-    for (int i = 0; i < n; i++) {
-        json_t *health = probes[i].health;
-        json_t *lag = health == NULL ? json_null() : json_integer(committed - number_of(health, "applied_index"));
-        json_array_append_new(nodes,
-                              json_pack("{s:s, s:o, s:O?, s:s?, s:s*}", "endpoint", probes[i].endpoint, "lag", lag,
-                                        "health", health, "error", health == NULL ? probes[i].result.text : NULL,
-                                        "endpoint_error", result_nonempty(probes[i].result.endpoint_error)));
-    }
-    return json_pack("{s:O?, s:O?, s:O?, s:o}", "leader", json_object_get(newest, "leader"), "term",
-                     json_object_get(newest, "term"), "members", json_object_get(newest, "members"), "nodes", nodes);
-}
 
 static void cluster_print(struct request *request, const json_t *cluster)
 {
@@ -193,7 +67,7 @@ static void cluster_print(struct request *request, const json_t *cluster)
         {"STATUS", "status", SHOW_OUTCOME, false}, {"TERM", "term", SHOW_NUMBER, false},
         {"LAG", "lag", SHOW_NUMBER, false},        {"VERSION", "version", SHOW_TEXT, false},
         {"UP", "uptime_ms", SHOW_TIME, false},     {"ENDPOINT", "endpoint", SHOW_TEXT, false},
-        {"REASONS", "reasons", SHOW_WORDS, true},  {NULL, NULL, SHOW_TEXT, false},
+        {"REASONS", "reasons", SHOW_WORDS, false}, {NULL, NULL, SHOW_TEXT, false},
     };
     if (request->output.is_terminal) { /* in a pipe there are only lines of one kind */
         show_record(&request->output, head, cluster);
@@ -216,24 +90,6 @@ static void cluster_print(struct request *request, const json_t *cluster)
     table_close(table);
 }
 
-static void probes_print(struct request *request, const struct probe *probes, int n)
-{
-    json_t *cluster = summary(probes, n);
-    if (request->common.json) {
-        output_json(&request->output, cluster);
-    } else {
-        cluster_print(request, cluster);
-    }
-    json_decref(cluster);
-    for (int i = 0; i < n; i++) {
-        if (probes[i].result.status == BATON_OK) {
-            return;
-        }
-    }
-    command_complain("no node can serve requests: check the reasons and the endpoints");
-    request_fail(request, EXIT_UNAVAILABLE);
-}
-
 int command_cluster(int argc, char **argv)
 {
     struct request request;
@@ -247,17 +103,15 @@ int command_cluster(int argc, char **argv)
     if (!request_parse(&request, &usage, argc, argv)) {
         return request_close(&request);
     }
-    be_impatient(&request.common);
-    struct probe probes[ENDPOINTS_MAX] = {0};
-    int n = 0;
-    if (probes_open(&request, probes, &n)) {
-        probes_run(probes, n);
-        probes_print(&request, probes, n);
+    bool can_serve = false;
+    json_t *cluster = health_of_cluster(&request, &can_serve);
+    if (cluster != NULL && !request.common.json) {
+        cluster_print(&request, cluster);
     }
-    for (int i = 0; i < n; i++) {
-        baton_close(probes[i].client);
-        json_decref(probes[i].health);
-        free(probes[i].endpoint);
+    request_print(&request, cluster, NULL);
+    if (request.code == 0 && !can_serve) {
+        command_complain("no node can serve requests: check the reasons and the endpoints");
+        request_fail(&request, EXIT_UNAVAILABLE);
     }
     return request_close(&request);
 }

@@ -21,14 +21,16 @@ static void print_commands(const char *program, const struct command *table)
     printf("\n%s COMMAND --help shows a command's options, an example and its exit codes.\n", program);
     if (top) {
         printf("\n--endpoint, --token-file and the other common options may also precede COMMAND,\n"
-               "or be set in the environment: BATON_ENDPOINT, BATON_TOKEN_FILE, …\n");
+               "or be set in the environment: BATON_ENDPOINT, BATON_TOKEN_FILE, …\n"
+               "Their defaults come from one client file: $BATON_CLIENT_CONFIG,\n"
+               "~/.config/baton/client.env or /etc/baton/client.env.\n");
     }
 }
 
 /* Says what is wrong; the one that was probably meant is named. */
 static int complain_unknown(const char *program, const struct command *table, const char *name)
 {
-    enum { MOST = 32 };
+    enum { MOST = 64 };
     const char *names[MOST + 1] = {NULL};
     for (int i = 0; i < MOST && table[i].name != NULL; i++) {
         names[i] = table[i].name;

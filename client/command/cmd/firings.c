@@ -1,25 +1,33 @@
-/* baton firings and trigger: a schedule's ledger, and an extra firing. */
-#include <stdlib.h>
-
-#include "command/api/actor.h"
+/* baton firings: a schedule's ledger, or the rounds of a rolling job. */
 #include "command/api/listing.h"
+#include "command/api/rolling.h"
+#include "command/api/suggest.h"
 #include "command/cmd/command.h"
 #include "command/format/timetable_summary.h"
-#include "lib/random.h"
-
-/* ---- firings ---- */
+#include "lib/result.h"
 
 static const struct show_field terminal_fields[] = {
     {"PLANNED", "planned_at", SHOW_INSTANT, false},
     {"STATE", "state", SHOW_OUTCOME, false},
     {"REASON", "reason", SHOW_TEXT, false},
     {"ATTEMPTS", "attempts", SHOW_NUMBER, false},
-    {"HOLDER", "holder", SHOW_TEXT, true},
+    {"HOLDER", "holder", SHOW_TEXT, false},
     {"EXIT", "exit_code", SHOW_NUMBER, false},
-    {"NOTE", "note", SHOW_TEXT, true},
+    {"NOTE", "note", SHOW_TEXT, false},
     {"MESSAGE", "message", SHOW_TEXT, true},
     {NULL, NULL, SHOW_TEXT, false},
 };
+
+static const struct show_field round_fields[] = {
+    {"PLANNED", "planned_at", SHOW_INSTANT, false},
+    {"STATE", "state", SHOW_OUTCOME, false},
+    {"HOSTS", "text", SHOW_TEXT, false},
+    {"NOTE", "note", SHOW_TEXT, false},
+    {"MESSAGE", "message", SHOW_TEXT, true},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+enum { COLUMNS_WITHOUT_LINK = 15 };
 
 static const struct show_field pipe_fields[] = {
     {"PLANNED", "planned_at", SHOW_INSTANT, false},
@@ -37,6 +45,7 @@ static const struct show_field pipe_fields[] = {
     {"STARTED", "started_at", SHOW_INSTANT, false},
     {"ENDED", "ended_at", SHOW_INSTANT, false},
     {"MESSAGE", "message", SHOW_TEXT, false},
+    {"LINK", "link", SHOW_TEXT, false},
     {NULL, NULL, SHOW_TEXT, false},
 };
 
@@ -45,14 +54,52 @@ static const char firings_about[] =
     "timetable has firings. A firing is open, running, succeeded, or one of these:\n"
     "\n"
     "failed: it started, but did not succeed. The reason is exit_code, holder_lost (the lock expired, so the\n"
-    "result is unknown), revoked, interrupted or max_runtime.\n"
+    "result is unknown), revoked, stopped, interrupted or max_runtime.\n"
     "\n"
     "missed: it never started. The reason is nobody_asked (no host requested it), previous_running, frozen,\n"
-    "group_full, cooling_down, could_not_start or service_down. A long gap is one row with a count.\n"
+    "drained, group_full, cooling_down, could_not_start, service_down, halted, declined, dependency, hosts_busy,\n"
+    "cancelled or skipped (on purpose). A long gap is one row with a count.\n"
+    "\n"
+    "A rolling job has one row per round. JOB@HOST lists the firings of one host.\n"
     "\n"
     "Marks: trigger (opened by an admin), ahead (over an hour ahead of the cluster's clock), unplanned (not in\n"
     "the timetable). A pipe gets these columns: planned, state, reason, attempts, holder, exit code, occurrence,\n"
-    "count, first planned, marks, pending reason, token, started, ended, message.";
+    "count, first planned, marks, pending reason, token, started, ended, message. A rerun and its original\n"
+    "have one more, which names the other.";
+
+/* Gives each firing that was rerun the occurrence of its newest rerun, as "rerun". */
+static void reruns_link(json_t *firings)
+{
+    json_t *reruns = json_object();
+    for (size_t i = 0; i < json_array_size(firings); i++) {
+        json_t *firing = json_array_get(firings, i);
+        const char *original = result_string(firing, "rerun_of");
+        if (original[0] == 0) {
+            (void)json_object_set(firing, "rerun", json_object_get(reruns, result_string(firing, "planned_at")));
+        } else if (json_object_get(reruns, original) == NULL) {
+            (void)json_object_set(reruns, original, json_object_get(firing, "occurrence"));
+        }
+    }
+    json_decref(reruns);
+}
+
+static void firings_print(struct request *request, const char *id, uint64_t limit)
+{
+    json_t *response = rolling_firings(request, id, limit);
+    json_t *firings = json_object_get(response, "firings");
+    bool has_rounds = json_object_get(json_array_get(firings, 0), "text") != NULL;
+    bool is_terminal = request->output.is_terminal;
+    const struct show_field *shown = has_rounds ? round_fields : terminal_fields;
+    const struct list_layout layout = {.fields = is_terminal ? shown : pipe_fields,
+                                       .none = "no firings are recorded (see baton schedule get for the timetable)",
+                                       .base_columns = is_terminal ? 0 : COLUMNS_WITHOUT_LINK,
+                                       .summarize = firing_summary};
+    if (response != NULL && json_array_size(firings) == 0) {
+        suggest_warn(request->client, &collection_jobs, id);
+    }
+    reruns_link(firings);
+    listing_print_response(request, response, "firings", &layout);
+}
 
 int command_firings(int argc, char **argv)
 {
@@ -69,62 +116,7 @@ int command_firings(int argc, char **argv)
                                 .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         request.feature = "the firing ledger";
-        const struct list_layout layout = {.fields = request.output.is_terminal ? terminal_fields : pipe_fields,
-                                           .none = "no firings are recorded (see baton schedule get for the timetable)",
-                                           .summarize = firing_summary};
-        char *path =
-            request_query_number(request_path("/schedules/", request.arguments.list[0], "/firings"), "limit", limit);
-        listing_print(&request, path, "firings", &layout);
-    }
-    return request_close(&request);
-}
-
-/* ---- trigger ---- */
-
-static void trigger(struct request *request, const char *schedule, const json_t *body)
-{
-    static const struct show_field fields[] = {
-        {"occurrence", "occurrence", SHOW_TEXT, false},
-        {"planned", "planned_at", SHOW_INSTANT, false},
-        {"state", "state", SHOW_OUTCOME, false},
-        {NULL, NULL, SHOW_TEXT, false},
-    };
-    char key[RANDOM_KEY_BYTES]; /* so that a retry opens no second firing */
-    if (!random_key(key)) {
-        command_complain(RANDOM_KEY_FAILED);
-        request_fail(request, EXIT_UNAVAILABLE);
-        return;
-    }
-    char *path = request_path("/schedules/", schedule, "/trigger");
-    struct baton_call call = {.method = "POST", .path = path, .body = body, .idempotency_key = key, .may_repeat = true};
-    request_print(request, request_call(request, &call), fields);
-    free(path);
-}
-
-int command_trigger(int argc, char **argv)
-{
-    struct request request;
-    const char *actor = NULL;
-    const char *reason = NULL;
-    const struct option_entry options[] = {
-        {"reason", 'r', "TEXT", "reason to record", .text = &reason},
-        ACTOR_OPTION(&actor),
-        {0},
-    };
-    const struct usage usage = {
-        .name = "trigger",
-        .arguments = "SCHEDULE",
-        .about = "Opens an extra firing now, which one of the agents that have the job runs. Requires a timetable and\n"
-                 "the admin role. It does not wait for the job: baton firings shows the result.",
-        .example = "baton trigger nightly --reason \"rerun after the disk was replaced\"",
-        .options = options};
-    if (request_open(&request, &usage, argc, argv)) {
-        request.feature = "triggers";
-        json_t *body = actor_body(&request, actor, reason);
-        if (body != NULL) {
-            trigger(&request, request.arguments.list[0], body);
-        }
-        json_decref(body);
+        firings_print(&request, request.arguments.list[0], limit);
     }
     return request_close(&request);
 }

@@ -1,7 +1,9 @@
 /* baton freeze, unfreeze and freezes: no new locks for a while. */
 #include "command/api/actor.h"
 #include "command/api/listing.h"
+#include "command/api/suggest.h"
 #include "command/cmd/command.h"
+#include "lib/result.h"
 
 static const struct show_field record_fields[] = {
     {"scope", "scope", SHOW_TEXT, false},
@@ -13,7 +15,7 @@ static const struct show_field record_fields[] = {
 };
 
 static const struct show_field list_fields[] = {
-    {"SCOPE", "scope", SHOW_TEXT, true},          {"LEFT", "remaining_ms", SHOW_TIME, false},
+    {"SCOPE", "scope", SHOW_TEXT, false},         {"LEFT", "remaining_ms", SHOW_TIME, false},
     {"UNTIL", "expires_at", SHOW_INSTANT, false}, {"BY", "actor", SHOW_TEXT, true},
     {"REASON", "reason", SHOW_TEXT, true},        {NULL, NULL, SHOW_TEXT, false},
 };
@@ -30,6 +32,12 @@ static void freeze(struct request *request, const char *scope, const struct free
     if (body != NULL) {
         request_set_number(body, "ttl_ms", freeze->ttl_ms);
         request_record(request, "PUT", request_path("/freezes/", scope, ""), body, record_fields);
+    }
+    if (request->code == 0) {
+        actor_warn_of_holder(request, "freeze");
+    }
+    if (request->code == 0 && name_is_schedule(scope)) {
+        suggest_warn(request->client, &collection_jobs, scope);
     }
     json_decref(body);
 }
@@ -48,7 +56,8 @@ int command_freeze(int argc, char **argv)
         .name = "freeze",
         .arguments = "SCOPE",
         .about = "Blocks new locks in SCOPE for a period. Held locks are unaffected and can be renewed.\n"
-                 "SCOPE is a schedule, a prefix followed by *, or * alone for all; quote it for the shell.",
+                 "SCOPE is a schedule, a prefix followed by *, or * alone for all; quote it for the shell.\n"
+                 "A freeze applies to all hosts: baton drain keeps jobs off one.",
         .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
@@ -74,7 +83,8 @@ int command_unfreeze(int argc, char **argv)
                         .example = "baton unfreeze 'nightly-*'",
                         .method = "DELETE",
                         .path = "/freezes/",
-                        .what = "freeze"});
+                        .what = "freeze",
+                        .names_job = true});
 }
 
 int command_freezes(int argc, char **argv)

@@ -9,7 +9,7 @@ static const struct show_field record_fields[] = {
 };
 
 static const struct show_field list_fields[] = {
-    {"GROUP", "name", SHOW_TEXT, true},   {"SLOTS", "slots", SHOW_NUMBER, false},
+    {"GROUP", "name", SHOW_TEXT, false},  {"SLOTS", "slots", SHOW_NUMBER, false},
     {"HELD", "held", SHOW_NUMBER, false}, {"SCHEDULES", "schedules", SHOW_NUMBER, false},
     {NULL, NULL, SHOW_TEXT, false},
 };

@@ -3,8 +3,12 @@
 #include <string.h>
 
 #include "command/api/listing.h"
+#include "command/api/rolling.h"
+#include "command/api/suggest.h"
 #include "command/cmd/command.h"
+#include "command/fleet/lookup.h"
 #include "command/format/phrase.h"
+#include "lib/result.h"
 
 /* ---- show ---- */
 
@@ -73,6 +77,17 @@ static void status_print(struct request *request, const json_t *status)
     table_close(table);
 }
 
+static void unused_explain(const struct request *request, const char *id)
+{
+    json_t *job = lookup_peek_job(request, id);
+    if (job == NULL) {
+        suggest_warn(request->client, &collection_jobs, id);
+    } else if (rolling_is_job(job) && strchr(id, '@') == NULL) {
+        command_complain("each host of this job has its own lock, %s@HOST: see baton status %s", id, id);
+    }
+    json_decref(job);
+}
+
 int command_show(int argc, char **argv)
 {
     struct request request;
@@ -87,6 +102,9 @@ int command_show(int argc, char **argv)
         } else if (status != NULL) {
             status_print(&request, status);
         }
+        if (status != NULL && !field_flag(status, "held") && !json_is_object(json_object_get(status, "last_run"))) {
+            unused_explain(&request, request.arguments.list[0]);
+        }
         json_decref(status);
     }
     return request_close(&request);
@@ -95,7 +113,7 @@ int command_show(int argc, char **argv)
 /* ---- list ---- */
 
 static const struct show_field lock_fields[] = {
-    {"SCHEDULE", "schedule_id", SHOW_TEXT, true},  {"HOLDER", "holder", SHOW_TEXT, true},
+    {"SCHEDULE", "schedule_id", SHOW_TEXT, false}, {"HOLDER", "holder", SHOW_TEXT, false},
     {"TOKEN", "token", SHOW_NUMBER, false},        {"LEFT", "remaining_ms", SHOW_TIME, false},
     {"SINCE", "acquired_at", SHOW_INSTANT, false}, {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
     {"REVOKING", "revoking", SHOW_FLAG, false},    {NULL, NULL, SHOW_TEXT, false},
@@ -126,7 +144,7 @@ int command_list(int argc, char **argv)
 
 static const struct show_field run_fields[] = {
     {"TOKEN", "token", SHOW_NUMBER, false},
-    {"HOLDER", "holder", SHOW_TEXT, true},
+    {"HOLDER", "holder", SHOW_TEXT, false},
     {"OUTCOME", "outcome", SHOW_OUTCOME, false},
     {"STARTED", "acquired_at", SHOW_INSTANT, false},
     {"TOOK", "duration_ms", SHOW_TIME, false},
@@ -142,6 +160,53 @@ static const struct show_field run_fields[] = {
 
 enum { BRIEF_COLUMNS = 10 };
 
+static json_t *runs_read(struct request *request, const char *id, uint64_t limit)
+{
+    return request_fetch(request, "GET", request_query_number(request_path("/schedules/", id, "/runs"), "limit", limit),
+                         NULL);
+}
+
+/* Both are sorted by descending token. Keeps the first `limit`. */
+static void runs_merge(json_t *runs, const json_t *more, uint64_t limit)
+{
+    size_t at = 0;
+    for (size_t i = 0; i < json_array_size(more); i++) {
+        json_t *run = json_array_get(more, i);
+        for (size_t end = json_array_size(runs); at < end;) {
+            size_t middle = (at + end) / 2;
+            if (field_number(json_array_get(runs, middle), "token") > field_number(run, "token")) {
+                at = middle + 1;
+            } else {
+                end = middle;
+            }
+        }
+        json_array_insert(runs, at, run);
+    }
+    while (json_array_size(runs) > limit) {
+        json_array_remove(runs, json_array_size(runs) - 1);
+    }
+}
+
+static void runs_print(struct request *request, const char *id, uint64_t limit, const struct list_layout *layout)
+{
+    json_t *response = runs_read(request, id, limit);
+    json_t *runs = json_object_get(response, "runs");
+    json_t *members = rolling_members(request, id);
+    for (size_t i = 0; i < json_array_size(members) && request->code == 0; i++) {
+        json_t *more = runs_read(request, result_string(json_array_get(members, i), "schedule_id"), limit);
+        runs_merge(runs, json_object_get(more, "runs"), limit);
+        json_decref(more);
+    }
+    if (request->code == 0) {
+        if (json_array_size(runs) == 0) {
+            suggest_warn(request->client, &collection_jobs, id);
+        }
+        listing_print_response(request, json_incref(response), "runs", layout);
+    }
+    json_decref(members);
+    json_decref(response);
+}
+
 int command_runs(int argc, char **argv)
 {
     struct request request;
@@ -152,21 +217,20 @@ int command_runs(int argc, char **argv)
         {"brief", 0, NULL, "leave out the exit code and the message", .flag = &is_brief},
         {0},
     };
-    const struct usage usage = {.name = "runs",
-                                .arguments = "SCHEDULE",
-                                .about =
-                                    "Lists the recent runs of a schedule, newest first. The service retains 16.\n"
-                                    "In a pipe, a run with an exit code or a message has these two as extra columns.",
-                                .example = "baton runs nightly -n 5",
-                                .options = options};
+    const struct usage usage = {
+        .name = "runs",
+        .arguments = "SCHEDULE",
+        .about =
+            "Lists the recent runs of a schedule, newest first. The service retains 16, of a rolling job per host.\n"
+            "In a pipe, a run with an exit code or a message has these two as extra columns.",
+        .example = "baton runs nightly -n 5",
+        .options = options};
     if (request_open(&request, &usage, argc, argv)) {
-        char *path =
-            request_query_number(request_path("/schedules/", request.arguments.list[0], "/runs"), "limit", limit);
         struct show_field brief[BRIEF_COLUMNS + 1] = {0};
         memcpy(brief, run_fields, BRIEF_COLUMNS * sizeof *brief);
         const struct list_layout layout = {
             .fields = is_brief ? brief : run_fields, .none = "nothing has run", .base_columns = BRIEF_COLUMNS};
-        listing_print(&request, path, "runs", &layout);
+        runs_print(&request, request.arguments.list[0], limit, &layout);
     }
     return request_close(&request);
 }

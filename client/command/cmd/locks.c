@@ -3,8 +3,10 @@
 #include <string.h>
 
 #include "command/api/actor.h"
-#include "command/api/request.h"
+#include "command/api/rolling.h"
 #include "command/cmd/command.h"
+#include "command/fleet/lookup.h"
+#include "command/format/phrase.h"
 #include "lib/result.h"
 
 static const char lost_code[] = "76   the lock is no longer held with this token: stop the job";
@@ -151,7 +153,7 @@ int command_release(int argc, char **argv)
 
 static const struct show_field revoked_fields[] = {
     {"TOKEN", "token", SHOW_NUMBER, false},
-    {"HOLDER", "holder", SHOW_TEXT, true},
+    {"HOLDER", "holder", SHOW_TEXT, false},
     {"OUTCOME", "outcome", SHOW_OUTCOME, false},
     {"STARTED", "acquired_at", SHOW_INSTANT, false},
     {"TOOK", "duration_ms", SHOW_TIME, false},
@@ -159,22 +161,62 @@ static const struct show_field revoked_fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-static void revoked_print(struct request *request, json_t *answer)
+/* Whether the occurrence of a revoked run has attempts left: by the ledger, or else by the policy. */
+static bool is_retried(const struct request *request, const char *id, const json_t *run)
 {
-    if (answer == NULL || request->common.json) {
-        request_print(request, answer, NULL);
-        return;
+    const char *occurrence = result_nonempty(result_string(run, "occurrence"));
+    if (occurrence == NULL) {
+        return false;
     }
-    struct table *table = show_table(&request->output, revoked_fields);
-    const json_t *runs = json_object_get(answer, "revoked");
-    for (size_t i = 0; i < json_array_size(runs); i++) {
-        show_row(table, &request->output, revoked_fields, json_array_get(runs, i));
+    json_t *policy = request_peek(request->client, request_path("/schedules/", id, ""));
+    bool has_attempts = field_number(policy, "max_attempts") > field_number(run, "attempt");
+    json_t *ledger = request_peek(request->client, request_path("/schedules/", id, "/firings"));
+    const json_t *firings = json_object_get(ledger, "firings");
+    for (size_t i = 0; i < json_array_size(firings); i++) {
+        if (result_has_string(json_array_get(firings, i), "occurrence", occurrence)) {
+            has_attempts = !result_has_string(json_array_get(firings, i), "state", "failed");
+        }
     }
-    table_close(table);
-    if (json_array_size(runs) == 0) {
-        command_complain("the lock was not held: nothing was revoked");
+    json_decref(ledger);
+    json_decref(policy);
+    return has_attempts;
+}
+
+static void successor_warn(const struct request *request, const char *id, const json_t *run)
+{
+    static const struct part expiry[] = {{" (within ", "remaining_ms", SHOW_TIME, ")"}, {NULL, NULL, SHOW_TEXT, NULL}};
+    json_t *lock = request_peek(request->client, request_path("/locks/", id, ""));
+    char within[64];
+    phrase(&request->output, expiry, result_find_holder(lock, (uint64_t)field_number(run, "token")), within,
+           sizeof within);
+    if (is_retried(request, id, run)) {
+        command_complain("the firing has attempts left, so this or another host will start it again once the lock is "
+                         "free%s: baton stop %s prevents that",
+                         within, id);
+    } else if (result_string(run, "occurrence")[0] == 0 && field_number(lock, "waiting") > 0) {
+        command_complain("another host is waiting, and will start once the lock is free%s", within);
     }
-    json_decref(answer);
+    json_decref(lock);
+}
+
+static void revoked_print(struct request *request, json_t *response)
+{
+    const char *id = request->arguments.list[0];
+    const json_t *run = json_array_get(json_object_get(response, "revoked"), 0);
+    listing_print_response(request, json_incref(response), "revoked", &(struct list_layout){.fields = revoked_fields});
+    if (run != NULL) {
+        successor_warn(request, id, run);
+    } else if (response != NULL && !request->common.json) {
+        char names[SUGGESTION_BYTES];
+        suggest_if_unknown(request->client, &collection_jobs, id, names);
+        json_t *job = lookup_peek_job(request, id);
+        command_complain("the lock was not held: nothing was revoked%s",
+                         rolling_is_job(job) && field_flag(job, "running")
+                             ? "; a rolling job takes JOB@HOST, or baton stop"
+                             : names);
+        json_decref(job);
+    }
+    json_decref(response);
 }
 
 struct revocation {
@@ -212,13 +254,14 @@ int command_revoke(int argc, char **argv)
         {"force", 0, NULL, "free the lock immediately; only if the job is certainly dead", .flag = &revocation.force},
         {0},
     };
-    const struct usage usage = {.name = "revoke",
-                                .arguments = "SCHEDULE [TOKEN]",
-                                .about =
-                                    "Revokes the lock with TOKEN, or all locks of the schedule if TOKEN is omitted.\n"
-                                    "A revoked lock can't be renewed, and becomes free when it is released or expires.",
-                                .example = "baton revoke nightly --reason \"the database is being moved\"",
-                                .options = options};
+    const struct usage usage = {
+        .name = "revoke",
+        .arguments = "SCHEDULE [TOKEN]",
+        .about = "Revokes the lock with TOKEN, or all locks of the schedule if TOKEN is omitted.\n"
+                 "A revoked lock can't be renewed, and becomes free when it is released or expires.\n"
+                 "Another host then retries the firing if it has attempts left; baton stop prevents that.",
+        .example = "baton revoke nightly --reason \"the database is being moved\"",
+        .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         json_int_t token = request.arguments.count > 1 ? token_of(request.arguments.list[1], usage.name) : 0;
         if ((request.arguments.count > 1 && token == 0) || !reason_check(revocation.reason, usage.name)) {

@@ -8,16 +8,20 @@
 
 #include "command/cmd/command.h"
 #include "command/run/kubernetes_job.h"
+#include "common/errors.h"
 #include "lib/client.h"
+#include "output/log_queue.h"
 
 static const char about[] =
     "Runs COMMAND, without a shell, while it holds the lock of SCHEDULE. If another host has the lock or has run this\n"
-    "firing, it prints nothing and exits with 0.\n"
+    "firing, it exits with 0, and says why only on a terminal.\n"
     "\n"
     "--cron or --every states the timetable on which cron or systemd starts this command. Each firing then runs "
     "once,\n"
     "and the service records those that are missed. With --attempts the other hosts stand by, and one of them takes\n"
     "over when COMMAND fails or its host dies.\n"
+    "\n"
+    "With --each-host, each firing runs once on every host, in turn. After a failure no other host starts.\n"
     "\n"
     "Pass a line with &&, ;, | or > as -c 'LINE' in place of COMMAND. Otherwise the calling shell runs those parts\n"
     "itself, on every host and without the lock.\n"
@@ -27,15 +31,17 @@ static const char about[] =
     "dies, COMMAND and its descendants get the stop signal and then SIGKILL, before another host gets the lock.\n"
     "Processes that COMMAND leaves behind are stopped too.\n"
     "\n"
-    "BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE, BATON_DEADLINE and BATON_ATTEMPT are set in\n"
-    "COMMAND's environment. Signals to this process are forwarded.";
+    "BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE, BATON_PLANNED_AT, BATON_DEADLINE and\n"
+    "BATON_ATTEMPT are set in COMMAND's environment. Signals to this process are forwarded.";
 
 static const char example[] = "baton run nightly --cron '0 3 * * *' --attempts 3 -- /usr/local/bin/nightly-job --all\n"
                               "baton run dump --every 6h -c 'pg_dumpall | gzip >/srv/dump.gz'\n"
+                              "baton run compact --cron '0 1 * * *' --window 5h --each-host -- nodetool compact\n"
                               "baton run migrate --ttl 10m --wait 5m -- ./migrate";
 
 static const char exits[] = "     COMMAND's exit code, or 128 + the signal that ended it\n"
-                            "0    also when the lock was refused, unless -E is given\n"
+                            "0    also when the lock was refused or a check declined, unless -E is given\n"
+                            "0    also for each of --success-codes\n"
                             "76   the lock was lost or revoked, and COMMAND was stopped\n"
                             "76   …, or the lock of this --key expired before its response arrived\n"
                             "77   denied: the API token is missing, unknown or lacks permission\n"
@@ -46,8 +52,9 @@ static const char exits[] = "     COMMAND's exit code, or 128 + the signal that 
 
 static int parse(int argc, char **argv, struct run_options *options, struct common *common)
 {
-    /* Within a command of `baton run` it tells about that one. */
-    const char *occurrence_variable = getenv("BATON_TOKEN") == NULL ? "BATON_OCCURRENCE" : NULL;
+    /* Within a command or check of `baton run` it tells about that one. */
+    const char *occurrence_variable =
+        getenv("BATON_TOKEN") == NULL && getenv("BATON_PLANNED_AT") == NULL ? "BATON_OCCURRENCE" : NULL;
     const struct option_entry entries[] = {
         {"command", 'c', "LINE", "run LINE in a shell: SHELL if it is sh, bash, dash, ksh\nor zsh, else /bin/sh",
          .text = &options->line},
@@ -66,6 +73,23 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .variable = "BATON_RETRY_DELAY"},
         {"retry", 0, "N", "run COMMAND up to N more times when it fails, under the\nsame lock",
          .number = &options->retries, .variable = "BATON_RETRY"},
+        {"overlap", 0, "MODE", "allow starts a firing while earlier ones run (default: forbid)",
+         .text = &options->overlap},
+        {"each-host", 0, NULL, "run each firing on every host, in turn", .flag = &options->each_host},
+        {"parallel", 0, "N", "with --each-host: hosts at a time, or all (default: 1)", .text = &options->parallel},
+        {"pause", 0, "DUR", "with --each-host: time before the next host's turn", .duration_ms = &options->pause_ms},
+        {"on-error", 0, "MODE",
+         "with --each-host: stop halts the other hosts (default),\nor continue (default with --parallel all)",
+         .text = &options->on_error},
+        {"group", 0, "NAME", "share slots, pause and halt with the group's other jobs", .text = &options->group},
+        {"only-if", 0, "LINE", "ask for the lock only if this shell line exits with 0", .text = &options->only_if_line},
+        {"skip-if", 0, "LINE", "skip the firing if this shell line exits with 0; 1 runs it",
+         .text = &options->skip_if_line},
+        {"after", 0, "JOBS", "wait until these jobs have succeeded, as in backup,dump", .list = &options->after},
+        {"success-codes", 0, "CODES", "exit codes that count as success, as in 0,1 (default: 0)",
+         .list = &options->success_codes},
+        {"prefix", 0, "TEXT", "put TEXT before SCHEDULE, --group and --after", .text = &options->prefix,
+         .variable = "BATON_PREFIX"},
         {"occurrence", 0, "INSTANT",
          "which firing this is; one that succeeded isn't run again:\nits planned instant; @minute, @hour or @day in "
          "UTC; or\n"
@@ -89,6 +113,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .variable = "BATON_WAIT"},
         {"max-runtime", 0, "DUR", "stop COMMAND after this time; 0s: no limit", .duration_ms = &options->max_runtime_ms,
          .variable = "BATON_MAX_RUNTIME"},
+        {"children", 0, "MODE", "keep lets background processes run on (default: stop)", .text = &options->children},
         {"kill-after", 'k', "DUR", "time from the stop signal to SIGKILL\n(default: 10s, or a quarter of the TTL)",
          .duration_ms = &options->kill_after_ms, .variable = "BATON_KILL_AFTER"},
         {"signal", 's', "NAME", "the stop signal (default: TERM)", .text = &options->signal_name,
@@ -97,11 +122,20 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .number = &options->skip_exit_code, .variable = "BATON_SKIP_EXIT_CODE"},
         {"status-file", 0, "FILE", "write the outcome to FILE as JSON", .text = &options->status_file,
          .variable = "BATON_STATUS_FILE"},
+        {"output", 0, "MODE",
+         "raw (default), or labelled: each line of COMMAND becomes\na log record on standard error",
+         .text = &options->output, .variable = "BATON_OUTPUT"},
+        {"report-output", 0, NULL, "report the last lines of a failed COMMAND to the service",
+         .flag = &options->reports_output, .variable = "BATON_REPORT_OUTPUT"},
+        {"log-format", 0, "FORMAT", "text (default), or json: one object a line, and\nlabelled output",
+         .text = &options->log_format},
         {"user", 'u', "USER", "run COMMAND as USER, with its groups, HOME, USER and\nLOGNAME (needs root)",
          .text = &options->user},
         {"directory", 0, "DIR", "run COMMAND in DIR", .text = &options->directory},
         {"clean-environment", 0, NULL, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
+        {"mailer", 0, "FILE", NULL, .text = &options->mailer},
+        {"mail-only-failure", 0, NULL, NULL, .flag = &options->mails_only_failure},
         {"input-fd", 0, "N", "descriptor of COMMAND's input file, rewound for each start",
          .number = &options->input_fd},
         {"progress-fd", 0, "N", "write events to descriptor N as JSON lines; SIGUSR2 then drains",
@@ -137,17 +171,20 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
 }
 
 /* An agent's process goes on without its user, since it has a grant to give back. */
-static bool open_user(struct run *run)
+static bool refuse_user(struct run *run, const char *why)
 {
-    char why[256];
-    if (run->options.user == NULL || (run->user = user_open(run->options.user, why, sizeof why)) != NULL) {
-        return true;
-    }
     command_complain("--user: %s", why);
     run->report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
     (void)snprintf(run->report.text, sizeof run->report.text, "user: %s", why);
     run->firing.is_settled = true;
     return run->options.is_agents;
+}
+
+static bool open_user(struct run *run)
+{
+    char why[256];
+    return run->options.user == NULL || (run->user = user_open(run->options.user, why, sizeof why)) != NULL ||
+           refuse_user(run, why);
 }
 
 static bool accept_handover(struct run *run)
@@ -156,9 +193,13 @@ static bool accept_handover(struct run *run)
         command_complain("--handover is only for baton agent");
         return false;
     }
+    run->options.only_if = run->handover.only_if;
+    run->options.skip_if = run->handover.skip_if;
+    run->firing.rules.has_checks = run->handover.only_if != NULL || run->handover.skip_if != NULL;
     (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
     endpoints_follow(run->client, run->handover.endpoint);
-    return true;
+    char why[256];
+    return !run->handover.checks_expiry || !user_has_expired(run->user, why, sizeof why) || refuse_user(run, why);
 }
 
 /* OPTIONS_GO_ON, or the exit code. */
@@ -170,6 +211,7 @@ static int run_open(struct run *run)
     if (!naming_open(&run->naming, &run->firing, &run->options) || !open_user(run)) {
         return EXIT_USAGE;
     }
+    run->common.ignores_client_file = run->options.is_agents;
     run->common.is_patient = run->options.is_agents;
     int code = common_open(&run->common, &run->client);
     if (code != OPTIONS_GO_ON) {
@@ -179,7 +221,10 @@ static int run_open(struct run *run)
     if (!control_open(&run->control, &run->options, &run->heritage)) {
         return 126;
     }
-    return (run->options.is_agents ? accept_handover(run) : run_prepare(run)) ? OPTIONS_GO_ON : EXIT_USAGE;
+    bool is_ready = run->options.is_agents
+                        ? accept_handover(run)
+                        : target_open(&run->target, &run->options, baton_holder(run->client)) && run_prepare(run);
+    return is_ready ? OPTIONS_GO_ON : EXIT_USAGE;
 }
 
 /* So that the shell above sees ^C. It has no effect on PID 1. */
@@ -198,6 +243,7 @@ int command_run(int argc, char **argv)
     struct run run = {
         .options = RUN_OPTIONS_UNSET, .control = {.events = -1, .signals = -1}, .report = {.command_exit_code = -1}};
     job_heritage_get(&run.heritage);
+    command_log_to(run_log, &run.options);
     int code = parse(argc, argv, &run.options, &run.common);
     code = code == OPTIONS_GO_ON ? run_open(&run) : code;
     if (code == OPTIONS_GO_ON) {
@@ -210,10 +256,13 @@ int command_run(int argc, char **argv)
         }
         code = run.report.exit_code;
     }
-    json_decref(run.handover.message);
+    handover_close(&run.handover);
     baton_close(run.client);
     control_close(&run.control);
     user_close(run.user);
+    run_options_close(&run.options);
+    log_queue_flush(LOG_QUEUE_EXIT_MS);
+    command_log_to(NULL, NULL);
     if (run.dies_of != 0) {
         die_of(run.dies_of);
     }

@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "bundle/crypto.h"
 #include "command/cmd/command.h"
-#include "command/cmd/token_secret.h"
 #include "command/format/output.h"
 #include "common/options.h"
 #include "lib/result.h"
@@ -63,6 +63,9 @@ static const char *holder_complaint(const char *holder)
     }
     if (holder[strlen(holder) - 1] == '*') {
         return "--holder is one exact name and can't end in *: create a token for each host, or omit --holder";
+    }
+    if (strncmp(holder, "expires=", strlen("expires=")) == 0) {
+        return "--holder looks like an expiry: write expires= at the end of the token's line";
     }
     return strncmp(holder, "max_", strlen("max_")) == 0 && strchr(holder, '=') != NULL
                ? "--holder looks like a quota: write quotas at the end of the token's line"
@@ -170,20 +173,23 @@ static int token_make(const struct wish *wish)
 {
     struct output output;
     char line[LINE_BYTES];
-    struct token_secret secret;
-    if (!token_secret_generate(&secret) || !line_render(wish, secret.digest, line)) {
-        command_complain("can't generate a secret: the TLS library failed");
+    char secret[CRYPTO_SECRET_TEXT_BYTES];
+    char digest[CRYPTO_DIGEST_TEXT_BYTES];
+    crypto_secret(secret);
+    crypto_sha256(secret, strlen(secret), digest);
+    if (!line_render(wish, digest, line)) {
+        command_complain("the token's line is too long");
         return EXIT_OUTPUT;
     }
     output_init(&output, stdout);
     if (wish->file == NULL) {
-        (void)fprintf(output.file, "secret\t%s\nline\t%s", secret.text, line);
+        (void)fprintf(output.file, "secret\t%s\nline\t%s", secret, line);
     } else if (line_append(wish, line)) {
-        (void)fprintf(output.file, "%s\n", secret.text);
+        (void)fprintf(output.file, "%s\n", secret);
     } else {
         output.error = EIO; /* it was said */
     }
-    explicit_bzero(&secret, sizeof secret);
+    explicit_bzero(secret, sizeof secret);
     bool is_told = output.error == 0 && output_finish(&output);
     return is_told ? EXIT_DONE : EXIT_OUTPUT;
 }

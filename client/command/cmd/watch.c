@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "command/api/request.h"
+#include "command/api/suggest.h"
 #include "command/cmd/command.h"
 #include "command/format/event_line.h"
 #include "lib/client.h"
@@ -164,11 +165,11 @@ int command_watch(int argc, char **argv)
     const char *only = NULL;
     bool renewals = false;
     const struct option_entry options[] = {
-        {"schedule", 0, "NAME", "only this schedule", .text = &schedule},
+        {"schedule", 0, "NAME", "only this schedule, or all hosts of this rolling job", .text = &schedule},
         {"only", 0, "KIND,KIND",
          "only these event types: granted, renewed, released, expired,\n"
          "revoked, missed, failed, triggered, timetable, mismatch, policy,\n"
-         "group, freeze, member, refused, admin, leader, reset",
+         "group, freeze, halt, host, drain, member, refused, admin, leader, reset",
          .text = &only},
         {"renewals", 0, NULL, "include renewals", .flag = &renewals},
         {"since", 0, "ID", "resume after the event with this id (see --json)", .text = &since},
@@ -190,6 +191,9 @@ int command_watch(int argc, char **argv)
             command_complain("--since requires an event id, as printed by baton watch --json");
             request_fail(&request, EXIT_USAGE);
         } else {
+            if (schedule != NULL) {
+                suggest_warn(request.client, &collection_jobs, schedule);
+            }
             follow_all(&watch, watch_path(request.arguments.list[0], schedule, renewals));
         }
         event_stream_reset(&watch.stream);

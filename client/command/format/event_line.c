@@ -35,6 +35,8 @@ static const struct part run[] = {{"", "holder", SHOW_TEXT, ""},
                                   {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part firing[] = {{"", "reason", SHOW_TEXT, ""},
                                      {"occurrence ", "occurrence", SHOW_TEXT, ""},
+                                     {"rerun of ", "rerun_of", SHOW_INSTANT, ""},
+                                     {"forced: ", "forced", SHOW_FLAG, ""},
                                      {"", "count", SHOW_PLURAL, " firings"},
                                      {"from ", "first_planned_at", SHOW_INSTANT, ""},
                                      {"on ", "holder", SHOW_TEXT, ""},
@@ -42,11 +44,15 @@ static const struct part firing[] = {{"", "reason", SHOW_TEXT, ""},
                                      {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                      {"message: ", "message", SHOW_TEXT, ""},
                                      {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part timetable[] = {
-    {"removed: ", "deleted", SHOW_FLAG, ""},     {"", "cron", SHOW_TEXT, ""},
-    {"@every ", "every_ms", SHOW_DURATION, ""},  {"", "timezone", SHOW_TEXT, ""},
-    {"window ", "window_ms", SHOW_DURATION, ""}, {"", "max_attempts", SHOW_PLURAL, " attempts"},
-    {"enforced: ", "enforced", SHOW_FLAG, ""},   {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part timetable[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
+                                        {"", "cron", SHOW_TEXT, ""},
+                                        {"@every ", "every_ms", SHOW_DURATION, ""},
+                                        {"", "timezone", SHOW_TEXT, ""},
+                                        {"window ", "window_ms", SHOW_DURATION, ""},
+                                        {"", "max_attempts", SHOW_PLURAL, " attempts"},
+                                        {"enforced: ", "enforced", SHOW_FLAG, ""},
+                                        {"unused: ", "unused", SHOW_FLAG, ""},
+                                        {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part mismatch[] = {{"", "kind", SHOW_TEXT, ""},
                                        {"by ", "holder", SHOW_TEXT, ""},
                                        {"occurrence ", "occurrence", SHOW_TEXT, ""},
@@ -67,6 +73,18 @@ static const struct part freeze[] = {{"over: ", "ended", SHOW_FLAG, ""},
                                      {"for ", "ttl_ms", SHOW_DURATION, ""},
                                      {"because: ", "reason", SHOW_TEXT, ""},
                                      {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part host[] = {
+    {"", "state", SHOW_TEXT, ""}, {"agent ", "agent", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part drain[] = {{"drained: ", "drained", SHOW_YES, ""},
+                                    {"by ", "actor", SHOW_TEXT, ""},
+                                    {"until ", "expires_at", SHOW_INSTANT, ""},
+                                    {"because: ", "reason", SHOW_TEXT, ""},
+                                    {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part halt[] = {{"over: ", "ended", SHOW_FLAG, ""},
+                                   {"by ", "holder", SHOW_TEXT, ""},
+                                   {"", "reason", SHOW_TEXT, ""},
+                                   {"group ", "group", SHOW_TEXT, ""},
+                                   {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part refused[] = {{"", "detail", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part leader[] = {{"term ", "term", SHOW_NUMBER, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
 
@@ -81,15 +99,27 @@ static const struct part reset[] = {
     {NULL, NULL, SHOW_TEXT, NULL}};
 
 static const struct kind kinds[] = {
-    {"granted", "schedule_id", TABLE_GOOD, grant},        {"renewed", "schedule_id", TABLE_FAINT, grant},
-    {"released", "schedule_id", TABLE_PLAIN, run},        {"expired", "schedule_id", TABLE_BAD, run},
-    {"revoked", "schedule_id", TABLE_NOTABLE, run},       {"missed", "schedule_id", TABLE_BAD, firing},
-    {"failed", "schedule_id", TABLE_BAD, firing},         {"triggered", "schedule_id", TABLE_NOTABLE, firing},
-    {"timetable", "schedule_id", TABLE_PLAIN, timetable}, {"mismatch", "schedule_id", TABLE_NOTABLE, mismatch},
-    {"policy", "schedule_id", TABLE_PLAIN, policy},       {"group", "name", TABLE_PLAIN, group},
-    {"freeze", "scope", TABLE_NOTABLE, freeze},           {"member", "name", TABLE_NOTABLE, member},
-    {"refused", "schedule_id", TABLE_FAINT, refused},     {"admin", "token_name", TABLE_NOTABLE, admin},
-    {"leader", "leader", TABLE_NOTABLE, leader},          {"reset", NULL, TABLE_BAD, reset},
+    {"granted", "schedule_id", TABLE_GOOD, grant},
+    {"renewed", "schedule_id", TABLE_FAINT, grant},
+    {"released", "schedule_id", TABLE_PLAIN, run},
+    {"expired", "schedule_id", TABLE_BAD, run},
+    {"revoked", "schedule_id", TABLE_NOTABLE, run},
+    {"missed", "schedule_id", TABLE_BAD, firing},
+    {"failed", "schedule_id", TABLE_BAD, firing},
+    {"triggered", "schedule_id", TABLE_NOTABLE, firing},
+    {"timetable", "schedule_id", TABLE_PLAIN, timetable},
+    {"mismatch", "schedule_id", TABLE_NOTABLE, mismatch},
+    {"policy", "schedule_id", TABLE_PLAIN, policy},
+    {"group", "name", TABLE_PLAIN, group},
+    {"freeze", "scope", TABLE_NOTABLE, freeze},
+    {"member", "name", TABLE_NOTABLE, member},
+    {"refused", "schedule_id", TABLE_FAINT, refused},
+    {"admin", "token_name", TABLE_NOTABLE, admin},
+    {"leader", "leader", TABLE_NOTABLE, leader},
+    {"reset", NULL, TABLE_BAD, reset},
+    {"host", "host", TABLE_NOTABLE, host},
+    {"drain", "host", TABLE_NOTABLE, drain},
+    {"halt", "job", TABLE_NOTABLE, halt},
 };
 
 static const struct kind *kind_find(const char *name, size_t len)
@@ -145,7 +175,7 @@ void event_line_print(const struct output *output, const char *name, const json_
         free(text);
     }
     cell(output, when, TABLE_FAINT, 19);
-    cell(output, name, kind != NULL ? kind->colour : TABLE_PLAIN, 9);
+    cell(output, name, kind != NULL && !show_is_skipped(data) ? kind->colour : TABLE_PLAIN, 9);
     cell(output, kind != NULL && kind->subject != NULL ? json_string_value(json_object_get(data, kind->subject)) : NULL,
          TABLE_PLAIN, 16);
     cell(output, rest, TABLE_PLAIN, 0);

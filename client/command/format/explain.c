@@ -25,6 +25,8 @@ static const struct part freeze[] = {{"", "scope", SHOW_TEXT, " is frozen"},
                                      {"for another ", "remaining_ms", SHOW_TIME, ""},
                                      {"because: ", "reason", SHOW_TEXT, ""},
                                      {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part drain[] = {
+    {"by ", "actor", SHOW_TEXT, ""}, {"because: ", "reason", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part group[] = {{"", "group", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
 
 static const struct sentence sentences[] = {
@@ -38,6 +40,8 @@ static const struct sentence sentences[] = {
      "the schedule has no timetable: an agent, baton run --cron or baton schedule set --cron declares one", nothing,
      ""},
     {"frozen", NULL, "", freeze, "; baton unfreeze ends the freeze"},
+    {"drained", NULL, "this host is drained ", drain, "; baton undrain ends the drain"},
+    {"host_is_up", NULL, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing, ""},
     {"cooling_down", NULL, "the schedule is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
     {"group_full", NULL, "other schedules hold all slots of group ", group, ": try again later, or give --wait DUR"},
 };
@@ -46,9 +50,11 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
 {
     static const struct output plain;
     const char *field = json_string_value(json_object_get(problem, "field"));
-    for (size_t i = 0; problem != NULL && i < sizeof sentences / sizeof sentences[0]; i++) {
+    const char *code = json_is_true(json_object_get(problem, "drained")) ? "drained" : result->code;
+    bool has_own_detail = json_object_get(problem, "blocked_by") != NULL; /* a halt, for one, is no freeze */
+    for (size_t i = 0; problem != NULL && !has_own_detail && i < sizeof sentences / sizeof sentences[0]; i++) {
         const struct sentence *sentence = &sentences[i];
-        if (strcmp(sentence->code, result->code) != 0 ||
+        if (strcmp(sentence->code, code) != 0 ||
             (sentence->field != NULL && (field == NULL || strcmp(sentence->field, field) != 0))) {
             continue;
         }

@@ -2,8 +2,9 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
+#include "common/text.h"
+#include "time/datetime.h"
 #include "time/duration.h"
 
 enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
@@ -11,12 +12,10 @@ enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its 
 /* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
 static void show_local(const char *instant, char *text, size_t size)
 {
-    struct tm utc = {0};
-    const char *rest = strptime(instant, "%Y-%m-%dT%H:%M:%S", &utc);
-    struct tm local;
-    time_t seconds = rest != NULL && (*rest == '.' || *rest == 'Z') ? timegm(&utc) : -1;
-    if (seconds < 0 || localtime_r(&seconds, &local) == NULL ||
-        strftime(text, size, "%Y-%m-%d %H:%M:%S", &local) == 0) {
+    int64_t at_s;
+    if (datetime_parse(instant, &at_s)) {
+        datetime_format_local(at_s, text, size);
+    } else {
         (void)snprintf(text, size, "%s", instant);
     }
 }
@@ -47,13 +46,19 @@ static enum table_colour outcome_colour(const char *outcome)
         enum table_colour colour;
     } colours[] = {{"succeeded", TABLE_GOOD},  {"failed", TABLE_BAD},      {"expired", TABLE_BAD},
                    {"revoked", TABLE_NOTABLE}, {"ok", TABLE_GOOD},         {"degraded", TABLE_NOTABLE},
-                   {"unavailable", TABLE_BAD}, {"unreachable", TABLE_BAD}, {"missed", TABLE_BAD}};
+                   {"unavailable", TABLE_BAD}, {"unreachable", TABLE_BAD}, {"missed", TABLE_BAD},
+                   {"up", TABLE_GOOD},         {"down", TABLE_BAD}};
     for (size_t i = 0; i < sizeof colours / sizeof colours[0]; i++) {
         if (strcmp(outcome, colours[i].outcome) == 0) {
             return colours[i].colour;
         }
     }
     return TABLE_PLAIN;
+}
+
+bool show_is_skipped(const json_t *firing)
+{
+    return text_is_same(json_string_value(json_object_get(firing, "reason")), "skipped");
 }
 
 enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
@@ -66,7 +71,7 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
     case SHOW_OUTCOME:
     case SHOW_TEXT:
         (void)snprintf(text, size, "%s", string != NULL ? string : "");
-        return field->kind == SHOW_OUTCOME ? outcome_colour(text) : TABLE_PLAIN;
+        return field->kind == SHOW_OUTCOME && !show_is_skipped(object) ? outcome_colour(text) : TABLE_PLAIN;
     case SHOW_NUMBER:
     case SHOW_PLURAL:
         if (json_is_integer(value) && (field->kind == SHOW_NUMBER || json_integer_value(value) > 1)) {

@@ -45,4 +45,7 @@ void show_record_lines(struct table *table, const struct output *output, const s
 enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
                              char *text, size_t size);
 
+/* A firing that was skipped on purpose is missed, but is not shown as a problem. */
+bool show_is_skipped(const json_t *firing);
+
 #endif

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/text.h"
 
@@ -17,6 +18,7 @@ struct table {
     int n;
     int at;             /* the column of the next cell */
     int piped;          /* how many cells of this row a pipe gets */
+    int folded;         /* the first folded column; n: none */
     struct cell *cells; /* row after row */
     size_t count;
     size_t room;
@@ -24,7 +26,7 @@ struct table {
     bool is_filled[TABLE_COLUMNS_MAX]; /* something else than "-" stands in that column */
 };
 
-enum { GAP = 2, SHRUNK_LEAST = 8 };
+enum { GAP = 2, SHRUNK_LEAST = 8, FOLD_LEAST_WIDTH = 40 };
 static const char NOTHING[] = "-";
 
 struct table *table_open(const struct output *output, const struct table_column *columns, int n)
@@ -33,7 +35,7 @@ struct table *table_open(const struct output *output, const struct table_column 
     if (table == NULL || n > TABLE_COLUMNS_MAX) {
         abort();
     }
-    *table = (struct table){.output = output, .n = n, .piped = n};
+    *table = (struct table){.output = output, .n = n, .piped = n, .folded = n};
     for (int i = 0; i < n; i++) {
         table->columns[i] = columns[i];
         table->widths[i] = columns[i].title != NULL ? text_width(columns[i].title) : 0;
@@ -85,7 +87,26 @@ static bool has_titles(const struct table *table)
 /* A column in which nothing stands is left out, so that there is room for the others. */
 static bool is_shown(const struct table *table, int column)
 {
-    return table->is_filled[column] || !has_titles(table);
+    return column < table->folded && (table->is_filled[column] || !has_titles(table));
+}
+
+static void fold(struct table *table)
+{
+    size_t room = table->output->width + GAP;
+    size_t whole = 0;
+    size_t least = 0;
+    int fitting = 1;
+    for (int i = 0; i < table->n; i++) {
+        if (is_shown(table, i)) {
+            bool begins_early = whole + FOLD_LEAST_WIDTH <= room; /* one long text must not fold every row */
+            whole += table->widths[i] + GAP;
+            least += (table->columns[i].shrinks ? MIN(table->widths[i], SHRUNK_LEAST) : table->widths[i]) + GAP;
+            fitting = whole <= room || begins_early ? i + 1 : fitting;
+        }
+    }
+    if (least > room && has_titles(table) && table->output->width >= FOLD_LEAST_WIDTH) {
+        table->folded = fitting;
+    }
 }
 
 /* Takes from the widest of the columns that may be cut, until the table fits or there is nothing left to take. */
@@ -153,14 +174,44 @@ static void print_cell(const struct table *table, int column, const char *text, 
     }
 }
 
+static void print_folded(const struct table *table, const struct cell *row)
+{
+    const struct output *output = table->output;
+    size_t at = 0;
+    for (int i = table->folded; i < table->n; i++) {
+        if (strcmp(row[i].text, NOTHING) == 0) {
+            continue;
+        }
+        size_t label = GAP + text_width(table->columns[i].title) + 1;
+        size_t used;
+        size_t len = text_fit(row[i].text, table->columns[i].shrinks ? output->width - label - 1 : SIZE_MAX, &used);
+        if (at > 0 && at + label + used > output->width) {
+            (void)fputc('\n', output->file);
+            at = 0;
+        }
+        (void)fprintf(output->file, "%*s%s%s%s %.*s%s", GAP, "",
+                      output->has_colour ? table_colour_code(TABLE_FAINT) : "", table->columns[i].title,
+                      output->has_colour ? table_colour_code(TABLE_PLAIN) : "", (int)len, row[i].text,
+                      row[i].text[len] != 0 ? "…" : "");
+        at += label + used;
+    }
+    (void)fputs(at > 0 ? "\n" : "", output->file);
+}
+
 void table_close(struct table *table)
 {
+    fold(table);
     narrow(table);
     for (int i = 0; i < table->n && table->count > 0 && has_titles(table); i++) {
         print_cell(table, i, table->columns[i].title, TABLE_FAINT);
     }
     for (size_t i = 0; i < table->count; i++) {
         print_cell(table, (int)(i % (size_t)table->n), table->cells[i].text, table->cells[i].colour);
+        if ((i + 1) % (size_t)table->n == 0) {
+            print_folded(table, &table->cells[i + 1 - (size_t)table->n]);
+        }
+    }
+    for (size_t i = 0; i < table->count; i++) {
         free(table->cells[i].text);
     }
     free(table->cells);

@@ -1,5 +1,6 @@
 /* table: rows of cells, aligned on a terminal and narrowed to its width; else one line a row, as it comes, divided by tabs and
- * without titles, so that cut, awk and read can take it. */
+ * without titles, so that cut, awk and read can take it. If cutting does not make it fit the terminal, its last columns are
+ * *folded*: they follow each row on indented lines, with their titles. */
 #ifndef BATON_COMMAND_FORMAT_TABLE_H
 #define BATON_COMMAND_FORMAT_TABLE_H
 

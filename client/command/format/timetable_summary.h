@@ -2,7 +2,7 @@
 #ifndef BATON_COMMAND_FORMAT_TIMETABLE_SUMMARY_H
 #define BATON_COMMAND_FORMAT_TIMETABLE_SUMMARY_H
 
-#include "command/format/show.h"
+#include "command/format/phrase.h"
 
 /* The lines of a record for the result of timetable_summary. */
 extern const struct show_field timetable_record_fields[];
@@ -13,5 +13,8 @@ json_t *timetable_summary(const struct output *output, json_t *timetable);
 
 /* A copy of `firing` with the text members "marks" and "note". Returns a new reference. */
 json_t *firing_summary(const struct output *output, json_t *firing);
+
+/* For the constraints of a timetable or of a job's status. */
+extern const struct part constraints_parts[];
 
 #endif

@@ -2,7 +2,9 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "common/text.h"
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/deadline.h"
@@ -62,14 +64,20 @@ void ask_open(struct ask *ask, struct run *run)
     *ask = (struct ask){
         .request = {.schedule = options->schedule,
                     .estimated_duration_ms = options->estimate_ms,
-                    .occurrence = name != NULL ? name : options->occurrence,
+                    .occurrence = name != NULL                 ? name
+                                  : run->naming.awaits_trigger ? BATON_FIRING
+                                                               : options->occurrence,
                     .idempotency_key = options->key,
                     .flags = (run_options_serve_firing(options) ? BATON_STANDBY : 0u) |
+                             (text_is_same(options->overlap, "allow") ? BATON_OVERLAP : 0u) |
                              (options->keeps_timetable ? BATON_KEEP_TIMETABLE : 0u),
                     .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : NULL},
         .ttl = ttl_choose(options),
     };
     ask->request.ttl_ms = ask->ttl.ms;
+    if (run->firing.rules.has_constraints || (run->firing.rules.has_timetable && !options->keeps_timetable)) {
+        ask->request.constraints = &run->target.constraints;
+    }
 }
 
 void ask_close(struct ask *ask)
@@ -126,6 +134,7 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
         ask->request.idempotency_key = ask->drawn_key;
     }
     ask->request.wait_ms = wait_ms;
+    firing_amend_request(&run->firing, &ask->request);
     control_cancel_calls(&run->control, run->client, patience_ms(run, wait_ms));
     struct baton_call times = {0};
     if (run->firing.last_start_ms != INT64_MAX) {
@@ -135,6 +144,11 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
            ttl_adapt(&ask->ttl, &run->options, reply)) {
         ask->request.ttl_ms = ask->ttl.ms;
         ask_close(ask);
+    }
+    if (strcmp(reply->result.blocked_by, "declined") == 0) {
+        (void)snprintf(reply->result.text, sizeof reply->result.text, "%s", run->decline.message);
+    } else if (run->naming.awaits_trigger && strcmp(reply->result.code, "outside_window") == 0) {
+        (void)snprintf(reply->result.text, sizeof reply->result.text, "no firing is due, and no trigger is open");
     }
     return take_reply(ask, run);
 }
@@ -147,7 +161,9 @@ void ask_declare(struct run *run)
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
     json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
-    if (body != NULL) {
+    if (body != NULL &&
+        (!run->firing.rules.has_constraints ||
+         json_object_set_new(body, "constraints", acquire_body_constraints(&run->target.constraints)) == 0)) {
         control_cancel_calls(&run->control, run->client, 0);
         (void)baton_call(run->client,
                          &(struct baton_call){.method = "PUT", .path = path, .body = body, .may_repeat = true}, NULL,

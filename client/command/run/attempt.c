@@ -10,6 +10,8 @@
 #include "command/run/record.h"
 #include "command/run/run.h"
 #include "common/errors.h"
+#include "common/text.h"
+#include "output/log_queue.h"
 
 /* The library's thread writes `told` and `news`, and nothing else. */
 struct attempt {
@@ -23,6 +25,9 @@ struct attempt {
 
 /* Some ask twice for one stop: `timeout` sends its signal to its child and to the group that this is in. */
 enum { AGAIN_MS = 1000 };
+
+/* The command's last lines precede the log lines about its end, unless the log takes longer than this. */
+enum { LAST_LINES_MS = 250 };
 
 /* Asked again, the command has no more time. */
 static void stop(struct attempt *attempt)
@@ -53,15 +58,13 @@ static void hear_lock(struct attempt *attempt)
     (void)eventfd_read(attempt->news, &count);
     unsigned told = atomic_exchange(&attempt->told, 0);
     grant->is_lost = grant->is_lost || (told & (1u << BATON_LOST | 1u << BATON_OVER)) != 0;
+    grant->is_revoked = grant->is_revoked || (told & 1u << BATON_REVOKED) != 0;
     if (attempt->job == NULL) {
         return;
     }
     job_extend(attempt->job, baton_lock_deadline_ns(grant->lock)); /* in the past when the lock is lost */
-    if ((told & 1u << BATON_REVOKED) != 0 && !grant->is_revoked) {
-        grant->is_revoked = true;
-        if (attempt->stopped_ms == 0) {
-            stop(attempt);
-        }
+    if (grant->is_revoked && attempt->stopped_ms == 0) {
+        stop(attempt);
     }
 }
 
@@ -74,6 +77,9 @@ static void hear_signals(struct attempt *attempt)
         } else if (attempt->job != NULL) {
             job_signal(attempt->job, number);
         }
+    }
+    if (attempt->job != NULL && attempt->run->control.stop_signal != 0) {
+        job_keep_nothing(attempt->job); /* a command that catches Ctrl-C and exits has not ended by itself */
     }
 }
 
@@ -109,11 +115,14 @@ static bool start(struct attempt *attempt, struct job_result *result)
         .heritage = &run->heritage,
         .user = run->user,
         .directory = options->directory,
+        .is_directory_optional = run->handover.is_directory_optional,
         .deadline_ns = baton_lock_deadline_ns(run->grant.lock),
         .max_runtime_ms = options->max_runtime_ms > 0 ? options->max_runtime_ms - run->report.duration_ms : 0,
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .reap_ms = run->grant.stop_times.reap_ms,
         .stop_signal = options->stop_signal,
+        .keeps_children = text_is_same(options->children, "keep"),
+        .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
         .held_fd = attempt->record.fd,
     };
     *result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = ENOMEM};
@@ -133,6 +142,8 @@ static struct job_result execute(struct attempt *attempt)
     } while (!job_poll(attempt->job, &result));
     attempt->job = NULL;
     attempt->run->report.duration_ms += result.duration_ms;
+    attempt->run->report.kept += result.kept;
+    attempt->run->report.stopped += result.survivors == 0 ? result.left_behind : 0;
     return result;
 }
 
@@ -161,7 +172,8 @@ static bool retries(struct attempt *attempt, const struct job_result *result)
 {
     const struct run *run = attempt->run;
     const struct run_options *options = &run->options;
-    bool failed = (result->end == JOB_EXITED && result->exit_code != 0) || result->end == JOB_SIGNALLED;
+    bool failed =
+        (result->end == JOB_EXITED && !options->is_success[result->exit_code]) || result->end == JOB_SIGNALLED;
     if (!failed || run->report.attempts > options->retries || result->survivors > 0) {
         return false;
     }
@@ -192,6 +204,21 @@ static void open_record(struct attempt *attempt)
     record_open(&attempt->record, run->handover.records, &lock);
 }
 
+/* What held before the wait may not hold now. Unless the checks pass, the lock is given back. */
+static enum firing_event check_again(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    if (!run->firing.rules.has_checks || !run->firing.needs_recheck) {
+        return FIRING_CHECK_PASSED;
+    }
+    enum firing_event event = run_check_conditions(run);
+    if (event == FIRING_CHECK_PASSED && rest(attempt, 0)) {
+        return event;
+    }
+    run_abandon(run, run->decline.message);
+    return event == FIRING_DECLINED ? event : FIRING_ERROR;
+}
+
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -200,6 +227,10 @@ static enum firing_event supervise(struct attempt *attempt)
         run_abandon(run, NULL);
         return FIRING_HANDED_BACK;
     }
+    enum firing_event event = check_again(attempt);
+    if (event != FIRING_CHECK_PASSED) {
+        return event;
+    }
     begin_report(run);
     open_record(attempt);
     run->report.started_ms = run_wall_ms();
@@ -207,11 +238,17 @@ static enum firing_event supervise(struct attempt *attempt)
     do {
         result = execute(attempt);
     } while (retries(attempt, &result));
+    if (result.end == JOB_EXITED && run->options.is_success[result.exit_code]) {
+        relay_note_success(&run->relay);
+    }
+    relay_finish(&run->relay);
+    relay_flush(&run->relay, LAST_LINES_MS);
     if (run->control.terminal_signal == SIGINT && result.signal == SIGINT) {
         run->dies_of = SIGINT;
     }
-    enum firing_event event = run_conclude(run, &result);
+    event = run_conclude(run, &result);
     record_close(&attempt->record);
+    relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
     return event;
 }
 
@@ -219,13 +256,14 @@ enum firing_event run_attempt(struct run *run)
 {
     struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
     enum firing_event event = FIRING_FINISHED;
-    if (attempt.news >= 0 && baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
+    if (attempt.news >= 0 && run_capture_open(run) && baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
         event = supervise(&attempt);
     } else {
         struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
         begin_report(run);
         (void)run_conclude(run, &result);
     }
+    relay_close(&run->relay);
     (void)close(attempt.news);
     return event;
 }

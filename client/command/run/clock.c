@@ -38,23 +38,3 @@ void run_time_format(uint64_t wall_ms, char text[RUN_TIME_BYTES])
     size_t len = strcspn(text, "Z");
     (void)snprintf(text + len, RUN_TIME_BYTES - len, ".%03uZ", (unsigned)(wall_ms % 1000));
 }
-
-bool run_time_parse(const char *text, int64_t *at_s)
-{
-    struct tm parts = {0};
-    const char *rest = text != NULL ? strptime(text, "%Y-%m-%d", &parts) : NULL;
-    if (rest == NULL || rest[0] == 0 || strchr("Tt ", rest[0]) == NULL) {
-        return false;
-    }
-    rest = strptime(rest + 1, "%H:%M:%S", &parts);
-    if (rest != NULL && rest[0] == '.') {
-        rest += 1 + strspn(rest + 1, "0123456789");
-    }
-    rest = rest != NULL ? strptime(strcmp(rest, "z") == 0 ? "Z" : rest, "%z", &parts) : NULL;
-    if (rest == NULL || rest[0] != 0) {
-        return false;
-    }
-    long offset_s = parts.tm_gmtoff;
-    *at_s = (int64_t)timegm(&parts) - offset_s;
-    return true;
-}

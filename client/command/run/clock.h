@@ -22,7 +22,4 @@ void run_time_format(uint64_t wall_ms, char text[RUN_TIME_BYTES]);
 /* Without a fraction, as firings are named. */
 void run_time_format_s(int64_t at_s, char text[RUN_TIME_BYTES]);
 
-/* RFC 3339; the fraction is dropped. False: `text` is something else, or NULL. */
-bool run_time_parse(const char *text, int64_t *at_s);
-
 #endif

@@ -5,7 +5,9 @@
 #include <unistd.h>
 
 #include "command/run/run.h"
+#include "common/client_file.h"
 #include "common/run_defaults.h"
+#include "time/datetime.h"
 
 static bool is_named(const char *variable, const char *name)
 {
@@ -17,9 +19,10 @@ static bool is_named(const char *variable, const char *name)
 static bool is_dropped(const char *variable)
 {
     static const char *const names[] = {
-        "TTL",   "ESTIMATE",    "OCCURRENCE", "WAIT",   "MAX_RUNTIME", "KILL_AFTER",  "SIGNAL", "SKIP_EXIT_CODE",
-        "RETRY", "STATUS_FILE", "SCHEDULE",   "TOKEN",  "DEADLINE",    "ATTEMPT",     "HOLDER", "KEY",
-        "CRON",  "EVERY",       "TIMEZONE",   "WINDOW", "ATTEMPTS",    "RETRY_DELAY", "MARGIN", "KUBERNETES_JOB"};
+        "TTL",    "ESTIMATE",      "OCCURRENCE", "WAIT",   "MAX_RUNTIME", "KILL_AFTER",  "SIGNAL", "SKIP_EXIT_CODE",
+        "RETRY",  "STATUS_FILE",   "SCHEDULE",   "TOKEN",  "DEADLINE",    "ATTEMPT",     "HOLDER", "KEY",
+        "CRON",   "EVERY",         "TIMEZONE",   "WINDOW", "ATTEMPTS",    "RETRY_DELAY", "MARGIN", "KUBERNETES_JOB",
+        "OUTPUT", "REPORT_OUTPUT", "PLANNED_AT", "PREFIX"};
     if (strncmp(variable, "BATON_", 6) != 0) {
         return false;
     }
@@ -69,7 +72,8 @@ static bool is_callers(const struct run *run, const char *variable)
 static bool is_inherited(const struct run *run, const char *variable)
 {
     bool is_stale = run->options.directory != NULL && is_named(variable, "PWD");
-    return !run->options.has_clean_environment && !is_stale && !is_dropped(variable) && !is_callers(run, variable) &&
+    bool is_cleaned = run->options.has_clean_environment && !is_named(variable, CLIENT_FILE_VARIABLE);
+    return !is_cleaned && !is_stale && !is_dropped(variable) && !is_callers(run, variable) &&
            !is_overridden(run, variable);
 }
 
@@ -81,6 +85,31 @@ static void add(struct words *environment, const struct run *run, const char *na
     }
 }
 
+static void add_lock(struct words *environment, const struct run *run)
+{
+    char token[24];
+    char attempt[24];
+    char deadline[RUN_TIME_BYTES];
+    (void)snprintf(token, sizeof token, "%" PRIu64, baton_lock_token(run->grant.lock));
+    uint64_t earlier = run->options.standby && run->grant.attempt > 0 ? run->grant.attempt - 1 : 0;
+    (void)snprintf(attempt, sizeof attempt, "%" PRIu64, earlier + run->report.attempts);
+    run_time_format(run_wall_ms() + baton_lock_left_ms(run->grant.lock), deadline);
+    add(environment, run, "BATON_TOKEN", token);
+    add(environment, run, "BATON_DEADLINE", deadline);
+    add(environment, run, "BATON_ATTEMPT", attempt);
+}
+
+/* Without a planned instant, it is when this process started. */
+static void add_planned_at(struct words *environment, const struct run *run)
+{
+    char instant[RUN_TIME_BYTES];
+    int64_t planned_s = 0;
+    const char *granted = run->grant.lock != NULL ? baton_lock_planned_at(run->grant.lock) : NULL;
+    bool is_instant = datetime_parse(granted != NULL ? granted : run->firing.name, &planned_s);
+    run_time_format_s(is_instant ? planned_s : run->firing.planned_ms / RUN_SECOND_MS, instant);
+    add(environment, run, "BATON_PLANNED_AT", instant);
+}
+
 void run_environment(const struct run *run, struct words *environment)
 {
     for (char **entry = environ; *entry != NULL; entry++) {
@@ -89,20 +118,15 @@ void run_environment(const struct run *run, struct words *environment)
             words_add(environment, "%s", set != NULL ? set : *entry);
         }
     }
-    char token[24];
-    char attempt[24];
-    char deadline[RUN_TIME_BYTES];
-    (void)snprintf(token, sizeof token, "%" PRIu64, baton_lock_token(run->grant.lock));
-    uint64_t earlier = run->options.standby && run->grant.attempt > 0 ? run->grant.attempt - 1 : 0;
-    (void)snprintf(attempt, sizeof attempt, "%" PRIu64, earlier + run->report.attempts);
-    run_time_format(run_wall_ms() + baton_lock_left_ms(run->grant.lock), deadline);
     const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
     const char *directory = run->options.directory;
     add(environment, run, "BATON_SCHEDULE", run->options.schedule);
     add(environment, run, "BATON_HOLDER", baton_holder(run->client));
-    add(environment, run, "BATON_TOKEN", token);
-    add(environment, run, "BATON_DEADLINE", deadline);
-    add(environment, run, "BATON_ATTEMPT", attempt);
+    if (run->report.attempts > 0 && run->report.outcome == NULL) { /* the command, not a check */
+        add_lock(environment, run);
+    }
+    add_planned_at(environment, run);
+    add(environment, run, "BATON_PREFIX", run->options.prefix);
     add(environment, run, "BATON_OCCURRENCE", run_occurrence(run));
     add(environment, run, "PWD", directory != NULL && directory[0] == '/' ? directory : NULL);
     add(environment, run, "HOME", account->home);

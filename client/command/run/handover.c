@@ -1,18 +1,48 @@
 #include "command/run/handover.h"
 
 #include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
+
+#include "lib/result.h"
+
+static bool put_command(json_t *message, const char *key, char *const *command)
+{
+    json_t *list = json_array();
+    bool is_put = json_object_set_new(message, key, list) == 0;
+    for (; is_put && command != NULL && *command != NULL; command++) {
+        is_put = json_array_append_new(list, json_string(*command)) == 0;
+    }
+    return is_put;
+}
+
+/* False: no memory. */
+static bool get_command(const json_t *message, const char *key, char ***command)
+{
+    const json_t *list = json_object_get(message, key);
+    size_t count = json_array_size(list);
+    *command = count > 0 ? (char **)calloc(count + 1, sizeof **command) : NULL;
+    for (size_t i = 0; *command != NULL && i < count; i++) {
+        (*command)[i] = (char *)json_string_value(json_array_get(list, i));
+    }
+    return count == 0 || *command != NULL;
+}
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing)
 {
     char bytes[HANDOVER_MESSAGE_BYTES];
-    json_t *message =
-        json_pack("{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I, s:b}", "grant", handover->grant, "timetable",
-                  handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
-                  "records", handover->records, "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms",
-                  (json_int_t)firing->window_end_ms, "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms",
-                  (json_int_t)firing->rules.jitter_ms, "has_yielded", firing->has_yielded);
-    size_t len = json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT);
+    json_t *message = json_pack(
+        "{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b}", "grant", handover->grant,
+        "timetable", handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
+        "records", handover->records, "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms",
+        (json_int_t)firing->window_end_ms, "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms",
+        (json_int_t)firing->rules.jitter_ms, "has_yielded", firing->has_yielded, "is_member", firing->rules.is_member,
+        "needs_recheck", firing->needs_recheck || !firing->is_checked, "is_directory_optional",
+        handover->is_directory_optional, "checks_expiry", handover->checks_expiry);
+    bool is_whole =
+        put_command(message, "only_if", handover->only_if) && put_command(message, "skip_if", handover->skip_if);
+    size_t len = is_whole ? json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT) : 0;
     json_decref(message);
     errno = EMSGSIZE;
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
@@ -35,6 +65,8 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
         .sent_ns = (uint64_t)integer_of(message, "sent_ns"),
         .endpoint = json_string_value(json_object_get(message, "endpoint")),
         .records = json_string_value(json_object_get(message, "records")),
+        .is_directory_optional = json_is_true(json_object_get(message, "is_directory_optional")),
+        .checks_expiry = json_is_true(json_object_get(message, "checks_expiry")),
         .message = message,
     };
     declaration->cron = json_string_value(json_object_get(handover->timetable, "cron"));
@@ -42,8 +74,65 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     firing->rules.has_timetable = true;
     firing->rules.jitter_ms = (uint64_t)integer_of(message, "jitter_ms");
     firing->has_yielded = json_is_true(json_object_get(message, "has_yielded"));
+    firing->rules.is_member = json_is_true(json_object_get(message, "is_member"));
+    firing->needs_recheck = json_is_true(json_object_get(message, "needs_recheck"));
     firing->planned_ms = integer_of(message, "planned_ms");
     firing->window_end_ms = integer_of(message, "window_end_ms");
     firing->last_start_ms = integer_of(message, "last_start_ms");
-    return handover->grant != NULL && handover->endpoint != NULL;
+    return handover->grant != NULL && handover->endpoint != NULL &&
+           get_command(message, "only_if", &handover->only_if) && get_command(message, "skip_if", &handover->skip_if);
+}
+
+void handover_close(struct handover *handover)
+{
+    free((void *)handover->only_if);
+    free((void *)handover->skip_if);
+    json_decref(handover->message);
+}
+
+void handover_write_decline(json_t *event, const struct decline *decline)
+{
+    (void)json_object_update_new(event,
+                                 json_pack("{s:i, s:s}", "decline", (int)decline->reason, "message", decline->message));
+}
+
+bool handover_read_decline(const json_t *event, struct decline *decline)
+{
+    decline->reason = (enum decline_reason)integer_of(event, "decline");
+    result_clean(decline->message, sizeof decline->message, result_string(event, "message"));
+    return decline->reason != DECLINE_NONE;
+}
+
+union attachment {
+    char bytes[CMSG_SPACE(sizeof(int))];
+    struct cmsghdr header;
+};
+
+bool handover_send_event(int channel, char *event, int fd)
+{
+    union attachment attachment = {{0}};
+    attachment.header.cmsg_len = CMSG_LEN(sizeof fd);
+    attachment.header.cmsg_level = SOL_SOCKET;
+    attachment.header.cmsg_type = SCM_RIGHTS;
+    memcpy(attachment.bytes + CMSG_LEN(0), &fd, sizeof fd);
+    const struct msghdr message = {.msg_iov = &(struct iovec){event, strlen(event)},
+                                   .msg_iovlen = 1,
+                                   .msg_control = &attachment,
+                                   .msg_controllen = sizeof attachment};
+    return sendmsg(channel, &message, MSG_NOSIGNAL) > 0;
+}
+
+ssize_t handover_receive_event(int channel, char event[HANDOVER_MESSAGE_BYTES], int *fd)
+{
+    union attachment attachment = {{0}};
+    struct msghdr message = {.msg_iov = &(struct iovec){event, HANDOVER_MESSAGE_BYTES},
+                             .msg_iovlen = 1,
+                             .msg_control = &attachment,
+                             .msg_controllen = sizeof attachment};
+    ssize_t len = recvmsg(channel, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+    *fd = -1;
+    if (attachment.header.cmsg_type == SCM_RIGHTS && attachment.header.cmsg_len == CMSG_LEN(sizeof *fd)) {
+        memcpy(fd, attachment.bytes + CMSG_LEN(0), sizeof *fd);
+    }
+    return len;
 }

@@ -2,25 +2,30 @@
  * not confirmed yet, and the firing that it is for.
  *
  * The channel is a SOCK_SEQPACKET socket. The process sends the events of --progress-fd over it, and last an "exited" event with
- * its status. When the agent shuts down its side, or dies, the process drains. */
+ * its status. When the agent shuts down its side, or dies, the process drains.
+ * With --report-output, the "ended" event of a failure carries a file with the end of the output. */
 #ifndef BATON_COMMAND_RUN_HANDOVER_H
 #define BATON_COMMAND_RUN_HANDOVER_H
 
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #include "firing/firing.h"
 
-enum { HANDOVER_MESSAGE_BYTES = 16384 }; /* of any message on the channel */
+enum { HANDOVER_MESSAGE_BYTES = 32768 }; /* of any message on the channel */
 
 struct handover {
-    json_t *grant;        /* NULL: this process is not the agent's */
-    json_t *timetable;    /* as in the request; NULL with a service that has none */
-    uint64_t sent_ns;     /* CLOCK_BOOTTIME before the request */
-    const char *endpoint; /* the address to ask first */
-    const char *records;  /* the directory for record.h; NULL: none */
-    json_t *message;      /* owns all of these, after handover_receive */
+    json_t *grant;                             /* NULL: this process is not the agent's */
+    json_t *timetable;                         /* as in the request; NULL with a service that has none */
+    uint64_t sent_ns;                          /* CLOCK_BOOTTIME before the request */
+    const char *endpoint;                      /* the address to ask first */
+    bool is_directory_optional, checks_expiry; /* as in struct config_job */
+    const char *records;                       /* the directory for record.h; NULL: none */
+    char **only_if;                            /* the checks, for a grant that took a wait; NULL: none */
+    char **skip_if;
+    json_t *message; /* owns the texts of all of these, after handover_receive */
 };
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing);
@@ -28,5 +33,18 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
 /* Also fills the times and rules of `firing`, and `declaration`, which borrows from the message. False: there is none. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,
                       struct baton_timetable *declaration);
+
+/* Frees what handover_receive has filled. */
+void handover_close(struct handover *handover);
+
+/* The "exited" event of a process whose checks declined under the grant. False: they did not. */
+void handover_write_decline(json_t *event, const struct decline *decline);
+bool handover_read_decline(const json_t *event, struct decline *decline);
+
+/* Sends an event together with a copy of `fd`. */
+bool handover_send_event(int channel, char *event, int fd);
+
+/* Like a recv that doesn't wait. *fd is the descriptor that came with the event, which the caller closes, or -1. */
+ssize_t handover_receive_event(int channel, char event[HANDOVER_MESSAGE_BYTES], int *fd);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "command/run/ask.h"
 #include "common/errors.h"
+#include "common/text.h"
 #include "firing/refusal.h"
 #include "lib/result.h"
 
@@ -28,12 +29,16 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
 {
     struct run *run = loop->run;
     bool is_outage = result->status == BATON_UNAVAILABLE;
-    bool is_new =
-        result->status != loop->setback.status || (!is_outage && (strcmp(result->code, loop->setback.code) != 0 ||
-                                                                  strcmp(result->holder, loop->setback.holder) != 0));
+    bool is_new = result->status != loop->setback.status ||
+                  (!is_outage && (strcmp(result->code, loop->setback.code) != 0 ||
+                                  strcmp(result->blocked_by, loop->setback.blocked_by) != 0 ||
+                                  strcmp(result->holder, loop->setback.holder) != 0));
     loop->setback = *result;
     if (is_new || !goes_on) {
         run_progress_refused(run, result, goes_on);
+    }
+    if (is_new && goes_on && !is_outage) {
+        run_tell_terminal(run, "waiting", result->text);
     }
     if (is_outage ? !goes_on : is_new) {
         acquire_log(run->client, &loop->ask.request, result);
@@ -79,7 +84,7 @@ static struct firing_response respond_to_request(struct loop *loop, enum baton_s
     loop->setback = (struct baton_result){0};
     const char *granted = baton_lock_occurrence(run->grant.lock);
     bool is_named_by_service = run->options.occurrence == NULL || strcmp(run->options.occurrence, BATON_FIRING) == 0;
-    if (granted != NULL && is_named_by_service && !firing->rules.has_timetable) {
+    if (granted != NULL && is_named_by_service && (!firing->rules.has_timetable || run->naming.awaits_trigger)) {
         if (run->has_attempted && strcmp(granted, firing->name) != 0) {
             firing->last_start_ms = (int64_t)run_wall_ms();
         } else {
@@ -116,7 +121,7 @@ static bool check_grant(struct run *run)
 /* An earlier process on this host may have failed without letting the others go first, as before a restart. */
 static bool owes_turn(struct run *run)
 {
-    if (run->grant.attempt <= 1 || run->firing.has_yielded || !run->options.standby ||
+    if (run->grant.attempt <= 1 || run->firing.has_yielded || !run->options.standby || run->firing.rules.is_member ||
         !run->firing.rules.has_timetable) {
         return false;
     }
@@ -160,7 +165,8 @@ static struct firing_response attempt(struct loop *loop)
 {
     ask_drop_key(&loop->ask);
     enum firing_event event = run_attempt(loop->run);
-    return (struct firing_response){.event = event, .attempts_left = loop->run->grant.attempts_left};
+    return (struct firing_response){
+        .event = event, .attempts_left = loop->run->grant.attempts_left, .decline = &loop->run->decline};
 }
 
 /* ---- the end ---- */
@@ -195,13 +201,19 @@ static void conclude_refused(struct loop *loop)
         announce(loop, result, false);
     }
     run_refuse(run, result);
-    bool has_waited_in_vain = loop->has_waited && (run->options.wait_ms > 0 || run->options.window_ms > 0) &&
+    bool was_told_to_wait = run->options.wait_ms > 0 || run->options.window_ms > 0 || run->firing.rules.has_constraints;
+    bool has_waited_in_vain = loop->has_waited && was_told_to_wait &&
+                              strcmp(result->blocked_by, "parent_skipped") != 0 &&
                               run_options_serve_firing(&run->options) && refusal_is_blocked(result) &&
                               (result->facts & BATON_ENOUGH_STANDBYS) == 0;
+    bool is_outside = strcmp(result->code, "outside_window") == 0 &&
+                      (!run->naming.awaits_trigger ||
+                       timetable_is_spent(&run->naming.timetable, run->firing.planned_ms / RUN_SECOND_MS));
+    run->has_explained_skip = has_waited_in_vain || is_outside;
     if (has_waited_in_vain) {
         run_warn(run, "schedule %s: firing %s did not run, because the wait timed out: %s", run->options.schedule,
                  loop->ask.request.occurrence, result->text);
-    } else if (strcmp(result->code, "outside_window") == 0) {
+    } else if (is_outside) {
         run_warn(run, "schedule %s: not run: %s", run->options.schedule, result->text);
     }
 }
@@ -217,10 +229,15 @@ static void conclude(struct loop *loop)
     }
     if (!run->firing.is_settled && control_is_stopping(&run->control)) {
         conclude_stopped(loop);
+    } else if (run->decline.reason != DECLINE_NONE && !refusal_is_rejection(&loop->setback)) {
+        run_decline(run);
     } else if (loop->setback.status == BATON_OK) {
         run_miss_window(run);
     } else {
         conclude_refused(loop);
+    }
+    if (text_is_same(run->report.outcome, "skipped") && !run->has_explained_skip) {
+        run_tell_terminal(run, "skipped", run->report.text);
     }
 }
 
@@ -235,10 +252,14 @@ static struct firing_response carry_out(struct loop *loop, const struct firing_d
         break;
     case FIRING_CHECK_PEERS:
         return respond(run_read_peers(run).has_untried ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
+    case FIRING_CHECK:
     case FIRING_ASK:
         if (run->handover.grant != NULL) {
             run->hands_back = true;
             return respond(FIRING_FINISHED);
+        }
+        if (decision->action == FIRING_CHECK) {
+            return (struct firing_response){.event = run_check_conditions(run), .decline = &run->decline};
         }
         return respond_to_request(loop, ask_send(&loop->ask, run, decision->ms));
     case FIRING_RUN:

@@ -9,6 +9,7 @@
 #include "command/run/occurrence.h"
 #include "common/errors.h"
 #include "lib/random.h"
+#include "time/datetime.h"
 
 enum {
     WHY_BYTES = 400,
@@ -91,12 +92,20 @@ static int64_t next_firing_ms(const struct naming *naming, int64_t after_s)
     return timetable_next(&naming->timetable, after_s, &next_s) ? next_s * RUN_SECOND_MS : INT64_MAX;
 }
 
+static bool repeats(const struct timetable *timetable)
+{
+    return !timetable_is_manual(timetable) && !timetable_is_at(timetable);
+}
+
 /* Where the window ends without --window. */
 static int64_t default_window_end_ms(const struct naming *naming, const struct firing *firing, bool is_instant,
                                      int64_t now_ms)
 {
     if (!is_instant) {
         return now_ms + RUN_HOUR_MS; /* as the service has it for a trigger */
+    }
+    if (!repeats(&naming->timetable)) {
+        return firing->planned_ms + TIMETABLE_AT_WINDOW_MS;
     }
     int64_t planned_s = firing->planned_ms / RUN_SECOND_MS;
     int64_t end_ms = next_firing_ms(naming, planned_s);
@@ -113,16 +122,19 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
         cron_zone_mark_dst(&naming->timetable, options->cron, now_ms / RUN_SECOND_MS, naming->marked_cron)) {
         naming->declaration.cron = naming->marked_cron;
     }
-    if (next_firing_ms(naming, now_ms / RUN_SECOND_MS) == INT64_MAX ||
-        (naming->is_by_clock && !timetable_name(&naming->timetable, now_ms, &planned_s))) {
+    naming->awaits_trigger = naming->is_by_clock && !timetable_name(&naming->timetable, now_ms, &planned_s);
+    if (timetable_never_fires(&naming->timetable, now_ms / RUN_SECOND_MS) ||
+        (naming->awaits_trigger && repeats(&naming->timetable))) {
         command_complain("%s \"%.200s\": it never fires", place_of(options->cron, "--cron", "BATON_CRON"),
                          options->cron);
         return false;
     }
+    naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;
+    firing->is_rerun = naming->awaits_trigger; /* or the service would name no rerun */
     if (naming->is_by_clock) {
         run_time_format_s(planned_s, firing->name);
     }
-    bool is_instant = run_time_parse(firing->name, &planned_s);
+    bool is_instant = datetime_parse(firing->name, &planned_s);
     firing->planned_ms = is_instant ? planned_s * RUN_SECOND_MS : now_ms;
     firing->window_end_ms = options->window_ms != 0 ? firing->planned_ms + (int64_t)options->window_ms
                                                     : default_window_end_ms(naming, firing, is_instant, now_ms);
@@ -139,6 +151,9 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
                   .has_window = options->window_ms != 0,
                   .stands_by = options->standby,
                   .has_own_key = options->key != NULL,
+                  .is_member = options->each_host,
+                  .has_constraints = run_options_have_constraints(options),
+                  .has_checks = options->only_if != NULL || options->skip_if != NULL,
                   .attempts = options->attempts,
                   .retry_delay_ms = options->retry_delay_ms,
                   .wait_ms = options->wait_ms},

@@ -8,7 +8,8 @@
 #include "time/timetable.h"
 
 struct naming {
-    bool is_by_clock; /* the firing is named by the timetable, not by --occurrence */
+    bool is_by_clock;    /* the firing is named by the timetable, not by --occurrence */
+    bool awaits_trigger; /* @manual, or an @at that is not due: the service names the firing, if one is open */
     struct zone zone;
     struct timetable timetable;
     struct baton_timetable declaration;

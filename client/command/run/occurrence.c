@@ -6,6 +6,7 @@
 
 #include "baton.h"
 #include "lib/result.h"
+#include "time/datetime.h"
 #include "time/duration.h"
 
 struct period {
@@ -87,7 +88,7 @@ uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
     const json_t *run = json_object_get(problem, "run");
     int64_t at_s = 0;
     if ((strcmp(code, "occurrence_done") != 0 && strcmp(code, "attempts_exhausted") != 0) ||
-        !result_has_string(run, "holder", holder) || !run_time_parse(result_string(run, "acquired_at"), &at_s)) {
+        !result_has_string(run, "holder", holder) || !datetime_parse(result_string(run, "acquired_at"), &at_s)) {
         return 0;
     }
     int64_t age_ms = (int64_t)run_wall_ms() - at_s * RUN_SECOND_MS;

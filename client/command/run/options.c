@@ -9,6 +9,7 @@
 #include "command/run/occurrence.h"
 #include "common/errors.h"
 #include "common/run_defaults.h"
+#include "common/text.h"
 #include "job/job.h"
 #include "time/duration.h"
 
@@ -98,18 +99,44 @@ static const char *shell_path(void)
     return "/bin/sh";
 }
 
+/* NULL without a line. */
+static char **shell_command(char *words[4], const char *line)
+{
+    if (line == NULL) {
+        return NULL;
+    }
+    words[0] = (char *)shell_path();
+    words[1] = (char *)"-c";
+    words[2] = (char *)line;
+    return words;
+}
+
+static bool settle_success_codes(struct run_options *options)
+{
+    options->is_success[0] = options->success_codes.count == 0;
+    for (size_t i = 0; i < options->success_codes.count; i++) {
+        uint64_t code = 0;
+        if (!options_parse_number(options->success_codes.list[i], &code) || code > 255) {
+            command_complain("--success-codes: \"%.100s\" is not an exit code: give numbers from 0 to 255, as in 0,1",
+                             options->success_codes.list[i]);
+            return false;
+        }
+        options->is_success[code] = true;
+    }
+    return true;
+}
+
 static bool settle_command(struct run_options *options)
 {
+    options->only_if = shell_command(options->check_shells[0], options->only_if_line);
+    options->skip_if = shell_command(options->check_shells[1], options->skip_if_line);
     if (options->line != NULL && options->command[0] != NULL) {
         command_complain("\"%.100s\" follows the line of -c: put the whole line in quotes, as in -c 'job --all >log'",
                          options->command[0]);
         return false;
     }
     if (options->line != NULL) {
-        options->shell[0] = (char *)shell_path();
-        options->shell[1] = (char *)"-c";
-        options->shell[2] = (char *)options->line;
-        options->command = options->shell;
+        options->command = shell_command(options->shell, options->line);
     } else if (options->command[0] == NULL) {
         command_complain("no command given: baton run %s -- COMMAND, or -c 'LINE' (see baton run --help)",
                          options->schedule);
@@ -123,6 +150,11 @@ static bool settle_command(struct run_options *options)
 bool run_options_have_timetable(const struct run_options *options)
 {
     return options->cron != NULL || options->every != NULL;
+}
+
+bool run_options_have_constraints(const struct run_options *options)
+{
+    return options->each_host || options->group != NULL || options->after.count > 0;
 }
 
 bool run_options_serve_firing(const struct run_options *options)
@@ -201,6 +233,28 @@ static bool settle_firing(struct run_options *options)
     return true;
 }
 
+/* ---- the output ---- */
+
+bool run_options_log_json(const struct run_options *options)
+{
+    return text_is_same(options->log_format, "json");
+}
+
+static bool settle_output(struct run_options *options)
+{
+    options->is_labelled = text_is_same(options->output, "labelled");
+    if (options->output != NULL && !options->is_labelled && strcmp(options->output, "raw") != 0) {
+        command_complain("--output is raw or labelled, not \"%.100s\"", options->output);
+        return false;
+    }
+    if (options->log_format != NULL && !run_options_log_json(options) && strcmp(options->log_format, "text") != 0) {
+        command_complain("--log-format is text or json, not \"%.100s\"", options->log_format);
+        return false;
+    }
+    options->is_labelled = options->is_labelled || run_options_log_json(options);
+    return true;
+}
+
 /* ---- the whole ---- */
 
 /* The command doesn't inherit it. */
@@ -229,7 +283,14 @@ bool run_options_settle(struct run_options *options)
         command_complain("--wait: at most an hour. With --attempts and --window a firing is awaited for longer");
         return false;
     }
-    return settle_command(options) && settle_firing(options) && settle_stopping(options) &&
+    return settle_command(options) && settle_success_codes(options) && settle_firing(options) &&
+           settle_stopping(options) && settle_output(options) &&
            settle_descriptor("--input-fd", options->input_fd, O_WRONLY) &&
            settle_descriptor("--progress-fd", options->progress_fd, O_RDONLY);
+}
+
+void run_options_close(struct run_options *options)
+{
+    words_close(&options->after);
+    words_close(&options->success_codes);
 }

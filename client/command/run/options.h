@@ -7,6 +7,7 @@
 
 #include "command/run/clock.h"
 #include "common/options.h"
+#include "common/words.h"
 
 enum {
     RUN_TTL_MS = 60000, /* of a firing without an estimate */
@@ -15,7 +16,23 @@ enum {
 
 /* What isn't given is NULL or 0, or OPTION_ABSENT where RUN_OPTIONS_UNSET says so. */
 struct run_options {
-    const char *schedule;
+    const char *schedule; /* as given, until target_open has added prefix and host */
+    const char *prefix;
+    /* the constraints */
+    bool each_host;
+    const char *parallel;
+    uint64_t pause_ms;
+    const char *on_error;
+    const char *children;
+    const char *overlap;
+    const char *group;
+    struct words after;
+    /* the checks: lines, and the commands that follow from them or from the handover */
+    const char *only_if_line;
+    const char *skip_if_line;
+    char *check_shells[2][4];
+    char **only_if;
+    char **skip_if;
     /* the firing */
     const char *cron;
     const char *every;
@@ -47,7 +64,16 @@ struct run_options {
     uint64_t kill_after_ms;
     const char *signal_name;
     int stop_signal;
+    /* its output */
+    const char *output;
+    const char *log_format;
+    bool is_labelled; /* follows from these two */
+    bool reports_output;
+    const char *mailer; /* the path of sendmail; NULL: no mail */
+    bool mails_only_failure;
     /* the result */
+    struct words success_codes;
+    bool is_success[256]; /* by exit code; follows from them */
     uint64_t skip_exit_code;
     const char *status_file;
     uint64_t progress_fd;
@@ -57,14 +83,18 @@ struct run_options {
 #define RUN_OPTIONS_UNSET                                                                                              \
     {                                                                                                                  \
         .window_ms = OPTION_ABSENT, .attempts = OPTION_ABSENT, .margin_ms = OPTION_ABSENT, .input_fd = OPTION_ABSENT,  \
-        .kill_after_ms = OPTION_ABSENT, .progress_fd = OPTION_ABSENT                                                   \
+        .kill_after_ms = OPTION_ABSENT, .progress_fd = OPTION_ABSENT, .pause_ms = OPTION_ABSENT                        \
     }
 
 /* Checks what the table can't, and fills in what follows. Afterwards a window and attempts that weren't given are 0. False: the
  * error was printed. */
 bool run_options_settle(struct run_options *options);
 
+void run_options_close(struct run_options *options);
+
+bool run_options_log_json(const struct run_options *options); /* also before they are settled */
 bool run_options_have_timetable(const struct run_options *options);
+bool run_options_have_constraints(const struct run_options *options);
 bool run_options_serve_firing(const struct run_options *options); /* with a timetable, or as a standby */
 
 /* How a command is stopped before its lock ends. */

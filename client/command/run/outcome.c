@@ -1,4 +1,4 @@
-/* How a command ended, as an exit code, as a message, and as a report to the service. */
+/* How an attempt ended, as an exit code, as a message, and as a report to the service. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -6,6 +6,45 @@
 #include "command/run/run.h"
 #include "common/errors.h"
 #include "common/run_defaults.h"
+#include "lib/lock.h"
+
+/* ---- the release ---- */
+
+enum {
+    LAST_CHANCE_MS = 1000,     /* for a report that is under way when the signal comes */
+    AFTER_STOPPING_MS = 10000, /* for the report of what the signal has stopped */
+};
+
+/* Reports until that no longer matters. An outage delays it, but a signal doesn't have to wait for the outage to end. */
+static enum baton_status run_release(struct run *run, const struct baton_ending *ending, struct baton_result *result)
+{
+    uint64_t first_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : AFTER_STOPPING_MS;
+    control_cancel_report(&run->control, run->client, run->control.stop_signal != 0 ? first_ms : LAST_CHANCE_MS);
+    enum baton_status status = baton_report(run->grant.lock, ending, result);
+    run->grant.lock = NULL;
+    return status;
+}
+
+/* A caller that repeats its --key gets this very lock again, and a delayed release would free it under the job. */
+bool run_may_give_back(const struct run *run)
+{
+    return run->options.key == NULL || run->options.standby || control_is_stopping(&run->control);
+}
+
+void run_abandon(struct run *run, const char *message)
+{
+    /* A confirmation that got no response may have extended the lock to its full TTL. */
+    uint64_t left_ms = baton_lock_left_ms(run->grant.lock);
+    uint64_t unseen_ms = run->grant.ttl_ms > left_ms ? run->grant.ttl_ms - left_ms : 0;
+    (void)run_release(run,
+                      &(struct baton_ending){.outcome = BATON_ABANDONED,
+                                             .reason = decline_reason_name(run->decline.reason),
+                                             .message = message,
+                                             .overtime_ms = unseen_ms},
+                      NULL);
+}
+
+/* ---- the verdict ---- */
 
 struct verdict {
     const char *outcome;
@@ -24,9 +63,10 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
     enum baton_outcome told = never_ran ? BATON_ABANDONED : BATON_FAILED;
     switch (result->end) {
     case JOB_EXITED:
-        if (own == 0) {
+        if (run->options.is_success[own]) {
             return (struct verdict){"succeeded", 0, true, BATON_SUCCEEDED};
         }
+        own = own != 0 ? own : 1; /* --success-codes has no 0 */
         break;
     case JOB_SIGNALLED:
         break;
@@ -159,18 +199,40 @@ static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
     return beyond_ms < RUN_HOUR_MS ? beyond_ms : RUN_HOUR_MS;
 }
 
-static void report(struct run *run, const struct verdict *verdict, const char *reason)
+/* The note joins baton's own first line of the message, so reported output always begins on the second. */
+static void note_children(struct run_report *facts, const char *fate, unsigned count)
 {
-    char signal_text[48];
+    if (count == 0) {
+        return;
+    }
+    if (facts->text[0] == 0 && facts->command_signal != 0) {
+        (void)snprintf(facts->text, RUN_TEXT_BYTES, RUN_SIGNAL_MESSAGE, facts->command_signal);
+    }
+    size_t len = strlen(facts->text);
+    (void)snprintf(facts->text + len, RUN_TEXT_BYTES - len, "%s %s: %u",
+                   len > 0 ? "; background processes" : RUN_CHILDREN_NOTE, fate, count);
+}
+
+static void report(struct run *run, const struct verdict *verdict, const char *reason, int exit_code)
+{
+    char message[RUN_TEXT_BYTES];
     struct baton_result result;
     const struct run_report *facts = &run->report;
-    (void)snprintf(signal_text, sizeof signal_text, RUN_SIGNAL_MESSAGE, facts->command_signal);
+    if (facts->text[0] == 0 && facts->command_signal != 0) {
+        (void)snprintf(message, sizeof message, RUN_SIGNAL_MESSAGE, facts->command_signal);
+    } else {
+        memcpy(message, facts->text, sizeof message);
+    }
+    if (verdict->told == BATON_FAILED) {
+        run_capture_quote(run, message);
+        run->grant.lock->reports_lines = run->options.reports_output;
+    }
     const struct baton_ending ending = {
         .outcome = verdict->told,
         .has_exit_code = true,
-        .exit_code = facts->exit_code,
+        .exit_code = exit_code,
         .reason = run->grant.is_revoked ? NULL : reason, /* the service knows that one */
-        .message = facts->text[0] == 0 && facts->command_signal != 0 ? signal_text : facts->text,
+        .message = message,
         .overtime_ms = overtime_ms(run, verdict->told),
     };
     if (run_release(run, &ending, &result) == BATON_OK) {
@@ -194,9 +256,11 @@ enum firing_event run_conclude(struct run *run, const struct job_result *result)
     run->report.command_signal = result->signal;
     run->report.ended_ms = run_wall_ms();
     explain(run, result);
+    note_children(&run->report, "left running", run->report.kept);
+    note_children(&run->report, "stopped", run->report.stopped);
     run_progress_ended(run, reason);
     if (verdict.releases && result->survivors == 0) {
-        report(run, &verdict, reason);
+        report(run, &verdict, reason, result->end == JOB_EXITED ? result->exit_code : verdict.exit_code);
     } else {
         baton_forget(run->grant.lock);
         run->grant.lock = NULL;

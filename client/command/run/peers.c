@@ -1,16 +1,16 @@
-/* After a failed attempt: whether another host may still want its turn. */
+/* Whether other hosts should go first: after a failed attempt, and in a round of a rolling job. */
 #include <string.h>
 
 #include "command/run/run.h"
 #include "lib/result.h"
 
 /* Whether `runs` has a finished attempt of the firing whose `key` is `value`. One that runs may yet turn out never to start. */
-static bool has_attempt(const struct run *run, const json_t *runs, const char *key, const char *value)
+static bool has_attempt(const char *firing, const json_t *runs, const char *key, const char *value)
 {
     const json_t *list = json_object_get(runs, "runs");
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *entry = json_array_get(list, i);
-        if (result_has_string(entry, "occurrence", run->firing.name) && result_has_string(entry, key, value) &&
+        if (result_has_string(entry, "occurrence", firing) && result_has_string(entry, key, value) &&
             !result_has_string(entry, "outcome", "running") && !result_has_string(entry, "outcome", "abandoned")) {
             return true;
         }
@@ -28,15 +28,30 @@ struct peers run_read_peers(struct run *run)
         json_decref(runs);
         return (struct peers){.has_untried = true};
     }
-    struct peers peers = {.has_tried_here = has_attempt(run, runs, "holder", self)};
+    struct peers peers = {.has_tried_here = has_attempt(run->firing.name, runs, "holder", self)};
     const json_t *declarers = json_object_get(timetable, "declarers");
     for (size_t i = 0; runs != NULL && !peers.has_untried && i < json_array_size(declarers); i++) {
         const char *host = json_string_value(json_array_get(declarers, i));
-        peers.has_untried =
-            host != NULL && host[0] != 0 && strcmp(host, self) != 0 && !has_attempt(run, runs, "holder", host);
+        peers.has_untried = host != NULL && host[0] != 0 && strcmp(host, self) != 0 &&
+                            !has_attempt(run->firing.name, runs, "holder", host);
     }
-    peers.has_untried = peers.has_untried && !has_attempt(run, runs, "outcome", "succeeded");
+    peers.has_untried = peers.has_untried && !has_attempt(run->firing.name, runs, "outcome", "succeeded");
     json_decref(runs);
     json_decref(timetable);
     return peers;
+}
+
+bool run_finished_last_round(struct run *run)
+{
+    char previous[RUN_TIME_BYTES];
+    int64_t previous_s = 0;
+    json_t *runs;
+    if (!timetable_previous(&run->naming.timetable, run->firing.planned_ms / RUN_SECOND_MS - 1, &previous_s)) {
+        return false;
+    }
+    run_time_format_s(previous_s, previous);
+    (void)run_get(run, "/runs", &runs);
+    bool has_finished = has_attempt(previous, runs, "outcome", "succeeded");
+    json_decref(runs);
+    return has_finished;
 }

@@ -19,14 +19,14 @@ enum {
     SPREAD_WITHIN_MS = 2000,  /* of the planned instant */
 };
 
-enum baton_status run_get(struct run *run, const char *rest, json_t **response)
+static enum baton_status get(struct run *run, const char *schedule, const char *rest, json_t **response)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
     *response = NULL;
-    if (!name_is_schedule(run->options.schedule)) {
+    if (!name_is_schedule(schedule)) {
         return BATON_INVALID; /* the acquire says what is wrong with it */
     }
-    (void)snprintf(path, sizeof path, "/schedules/%s%s", run->options.schedule, rest);
+    (void)snprintf(path, sizeof path, "/schedules/%s%s", schedule, rest);
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
     if (run->grant.lock != NULL) {
@@ -41,6 +41,11 @@ enum baton_status run_get(struct run *run, const char *rest, json_t **response)
     return status;
 }
 
+enum baton_status run_get(struct run *run, const char *rest, json_t **response)
+{
+    return get(run, run->options.schedule, rest, response);
+}
+
 const struct run_policy *run_policy(struct run *run)
 {
     struct run_policy *policy = &run->policy;
@@ -49,7 +54,8 @@ const struct run_policy *run_policy(struct run *run)
     }
     json_t *response;
     *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
-    policy->is_loaded = run_get(run, "", &response) != BATON_UNAVAILABLE;
+    const char *job = run->options.each_host ? run->target.job : run->options.schedule;
+    policy->is_loaded = get(run, job, "", &response) != BATON_UNAVAILABLE;
     if (response != NULL) {
         (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
         (void)result_number(response, "safety_margin_ms", &policy->margin_ms);
@@ -117,15 +123,16 @@ static void warn_of_mistakes(struct run *run)
     }
 }
 
-/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. */
-static uint64_t spread_ms(const struct run *run)
+/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. In a rolling job, hosts that
+ * the last round did not reach go first. */
+static uint64_t spread_ms(struct run *run)
 {
     if (!run->naming.is_by_clock || llabs((int64_t)run_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
         return 0;
     }
-    uint64_t most_ms = run_left_ms(run) / 4;
-    return firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name,
-                                most_ms < FIRING_SPREAD_MS ? most_ms : FIRING_SPREAD_MS);
+    uint64_t most_ms = MIN(run_left_ms(run) / 4, FIRING_SPREAD_MS);
+    uint64_t least_ms = run->options.each_host && run_finished_last_round(run) ? most_ms : 0;
+    return least_ms + firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name, most_ms);
 }
 
 bool run_prepare(struct run *run)

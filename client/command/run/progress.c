@@ -1,24 +1,55 @@
-/* What `baton run` tells while it runs: warnings, and one JSON line for each event on --progress-fd. */
+/* What `baton run` tells while it runs: its log, warnings, and one JSON line for each event on --progress-fd. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 #include "command/run/run.h"
 #include "common/errors.h"
+#include "common/text.h"
 #include "lib/result.h"
+#include "output/log_line.h"
+#include "output/log_queue.h"
 
-/* Takes `event`. A reader that is gone is noticed by control.c. */
-static void emit(const struct run *run, json_t *event)
+/* So long a line may wait for the log, which keeps it ahead of what the command prints next. */
+enum { LINE_PATIENCE_MS = 100 };
+
+void run_log(void *context, const char *level, const char *text)
+{
+    const struct run_options *options = context;
+    struct log_line line;
+    if (run_options_log_json(options)) {
+        log_line_begin(&line, true, level);
+        log_line_add(&line, "msg", text);
+        log_line_add(&line, "schedule", options->schedule);
+        log_line_end(&line);
+    } else {
+        char *escaped = text_escape(text);
+        int most = (int)(sizeof line.text - sizeof "baton: \n");
+        line.len = (size_t)snprintf(line.text, sizeof line.text, "baton: %.*s\n", most, escaped);
+        free(escaped);
+    }
+    (void)log_queue_add(line.text, line.len);
+    log_queue_flush(LINE_PATIENCE_MS);
+}
+
+/* Takes `event`. Only the agent's channel can carry `fd`; -1 is none. A reader that is gone is noticed by control.c. */
+static void emit_with(const struct run *run, json_t *event, int fd)
 {
     char *line = run->options.progress_fd != OPTION_ABSENT ? json_dumps(event, JSON_COMPACT) : NULL;
-    if (line != NULL) { /* in one call, which makes it one message on the agent's channel */
+    if (line != NULL && (fd < 0 || !handover_send_event((int)run->options.progress_fd, line, fd))) {
         const struct iovec parts[] = {{line, strlen(line)}, {(char[]){'\n'}, 1}};
-        (void)!writev((int)run->options.progress_fd, parts, 2);
+        (void)!writev((int)run->options.progress_fd, parts, 2); /* in one call, so one message on the agent's channel */
     }
     free(line);
     json_decref(event);
+}
+
+static void emit(const struct run *run, json_t *event)
+{
+    emit_with(run, event, -1);
 }
 
 static bool is_new_warning(struct run *run, const char *text)
@@ -58,6 +89,17 @@ void run_warn(struct run *run, const char *format, ...)
     run_warn_as(run, NULL, text);
 }
 
+void run_tell_terminal(const struct run *run, const char *state, const char *why)
+{
+    bool is_logged = run->common.log_level == BATON_DEBUG;
+    if (!is_logged && run->common.log_level <= BATON_WARNING && isatty(STDERR_FILENO)) {
+        static const char lead_end[] = " skipped — "; /* the service's text for a held lock has its own lead */
+        const char *found = strstr(why, lead_end);
+        const char *cause = found != NULL ? found + strlen(lead_end) : why;
+        command_complain("schedule %s %s — %s", run->options.schedule, state, cause);
+    }
+}
+
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by)
 {
     const char *code = result->status == BATON_UNAVAILABLE ? "unavailable" : result->code;
@@ -78,13 +120,18 @@ void run_progress_ended(struct run *run, const char *reason)
     json_t *event = json_pack("{s:s, s:I, s:I, s:s?}", "event", "ended", "attempt", (json_int_t)run->grant.attempt,
                               "attempts_left", (json_int_t)run->grant.attempts_left, "reason", reason);
     (void)json_object_update_new(event, run_status_document(run));
-    emit(run, event);
+    int output = run->options.is_agents && reason != NULL ? run_capture_export(run) : -1;
+    emit_with(run, event, output);
+    if (output >= 0) {
+        (void)close(output);
+    }
 }
 
 void run_progress_exited(struct run *run)
 {
     json_t *event = json_pack("{s:s, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",
                               run->firing.has_yielded);
+    handover_write_decline(event, &run->decline);
     if (run->report.outcome != NULL && !run->has_attempted) {
         (void)json_object_update_new(event, run_status_document(run));
     }

@@ -12,7 +12,8 @@
 /* The service speaks of its fields where these are options here. */
 void run_describe_refusal(const struct run_options *options, const struct baton_result *result, char *text, size_t size)
 {
-    bool lacks_length = options->ttl_ms == 0 && options->estimate_ms == 0 && strcmp(result->code, "invalid_field") == 0;
+    bool lacks_length = options->ttl_ms == 0 && options->estimate_ms == 0 &&
+                        strcmp(result->code, "invalid_field") == 0 && strstr(result->text, "ttl_ms") != NULL;
     if (strcmp(result->code, "no_timetable") == 0 && result->http_status == 422) {
         (void)snprintf(text, size, "@firing needs a timetable, and the schedule has none: give --cron or --every");
         return;
@@ -31,6 +32,7 @@ void run_refuse(struct run *run, const struct baton_result *result)
     struct run_report *report = &run->report;
     (void)snprintf(report->code, sizeof report->code, "%s", result->code);
     memcpy(report->endpoint_error, result->endpoint_error, sizeof report->endpoint_error);
+    memcpy(report->blocked_by, result->blocked_by, sizeof report->blocked_by);
     run_describe_refusal(&run->options, result, report->text, sizeof report->text);
     switch (refusal_kind_of(result)) {
     case REFUSAL_SKIP:
@@ -53,6 +55,16 @@ void run_refuse(struct run *run, const struct baton_result *result)
     if (result->status != BATON_UNAVAILABLE) { /* the library has said that */
         command_complain("schedule %s: %s", run->options.schedule, report->text);
     }
+}
+
+void run_decline(struct run *run)
+{
+    struct run_report *report = &run->report;
+    report->outcome = "skipped";
+    report->exit_code = (int)run->options.skip_exit_code;
+    (void)snprintf(report->code, sizeof report->code, "%s", decline_reason_name(run->decline.reason));
+    (void)snprintf(report->text, sizeof report->text, "%s", run->decline.message);
+    run->has_explained_skip = run->decline.is_error;
 }
 
 /* ---- skips that aren't ordinary ---- */
@@ -101,6 +113,7 @@ void run_miss_window(struct run *run)
         return; /* the agent logs it */
     }
     if (!has_run_elsewhere(run)) {
+        run->has_explained_skip = true;
         run_warn(run, "schedule %s: not run, because %s", run->options.schedule, result.text);
     } else if (run->common.log_level <= BATON_DEBUG) {
         command_complain("schedule %s skipped — %s", run->options.schedule, result.text);

@@ -13,9 +13,11 @@
 #include "command/run/handover.h"
 #include "command/run/naming.h"
 #include "command/run/options.h"
+#include "command/run/target.h"
 #include "common/global_options.h"
 #include "common/words.h"
 #include "job/job.h"
+#include "output/relay.h"
 
 enum { RUN_TEXT_BYTES = 1024, RUN_WARNINGS_MAX = 16 };
 
@@ -24,10 +26,12 @@ struct run_report {
     const char *outcome;
     char code[64];
     char endpoint_error[16];
+    char blocked_by[16];
     char text[RUN_TEXT_BYTES];
     uint64_t token; /* 0: no lock */
     int exit_code;
-    int command_exit_code; /* -1: none */
+    int command_exit_code;  /* -1: none */
+    unsigned kept, stopped; /* background processes, of all starts */
     int command_signal;
     unsigned attempts; /* starts under this lock */
     uint64_t acquired_ms;
@@ -68,11 +72,15 @@ struct run {
     struct handover handover; /* zero unless the agent has started this process */
     struct control control;
     struct naming naming;
+    struct target target;
     struct firing firing;
+    struct decline decline; /* the verdict of the last checks */
     struct run_policy policy;
     struct grant grant;
+    struct relay relay; /* open during an attempt whose output is labelled or reported */
     struct run_report report;
     bool has_attempted;
+    bool has_explained_skip;
     bool hands_back;                     /* the agent is to ask again */
     uint64_t warnings[RUN_WARNINGS_MAX]; /* hashes of those that were given */
     unsigned warning_count;
@@ -106,6 +114,8 @@ struct peers {
     bool has_tried_here; /* this holder has, in any process */
 };
 struct peers run_read_peers(struct run *run);
+/* Whether the firing before this one has succeeded under this schedule. */
+bool run_finished_last_round(struct run *run);
 
 /* zone_change.c: whether the firing's local time has run already, under other rules of its time zone and as `name`. */
 bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);
@@ -113,19 +123,27 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);
 /* loop.c: asks, stands by and runs until this host is done with the firing, and fills the report. */
 void run_loop(struct run *run);
 
+/* conditions.c: runs the checks, and fills run->decline. FIRING_NOTHING: a stop has cut them short. */
+enum firing_event run_check_conditions(struct run *run);
+
 /* attempt.c: runs the command under run->grant, and releases the lock. Returns what follows for the firing. */
 enum firing_event run_attempt(struct run *run);
 
+/* capture.c: opens run->relay if the options ask for one. False: errno says why. */
+bool run_capture_open(struct run *run);
+/* With --report-output: appends the command's last lines to `message`. Call it while the lock is held. */
+void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES]);
+/* With --report-output: a file with the end of the output, which the caller closes. -1: there is none. */
+int run_capture_export(const struct run *run);
+
 /* outcome.c: fills the report and tells the service. Returns as run_attempt. */
 enum firing_event run_conclude(struct run *run, const struct job_result *result);
-
-/* release.c: reports until that no longer matters, or a signal ends it. */
-enum baton_status run_release(struct run *run, const struct baton_ending *ending, struct baton_result *result);
-/* Gives back a lock under which nothing has started. `message` may be NULL. */
+/* Gives back a lock under which nothing has started, with the reason of run->decline. `message` may be NULL. */
 void run_abandon(struct run *run, const char *message);
 bool run_may_give_back(const struct run *run);
 
-/* refusal.c. The first two fill the report. */
+/* refusal.c. The first three fill the report. */
+void run_decline(struct run *run);
 void run_refuse(struct run *run, const struct baton_result *result);
 void run_miss_window(struct run *run);
 /* The text of a refusal, in terms of the options. */
@@ -137,6 +155,10 @@ void run_check_repeat(struct run *run, const json_t *problem);
 /* progress.c: events for --progress-fd. Without it a warning goes to standard error. Each warning is given once. */
 void run_warn(struct run *run, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void run_warn_as(struct run *run, const char *code, const char *text);
+/* Tells a user at a terminal why the job is "skipped" or "waiting". Under cron that would be mail. */
+void run_tell_terminal(const struct run *run, const char *state, const char *why);
+/* The command_sink of `baton run`, whose context is its options. It never waits for a stalled log. */
+void run_log(void *context, const char *level, const char *text);
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by);
 void run_progress_started(struct run *run);
 void run_progress_ended(struct run *run, const char *reason);
@@ -149,7 +171,7 @@ json_t *run_status_document(const struct run *run);
 /* A JSON string of a text that may not be UTF-8, such as a command's name. */
 json_t *run_status_text(const char *text);
 
-/* environment.c: what the command gets, added to an empty list. */
+/* environment.c: what the command or a check gets, added to an empty list. */
 void run_environment(const struct run *run, struct words *environment);
 
 #endif

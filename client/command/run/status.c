@@ -63,8 +63,8 @@ json_t *run_status_text(const char *text)
 json_t *run_status_document(const struct run *run)
 {
     const struct run_report *report = &run->report;
-    return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:o, s:s?, s:i, s:o, s:o, s:i, s:o, s:o, s:o, s:o, s:s*}", //
-                     "outcome", report->outcome, "code", result_nonempty(report->code),                      //
+    return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:o, s:s?, s:i, s:o, s:o, s:i, s:o, s:o, s:o, s:o, s:s*, s:s*}", //
+                     "outcome", report->outcome, "code", result_nonempty(report->code),                            //
                      "text", report->text[0] != 0 ? run_status_text(report->text) : json_null(), "schedule",
                      run->options.schedule, "holder", run->client != NULL ? baton_holder(run->client) : NULL, "token",
                      number_unless(report->token == 0, report->token), "occurrence", run_occurrence(run), "exit_code",
@@ -74,7 +74,7 @@ json_t *run_status_document(const struct run *run)
                      "attempts", (int)report->attempts, "acquired_at", time_of(report->acquired_ms), "started_at",
                      time_of(report->started_ms), "ended_at", time_of(report->ended_ms), "duration_ms",
                      number_unless(report->started_ms == 0, report->duration_ms), "endpoint_error",
-                     result_nonempty(report->endpoint_error));
+                     result_nonempty(report->endpoint_error), "blocked_by", result_nonempty(report->blocked_by));
 }
 
 bool run_status_write(const struct run *run)

@@ -18,7 +18,8 @@ static uint64_t default_ms(const struct run_options *options)
         bool has_margin = options->margin_ms != OPTION_ABSENT;
         return has_margin ? at_least_stoppable(options, options->estimate_ms + options->margin_ms) : 0;
     }
-    return run_options_serve_firing(options) && options->attempts <= 1 ? at_least_stoppable(options, RUN_TTL_MS) : 0;
+    bool has_default = run_options_serve_firing(options) || options->each_host;
+    return has_default && options->attempts <= 1 ? at_least_stoppable(options, RUN_TTL_MS) : 0;
 }
 
 struct ttl ttl_choose(const struct run_options *options)
@@ -26,7 +27,7 @@ struct ttl ttl_choose(const struct run_options *options)
     if (options->ttl_ms != 0) {
         return (struct ttl){.ms = options->ttl_ms};
     }
-    bool may_adapt = run_options_serve_firing(options) || options->kubernetes_job != NULL;
+    bool may_adapt = run_options_serve_firing(options) || options->each_host || options->kubernetes_job != NULL;
     return (struct ttl){.ms = default_ms(options), .may_adapt = may_adapt};
 }
 

@@ -7,6 +7,7 @@
 
 #include "command/run/run.h"
 #include "lib/result.h"
+#include "time/datetime.h"
 
 enum { MINUTE_S = 60, QUARTER_S = 900, SHIFT_MOST_S = 3 * 3600 };
 
@@ -41,7 +42,7 @@ static bool was_updated_since(const struct zone *zone, const json_t *firing)
     const char *fraction = strchr(started, '.');
     struct stat file;
     int64_t started_s;
-    return fraction != NULL && run_time_parse(started, &started_s) && zone_stat(zone->name, &file) &&
+    return fraction != NULL && datetime_parse(started, &started_s) && zone_stat(zone->name, &file) &&
            ((int64_t)file.st_ctim.tv_sec - started_s) * RUN_SECOND_MS + file.st_ctim.tv_nsec / 1000000 >
                strtol(fraction + 1, NULL, 10);
 }
@@ -96,7 +97,7 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES])
     struct timetable timetable;
     struct zone zone;
     int64_t planned_s;
-    if (!run->grant.is_declared || !run_time_parse(run->firing.name, &planned_s) ||
+    if (!run->grant.is_declared || !datetime_parse(run->firing.name, &planned_s) ||
         !load_timetable(&run->naming.declaration, &timetable, &zone) || !timetable_fires_at(&timetable, planned_s)) {
         return false;
     }
@@ -107,7 +108,7 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES])
     for (size_t i = 0; !is_found && i < json_array_size(firings); i++) {
         const json_t *firing = json_array_get(firings, i);
         int64_t other_s;
-        is_found = run_time_parse(result_string(firing, "occurrence"), &other_s) &&
+        is_found = datetime_parse(result_string(firing, "occurrence"), &other_s) &&
                    is_shifted(&timetable, firings, planned_s, other_s) && has_other_rules(run, &zone, firing, other_s);
         if (is_found) {
             run_time_format_s(other_s, name);

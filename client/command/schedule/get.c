@@ -1,8 +1,11 @@
 /* baton schedule get, and the record that `set` prints as well. */
 #include <stdlib.h>
+#include <string.h>
 
+#include "command/api/rolling.h"
 #include "command/format/timetable_summary.h"
 #include "command/schedule/schedule.h"
+#include "lib/result.h"
 
 /* The fields after the description are only in the response to GET. */
 static const struct show_field policy_fields[] = {
@@ -53,10 +56,46 @@ void schedule_print(struct request *request, json_t *policy, json_t *timetable)
     json_decref(schedule);
 }
 
+static bool timetables_differ(const json_t *a, const json_t *b)
+{
+    static const char *const keys[] = {"cron",         "every_ms",       "timezone",   "window_ms",
+                                       "max_attempts", "retry_delay_ms", "constraints"};
+    bool differ = false;
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        differ |= !json_equal(json_object_get(a, keys[i]), json_object_get(b, keys[i]));
+    }
+    return differ;
+}
+
+static void newer_keep(json_t *merged, const json_t *member, const char *key)
+{
+    if (strcmp(result_string(json_object_get(member, key), "planned_at"),
+               result_string(json_object_get(merged, key), "planned_at")) > 0) {
+        json_object_set(merged, key, json_object_get(member, key));
+    }
+}
+
+/* The timetable of a rolling job's first host, with the others as declarers, and as conflicts if theirs differs. NULL: it has none. */
+static json_t *members_merge(struct request *request, const char *job)
+{
+    json_t *members = rolling_members(request, job);
+    json_t *merged = request->code == 0 ? json_incref(json_array_get(members, 0)) : NULL;
+    for (size_t i = 1; i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        json_array_extend(json_object_get(merged, "declarers"), json_object_get(member, "declarers"));
+        json_array_extend(json_object_get(merged, "conflicts"),
+                          json_object_get(member, timetables_differ(merged, member) ? "declarers" : "conflicts"));
+        newer_keep(merged, member, "last_firing");
+        newer_keep(merged, member, "last_problem");
+    }
+    (void)json_object_set_new(merged, "schedule_id", json_string(job));
+    json_decref(members);
+    return merged;
+}
+
 static void get(struct request *request, const char *schedule, bool only_policy)
 {
     char *policy_path = request_path("/schedules/", schedule, "");
-    char *timetable_path = request_path("/schedules/", schedule, "/timetable");
     struct baton_call call = {.method = "GET", .path = policy_path, .may_repeat = true};
     struct baton_result result;
     json_t *response = NULL;
@@ -64,17 +103,18 @@ static void get(struct request *request, const char *schedule, bool only_policy)
     (void)baton_call(request->client, &call, &response, &result);
     if (only_policy) {
         (void)json_object_del(response, "timetable");
-    } else if (request_is_not_found(&result)) {
-        call.path = timetable_path;
-        timetable = request_find(request, &call);
+    } else if (result.status == BATON_OK || request_is_not_found(&result)) {
+        timetable = members_merge(request, schedule);
+        if (timetable == NULL && result.status != BATON_OK) {
+            timetable = request_try(request, "GET", request_path("/schedules/", schedule, "/timetable"));
+        }
     }
     if (timetable != NULL) {
-        schedule_print(request, NULL, timetable);
+        schedule_print(request, result.status == BATON_OK ? json_incref(response) : NULL, timetable);
     } else if (request->code == 0 && request_check(request, &result, response)) {
         schedule_print(request, json_incref(response), NULL);
     }
     json_decref(response);
-    free(timetable_path);
     free(policy_path);
 }
 
@@ -95,6 +135,7 @@ int schedule_get(int argc, char **argv)
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         request.what = "policy for schedule";
+        request.names_job = true;
         get(&request, request.arguments.list[0], only_policy);
     }
     return request_close(&request);

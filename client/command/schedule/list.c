@@ -10,18 +10,18 @@
 enum { POLICY_COLUMNS = 8 };
 
 static const struct show_field fields[] = {
-    {"SCHEDULE", "schedule_id", SHOW_TEXT, true},
+    {"SCHEDULE", "schedule_id", SHOW_TEXT, false},
     {"ESTIMATE", "estimated_duration_ms", SHOW_DURATION, false},
     {"MARGIN", "safety_margin_ms", SHOW_DURATION, false},
     {"SLOTS", "slots", SHOW_NUMBER, false},
-    {"GROUP", "group", SHOW_TEXT, true},
+    {"GROUP", "group", SHOW_TEXT, false},
     {"ATTEMPTS", "max_attempts", SHOW_NUMBER, false},
     {"EVERY", "expected_every_ms", SHOW_DURATION, false},
     {"DESCRIPTION", "description", SHOW_TEXT, true},
     {"TIMETABLE", "expression", SHOW_TEXT, false},
-    {"TIMEZONE", "timezone", SHOW_TEXT, true},
+    {"TIMEZONE", "timezone", SHOW_TEXT, false},
     {"NEXT", "next_at", SHOW_INSTANT, false},
-    {"CONFLICTS", "conflicts", SHOW_TEXT, true},
+    {"CONFLICTS", "conflicts", SHOW_TEXT, false},
     {"LAST PROBLEM", "last_problem", SHOW_TEXT, false},
     {NULL, NULL, SHOW_TEXT, false},
 };

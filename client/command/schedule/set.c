@@ -105,10 +105,12 @@ static bool cron_check(const struct timetable_options *options)
         return false;
     }
     timetable.zone = &zone;
-    int64_t next_s;
-    if (!timetable_next(&timetable, now_s, &next_s)) {
+    if (timetable_never_fires(&timetable, now_s)) {
         command_complain("--cron: \"%.200s\" never fires: no date matches it", options->cron);
         return false;
+    }
+    if (timetable_is_spent(&timetable, now_s)) {
+        command_complain("warning: --cron: \"%.200s\" is in the past in the time zone %s", options->cron, name);
     }
     return true;
 }
@@ -140,14 +142,68 @@ static bool timetable_check(const struct timetable_options *timetable, const str
 
 /* ---- writing ---- */
 
+static const struct show_field policy_resets[] = {
+    {"--estimate", "estimated_duration_ms", SHOW_DURATION, false},
+    {"--margin", "safety_margin_ms", SHOW_DURATION, false},
+    {"--max-ttl", "max_ttl_ms", SHOW_DURATION, false},
+    {"--min-hold", "min_hold_ms", SHOW_DURATION, false},
+    {"--slots", "slots", SHOW_NUMBER, false},
+    {"--group", "group", SHOW_TEXT, false},
+    {"--max-attempts", "max_attempts", SHOW_NUMBER, false},
+    {"--expected-every", "expected_every_ms", SHOW_DURATION, false},
+    {"--description", "description", SHOW_TEXT, false},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+static const struct show_field timetable_resets[] = {
+    {"--timezone", "timezone", SHOW_TEXT, false},       {"--window", "window_ms", SHOW_DURATION, false},
+    {"--attempts", "max_attempts", SHOW_NUMBER, false}, {"--retry-delay", "retry_delay_ms", SHOW_DURATION, false},
+    {"--enforced", "enforced", SHOW_FLAG, false},       {NULL, NULL, SHOW_TEXT, false},
+};
+
 static bool has_timetable_routes(struct request *request)
 {
     json_decref(request_fetch(request, "GET", request_path(TIMETABLES_PROBE, "", ""), NULL));
     return request->code == 0;
 }
 
+/* Names the options that `body` omits and whose values have changed. */
+static void resets_warn(const struct output *output, const struct show_field *options, const json_t *body,
+                        const json_t *before, const json_t *after)
+{
+    char list[4096] = "";
+    size_t len = 0;
+    for (; options->title != NULL; options++) {
+        char old[256];
+        (void)show_value(output, options, before, old, sizeof old);
+        if (old[0] != 0 && json_object_get(body, options->key) == NULL &&
+            !json_equal(json_object_get(before, options->key), json_object_get(after, options->key))) {
+            len += (size_t)snprintf(list + len, sizeof list - len, "%s%s (was %s)", len > 0 ? ", " : "", options->title,
+                                    old);
+        }
+    }
+    if (len > 0) {
+        command_complain("warning: options that were not given are reset: %s", list);
+    }
+}
+
+/* Returns the new policy or timetable. NULL: the error was reported. */
+static json_t *part_replace(struct request *request, const char *route, const json_t *body,
+                            const struct show_field *options)
+{
+    const char *schedule = request->arguments.list[0];
+    json_t *before = request_try(request, "GET", request_path("/schedules/", schedule, route));
+    json_t *after =
+        request->code == 0 ? request_fetch(request, "PUT", request_path("/schedules/", schedule, route), body) : NULL;
+    if (after != NULL) {
+        resets_warn(&request->output, options, body, before, after);
+    }
+    json_decref(before);
+    return after;
+}
+
 /* Without any option, the policy is reset to the defaults. */
-static void write_parts(struct request *request, const char *schedule, const json_t *policy, const json_t *timetable)
+static void write_parts(struct request *request, const json_t *policy, const json_t *timetable)
 {
     bool sets_timetable = json_object_size(timetable) > 0;
     bool sets_policy = json_object_size(policy) > 0 || !sets_timetable;
@@ -155,10 +211,10 @@ static void write_parts(struct request *request, const char *schedule, const jso
     json_t *new_timetable = NULL;
     request->feature = sets_timetable ? "timetables" : NULL;
     if (sets_policy && (!sets_timetable || has_timetable_routes(request))) {
-        new_policy = request_fetch(request, "PUT", request_path("/schedules/", schedule, ""), policy);
+        new_policy = part_replace(request, "", policy, policy_resets);
     }
     if (sets_timetable && request->code == 0) {
-        new_timetable = request_fetch(request, "PUT", request_path("/schedules/", schedule, "/timetable"), timetable);
+        new_timetable = part_replace(request, "/timetable", timetable, timetable_resets);
     }
     if (request->code == 0) {
         schedule_print(request, new_policy, new_timetable);
@@ -168,8 +224,7 @@ static void write_parts(struct request *request, const char *schedule, const jso
     }
 }
 
-static void set(struct request *request, const char *schedule, const struct policy_options *policy,
-                const struct timetable_options *timetable)
+static void set(struct request *request, const struct policy_options *policy, const struct timetable_options *timetable)
 {
     json_t *policy_body = json_object();
     json_t *timetable_body = json_object();
@@ -178,7 +233,7 @@ static void set(struct request *request, const char *schedule, const struct poli
         if (timetable->enforced && timetable->attempts == OPTION_ABSENT) { /* it would override the policy's with 1 */
             request_set_number(timetable_body, "max_attempts", policy->attempts);
         }
-        write_parts(request, schedule, policy_body, timetable_body);
+        write_parts(request, policy_body, timetable_body);
     } else {
         request_fail(request, EXIT_USAGE);
     }
@@ -206,7 +261,8 @@ int schedule_set(int argc, char **argv)
         {"expected-every", 0, "DUR", "policy: overdue after this long without a success (default: never)",
          .duration_ms = &policy.expected_every_ms},
         {"description", 0, "TEXT", "policy: free text", .text = &policy.description},
-        {"cron", 0, "EXPR", "timetable: a cron expression", .text = &timetable.cron},
+        {"cron", 0, "EXPR", "timetable: a cron expression, @manual, or '@at 2027-01-08 02:00'",
+         .text = &timetable.cron},
         {"every", 0, "DUR", "timetable: a period, aligned to the Unix epoch", .text = &timetable.every},
         {"timezone", 0, "ZONE", "timetable: IANA time zone of --cron (default: UTC)", .text = &timetable.timezone},
         {"window", 0, "DUR", "timetable: how late a firing may start (default: until the next one)",
@@ -232,7 +288,7 @@ int schedule_set(int argc, char **argv)
                    "baton schedule set nightly --cron '0 3 * * *' --timezone Europe/Berlin --window 2h --enforced",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
-        set(&request, request.arguments.list[0], &policy, &timetable);
+        set(&request, &policy, &timetable);
     }
     return request_close(&request);
 }

@@ -92,6 +92,28 @@ static void test_what_a_job_gets(void **state)
     config_close(config);
 }
 
+static void test_identity(void **state)
+{
+    (void)state;
+    char why[CONFIG_WHY_BYTES] = "";
+    struct config *named = config_load(CONFIG_FILES "/right-identity.yaml", CONFIG_YAML, NOW_S, why);
+    struct config *one = config_load(CONFIG_FILES "/right.yaml", CONFIG_YAML, NOW_S, why);
+    struct config *same = config_load(CONFIG_FILES "/.//right.yaml", CONFIG_YAML, NOW_S, why);
+    struct config *other = config_load(CONFIG_FILES "/../config/right.yaml", CONFIG_YAML, NOW_S, why);
+    assert_string_equal(named->name, "team-a");
+    assert_int_equal(named->forget_after_ms, 5 * 60000);
+    assert_string_equal(named->jobs[0].description, "Nightly backup");
+    assert_int_equal(named->jobs[0].line, 5);
+    assert_int_equal(one->forget_after_ms, 7 * 86400000);
+    assert_memory_equal(one->name, "right.yaml-", strlen("right.yaml-"));
+    assert_string_equal(one->name, same->name);
+    assert_string_not_equal(one->name, other->name);
+    config_close(named);
+    config_close(one);
+    config_close(same);
+    config_close(other);
+}
+
 static void test_defaults_and_what_a_job_says_itself(void **state)
 {
     (void)state;
@@ -169,22 +191,22 @@ static void test_zones_follow_their_files(void **state)
         assert_non_null(config);
         const struct zone *zone = config->jobs[0].timetable.zone;
         replace_link(link, "/usr/share/zoneinfo/Asia/Dubai");
-        config_refresh_zones(config, start_s);
+        zone_cache_refresh(&config->zones, start_s);
         assert_int_equal(zone_offset(zone, start_s), 9 * 3600);
-        config_refresh_zones(config, start_s + 1);
+        zone_cache_refresh(&config->zones, start_s + 1);
         assert_int_equal(zone_offset(zone, start_s), 4 * 3600);
-        config_refresh_zones(config, start_s + 2);
+        zone_cache_refresh(&config->zones, start_s + 2);
         assert_int_equal(zone->made_s, start_s + 1);
-        config_refresh_zones(config, start_s + 2 * 86400);
+        zone_cache_refresh(&config->zones, start_s + 2 * 86400);
         assert_int_equal(zone->made_s, start_s + 2 * 86400);
 
         replace_link(link, CONFIG_FILES "/right.yaml");
-        config_refresh_zones(config, start_s + 3);
+        zone_cache_refresh(&config->zones, start_s + 3);
         replace_link(link, "/nonexistent");
-        config_refresh_zones(config, start_s + 4);
+        zone_cache_refresh(&config->zones, start_s + 4);
         assert_int_equal(zone_offset(zone, start_s), 4 * 3600);
         replace_link(link, "/usr/share/zoneinfo/Asia/Tokyo");
-        config_refresh_zones(config, start_s + 5);
+        zone_cache_refresh(&config->zones, start_s + 5);
         assert_int_equal(zone_offset(zone, start_s), 9 * 3600);
         assert_int_equal(unlink(link), 0);
         config_close(config);
@@ -192,16 +214,40 @@ static void test_zones_follow_their_files(void **state)
     assert_int_equal(unsetenv("TZDIR") | rmdir(folder) | rmdir(root), 0);
 }
 
+static void test_what_defaults_and_parents_pass_on(void **state)
+{
+    (void)state;
+    char why[CONFIG_WHY_BYTES] = "";
+    struct config *config = config_load(CONFIG_FILES "/right-rolling.yaml", CONFIG_YAML, NOW_S, why);
+    const struct config_job *report = &config->jobs[0];
+    const struct config_job *vacuum = &config->jobs[1];
+    assert_string_equal(report->schedule, "staging.report");
+    assert_string_equal(report->cron, "0 1 * * *");
+    assert_string_equal(report->timetable.zone->name, "Asia/Tokyo");
+    assert_int_equal(report->constraints.pause_ms, 0);
+    assert_true(report->constraints.group == NULL && report->limit == NULL && report->only_if == NULL);
+    assert_string_equal(vacuum->schedule, "staging.vacuum@db-1");
+    assert_string_equal(vacuum->constraints.after[0], "staging.backup");
+    assert_string_equal(vacuum->constraints.on_error, "continue");
+    assert_int_equal(vacuum->constraints.pause_ms, 120000);
+    assert_string_equal(config->jobs[2].constraints.on_error, "stop");
+    assert_int_equal(config->warning_count, 1);
+    config_close(config);
+}
+
 int main(void)
 {
     /* What would take the place of what a file doesn't say. */
-    static const char *const variables[] = {"BATON_HOLDER", "BATON_ENDPOINT", "BATON_TOKEN_FILE", "BATON_CA_FILE"};
+    static const char *const variables[] = {"BATON_HOLDER", "BATON_ENDPOINT", "BATON_TOKEN_FILE", "BATON_CA_FILE",
+                                            "BATON_PREFIX"};
     for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
         (void)unsetenv(variables[i]);
     }
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_what_defaults_and_parents_pass_on),
         cmocka_unit_test(test_every_file_is_judged_as_it_says),
         cmocka_unit_test(test_what_a_job_gets),
+        cmocka_unit_test(test_identity),
         cmocka_unit_test(test_defaults_and_what_a_job_says_itself),
         cmocka_unit_test(test_attempts_shell_and_on_failure),
         cmocka_unit_test(test_a_file_that_is_not_there),

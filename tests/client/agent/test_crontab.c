@@ -100,7 +100,8 @@ static void test_variables_apply_to_the_jobs_below(void **state)
     assert_variable(&config->jobs[1], "HOME", "/tmp");
     assert_string_equal(config->jobs[1].command[0], "/bin/bash");
     assert_string_equal(config->jobs[1].directory, "/tmp");
-    assert_string_equal(config->jobs[2].directory, "/");
+    assert_variable(&config->jobs[2], "HOME", config->jobs[2].directory);
+    assert_true(config->jobs[2].is_directory_optional);
     assert_int_equal(config->warning_count, 0);
     config_close(config);
 }
@@ -195,6 +196,7 @@ static void test_comments_set_keys(void **state)
     assert_int_equal(backup->attempts, 3);
     assert_int_equal(backup->window_ms, 3600000);
     assert_string_equal(backup->directory, "/usr");
+    assert_false(backup->is_directory_optional);
     assert_string_equal(backup->on_failure[0], "/bin/bash");
     assert_string_equal(backup->on_failure[2], "echo it's over");
     assert_int_equal(config->jobs[1].attempts, 2);
@@ -206,7 +208,7 @@ static void test_comments_set_keys(void **state)
 static void test_what_has_no_effect_gets_a_warning(void **state)
 {
     (void)state;
-    struct config *config = load("MAILTO=\"\"\nMAILTO=ops\n@reboot start\n# baton: schedule=old\n#0 3 * * * old\n"
+    struct config *config = load("MAILTO=\"\"\nMAILTO=-ops\n@reboot start\n# baton: schedule=old\n#0 3 * * * old\n"
                                  "0 3 * * * new\n# baton: attempts=2\n");
     const char *const warnings[] = {":2: warning: MAILTO", ":3: warning: @reboot", ":4: warning: these settings",
                                     ":7: warning: these settings"};
@@ -280,9 +282,31 @@ static void test_the_user_column(void **state)
     config_close(config);
 }
 
+static void test_lists_limits_and_single_firings(void **state)
+{
+    (void)state;
+    struct config *config = load("# baton: schedule=a limit=io success_codes=0,24\n"
+                                 "@at 2026-01-01 03:00 echo a\n"
+                                 "# baton: schedule=b limits=heavy:2,io=3\n"
+                                 "@at 2025-01-01T03:00 echo b\n"
+                                 "# baton: after='[a, b]'\n"
+                                 "@manual echo c\n");
+    const struct config_job *jobs = config->jobs;
+    assert_int_equal(first_firing_s(&jobs[0]), 2 * HOUR_S);
+    assert_int_equal(jobs[0].window_ms, HOUR_S * 1000);
+    assert_int_equal(jobs[0].limit->slots, 3);
+    assert_string_equal(jobs[0].success_codes, "0,24");
+    assert_string_equal(jobs[1].command[2], "echo b");
+    assert_string_equal(jobs[2].constraints.after[1], "b");
+    assert_int_equal(config->warning_count, 1);
+    assert_has(config->warnings[0], ":4: warning: cron: \"@at 2025-01-01T03:00\" is in the past");
+    config_close(config);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_lists_limits_and_single_firings),
         cmocka_unit_test(test_variables_apply_to_the_jobs_below),
         cmocka_unit_test(test_percent_signs_and_backslashes),
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),

@@ -209,6 +209,7 @@ static void test_limits(void **state)
 int main(void)
 {
     (void)clearenv();
+    (void)setenv(CLIENT_FILE_VARIABLE, "/dev/null", 1);
     file = fdopen(memfd_create("agent.yaml", MFD_CLOEXEC), "w");
     if (file == NULL) {
         return 1;

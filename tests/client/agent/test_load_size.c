@@ -153,7 +153,7 @@ static void test_time_grows_with_the_file(void **state)
 
 int main(void)
 {
-    if (clearenv() != 0 || setenv("TZ", "UTC", 1) != 0) {
+    if (clearenv() != 0 || setenv(CLIENT_FILE_VARIABLE, "/dev/null", 1) != 0 || setenv("TZ", "UTC", 1) != 0) {
         return 1;
     }
     const struct CMUnitTest tests[] = {

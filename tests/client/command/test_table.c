@@ -62,6 +62,19 @@ static void a_narrow_terminal_gets_less(void **state)
            "a-long-…  1  漢字漢…   x\n");
 }
 
+static void columns_that_cannot_fit_are_folded(void **state)
+{
+    (void)state;
+    static const char *const wide[] = {
+        "a", "123456789012345678901234567890", "note", "a text that is longer than the whole line", "b", "1", "", ""};
+    expect((struct output){.is_terminal = true, .width = 40}, wide, 8,
+           "NAME                               N\n"
+           "a     123456789012345678901234567890\n"
+           "  NOTE note\n"
+           "  LAST a text that is longer than the w…\n"
+           "b                                  1\n");
+}
+
 static void colour_surrounds_the_text_only(void **state)
 {
     (void)state;
@@ -74,9 +87,8 @@ static void colour_surrounds_the_text_only(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_pipe_gets_tabs_and_no_titles),
-        cmocka_unit_test(a_terminal_gets_columns),
-        cmocka_unit_test(a_narrow_terminal_gets_less),
+        cmocka_unit_test(a_pipe_gets_tabs_and_no_titles), cmocka_unit_test(a_terminal_gets_columns),
+        cmocka_unit_test(a_narrow_terminal_gets_less),    cmocka_unit_test(columns_that_cannot_fit_are_folded),
         cmocka_unit_test(colour_surrounds_the_text_only),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

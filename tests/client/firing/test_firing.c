@@ -10,6 +10,7 @@
 
 #include "firing/firing.h"
 #include "firing/times.h"
+#include "lib/result.h"
 
 #define PLANNED_MS INT64_C(1800000000000)
 #define SAME       (BATON_SAME_OCCURRENCE | BATON_ATTEMPTS_KNOWN)
@@ -52,6 +53,7 @@ static uint64_t persistence_s(struct firing_rules rules, const struct refusal *r
                                   .attempts_left = refusal->attempts_left};
     (void)snprintf(result.code, sizeof result.code, "%s", refusal->code != NULL ? refusal->code : "");
     json_t *problem = json_loads(refusal->problem != NULL ? refusal->problem : "{}", 0, NULL);
+    (void)snprintf(result.blocked_by, sizeof result.blocked_by, "%s", result_string(problem, "blocked_by"));
     uint64_t ms = 0;
     unsigned requests = 0;
     for (struct firing_decision next = on(&firing, 0, FIRING_NOTHING); next.action != FIRING_GIVE_UP;) {
@@ -59,7 +61,7 @@ static uint64_t persistence_s(struct firing_rules rules, const struct refusal *r
         assert_true(asks || (next.action == FIRING_WAIT && next.ms > 0));
         assert_true((requests += asks) <= 10 + ms / 100);
         ms += next.ms;
-        next = asks ? decide(&firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0})
+        next = asks ? decide(&firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL})
                     : on(&firing, ms, FIRING_NOTHING);
     }
     json_decref(problem);
@@ -110,12 +112,124 @@ static void test_each_refusal_has_its_wait(void **state)
     }
 }
 
+static void test_constraints_are_awaited_without_a_window(void **state)
+{
+    (void)state;
+    static const struct firing_rules rules[] = {
+        {.has_timetable = true, .stands_by = true}, /* a host with the old file */
+        {.has_constraints = true, .has_timetable = true},
+        {.has_constraints = true, .has_timetable = true, .stands_by = true, .asks_in_batches = true},
+        {.has_constraints = true, .has_timetable = true, .wait_ms = 4000},
+        {.has_constraints = true, .wait_ms = 4000},
+        {.has_constraints = true, .is_member = true},
+        {.has_constraints = true},
+    };
+    static const struct {
+        struct refusal refusal;
+        uint64_t wanted_s[7];
+    } rows[] = {
+        {{"group_full", 409, 0, 0, NULL}, {0, 600, 600, 4, 4, 600, 0}},
+        {{"cooling_down", 409, 0, 0, "{\"blocked_by\": \"pause\"}"}, {0, 600, 600, 4, 4, 600, 0}},
+        {{"frozen", 409, 0, 0, "{\"blocked_by\": \"halt\"}"}, {0, 600, 600, 4, 4, 0, 0}},
+        {{"frozen", 409, 0, 0, "{\"blocked_by\": \"parent_skipped\"}"}, {0, 600, 600, 4, 4, 0, 0}},
+        {{"frozen", 409, 0, 0, NULL}, {0, 0, 0, 4, 4, 0, 0}},
+        {{"unknown_field", 400, 0, 0, NULL}, {0, 0, 0, 0, 4, 0, 0}},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        for (size_t j = 0; j < sizeof rules / sizeof rules[0]; j++) {
+            uint64_t got_s = persistence_s(rules[j], &rows[i].refusal);
+            if (got_s != rows[i].wanted_s[j]) {
+                fail_msg("row %zu, rules %zu: %d s", i, j, (int)got_s);
+            }
+        }
+    }
+}
+
+static struct firing_decision block(struct firing *firing, uint64_t ms, const char *code, const char *blocked_by)
+{
+    struct baton_result result = {.status = BATON_REFUSED, .http_status = 409};
+    (void)snprintf(result.code, sizeof result.code, "%s", code);
+    (void)snprintf(result.blocked_by, sizeof result.blocked_by, "%s", blocked_by);
+    return decide(firing, ms, (struct firing_response){.event = FIRING_REFUSED, .result = &result});
+}
+
+static void test_a_member_queues_at_once_and_retries_without_yielding(void **state)
+{
+    (void)state;
+    const struct firing_rules rules = {.has_timetable = true,
+                                       .stands_by = true,
+                                       .asks_in_batches = true,
+                                       .is_member = true,
+                                       .has_constraints = true,
+                                       .has_checks = true};
+    struct firing firing = firing_with(rules, WINDOW_MS);
+    assert_int_equal(on(&firing, 0, FIRING_NOTHING).action, FIRING_CHECK);
+    assert_int_equal(on(&firing, 0, FIRING_CHECK_PASSED).action, FIRING_ASK);
+    struct firing_decision next = block(&firing, 0, "group_full", "parallel");
+    assert_true(next.action == FIRING_ASK && next.ms == WINDOW_MS);
+    assert_int_equal(block(&firing, 0, "lock_held", "").action, FIRING_WAIT); /* by its turn of the last round */
+    assert_int_equal(block(&firing, 0, "frozen", "").action, FIRING_WAIT);    /* a pause in mid-round */
+    assert_in_range(block(&firing, 0, "frozen", "halt").ms, 375, 500);
+    assert_in_range(block(&firing, 90000, "frozen", "halt").ms, 3750, 5000);
+    assert_int_equal(on(&firing, 95000, FIRING_NOTHING).action, FIRING_ASK); /* no check while it waits */
+    assert_true(on(&firing, 95000, FIRING_GRANTED).action == FIRING_RUN && firing.needs_recheck);
+    next = decide(&firing, 96000, (struct firing_response){.event = FIRING_FAILED, .attempts_left = 1});
+    assert_int_equal(next.action, FIRING_CHECK);
+    assert_int_equal(on(&firing, 96000, FIRING_CHECK_PASSED).action, FIRING_ASK);
+    assert_true(on(&firing, 96000, FIRING_GRANTED).action == FIRING_RUN && !firing.needs_recheck);
+}
+
+static void test_a_decline_is_recorded_and_then_checked_again(void **state)
+{
+    (void)state;
+    static const struct {
+        struct firing_rules rules;
+        const char *code;
+        const char *blocked_by;
+        enum decline_reason reason;
+        bool checks_again;
+    } rows[] = {
+        {{.stands_by = true}, "frozen", "declined", DECLINE_CONDITION, false},
+        {{.has_window = true}, "frozen", "declined", DECLINE_CONDITION, true},
+        {{.is_member = true}, "frozen", "declined", DECLINE_CONDITION, true},
+        {{.has_window = true}, "occurrence_done", "", DECLINE_CONDITION, false},
+        {{.has_constraints = true}, "frozen", "dependency", DECLINE_CONDITION, true},
+        {{.has_window = true}, "frozen", "declined", DECLINE_SKIP, false},
+        {{.stands_by = true}, "frozen", "declined", DECLINE_BUSY, true},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct firing firing = firing_with(rows[i].rules, WINDOW_MS);
+        struct baton_request request = {0};
+        const struct decline decline = {.reason = rows[i].reason};
+        firing.rules.has_timetable = firing.rules.has_checks = true;
+        struct firing_decision next =
+            decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
+        firing_amend_request(&firing, &request);
+        assert_true(next.action == FIRING_ASK && next.ms == 0 && request.decline != NULL);
+        assert_int_equal(block(&firing, 0, rows[i].code, rows[i].blocked_by).ms, rows[i].checks_again ? 30000 : 0);
+        assert_int_equal(on(&firing, 30000, FIRING_NOTHING).action,
+                         rows[i].checks_again ? FIRING_CHECK : FIRING_GIVE_UP);
+    }
+}
+
+static void test_a_check_is_repeated_within_a_short_wait_for_a_parent(void **state)
+{
+    (void)state;
+    struct firing firing =
+        firing_with((struct firing_rules){.has_timetable = true, .has_constraints = true, .has_checks = true}, 10000);
+    const struct decline decline = {.reason = DECLINE_CONDITION};
+    (void)decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
+    assert_int_equal(block(&firing, 0, "frozen", "dependency").ms, 2500);
+    assert_int_equal(on(&firing, 2500, FIRING_NOTHING).action, FIRING_CHECK);
+}
+
 static struct firing_decision refuse(struct firing *firing, uint64_t ms, uint64_t facts, const char *problem_text)
 {
     const struct baton_result result = {
         .status = BATON_HELD, .http_status = 409, .code = "lock_held", .facts = facts, .remaining_ms = 4000};
     json_t *problem = json_loads(problem_text, 0, NULL);
-    struct firing_decision decision = decide(firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0});
+    struct firing_decision decision =
+        decide(firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL});
     json_decref(problem);
     return decision;
 }
@@ -128,7 +242,7 @@ static void test_the_last_attempt_is_awaited_once_for_each_holder(void **state)
     assert_int_equal(refuse(&firing, 0, SAME, "{\"token\": 7}").ms, 10000);
     assert_int_equal(refuse(&firing, 10000, SAME, "{\"token\": 8}").action, FIRING_WAIT);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE};
-    assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0}).is_silent);
+    assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL}).is_silent);
     assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").action, FIRING_GIVE_UP);
 }
 
@@ -138,7 +252,7 @@ static void test_a_standby_honours_retry_after(void **state)
     struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE, .remaining_ms = 30000};
     (void)on(&firing, 0, FIRING_NOTHING);
-    struct firing_decision next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0});
+    struct firing_decision next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL});
     assert_true(next.action == FIRING_WAIT && next.ms == 30000);
     assert_int_equal(on(&firing, 30000, FIRING_NOTHING).action, FIRING_ASK);
 }
@@ -327,7 +441,7 @@ static void test_a_dead_peer_leaves_time_for_all_attempts(void **state)
         uint64_t ms = 0;
         for (uint64_t left = 4; left > 0; left--) {
             struct firing_decision next =
-                decide(&firing, ms, (struct firing_response){FIRING_FAILED, NULL, NULL, left});
+                decide(&firing, ms, (struct firing_response){FIRING_FAILED, NULL, NULL, left, NULL});
             while (next.action == FIRING_WAIT || next.action == FIRING_CHECK_PEERS) {
                 ms += next.ms;
                 next = on(&firing, ms, next.action == FIRING_WAIT ? FIRING_NOTHING : FIRING_PEER_UNTRIED);
@@ -368,6 +482,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_refusal_has_its_wait),
+        cmocka_unit_test(test_constraints_are_awaited_without_a_window),
+        cmocka_unit_test(test_a_member_queues_at_once_and_retries_without_yielding),
+        cmocka_unit_test(test_a_decline_is_recorded_and_then_checked_again),
+        cmocka_unit_test(test_a_check_is_repeated_within_a_short_wait_for_a_parent),
         cmocka_unit_test(test_the_last_attempt_is_awaited_once_for_each_holder),
         cmocka_unit_test(test_a_standby_honours_retry_after),
         cmocka_unit_test(test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing),

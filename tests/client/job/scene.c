@@ -14,6 +14,8 @@
 
 #include <cmocka.h>
 
+#include "job/tree.h"
+
 enum { WITNESS = 9 };
 
 uint64_t scene_now_ms(void)
@@ -106,25 +108,34 @@ void scene_wait_empty(struct scene *scene)
     (void)close(scene->witness);
 }
 
-static bool is_dead(pid_t pid)
+/* As in /proc/PID/stat; 'X' if the process is gone. */
+static int state_of(pid_t pid)
 {
     char path[64];
     char text[512] = "";
     (void)snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
     FILE *file = fopen(path, "re");
     if (file == NULL) {
-        return true;
+        return 'X';
     }
     (void)!fread(text, 1, sizeof text - 1, file);
     (void)fclose(file);
     const char *end = strrchr(text, ')');
-    return end == NULL || end[2] == 'Z' || end[2] == 'X';
+    return end == NULL ? 'X' : end[2];
 }
 
 void scene_wait_dead(pid_t pid)
 {
     uint64_t until = scene_now_ms() + PATIENCE_MS;
-    while (!is_dead(pid)) {
+    while (strchr("ZX", state_of(pid)) == NULL) {
+        assert_true(scene_now_ms() < until);
+    }
+}
+
+void scene_wait_frozen(pid_t pid)
+{
+    uint64_t until = scene_now_ms() + PATIENCE_MS;
+    while (state_of(pid) != 'T') {
         assert_true(scene_now_ms() < until);
     }
 }
@@ -144,4 +155,15 @@ pid_t scene_child_of(pid_t parent)
     }
     assert_true(child > 0);
     return child;
+}
+
+pid_t scene_guard_of(pid_t parent)
+{
+    pid_t guard = scene_child_of(parent);
+    char name[TREE_NAME_BYTES] = "";
+    for (uint64_t until = scene_now_ms() + PATIENCE_MS; strcmp(name, "baton-guard") != 0;) {
+        assert_int_equal(tree_parent_of(guard, name), parent);
+        assert_true(scene_now_ms() < until);
+    }
+    return guard;
 }

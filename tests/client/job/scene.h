@@ -39,7 +39,13 @@ void scene_wait_empty(struct scene *scene); /* and closes it */
 /* Until this process has ended, reaped or not. */
 void scene_wait_dead(pid_t pid);
 
+/* Until a SIGSTOP has taken effect. */
+void scene_wait_frozen(pid_t pid);
+
 /* The guards' numbers: children of `parent`, and of `parent`'s child. */
 pid_t scene_child_of(pid_t parent);
+
+/* The same, once that guard has its own session and has closed its copy of the witness. The command may start earlier. */
+pid_t scene_guard_of(pid_t parent);
 
 #endif

@@ -63,6 +63,27 @@ static void an_exit_before_the_stop_counts(void **state)
     }
 }
 
+static void an_exit_counts_without_the_outer_guard(void **state)
+{
+    (void)state;
+    struct scene scene = {0};
+    scene_start(&scene, "trap 'exit 7' USR1; echo $$ >&9; while :; do sleep 0.01; done");
+    pid_t command = (pid_t)scene_read_number(&scene);
+    pid_t outer = scene_guard_of(getpid());
+    pid_t inner = scene_guard_of(outer);
+    assert_int_equal(kill(inner, SIGSTOP), 0);
+    scene_wait_frozen(inner);
+    assert_int_equal(kill(outer, SIGKILL), 0);
+    assert_int_equal(kill(command, SIGUSR1), 0);
+    scene_wait_dead(outer);
+    scene_wait_dead(command);
+    scene_set_left(&scene, 0);
+    struct job_result result = scene_finish(&scene);
+    scene_wait_empty(&scene);
+    assert_int_equal(result.end, JOB_EXITED);
+    assert_int_equal(result.exit_code, 7);
+}
+
 static bool has_cgroup(pid_t pid)
 {
     char path[64];
@@ -162,8 +183,8 @@ static void a_frozen_caller_and_guard_do_not_hold_it_up(void **state)
     for (int which = 0; which < 2; which++) {
         struct scene scene = {0};
         pid_t caller = fork_caller(&scene);
-        pid_t outer = scene_child_of(caller);
-        pid_t frozen = which == 0 ? outer : scene_child_of(outer);
+        pid_t outer = scene_guard_of(caller);
+        pid_t frozen = which == 0 ? outer : scene_guard_of(outer);
         assert_int_equal(kill(frozen, SIGSTOP), 0);
         assert_int_equal(kill(caller, SIGUSR1), 0);
         assert_int_equal(waitpid(caller, NULL, WUNTRACED), caller);
@@ -181,6 +202,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_killed_guard_ends_it_at_once),
         cmocka_unit_test(an_exit_before_the_stop_counts),
+        cmocka_unit_test(an_exit_counts_without_the_outer_guard),
         cmocka_unit_test(both_killed_is_told),
         cmocka_unit_test(frozen_guards_do_not_hold_it_up),
         cmocka_unit_test(a_killed_caller_ends_it),

@@ -1,4 +1,4 @@
-# 7: cron: "@reboot" is none of @hourly, @daily, @weekly, @monthly, @yearly, @every 1h
+# 7: cron: "@reboot" is none of @hourly, @daily, @weekly, @monthly, @yearly, @every 1h, @at TIME, @manual
 holder: node-a
 jobs:
   - schedule: a

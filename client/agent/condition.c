@@ -1,0 +1,71 @@
+/* only_if and skip_if before a lock request. The second check, under a grant, is for `baton run`. */
+#include <sys/epoll.h>
+
+#include "agent/agent.h"
+#include "command/run/check.h"
+
+static void respond(struct agent *agent, struct pending *pending, const struct decline *decline)
+{
+    bool has_passed = decline->reason == DECLINE_NONE;
+    const struct firing_response response = {.event = has_passed ? FIRING_CHECK_PASSED : FIRING_DECLINED,
+                                             .decline = decline};
+    pending->awaits_slot = decline->reason == DECLINE_BUSY;
+    pending->was_busy = pending->awaits_slot;
+    (void)firing_decide(&pending->firing, &response, &agent->now);
+}
+
+void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
+{
+    pending->phase = PENDING_STANDBY;
+    firing_record_decline(agent, pending, decline);
+    respond(agent, pending, decline);
+}
+
+void condition_start(struct agent *agent, struct pending *pending)
+{
+    const struct config_job *job = pending->job_state->job;
+    struct decline decline = {.reason = DECLINE_CONDITION, .message = "the check can't be started: out of memory"};
+    struct user *user = job->user != NULL ? user_open(job->user, decline.message, sizeof decline.message) : NULL;
+    struct words environment = {0};
+    hook_add_environment(&environment, pending, agent_config_of(agent, pending->job_state), job, user);
+    bool has_expired = job->checks_expiry && user_has_expired(user, decline.message, sizeof decline.message);
+    if (!environment.is_broken && !has_expired && (job->user == NULL || user != NULL)) {
+        uint64_t left_ms = firing_left_ms(&pending->firing, agent->now.wall_ms);
+        pending->check = check_start(&(struct check_options){.only_if = job->only_if,
+                                                             .skip_if = job->skip_if,
+                                                             .environment = environment.list,
+                                                             .user = job->user,
+                                                             .directory = job->directory,
+                                                             .is_directory_optional = job->is_directory_optional,
+                                                             .left_ms = left_ms},
+                                     &decline);
+    }
+    words_close(&environment);
+    user_close(user);
+    if (pending->check == NULL) {
+        condition_decline(agent, pending, &decline);
+        return;
+    }
+    /* It only wakes the loop. If this fails, the result is read at the loop's next turn. */
+    (void)epoll_ctl(agent->checks, EPOLL_CTL_ADD, check_fd(pending->check), &(struct epoll_event){.events = EPOLLIN});
+}
+
+void condition_poll(struct agent *agent, struct pending *pending)
+{
+    struct decline decline;
+    bool is_wanted = !pending_is_unwanted(pending);
+    if (!is_wanted) {
+        check_stop(pending->check);
+    }
+    if (!check_poll(pending->check, &decline)) {
+        return;
+    }
+    (void)epoll_ctl(agent->checks, EPOLL_CTL_DEL, check_fd(pending->check), NULL);
+    check_close(pending->check);
+    pending->check = NULL;
+    if (is_wanted && decline.reason != DECLINE_NONE) {
+        condition_decline(agent, pending, &decline);
+    } else if (is_wanted) {
+        respond(agent, pending, &decline);
+    }
+}

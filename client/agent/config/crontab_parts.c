@@ -1,0 +1,68 @@
+/* What one crontab may add to the configuration besides its jobs: agent keys, and placeholders for its errors. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+#include "common/text.h"
+#include "crontab/crontab.h"
+
+bool crontabs_check_rights(struct loader *loader, int line, const char *key)
+{
+    const char *owner = loader->source->owner;
+    return owner == NULL || (strcmp(key, "user") != 0 && !key_is_in_scope(key, SCOPE_AGENT)) ||
+           loader_fail(loader, (struct place){loader->file.file, line},
+                       "%s: it is refused in the crontab of user \"%s\": remove it, or move the job to a file of root",
+                       key, owner);
+}
+
+static const char *first_text(const struct value *value)
+{
+    return value->first != NULL ? value->first->text : value->text;
+}
+
+/* The first value of a key counts, and limits add up. */
+static void merge(struct loader *loader, struct value *all, const struct value *own)
+{
+    for (struct value *value = own->first, *next; value != NULL; value = next) {
+        struct value *first = value_get(all, value->key);
+        next = value->next;
+        if (first == NULL) {
+            value->next = NULL;
+            *(all->last != NULL ? &all->last->next : &all->first) = value;
+            all->last = value;
+            all->count++;
+        } else if (value->kind == VALUE_MAPPING) {
+            merge(loader, first, value);
+        } else if (strcmp(value->key, "prefix") != 0 && !text_is_same(first_text(first), first_text(value))) {
+            loader_warn(loader, value->place, "%s is ignored: %s has already set it", value->key, first->place.file);
+        }
+    }
+}
+
+bool crontabs_add_settings(struct loader *loader, const struct value *agent)
+{
+    if (loader->settings != NULL) {
+        merge(loader, loader->settings, agent);
+        return true;
+    }
+    return identity_read_prefix(loader, value_get(agent, "prefix"));
+}
+
+bool crontabs_add_problem(struct loader *loader, int line, const char *summary, const char *error)
+{
+    char id[CRONTAB_ID_BYTES];
+    char text[CONFIG_WHY_BYTES];
+    struct value keys = {.place = {loader->file.file, line}};
+    (void)snprintf(text, sizeof text, line > 0 ? "%s:%d" : "%s", loader->source->absolute, line);
+    (void)snprintf(text + strlen(text), sizeof text - strlen(text), ": %s", summary);
+    (void)snprintf(id, sizeof id, "cron.error-%08" PRIx32, (uint32_t)crontab_hash(CRONTAB_HASH_START, text));
+    if (value_add(loader, &keys, "schedule", id, line) == NULL ||
+        value_add(loader, &keys, "description", summary, line) == NULL ||
+        value_add(loader, &keys, "cron", "@manual", line) == NULL) {
+        return false;
+    }
+    struct config_job *job = job_read(loader, &keys, NULL, NULL, "exit 78");
+    return job != NULL && (job->problem = config_arena_copy(&loader->config->arena, text)) != NULL &&
+           (job->error = config_arena_copy(&loader->config->arena, error)) != NULL;
+}

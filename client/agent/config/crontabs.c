@@ -1,0 +1,57 @@
+/* Several crontabs as one configuration: the agent's keys of all files first, then each file's jobs. */
+#include <string.h>
+
+#include "agent/config/loader.h"
+
+static bool read_file(struct loader *loader, const struct config_file *file)
+{
+    loader->source = file;
+    loader->file.file = file->path;
+    if (file->refusal != NULL) {
+        return loader_fail(loader, loader->file, "%s", file->refusal);
+    }
+    if (file->text == NULL) {
+        return true;
+    }
+    char *text = config_arena_alloc(&loader->arena, file->len + 1);
+    return text != NULL && crontab_file_read(loader, memcpy(text, file->text, file->len), file->len,
+                                             loader->options->format == CONFIG_SYSTEM_CRONTAB);
+}
+
+static bool read_jobs(struct loader *loader, const struct config_file *file)
+{
+    if (!read_file(loader, file)) {
+        return false;
+    }
+    if (file->foreign_uid != 0) {
+        loader_warn(loader, loader->file,
+                    "its owner, uid %u, can run commands as root: give it to root to prevent that",
+                    (unsigned)file->foreign_uid);
+    }
+    if (file->is_absent && file->text == NULL) {
+        loader_warn(loader, loader->file, "it doesn't exist, and is read when it appears");
+        return true;
+    }
+    return file->error == NULL || crontabs_add_problem(loader, file->error_line, file->summary, file->error);
+}
+
+bool crontabs_read(struct loader *loader, const struct config_files *files)
+{
+    struct value settings = {0};
+    bool is_valid = true;
+    loader->settings = &settings;
+    for (int i = 0; is_valid && i < files->count; i++) {
+        is_valid = read_file(loader, &files->list[i]);
+    }
+    loader->settings = NULL;
+    loader->file.file = loader->options->paths[0];
+    is_valid = is_valid && settings_add_options(loader, &settings, SCOPE_AGENT) && keys_read_agent(loader, &settings);
+    for (int i = 0; is_valid && i < files->count; i++) {
+        is_valid = files->list[i].owner != NULL || read_jobs(loader, &files->list[i]);
+    }
+    /* Users come last, so that none can take the id of one of root's jobs. */
+    for (int i = 0; is_valid && i < files->count; i++) {
+        is_valid = files->list[i].owner == NULL || read_jobs(loader, &files->list[i]);
+    }
+    return is_valid && parents_resolve(loader);
+}

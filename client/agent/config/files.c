@@ -1,0 +1,298 @@
+/* Which files the command line names, whether they can be trusted, and their text. Checks use the descriptor that is read. */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <limits.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/config/loader.h"
+
+#define SPOOL "/var/spool/cron/"
+
+typedef bool file_visitor(void *context, const char *path, bool is_in_directory);
+
+static bool is_in_spool(const char *path, char real[PATH_MAX])
+{
+    return realpath(path, real) != NULL && strncmp(real, SPOOL, strlen(SPOOL)) == 0;
+}
+
+/* Backups and a ConfigMap's ..data fail this. In cron's spool, a file has its user's name, which may contain a dot. */
+static bool has_crontab_name(const char *path)
+{
+    char real[PATH_MAX];
+    const char *name = basename(path);
+    return name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-")] == 0 ||
+           (name[0] != '.' && is_in_spool(path, real) && getpwnam(name) != NULL);
+}
+
+static bool is_directory(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+}
+
+static bool files_visit(const struct config_options *options, file_visitor *visit, void *context)
+{
+    bool goes_on = true;
+    for (const char *const *given = options->paths; goes_on && *given != NULL; given++) {
+        struct dirent **entries = NULL;
+        int count = options->format != CONFIG_YAML ? scandir(*given, &entries, NULL, alphasort) : -1;
+        goes_on = count >= 0 || visit(context, *given, false);
+        for (int i = 0; i < count; i++) {
+            char path[PATH_MAX + NAME_MAX + 1];
+            (void)snprintf(path, sizeof path, "%s%s%s", *given, basename(*given)[0] != 0 ? "/" : "",
+                           entries[i]->d_name);
+            goes_on = goes_on && (!has_crontab_name(path) || is_directory(path) || visit(context, path, true));
+            free(entries[i]);
+        }
+        free((void *)entries);
+    }
+    return goes_on;
+}
+
+/* A pipe or a device cannot be read twice. */
+static bool is_stream(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) == 0 && !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode);
+}
+
+static bool stamp_add(void *stamps, const char *path, bool is_in_directory)
+{
+    struct stat status;
+    char text[96] = "";
+    if ((is_in_directory || !is_stream(path)) && stat(path, &status) == 0) {
+        (void)snprintf(text, sizeof text, "%ju %jd %jd %ld", (uintmax_t)status.st_ino, (intmax_t)status.st_size,
+                       (intmax_t)status.st_ctim.tv_sec, status.st_ctim.tv_nsec);
+    }
+    return json_object_set_new_nocheck(stamps, path, json_string(text)) == 0;
+}
+
+json_t *config_stamps(const struct config_options *options)
+{
+    json_t *stamps = json_object();
+    (void)files_visit(options, stamp_add, stamps);
+    char client_file[PATH_MAX];
+    if (client_file_find(client_file)) {
+        (void)stamp_add(stamps, client_file, false);
+    }
+    return stamps;
+}
+
+static bool is_trusted(uid_t uid)
+{
+    return uid == 0 || uid == geteuid();
+}
+
+/* The functions below return why the file is refused, or NULL. */
+
+static const char *check_entry(const struct stat *status, bool may_be_users)
+{
+    if (!S_ISREG(status->st_mode) || status->st_nlink > 1) {
+        return "it has to be a regular file with one hard link";
+    }
+    if ((status->st_mode & (S_IWGRP | S_IWOTH)) != 0) {
+        return "its mode makes it writable by group or others: run chmod go-w on it";
+    }
+    return is_trusted(status->st_uid) || may_be_users ? NULL : "wrong owner: give it to root or the agent's user";
+}
+
+/* A user's own crontab is in cron's spool, has the name of its owner, or is one of several. Whoever names any other file on
+ * the command line vouches for it: checkouts and bind mounts rarely belong to root. */
+static const char *find_owner(struct config_files *files, struct config_file *file, uid_t uid)
+{
+    char real[PATH_MAX];
+    bool is_spooled = is_in_spool(file->path, real);
+    const char *name = basename(is_spooled ? real : file->path);
+    if (uid == 0 && (!is_spooled || strcmp(name, "root") == 0)) {
+        return NULL;
+    }
+    const struct passwd *account = getpwnam(name);
+    if (uid != 0 && (account == NULL || account->pw_uid != uid)) {
+        account = getpwuid(uid);
+        if (is_spooled || file->is_in_directory) {
+            file->unknown_uid = account == NULL ? uid : 0;
+            return "wrong owner: give it to root, or to the user whose name it has";
+        }
+        if (files->is_single || account == NULL) {
+            file->foreign_uid = uid;
+            return NULL;
+        }
+        name = account->pw_name;
+    }
+    file->owner = config_arena_copy(&files->arena, name);
+    return file->owner != NULL ? NULL : "out of memory";
+}
+
+static const char *describe_errno(struct config_files *files)
+{
+    char text[128];
+    (void)snprintf(text, sizeof text, "it can't be read: %s", strerror(errno));
+    const char *copy = config_arena_copy(&files->arena, text);
+    return copy != NULL ? copy : "out of memory";
+}
+
+/* The file may be a pipe. */
+static const char *read_text(struct config_files *files, struct config_file *file, int fd)
+{
+    for (size_t size = 0; file->len <= CONFIG_FILE_BYTES_MAX;) {
+        if (file->len == size) {
+            size = 2 * size + BUFSIZ;
+            char *grown = realloc(file->text, size);
+            if (grown == NULL) {
+                return "out of memory";
+            }
+            file->text = grown;
+        }
+        ssize_t count = read(fd, file->text + file->len, size - file->len);
+        if (count <= 0) {
+            file->text[file->len] = 0;
+            return count == 0 ? NULL : describe_errno(files);
+        }
+        file->len += (size_t)count;
+    }
+    return "it is larger than 16 MiB";
+}
+
+/* A link's owner and target come from one descriptor, so it cannot be swapped in between. */
+static int open_entry(const char *path)
+{
+    const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY;
+    int fd = open(path, flags | O_NOFOLLOW);
+    if (fd >= 0 || errno != ELOOP || (fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC)) < 0) {
+        return fd;
+    }
+    struct stat status;
+    char target[PATH_MAX] = "";
+    char joined[2 * PATH_MAX];
+    bool is_safe =
+        fstat(fd, &status) == 0 && is_trusted(status.st_uid) && readlinkat(fd, "", target, sizeof target - 1) > 0;
+    (void)close(fd);
+    (void)snprintf(joined, sizeof joined, "%.*s%s", target[0] == '/' ? 0 : (int)(basename(path) - path), path, target);
+    errno = EPERM;
+    return is_safe ? open(joined, flags) : -1;
+}
+
+/* That user could replace the file by a link or a pipe. */
+static bool is_in_users_directory(const char *path)
+{
+    struct stat status;
+    char directory[PATH_MAX];
+    (void)snprintf(directory, sizeof directory, "%.*s.", (int)(basename(path) - path), path);
+    return stat(directory, &status) == 0 && !is_trusted(status.st_uid);
+}
+
+static const char *file_read(struct config_files *files, struct config_file *file)
+{
+    struct stat status;
+    bool switches_user = geteuid() == 0 && files->format != CONFIG_YAML;
+    bool is_guarded = file->is_in_directory || (switches_user && getpwnam(basename(file->path)) != NULL);
+    is_guarded |= switches_user && !files->is_single && is_in_users_directory(file->path);
+    int fd = is_guarded ? open_entry(file->path) : open(file->path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        file->is_absent = errno == ENOENT && !file->is_in_directory;
+        return errno == EPERM ? "wrong owner of the symbolic link: give it to root" : describe_errno(files);
+    }
+    const char *why = fstat(fd, &status) != 0 ? describe_errno(files) : NULL;
+    if (why == NULL && (file->is_in_directory || (is_guarded && !S_ISREG(status.st_mode)))) {
+        why = check_entry(&status, switches_user && files->format == CONFIG_CRONTAB);
+    }
+    if (why == NULL && switches_user && S_ISREG(status.st_mode)) {
+        why = find_owner(files, file, status.st_uid);
+    }
+    why = why != NULL ? why : read_text(files, file, fd);
+    (void)close(fd);
+    return why;
+}
+
+const struct config_file *files_find(const struct config_files *files, const char *absolute)
+{
+    for (int i = 0; i < files->count; i++) {
+        if (strcmp(files->list[i].absolute, absolute) == 0) {
+            return &files->list[i];
+        }
+    }
+    return NULL;
+}
+
+bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old)
+{
+    file->owner = old->owner != NULL ? config_arena_copy(&files->arena, old->owner) : NULL;
+    file->len = old->len;
+    if ((old->owner != NULL && file->owner == NULL) || (file->text = malloc(old->len + 1)) == NULL) {
+        return false;
+    }
+    memcpy(file->text, old->text, old->len + 1);
+    return true;
+}
+
+static bool file_keep(struct config_files *files, struct config_file *file, const struct config_file *old)
+{
+    file->is_absent = old->is_absent;
+    file->error_line = old->error_line;
+    return (old->error == NULL || ((file->error = config_arena_copy(&files->arena, old->error)) != NULL &&
+                                   (file->summary = config_arena_copy(&files->arena, old->summary)) != NULL)) &&
+           (old->text == NULL || files_copy_text(files, file, old));
+}
+
+struct reading {
+    const struct config_options *options;
+    struct config_files *files;
+};
+
+static bool file_add(void *context, const char *path, bool is_in_directory)
+{
+    const struct reading *reading = context;
+    const json_t *changing = reading->options->changing;
+    struct config_files *files = reading->files;
+    char absolute[PATH_MAX];
+    identity_make_absolute(path, absolute);
+    bool is_kept =
+        changing != NULL && (json_object_get(changing, path) != NULL || (!is_in_directory && is_stream(path)));
+    const struct config_file *old = is_kept ? files_find(&reading->options->previous->files, absolute) : NULL;
+    if (files_find(files, absolute) != NULL || (is_kept && old == NULL)) {
+        return true;
+    }
+    struct config_file file = {.path = config_arena_copy(&files->arena, path),
+                               .absolute = config_arena_copy(&files->arena, absolute),
+                               .is_in_directory = is_in_directory};
+    struct config_file *list =
+        file.path != NULL && file.absolute != NULL ? array_grow(files->list, files->count, sizeof file) : NULL;
+    if (list == NULL) {
+        return false;
+    }
+    file.refusal = is_kept ? NULL : file_read(files, &file);
+    files->list = list;
+    list[files->count++] = file;
+    return !is_kept || file_keep(files, &list[files->count - 1], old);
+}
+
+bool files_read(const struct config_options *options, struct config_files *files)
+{
+    *files = (struct config_files){.format = options->format,
+                                   .is_single = options->paths[1] == NULL && !is_directory(options->paths[0])};
+    struct reading reading = {options, files};
+    bool is_read = files_visit(options, file_add, &reading);
+    /* A file that has just left its directory may be about to return. */
+    for (int i = 0; is_read && options->changing != NULL && i < options->previous->files.count; i++) {
+        const struct config_file *old = &options->previous->files.list[i];
+        is_read = json_object_get(options->changing, old->path) == NULL ||
+                  file_add(&reading, old->path, old->is_in_directory);
+    }
+    return is_read;
+}
+
+void files_close(struct config_files *files)
+{
+    for (int i = 0; i < files->count; i++) {
+        free(files->list[i].text);
+    }
+    free(files->list);
+    config_arena_close(files->arena);
+}

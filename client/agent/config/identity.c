@@ -1,0 +1,95 @@
+/* How the service knows an agent: by its name on its host, and each job by its place in the file. */
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/config/loader.h"
+#include "crontab/crontab.h"
+#include "lib/result.h"
+#include "time/duration.h"
+
+#define DAY_MS UINT64_C(86400000)
+
+enum { BASE_NAME_BYTES = 64 };
+
+/* Symbolic links are not resolved, because a deployment or a ConfigMap points them elsewhere with each edit. */
+void identity_make_absolute(const char *path, char *absolute)
+{
+    if (path[0] == '/' || getcwd(absolute, PATH_MAX) == NULL || strcmp(absolute, "/") == 0) {
+        absolute[0] = 0;
+    }
+    for (size_t len; *path != 0; path += len + strspn(path + len, "/")) {
+        size_t used = strlen(absolute);
+        len = strcspn(path, "/");
+        if (len > 1 || (len == 1 && path[0] != '.')) {
+            (void)snprintf(absolute + used, PATH_MAX - used, "/%.*s", (int)len, path);
+        }
+    }
+}
+
+/* The first file's base name and a hash of all paths and the user, as in agent.yaml-5f0c21d7. Agents that share a file
+ * differ in their BATON_PREFIX or --set prefix. */
+static const char *default_name(struct config *config, const char *const *paths, bool has_prefix_key)
+{
+    char base[BASE_NAME_BYTES] = "";
+    char text[BASE_NAME_BYTES + 32];
+    const char *slash = strrchr(config->path, '/');
+    for (const char *at = slash != NULL ? slash : ""; *at != 0 && strlen(base) + 1 < sizeof base; at++) {
+        size_t len = strlen(base);
+        base[len] = *at;
+        base[len] = name_is_schedule(base) ? *at : '\0';
+    }
+    (void)snprintf(text, sizeof text, "%u", (unsigned)geteuid());
+    uint64_t hash = crontab_hash(crontab_hash(CRONTAB_HASH_START, config->path), text);
+    for (int i = 1; paths[i] != NULL; i++) {
+        char path[PATH_MAX];
+        identity_make_absolute(paths[i], path);
+        hash = crontab_hash(hash, path);
+    }
+    if (config->prefix != NULL && !has_prefix_key) {
+        hash = crontab_hash(hash, config->prefix);
+    }
+    (void)snprintf(text, sizeof text, "%s-%08" PRIx32, base[0] != 0 ? base : "agent", (uint32_t)(hash ^ hash >> 32));
+    return config_arena_copy(&config->arena, text);
+}
+
+bool identity_read_prefix(struct loader *loader, const struct value *value)
+{
+    const char *prefix = value != NULL ? value->text : getenv("BATON_PREFIX");
+    loader->config->prefix = NULL;
+    if (prefix == NULL || prefix[0] == 0) {
+        return true;
+    }
+    if (!name_is_schedule(prefix)) {
+        return loader_fail(loader, value != NULL ? value->place : loader->file, "%s: \"%.60s\" isn't " ID_RULE,
+                           value != NULL ? "prefix" : "BATON_PREFIX", prefix);
+    }
+    loader->config->prefix = config_arena_copy(&loader->config->arena, prefix);
+    return loader->config->prefix != NULL;
+}
+
+bool identity_read(struct loader *loader, const struct value *mapping)
+{
+    struct config *config = loader->config;
+    const struct value *name = value_get(mapping, "name");
+    const struct value *prefix = value_get(mapping, "prefix");
+    const struct value *forget_after = value_get(mapping, "forget_after");
+    if (name != NULL && !name_is_schedule(name->text)) {
+        return loader_fail(loader, name->place, "name: \"%.60s\" isn't " ID_RULE, name->text);
+    }
+    if (forget_after == NULL) {
+        config->forget_after_ms = 7 * DAY_MS;
+    } else if (config->forget_after_ms < 1000 || config->forget_after_ms > 365 * DAY_MS) {
+        return loader_fail(loader, forget_after->place, "forget_after: give a duration from 1s to %s",
+                           DURATION_TEXT(365 * DAY_MS));
+    }
+    char path[PATH_MAX];
+    identity_make_absolute(loader->file.file, path);
+    config->path = config_arena_copy(&config->arena, path);
+    return config->path != NULL && identity_read_prefix(loader, prefix) &&
+           (name != NULL || (config->name = default_name(config, loader->options->paths,
+                                                         prefix != NULL && prefix->place.line > 0)) != NULL);
+}

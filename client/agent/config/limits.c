@@ -1,0 +1,75 @@
+/* The top-level `limits`, and a job's `limit`. */
+#include <string.h>
+
+#include "agent/config/loader.h"
+#include "common/options.h"
+#include "lib/result.h"
+
+#define LIMITS_HINT "limits: {heavy: 2}, or in a crontab limits=heavy:2"
+
+enum { LIMITS_MAX = 1000 };
+
+static const struct config_limit *limit_find(const struct config *config, const char *name)
+{
+    for (int i = 0; i < config->limit_count; i++) {
+        if (strcmp(config->limits[i].name, name) == 0) {
+            return &config->limits[i];
+        }
+    }
+    return NULL;
+}
+
+static bool limit_add(struct loader *loader, const struct value *entry)
+{
+    struct config *config = loader->config;
+    struct config_limit limit = {.name = config_arena_copy(&config->arena, entry->key)};
+    if (!name_is_schedule(entry->key)) {
+        return loader_fail(loader, entry->place, "limits: \"%.60s\" isn't " ID_RULE, entry->key);
+    }
+    if (limit_find(config, entry->key) != NULL) {
+        return loader_fail(loader, entry->place, "limits: \"%.60s\" appears twice", entry->key);
+    }
+    if (!value_parse_count(entry, CONFIG_JOBS_MAX, &limit.slots) || limit.slots == 0) {
+        return loader_fail(loader, entry->place, "limits: \"%.60s\" needs a number from 1 to %d, as in " LIMITS_HINT,
+                           entry->key, CONFIG_JOBS_MAX);
+    }
+    config->limits[config->limit_count++] = limit;
+    return limit.name != NULL;
+}
+
+bool limits_read(struct loader *loader, const struct value *mapping)
+{
+    struct config *config = loader->config;
+    if (mapping == NULL || mapping->count == 0) {
+        return true;
+    }
+    if (mapping->count > LIMITS_MAX) {
+        return loader_fail(loader, mapping->place, "\"limits\" has more than %d entries", LIMITS_MAX);
+    }
+    config->limits = config_arena_alloc(&config->arena, (size_t)mapping->count * sizeof *config->limits);
+    const struct value *entry = mapping->first;
+    while (config->limits != NULL && entry != NULL && limit_add(loader, entry)) {
+        entry = entry->next;
+    }
+    return entry == NULL;
+}
+
+bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job)
+{
+    const struct config *config = loader->config;
+    if (value_is_off(name) || (job->limit = limit_find(config, name->text)) != NULL) {
+        return true;
+    }
+    const char *names[LIMITS_MAX + 1] = {0};
+    for (int i = 0; i < config->limit_count; i++) {
+        names[i] = config->limits[i].name;
+    }
+    const char *nearest = options_nearest(name->text, names);
+    if (nearest != NULL) {
+        return loader_fail(loader, name->place, "limit: there is no \"%.60s\" in limits: is \"%s\" meant?", name->text,
+                           nearest);
+    }
+    return loader_fail(loader, name->place,
+                       "limit: there is no \"%.60s\" in limits: define it at the top level, as in " LIMITS_HINT,
+                       name->text);
+}

@@ -1,0 +1,133 @@
+/* What depends on other jobs of the file: cycles in `after`, inherited timetables, and clashes with a JOB@HOST. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+
+/* Of a depth-first search. */
+struct node {
+    const char *id;
+    struct config_job *job;
+    const struct node *parent; /* the one that is being visited; NULL: the search is not inside this node */
+    bool is_done;
+};
+
+struct graph {
+    struct loader *loader;
+    struct node *nodes; /* one for each job, sorted by id */
+    size_t count;
+};
+
+static int compare_nodes(const void *a, const void *b)
+{
+    return strcmp(((const struct node *)a)->id, ((const struct node *)b)->id);
+}
+
+static struct node *node_find(const struct graph *graph, const char *id)
+{
+    return bsearch(&(struct node){.id = id}, graph->nodes, graph->count, sizeof(struct node), compare_nodes);
+}
+
+static struct place place_of_after(const struct config_job *job)
+{
+    return (struct place){job->file->path, job->after_line};
+}
+
+static bool fail_cycle(struct loader *loader, const struct node *first)
+{
+    (void)loader_fail(loader, place_of_after(first->job), "after: no job of this cycle could ever start: %s",
+                      first->id);
+    const struct node *node = first;
+    do {
+        size_t len = strlen(loader->why);
+        node = node->parent;
+        (void)snprintf(loader->why + len, CONFIG_WHY_BYTES - len, " after %s", node->id);
+    } while (node != first);
+    return false;
+}
+
+/* Until now, the job's zone is that of its own `timezone`, or NULL. */
+static bool inherit_timetable(struct loader *loader, struct config_job *job, const struct config_job *parent)
+{
+    if (parent == NULL) {
+        return loader_fail(
+            loader, place_of_after(job),
+            "after: \"%.60s\" is not in this file, so job \"%.60s\" needs a timetable: either cron or every",
+            job->constraints.after[0], job->id);
+    }
+    if (job->timetable.zone != NULL && job->timetable.zone != parent->timetable.zone) {
+        return loader_fail(loader, place_of_after(job),
+                           "after: job \"%.60s\" takes the timetable of \"%.60s\", which is in %s: remove its timezone",
+                           job->id, parent->id, parent->timetable.zone->name);
+    }
+    job->cron = parent->cron;
+    job->timetable = parent->timetable;
+    return job_check_times(loader, job);
+}
+
+/* CONFIG_JOBS_MAX bounds the recursion. */
+static bool visit(const struct graph *graph, struct node *node)
+{
+    struct config_job *job = node->job;
+    const struct config_job *first = NULL;
+    if (node->is_done || job->constraints.after == NULL) {
+        return true;
+    }
+    if (node->parent != NULL) {
+        return fail_cycle(graph->loader, node);
+    }
+    for (const char *const *id = job->constraints.after; *id != NULL; id++) {
+        struct node *parent = node_find(graph, *id);
+        node->parent = parent;
+        if (parent != NULL && !visit(graph, parent)) {
+            return false;
+        }
+        first = first == NULL && parent != NULL ? parent->job : first;
+    }
+    node->parent = NULL;
+    node->is_done = true;
+    return job_has_timetable(job) || inherit_timetable(graph->loader, job, first);
+}
+
+static bool check_member(const struct graph *graph, const struct config_job *job)
+{
+    const struct node *other = job->is_rolling ? node_find(graph, job->schedule) : NULL;
+    return other == NULL ||
+           loader_fail(graph->loader, (struct place){other->job->file->path, other->job->line},
+                       "schedule \"%.60s\" belongs to the job with hosts: each in line %d: rename one of them",
+                       other->id, job->line);
+}
+
+/* Parents may run on other hosts, but a misspelt one would block the job in silence. */
+static void warn_of_absent_parents(const struct graph *graph, const struct config_job *job)
+{
+    for (const char *const *id = job->constraints.after; id != NULL && *id != NULL; id++) {
+        if (node_find(graph, *id) == NULL) {
+            loader_warn(graph->loader, place_of_after(job),
+                        "after: \"%.60s\" is not in this file, so \"%.60s\" starts only if it runs elsewhere", *id,
+                        job->id);
+        }
+    }
+}
+
+bool parents_resolve(struct loader *loader)
+{
+    struct config_job *jobs = loader->config->jobs;
+    struct graph graph = {.loader = loader, .count = (size_t)loader->config->job_count};
+    graph.nodes = config_arena_alloc(&loader->arena, (graph.count + 1) * sizeof *graph.nodes);
+    if (graph.nodes == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < graph.count; i++) {
+        graph.nodes[i] = (struct node){.id = jobs[i].id, .job = &jobs[i]};
+    }
+    qsort(graph.nodes, graph.count, sizeof *graph.nodes, compare_nodes);
+    for (size_t i = 0; i < graph.count; i++) {
+        if (!check_member(&graph, &jobs[i]) || !visit(&graph, node_find(&graph, jobs[i].id))) {
+            return false;
+        }
+        warn_of_absent_parents(&graph, &jobs[i]);
+    }
+    return true;
+}

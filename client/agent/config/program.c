@@ -1,0 +1,64 @@
+#include "agent/config/program.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/config/loader.h"
+
+struct program program_of(const struct config_job *job)
+{
+    return (struct program){job->command[0], job->directory, job->environment != NULL ? job->environment->path : NULL};
+}
+
+static bool is_executable(const char *path, const struct user *user)
+{
+    struct stat file;
+    return stat(path, &file) == 0 && S_ISREG(file.st_mode) && access(path, X_OK) == 0 &&
+           (user == NULL || user_may_access(user, path, X_OK));
+}
+
+/* The program in the first `len` bytes of `folder`. A relative result begins at the job's directory. False: it is too long. */
+static bool join(const struct program *program, const char *folder, int len, char path[PATH_MAX])
+{
+    bool needs_directory = program->directory != NULL && (len > 0 ? folder : program->name)[0] != '/';
+    return snprintf(path, PATH_MAX, "%s%s%.*s%s%s", needs_directory ? program->directory : "",
+                    needs_directory ? "/" : "", len, folder, len > 0 ? "/" : "", program->name) < PATH_MAX;
+}
+
+/* Searches as execvp will. */
+static bool is_in_path(const struct program *program, const struct user *user)
+{
+    const char *list = program->path != NULL ? program->path : getenv("PATH");
+    for (const char *folder = list != NULL ? list : "/bin:/usr/bin";; folder++) {
+        int len = (int)strcspn(folder, ":");
+        char path[PATH_MAX];
+        if (join(program, folder, len, path) && is_executable(path, user)) {
+            return true;
+        }
+        folder += len;
+        if (*folder == 0) {
+            return false;
+        }
+    }
+}
+
+bool program_check(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES])
+{
+    char path[PATH_MAX];
+    bool is_path = strchr(program->name, '/') != NULL;
+    if (is_path ? join(program, "", 0, path) && is_executable(path, user) : is_in_path(program, user)) {
+        return true;
+    }
+    const char *name = is_path ? path : program->name;
+    if (is_path && access(path, F_OK) == 0) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "\"%.200s\" isn't executable", name);
+    } else {
+        const char *hint = strchr(name, ' ') != NULL ? ": " COMMAND_HINT : is_path ? "" : " in the job's PATH";
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "there is no such program as \"%.200s\"%s", name, hint);
+    }
+    return false;
+}

@@ -1,0 +1,21 @@
+/* program: whether this host has a job's program. It only looks at files, and may be called on any thread. */
+#ifndef BATON_AGENT_CONFIG_PROGRAM_H
+#define BATON_AGENT_CONFIG_PROGRAM_H
+
+#include "agent/config/config.h"
+#include "job/user.h"
+
+enum { PROGRAM_WHY_BYTES = 384 };
+
+struct program {
+    const char *name;      /* the first word of the command */
+    const char *directory; /* NULL: the agent's own */
+    const char *path;      /* the job's PATH; NULL: the agent's own */
+};
+
+struct program program_of(const struct config_job *job); /* borrows from `job` */
+
+/* False: `user` (NULL: the agent's own) can't execute it, and `why` says why. */
+bool program_check(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES]);
+
+#endif

@@ -1,0 +1,67 @@
+/* KEY=VALUE as a value: from a crontab's comment, or from --set. */
+#include <string.h>
+
+#include "agent/config/loader.h"
+
+/* limits=heavy:2,io:1 becomes a mapping. The limits of several comments add up. */
+static bool add_limits(struct loader *loader, struct value *mapping, const char *key, const char *text, int line)
+{
+    struct value *limits = value_get(mapping, key);
+    limits = limits != NULL ? limits : value_add(loader, mapping, key, NULL, line);
+    char *rest = config_arena_copy(&loader->arena, text);
+    bool has_memory = limits != NULL && rest != NULL;
+    static const char separators[] = "{}:=, \t";
+    for (const char *name; has_memory && (name = strtok_r(rest, separators, &rest)) != NULL;) {
+        const char *slots = strtok_r(rest, separators, &rest);
+        has_memory = value_add(loader, limits, name, slots != NULL ? slots : "", line) != NULL;
+    }
+    return has_memory;
+}
+
+bool settings_add(struct loader *loader, struct value *mapping, const char *key, const char *text, int line)
+{
+    if (strcmp(key, "endpoints") == 0) { /* a list with one entry, which libbaton splits at the commas */
+        struct value *list = value_add(loader, mapping, key, NULL, line);
+        if (list != NULL) {
+            list->kind = VALUE_LIST;
+        }
+        return list != NULL && value_add(loader, list, NULL, text, line) != NULL;
+    }
+    if (strcmp(key, "limits") == 0) {
+        return add_limits(loader, mapping, key, text, line);
+    }
+    return value_add(loader, mapping, key, text, line) != NULL;
+}
+
+bool settings_add_options(struct loader *loader, struct value *mapping, enum scope scope)
+{
+    const struct words *settings = &loader->options->settings;
+    for (size_t i = settings->count; i > 0; i--) { /* the last one wins */
+        char *text = config_arena_copy(&loader->arena, settings->list[i - 1]);
+        const char *key = strsep(&text, "=");
+        if (key == NULL) {
+            return false;
+        }
+        bool belongs = key_is_in_scope(key, SCOPE_AGENT) == (scope == SCOPE_AGENT);
+        if (belongs && value_get(mapping, key) == NULL && !settings_add(loader, mapping, key, text, 0)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool settings_check_options(struct loader *loader)
+{
+    const struct place file = loader->file;
+    loader->file.file = "--set";
+    struct value agent = {0};
+    struct value defaults = {.place = loader->file};
+    struct config_job job = {.schedule = "*"};
+    bool is_valid = settings_add_options(loader, &agent, SCOPE_AGENT) && keys_check(loader, &agent, SCOPE_AGENT) &&
+                    settings_add_options(loader, &defaults, SCOPE_DEFAULTS) &&
+                    (value_get(&defaults, "environment") == NULL ||
+                     loader_fail(loader, loader->file, "environment: set variables in the file, or use --inherit")) &&
+                    keys_check(loader, &defaults, SCOPE_DEFAULTS) && keys_read_job(loader, &defaults, NULL, &job);
+    loader->file = file;
+    return is_valid;
+}

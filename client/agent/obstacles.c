@@ -1,0 +1,204 @@
+/* The jobs that this host cannot start, for the heartbeat's `cannot_start`.
+ *
+ * A check looks for each job's user, directory and program, after a load and then periodically. It runs on a thread of its own,
+ * since a network file system or a directory service can hang. What it cannot see, such as a missing interpreter, shows when a
+ * start fails. */
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/agent.h"
+#include "agent/config/program.h"
+#include "common/text.h"
+#include "lib/client.h"
+#include "lib/result.h"
+
+enum {
+    CHECK_MS = 10000,
+    CHECK_PER_JOB_MS = 10,
+    CHECK_END_MS = 1000,
+    REPORTED_MAX = 16, /* both as the service has them */
+    MESSAGE_BYTES_MAX = 256,
+};
+
+/* `found` and `failed` are objects of messages by schedule. */
+struct obstacles {
+    json_t *found;  /* by the last check */
+    json_t *failed; /* the job's last start on this host */
+    uint64_t due_ms;
+
+    pthread_t thread;
+    int done;              /* eventfd: the thread is about to end */
+    struct config *config; /* retained while the thread reads it; NULL: there is no thread */
+    json_t *result;        /* the thread's `found` */
+};
+
+static json_t *message_of(const char *text)
+{
+    char message[MESSAGE_BYTES_MAX + 1];
+    result_clean(message, sizeof message, text);
+    result_make_utf8(message);
+    return json_string(message);
+}
+
+/* ---- the check's thread ---- */
+
+static bool check_files(const struct config_job *job, const struct user *user, char why[PROGRAM_WHY_BYTES])
+{
+    struct stat file;
+    if (job->directory != NULL && !job->is_directory_optional &&
+        (stat(job->directory, &file) != 0 || !S_ISDIR(file.st_mode))) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "there is no such directory as \"%.200s\"", job->directory);
+        return false;
+    }
+    const struct program program = program_of(job);
+    bool is_there = program_check(&program, user, why);
+    if (!is_there && strchr(program.name, ' ') != NULL) { /* probably a whole command line, which stays on this host */
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "its program is missing or not executable, and has a space in its name");
+    }
+    return is_there;
+}
+
+static void *check_jobs(void *context)
+{
+    struct obstacles *obstacles = context;
+    const struct config *config = obstacles->config;
+    struct user *user = NULL;
+    for (int i = 0; i < config->job_count; i++) {
+        const struct config_job *job = &config->jobs[i];
+        char why[PROGRAM_WHY_BYTES];
+        if (user == NULL || !text_is_same(job->user, job[-1].user)) {
+            user_close(user);
+            user = job->user != NULL ? user_open(job->user, why, sizeof why) : NULL;
+        }
+        if ((job->user != NULL && user == NULL) || (job->checks_expiry && user_has_expired(user, why, sizeof why)) ||
+            !check_files(job, user, why)) {
+            (void)json_object_set_new(obstacles->result, job->schedule, message_of(why));
+        }
+    }
+    user_close(user);
+    (void)eventfd_write(obstacles->done, 1);
+    return NULL;
+}
+
+/* ---- the loop's side ---- */
+
+struct obstacles *obstacles_open(void)
+{
+    struct obstacles *obstacles = calloc(1, sizeof *obstacles);
+    if (obstacles == NULL || (obstacles->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0) {
+        free(obstacles);
+        return NULL;
+    }
+    obstacles->failed = json_object();
+    return obstacles;
+}
+
+static void check_forget(struct obstacles *obstacles)
+{
+    config_close(obstacles->config);
+    json_decref(obstacles->result);
+    obstacles->config = NULL;
+    obstacles->result = NULL;
+}
+
+void obstacles_close(struct obstacles *obstacles)
+{
+    if (obstacles == NULL) {
+        return;
+    }
+    if (obstacles->config != NULL) {
+        if (poll(&(struct pollfd){.fd = obstacles->done, .events = POLLIN}, 1, CHECK_END_MS) != 1) {
+            return; /* the check hangs, and keeps its memory until the process ends */
+        }
+        (void)pthread_join(obstacles->thread, NULL);
+        check_forget(obstacles);
+    }
+    json_decref(obstacles->found);
+    json_decref(obstacles->failed);
+    (void)close(obstacles->done);
+    free(obstacles);
+}
+
+int obstacles_fd(const struct obstacles *obstacles)
+{
+    return obstacles->done;
+}
+
+void obstacles_reset(struct obstacles *obstacles)
+{
+    (void)json_object_clear(obstacles->failed);
+    obstacles->due_ms = 0;
+}
+
+json_t *obstacles_list(const struct agent *agent)
+{
+    json_t *list = json_array();
+    for (int i = 0; i < agent->config->job_count && json_array_size(list) < REPORTED_MAX; i++) {
+        const char *schedule = agent->config->jobs[i].schedule;
+        const json_t *found = json_object_get(agent->obstacles->found, schedule);
+        const char *message =
+            json_string_value(found != NULL ? found : json_object_get(agent->obstacles->failed, schedule));
+        const char *problem = agent->config->jobs[i].problem;
+        message = problem != NULL ? problem : message;
+        if (message != NULL) {
+            (void)json_array_append_new(list, json_pack("{s:s, s:o}", "id", schedule, "message", message_of(message)));
+        }
+    }
+    return list;
+}
+
+void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt)
+{
+    struct obstacles *obstacles = agent->obstacles;
+    bool was_failed = json_object_del(obstacles->failed, schedule) == 0;
+    if (attempt->run == RUN_ABANDONED) {
+        (void)json_object_set_new(obstacles->failed, schedule, message_of(attempt->text));
+        obstacles->due_ms = was_failed ? obstacles->due_ms : 0; /* a check may find the cause, and later its end */
+    } else if (!was_failed) {
+        return;
+    }
+    sync_set_cannot_start(agent->sync, obstacles_list(agent));
+}
+
+/* A start that failed for a cause that the last check saw is over when that cause is. */
+static void apply_result(struct agent *agent)
+{
+    struct obstacles *obstacles = agent->obstacles;
+    for (int i = 0; i < agent->config->job_count; i++) {
+        const char *schedule = agent->config->jobs[i].schedule;
+        if (json_object_get(obstacles->found, schedule) != NULL) {
+            (void)json_object_del(obstacles->failed, schedule);
+        }
+    }
+    json_decref(obstacles->found);
+    obstacles->found = json_incref(obstacles->result);
+    sync_set_cannot_start(agent->sync, obstacles_list(agent));
+}
+
+uint64_t obstacles_work(struct agent *agent)
+{
+    struct obstacles *obstacles = agent->obstacles;
+    uint64_t now_ms = agent->now.boot_ms;
+    eventfd_t count;
+    if (obstacles->config != NULL && eventfd_read(obstacles->done, &count) == 0) {
+        (void)pthread_join(obstacles->thread, NULL);
+        if (obstacles->config == agent->config) {
+            apply_result(agent);
+        }
+        check_forget(obstacles);
+    }
+    if (obstacles->config == NULL && now_ms >= obstacles->due_ms) {
+        obstacles->due_ms = now_ms + CHECK_MS + (uint64_t)agent->config->job_count * CHECK_PER_JOB_MS;
+        obstacles->config = config_retain(agent->config);
+        obstacles->result = json_object();
+        if (!client_start_thread(&obstacles->thread, check_jobs, obstacles)) {
+            check_forget(obstacles);
+        }
+    }
+    return obstacles->config != NULL ? UINT64_MAX : obstacles->due_ms - now_ms;
+}

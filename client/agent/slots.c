@@ -1,0 +1,113 @@
+/* `limit`: a command occupies a slot from its grant to its end.
+ *
+ * A request that gets its response at once reserves a slot, so that this host wins no more locks than it can use. One that waits
+ * in the service's queue reserves none. It is withdrawn when the limit fills up, and a grant that comes anyway is given back. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/agent.h"
+
+/* The present file counts, also for a command that already runs. */
+static const struct config_limit *limit_of(const struct pending *pending)
+{
+    const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
+    return job != NULL ? job->limit : NULL;
+}
+
+static bool is_same_limit(const struct config_limit *limit, const struct config_limit *other)
+{
+    return other != NULL && strcmp(limit->name, other->name) == 0;
+}
+
+static int64_t count_free(const struct agent *agent, const struct config_limit *limit)
+{
+    int64_t count = (int64_t)limit->slots - survivors_count(agent, limit->name);
+    for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+        count -= pending->child.may_start && !pending->child.has_ended && is_same_limit(limit, limit_of(pending));
+    }
+    return count;
+}
+
+bool slots_admit(const struct agent *agent, const struct pending *pending)
+{
+    const struct config_limit *limit = limit_of(pending);
+    return limit == NULL || count_free(agent, limit) > 0;
+}
+
+/* By limit; then the oldest firing, and of equally old ones the job that has gone longest without a run. */
+static int compare_claims(const void *left, const void *right)
+{
+    const struct pending *a = *(struct pending *const *)left;
+    const struct pending *b = *(struct pending *const *)right;
+    int64_t order = strcmp(limit_of(a)->name, limit_of(b)->name);
+    order = order != 0 ? order : a->firing.planned_ms - b->firing.planned_ms;
+    order = order != 0 ? order : a->job_state->last_end_s - b->job_state->last_end_s;
+    return (order > 0) - (order < 0);
+}
+
+static bool is_queued(const struct pending *pending)
+{
+    return pending->is_asking && pending->request.item.wait_ms > 0;
+}
+
+/* A firing that has waited for its slot keeps it during its check. Otherwise jobs without checks would always overtake it. */
+static bool has_reservation(const struct pending *pending)
+{
+    return pending->is_asking ? !is_queued(pending) && pending->firing.decline.reason == DECLINE_NONE
+                              : pending->check != NULL && pending->was_busy;
+}
+
+/* `claims` are the firings of one limit, in their order. */
+static void assign(struct agent *agent, struct pending *const *claims, size_t count)
+{
+    int64_t unused = count_free(agent, limit_of(claims[0]));
+    int64_t unreserved = unused;
+    for (size_t i = 0; i < count; i++) {
+        unreserved -= has_reservation(claims[i]);
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct pending *pending = claims[i];
+        bool is_due = pending_is_idle(pending) && !pending->firing.is_held &&
+                      (pending->awaits_slot || pending->firing.ask_ms <= agent->now.boot_ms);
+        pending->slot = unused <= 0 ? SLOT_BUSY : is_due && unreserved-- > 0 ? SLOT_FREE : SLOT_RESERVED;
+        if (unused <= 0 && is_queued(pending)) {
+            pending->is_outdated = true;
+            link_cancel(agent->link, &pending->request);
+        }
+    }
+}
+
+/* Returns the number of firings with a limit. `claims` may be NULL. */
+static size_t list_claims(const struct agent *agent, struct pending **claims)
+{
+    size_t count = 0;
+    for (int i = 0; i < agent->job_state_count; i++) {
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+            bool is_limited = limit_of(pending) != NULL;
+            pending->slot = is_limited ? SLOT_RESERVED : SLOT_FREE;
+            if (is_limited && claims != NULL) {
+                claims[count] = pending;
+            }
+            count += is_limited;
+        }
+    }
+    return count;
+}
+
+void slots_assign(struct agent *agent)
+{
+    size_t count = list_claims(agent, NULL);
+    struct pending **claims = count > 0 ? calloc(count, sizeof(struct pending *)) : NULL;
+    if (claims == NULL) {
+        return;
+    }
+    count = list_claims(agent, claims);
+    qsort((void *)claims, count, sizeof(struct pending *), compare_claims);
+    for (size_t first = 0, end = 1; first < count; first = end++) {
+        while (end < count && is_same_limit(limit_of(claims[first]), limit_of(claims[end]))) {
+            end++;
+        }
+        assign(agent, claims + first, end - first);
+    }
+    free((void *)claims);
+}

@@ -1,0 +1,391 @@
+/* A configuration begins with the full form, and goes on with the short one. The service answers that with unknown_revision if
+ * it has lost the agent, and the full form follows at once. */
+#include "agent/sync/heartbeat.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "agent/sync/pace.h"
+#include "command/run/clock.h"
+#include "lib/call.h"
+#include "lib/client.h"
+#include "lib/random.h"
+#include "lib/result.h"
+
+enum {
+    TIMEOUT_MS = 6000,     /* a silent node holds up the next one for only a second: see lib/attempts.h */
+    STOP_MS = 3000,        /* more than an election takes */
+    STOP_UNKNOWN_MS = 500, /* for an agent that the service has not accepted, but may be about to */
+    FAILURES_LASTING = 16, /* about a minute */
+    NAMESAKE_LOSSES = 3,
+    NAMESAKE_QUIET_MS = 120000,
+    HOME_MS = 600000,
+};
+
+/* An agent, and the service that it reports to. */
+struct identity {
+    struct baton *client; /* NULL: there is none */
+    json_t *body;
+    bool is_known; /* the service has accepted a heartbeat of it */
+};
+
+/* Times are milliseconds on CLOCK_BOOTTIME. */
+struct heartbeat {
+    pthread_t thread;
+    int wake;                     /* eventfd: something was handed over */
+    int news_fd;                  /* eventfd */
+    atomic_uint_least64_t end_ms; /* when the thread has to end; 0: it is not closing */
+
+    pthread_mutex_t mutex; /* for these three */
+    struct identity next;
+    json_t *next_cannot_start;
+    struct heartbeat_news published;
+
+    /* The thread's own. */
+    struct identity current;
+    struct identity former; /* still to be reported as stopped */
+    struct heartbeat_news news;
+    char revision[32]; /* under which the service has this agent; "": none */
+    bool is_changed;   /* the body is newer than that */
+    bool has_epoch;
+    uint64_t epoch;
+    unsigned failures;
+    unsigned losses; /* of the revision, with less than NAMESAKE_QUIET_MS between them */
+    uint64_t lost_ms;
+    uint64_t due_ms;
+    size_t home; /* the endpoint that this agent prefers */
+    uint64_t home_ms;
+};
+
+static void identity_close(struct identity *identity)
+{
+    baton_close(identity->client);
+    json_decref(identity->body);
+    *identity = (struct identity){0};
+}
+
+static bool has_same_name(const struct identity *a, const struct identity *b)
+{
+    return result_has_string(a->body, "host", result_string(b->body, "host")) &&
+           result_has_string(a->body, "agent", result_string(b->body, "agent"));
+}
+
+static bool shares_endpoint(const struct baton *a, const struct baton *b)
+{
+    for (size_t i = 0; i < a->n_endpoints * b->n_endpoints; i++) {
+        if (strcmp(a->endpoints[i / b->n_endpoints].url, b->endpoints[i % b->n_endpoints].url) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- requests ---- */
+
+static bool is_past_end(void *context)
+{
+    struct heartbeat *heartbeat = context;
+    eventfd_t count;
+    (void)eventfd_read(heartbeat->wake, &count);
+    uint64_t end_ms = atomic_load(&heartbeat->end_ms);
+    return end_ms != 0 && run_boot_ms() >= end_ms;
+}
+
+/* False: the service did not respond. */
+static bool send_stop(const struct identity *identity, uint64_t timeout_ms)
+{
+    struct baton_call call = {
+        .method = "POST", .path = "/heartbeats", .body = identity->body, .timeout_ms = timeout_ms, .may_repeat = true};
+    return !identity->is_known || (json_object_set_new(identity->body, "stopping", json_true()) == 0 &&
+                                   baton_call(identity->client, &call, NULL, NULL) != BATON_UNAVAILABLE);
+}
+
+/* One round over the endpoints: during an outage, each attempt costs a node a new connection. Returns the response if it is a
+ * success. */
+static json_t *send_form(struct heartbeat *heartbeat, bool is_full, struct baton_result *result)
+{
+    json_t *full = heartbeat->current.body;
+    json_t *body = is_full ? json_incref(full)
+                           : json_pack("{s:s, s:s, s:s}", "host", result_string(full, "host"), "agent",
+                                       result_string(full, "agent"), "revision", heartbeat->revision);
+    struct baton_call call = {.method = "POST",
+                              .path = "/heartbeats",
+                              .body = body,
+                              .timeout_ms = TIMEOUT_MS,
+                              .may_repeat = true,
+                              .is_one_round = true};
+    json_t *response = NULL;
+    if (baton_call(heartbeat->current.client, &call, &response, result) != BATON_OK) {
+        json_decref(response);
+        response = NULL;
+    } else if (is_full) {
+        heartbeat->is_changed = false;
+    }
+    json_decref(body);
+    return response;
+}
+
+/* ---- responses ---- */
+
+/* `baton host rm` and a restore lose the revision once. A namesake with other jobs replaces it again and again, and declaring
+ * everything each time would flood the log. */
+static void handle_loss(struct heartbeat *heartbeat)
+{
+    heartbeat->losses++;
+    heartbeat->lost_ms = run_boot_ms();
+    heartbeat->revision[0] = 0;
+    heartbeat->has_epoch = heartbeat->has_epoch && heartbeat->losses >= NAMESAKE_LOSSES;
+}
+
+static void handle_success(struct heartbeat *heartbeat, json_t *response)
+{
+    struct heartbeat_news *news = &heartbeat->news;
+    uint64_t epoch;
+    (void)result_number(response, "declare_epoch", &epoch);
+    if (!heartbeat->has_epoch || epoch != heartbeat->epoch) {
+        news->declare_round++;
+    }
+    heartbeat->has_epoch = heartbeat->current.is_known = true;
+    heartbeat->epoch = epoch;
+    result_clean(heartbeat->revision, sizeof heartbeat->revision, result_string(response, "revision"));
+    news->state = HEARTBEAT_ACCEPTED;
+    news->is_drained = json_is_true(json_object_get(response, "drained"));
+    news->has_more_triggers = json_is_true(json_object_get(response, "more_triggers"));
+    news->triggers = json_deep_copy(json_object_get(response, "triggers"));
+}
+
+static bool is_outage(const struct baton_result *result)
+{
+    int status = result->http_status;
+    return status == 429 || (result->status == BATON_UNAVAILABLE && status != 404 && status != 405 && status != 507);
+}
+
+static void handle_failure(struct heartbeat *heartbeat, const struct baton_result *result)
+{
+    struct heartbeat_news *news = &heartbeat->news;
+    if (is_outage(result) && heartbeat->failures < FAILURES_LASTING) {
+        return;
+    }
+    bool is_unsupported = result->http_status == 404 || result->http_status == 405;
+    news->state = is_unsupported ? HEARTBEAT_UNSUPPORTED : HEARTBEAT_FAILING;
+    result_clean(news->text, sizeof news->text, result->text);
+}
+
+static void publish(struct heartbeat *heartbeat)
+{
+    (void)pthread_mutex_lock(&heartbeat->mutex);
+    json_decref(heartbeat->published.triggers);
+    heartbeat->published = heartbeat->news;
+    heartbeat->published.is_pending = heartbeat->next.client != NULL;
+    heartbeat->published.has_namesake = heartbeat->losses >= NAMESAKE_LOSSES;
+    heartbeat->news.triggers = NULL;
+    (void)pthread_mutex_unlock(&heartbeat->mutex);
+    (void)eventfd_write(heartbeat->news_fd, 1);
+}
+
+/* ---- the thread ---- */
+
+/* Each agent keeps to one node, and returns to it after a failover, so that a fleet stays spread over the nodes. */
+static void go_home(struct heartbeat *heartbeat)
+{
+    if (run_boot_ms() >= heartbeat->home_ms) {
+        heartbeat->current.client->current = heartbeat->home;
+        heartbeat->home_ms = run_boot_ms() + pace_about_ms(HOME_MS, random_below(UINT32_MAX));
+    }
+}
+
+static void beat(struct heartbeat *heartbeat)
+{
+    uint64_t began_ms = run_boot_ms();
+    bool is_full = heartbeat->is_changed || heartbeat->revision[0] == 0;
+    bool was_accepted = heartbeat->has_epoch && heartbeat->failures == 0;
+    struct baton_result result;
+    heartbeat->losses = began_ms - heartbeat->lost_ms < NAMESAKE_QUIET_MS ? heartbeat->losses : 0;
+    go_home(heartbeat);
+    json_t *response = send_form(heartbeat, is_full, &result);
+    if (!is_full && strcmp(result.code, "unknown_revision") == 0) {
+        handle_loss(heartbeat);
+        response = send_form(heartbeat, true, &result);
+    } else if (is_full && result.http_status == 507 && heartbeat->revision[0] != 0) {
+        json_decref(send_form(heartbeat, false, NULL)); /* no room for the change, but the agent is alive */
+    }
+    heartbeat->failures = is_outage(&result) ? heartbeat->failures + 1 : 0;
+    if (response != NULL) {
+        handle_success(heartbeat, response);
+    } else {
+        handle_failure(heartbeat, &result);
+    }
+    const struct pace_heartbeat last = {.failures = heartbeat->failures,
+                                        .retry_after_ms = result.remaining_ms,
+                                        .is_in_step = response != NULL && !was_accepted};
+    heartbeat->due_ms =
+        (last.failures > 0 ? run_boot_ms() : began_ms) + pace_heartbeat_ms(&last, random_below(UINT32_MAX));
+    json_decref(response);
+    publish(heartbeat);
+}
+
+/* The former identity stops first: while it is up, it keeps the declarations of its jobs alive. If an outage is in the way, it
+ * gets another try after the first accepted heartbeat. Under the same name that try could stop the new one, since other
+ * endpoints may lead to the same cluster. */
+static void replace_identity(struct heartbeat *heartbeat, struct identity next)
+{
+    struct identity *current = &heartbeat->current;
+    if (current->client != NULL && has_same_name(current, &next) && shares_endpoint(current->client, next.client)) {
+        next.is_known = current->is_known;
+    } else {
+        heartbeat->revision[0] = 0;
+        heartbeat->losses = 0;
+        if (!send_stop(current, STOP_MS)) {
+            identity_close(&heartbeat->former);
+            heartbeat->former = *current;
+            *current = (struct identity){0};
+        }
+    }
+    if (has_same_name(&heartbeat->former, &next)) {
+        identity_close(&heartbeat->former);
+    }
+    identity_close(current);
+    *current = next;
+    current->client->ignores_leader = true;
+    baton_call_cancel_when(current->client, heartbeat->wake, is_past_end, heartbeat);
+    heartbeat->home = random_below(current->client->n_endpoints);
+    heartbeat->home_ms = heartbeat->due_ms = 0;
+    heartbeat->is_changed = true;
+    heartbeat->has_epoch = false;
+}
+
+static void adopt_changes(struct heartbeat *heartbeat)
+{
+    (void)pthread_mutex_lock(&heartbeat->mutex);
+    struct identity next = heartbeat->next;
+    json_t *cannot_start = heartbeat->next_cannot_start;
+    heartbeat->next = (struct identity){0};
+    heartbeat->next_cannot_start = NULL;
+    (void)pthread_mutex_unlock(&heartbeat->mutex);
+    if (next.client != NULL) {
+        replace_identity(heartbeat, next);
+    }
+    json_t *body = heartbeat->current.body;
+    if (cannot_start != NULL && !json_equal(cannot_start, json_object_get(body, "cannot_start")) &&
+        json_object_set(body, "cannot_start", cannot_start) == 0) {
+        heartbeat->is_changed = true;
+        heartbeat->due_ms = 0;
+    }
+    json_decref(cannot_start);
+}
+
+/* A heartbeat that is under way is not broken off for the stop, which it could overtake. */
+static void *heartbeat_run(void *context)
+{
+    struct heartbeat *heartbeat = context;
+    while (atomic_load(&heartbeat->end_ms) == 0) {
+        uint64_t now_ms = run_boot_ms();
+        eventfd_t count;
+        if (now_ms >= heartbeat->due_ms) {
+            beat(heartbeat);
+        } else if (heartbeat->former.client != NULL && heartbeat->has_epoch) {
+            (void)send_stop(&heartbeat->former, STOP_MS);
+            identity_close(&heartbeat->former);
+        } else {
+            (void)poll(&(struct pollfd){.fd = heartbeat->wake, .events = POLLIN}, 1,
+                       (int)MIN(heartbeat->due_ms - now_ms, PACE_HEARTBEAT_MS));
+            (void)eventfd_read(heartbeat->wake, &count);
+        }
+        adopt_changes(heartbeat);
+    }
+    if (!is_past_end(heartbeat) && send_stop(&heartbeat->current, STOP_MS)) {
+        (void)send_stop(&heartbeat->former, STOP_MS);
+    }
+    return NULL;
+}
+
+/* ---- the other threads' side ---- */
+
+static void heartbeat_free(struct heartbeat *heartbeat)
+{
+    identity_close(&heartbeat->next);
+    identity_close(&heartbeat->current);
+    identity_close(&heartbeat->former);
+    json_decref(heartbeat->next_cannot_start);
+    json_decref(heartbeat->published.triggers);
+    (void)close(heartbeat->wake);
+    (void)close(heartbeat->news_fd);
+    free(heartbeat);
+}
+
+struct heartbeat *heartbeat_open(void)
+{
+    struct heartbeat *heartbeat = malloc(sizeof *heartbeat);
+    if (heartbeat == NULL) {
+        return NULL;
+    }
+    *heartbeat = (struct heartbeat){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+                                    .news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+                                    .mutex = PTHREAD_MUTEX_INITIALIZER,
+                                    .due_ms = UINT64_MAX};
+    bool is_ready = heartbeat->wake >= 0 && heartbeat->news_fd >= 0;
+    int error = is_ready ? pthread_create(&heartbeat->thread, NULL, heartbeat_run, heartbeat) : errno;
+    if (error == 0) {
+        return heartbeat;
+    }
+    heartbeat_free(heartbeat);
+    errno = error;
+    return NULL;
+}
+
+void heartbeat_close(struct heartbeat *heartbeat)
+{
+    if (heartbeat == NULL) {
+        return;
+    }
+    (void)pthread_mutex_lock(&heartbeat->mutex);
+    bool may_be_known = heartbeat->published.state == HEARTBEAT_ACCEPTED || heartbeat->published.is_pending;
+    (void)pthread_mutex_unlock(&heartbeat->mutex);
+    atomic_store(&heartbeat->end_ms, run_boot_ms() + (may_be_known ? STOP_MS : STOP_UNKNOWN_MS));
+    (void)eventfd_write(heartbeat->wake, 1);
+    (void)pthread_join(heartbeat->thread, NULL);
+    heartbeat_free(heartbeat);
+}
+
+void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body)
+{
+    (void)pthread_mutex_lock(&heartbeat->mutex);
+    identity_close(&heartbeat->next);
+    json_decref(heartbeat->next_cannot_start);
+    heartbeat->next = (struct identity){.client = client, .body = body};
+    heartbeat->next_cannot_start = NULL;
+    heartbeat->published.is_pending = true;
+    (void)pthread_mutex_unlock(&heartbeat->mutex);
+    (void)eventfd_write(heartbeat->wake, 1);
+}
+
+void heartbeat_set_cannot_start(struct heartbeat *heartbeat, json_t *list)
+{
+    (void)pthread_mutex_lock(&heartbeat->mutex);
+    json_decref(heartbeat->next_cannot_start);
+    heartbeat->next_cannot_start = list;
+    (void)pthread_mutex_unlock(&heartbeat->mutex);
+    (void)eventfd_write(heartbeat->wake, 1);
+}
+
+int heartbeat_fd(const struct heartbeat *heartbeat)
+{
+    return heartbeat->news_fd;
+}
+
+struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat)
+{
+    eventfd_t count;
+    (void)eventfd_read(heartbeat->news_fd, &count);
+    (void)pthread_mutex_lock(&heartbeat->mutex);
+    struct heartbeat_news news = heartbeat->published;
+    heartbeat->published.triggers = NULL;
+    (void)pthread_mutex_unlock(&heartbeat->mutex);
+    return news;
+}

@@ -1,0 +1,44 @@
+/* heartbeat: tells the service that this agent is alive, and which jobs it has.
+ *
+ * It has a thread and a connection of its own, and waits for nothing but the service. So neither a long list of declarations nor a
+ * busy loop makes the host look down. What it learns is kept as `struct heartbeat_news`, which the sync thread reads when it can. */
+#ifndef BATON_AGENT_SYNC_HEARTBEAT_H
+#define BATON_AGENT_SYNC_HEARTBEAT_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#include "baton.h"
+
+/* A short outage changes no state. */
+enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPORTED, HEARTBEAT_FAILING };
+
+struct heartbeat_news {
+    bool is_pending; /* the first heartbeat of the newest configuration has not ended yet */
+    enum heartbeat_state state;
+    char text[512]; /* why it is unsupported or failing */
+    bool is_drained;
+    bool has_namesake;      /* another agent keeps registering under the same host and name */
+    unsigned declare_round; /* changes whenever the timetables have to be declared again */
+    bool has_more_triggers; /* than fit into a response */
+    json_t *triggers;       /* of the newest response, or NULL; whoever reads the news owns them */
+};
+
+struct heartbeat;
+
+struct heartbeat *heartbeat_open(void); /* NULL: errno says why */
+
+/* Reports the agent as stopped, which takes at most about 3 s. NULL is allowed. */
+void heartbeat_close(struct heartbeat *heartbeat);
+
+/* `body` is the full form of POST /heartbeats. If it names another host or agent, the former one is reported as stopped. Takes
+ * over both arguments. */
+void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body);
+
+/* Replaces the body's `cannot_start`, and sends it at once if that is a change. Takes over `list`. */
+void heartbeat_set_cannot_start(struct heartbeat *heartbeat, json_t *list);
+
+int heartbeat_fd(const struct heartbeat *heartbeat); /* readable when there may be news */
+struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat);
+
+#endif

@@ -1,0 +1,56 @@
+/* What the responses to heartbeats mean for the sync thread: declarations to repeat, triggers, and changes to log. */
+#include "agent/sync/sync_private.h"
+#include "lib/result.h"
+
+enum { FIRST_HEARTBEAT_MS = 3000 }; /* declarations wait no longer for it; they are repeated once it is accepted */
+
+static void inform(struct sync *sync, const char *message, const char *text)
+{
+    struct sync_notice notice = {.kind = SYNC_INFO, .message = message};
+    result_clean(notice.text, sizeof notice.text, text);
+    sync_notify(sync, &notice);
+}
+
+static void report_changes(struct sync *sync, const struct heartbeat_news *old, const struct heartbeat_news *news)
+{
+    if (news->state != old->state && news->state == HEARTBEAT_FAILING) {
+        sync_warn(sync, "heartbeats fail: jobs go on, but this agent is missing from baton hosts, or down", "",
+                  news->text);
+    } else if (news->state != old->state && news->state == HEARTBEAT_UNSUPPORTED) {
+        inform(sync, "the service takes no heartbeats: upgrade all of its nodes for baton hosts and baton status",
+               news->text);
+    } else if (news->state != old->state && old->state != HEARTBEAT_UNKNOWN) {
+        inform(sync, "heartbeats accepted", "");
+    }
+    if (news->is_drained != old->is_drained) {
+        inform(sync, news->is_drained ? "host drained: no job starts until baton undrain" : "host undrained", "");
+    }
+    if (news->has_namesake && !old->has_namesake) {
+        sync_warn(sync, "another agent has the same holder and name", "",
+                  "they overwrite each other's list of jobs: give each its own \"name\" or \"holder\"");
+    }
+}
+
+uint64_t presence_work(struct sync *sync)
+{
+    const struct heartbeat_news old = sync->news;
+    struct heartbeat_news *news = &sync->news;
+    *news = heartbeat_read(sync->heartbeat);
+    report_changes(sync, &old, news);
+    if (news->declare_round != old.declare_round) {
+        declarations_confirm(sync);
+    }
+    if (news->state != old.state) {
+        sync->feed.failures = 0; /* streams that failed during an outage are no reason to ask rarely after it */
+    }
+    for (size_t i = 0; i < json_array_size(news->triggers); i++) {
+        const json_t *trigger = json_array_get(news->triggers, i);
+        struct sync_notice notice;
+        if (sync_notice_parse(SYNC_TRIGGERED, result_string(trigger, "schedule_id"), trigger, &notice)) {
+            sync_notify(sync, &notice);
+        }
+    }
+    json_decref(news->triggers);
+    news->triggers = NULL;
+    return news->is_pending ? sync->configured_ms + FIRST_HEARTBEAT_MS : 0;
+}

@@ -1,0 +1,59 @@
+#ifndef BATON_AUTHORITY_AUTHORITY_PRIVATE_H
+#define BATON_AUTHORITY_AUTHORITY_PRIVATE_H
+
+#include "authority/authority.h"
+#include "bundle/bundle.h"
+#include "bundle/crypto.h"
+#include "common/errors.h"
+#include "common/system.h"
+#include "common/text.h"
+
+struct authority {
+    const struct authority_request *request;
+    json_t *state;
+    json_t *nodes;  /* in the state, by name: address, certificate, key */
+    json_t *tokens; /* in the state, by name: role, secret, holder, the kind of its file, and its retired secrets */
+    json_t *pool;   /* owns the state and all temporary values */
+    int64_t now_s;
+    int lock; /* the open directory */
+    int failure_code;
+    const char *advice; /* printed last; may be NULL */
+};
+
+/* state.c. Results live until the command ends. */
+json_t *authority_keep(struct authority *authority, json_t *value);
+const char *authority_format(struct authority *authority, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+const char *authority_path(struct authority *authority, const char *name);
+const char *authority_time(struct authority *authority, int64_t at_s);
+const char *authority_read(struct authority *authority, const char *name); /* NULL: see errno */
+bool authority_write(struct authority *authority, const char *name, const char *text);
+bool authority_save(struct authority *authority);
+/* Prints the message and returns false. */
+bool authority_fail(struct authority *authority, int code, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+const char *state_text(const json_t *object, const char *key);
+json_int_t state_number(const json_t *object, const char *key);
+void state_set(json_t *object, const char *key, json_t *value); /* takes the value; NULL deletes */
+
+/* nodes.c */
+bool authority_check_syntax(struct authority *authority, const char *name);
+bool authority_check_name(struct authority *authority, const char *name); /* also that it is unused */
+/* The node founded the cluster alone and now has peers. Without its data it must join them, or it would found a second cluster. */
+bool authority_is_grown_founder(const struct authority *authority, const json_t *node);
+bool authority_is_host(const char *host);
+
+/* certificates.c */
+bool authority_set_certificate_options(struct authority *authority);
+bool authority_create_ca(struct authority *authority);
+bool authority_certify(struct authority *authority, json_t *node);
+
+/* tokens.c */
+void authority_create_secrets(struct authority *authority);
+const char *authority_render_tokens(struct authority *authority);
+
+/* bundles.c */
+bool authority_write_bundles(struct authority *authority);
+bool authority_delete_bundle(struct authority *authority, const char *name);
+
+#endif

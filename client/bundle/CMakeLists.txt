@@ -1,0 +1,8 @@
+add_library(baton_bundle STATIC bundle.c crypto.c webhook.c)
+target_link_libraries(baton_bundle PUBLIC baton_system baton_lib PkgConfig::JANSSON PkgConfig::CRYPTO)
+if(CRYPTO_MODULE_NAME STREQUAL libcrypto)
+    target_sources(baton_bundle PRIVATE openssl_tls.c)
+else()
+    target_sources(baton_bundle PRIVATE gnutls_tls.c)
+    keep_system_time_t(gnutls_tls.c)
+endif()

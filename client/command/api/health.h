@@ -1,0 +1,17 @@
+/* health: what the nodes say about themselves. */
+#ifndef BATON_COMMAND_API_HEALTH_H
+#define BATON_COMMAND_API_HEALTH_H
+
+#include "command/api/request.h"
+
+/* Shortens the timeout, unless --timeout is given. */
+void health_limit_timeout(struct common *common);
+
+/* Asks the first node that responds. One that can't serve responds with 503, but in full: then there is an answer and no BATON_OK. */
+enum baton_status health_ask(struct baton *client, json_t **answer, struct baton_result *result);
+
+/* Asks all endpoints at once, and returns the document of `baton cluster --json`. NULL: an error was reported. `can_serve`, unless
+ * it is NULL, says whether one of them can. */
+json_t *health_of_cluster(struct request *request, bool *can_serve);
+
+#endif

@@ -1,0 +1,324 @@
+#include "command/fleet/finding.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "command/fleet/lookup.h"
+#include "command/format/phrase.h"
+#include "common/errors.h"
+#include "common/run_defaults.h"
+#include "common/text.h"
+#include "lib/result.h"
+
+enum { OUTPUT_LINES = 5 };
+
+static const struct show_field since_field = {"", "since", SHOW_INSTANT, false};
+
+/* ---- the next command ---- */
+
+/* Quotes `argument` for a shell if it needs that. */
+static void command_set(struct finding *finding, const char *verb, const char *argument, const char *options)
+{
+    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:@~/-";
+    const char *quote = argument[strspn(argument, safe)] != 0 || argument[0] == '~' ? "'" : "";
+    char word[1100] = "";
+    for (size_t len = 0; *argument != 0 && len + 5 < sizeof word; argument++) {
+        len += (size_t)snprintf(word + len, sizeof word - len, "%s%c", *argument == '\'' ? "'\\'" : "", *argument);
+    }
+    (void)snprintf(finding->command, sizeof finding->command, "baton %s %s%s%s%s%s", verb, word[0] == '-' ? "-- " : "",
+                   quote, word, quote, options);
+}
+
+/* The job's id, or for a rolling job that of the host that caused its state. */
+static void culprit_id(const json_t *job, char *id, size_t size)
+{
+    const char *host = result_string(json_object_get(job, "cause"), "holder");
+    bool is_rolling = json_is_object(json_object_get(job, "round")) && host[0] != 0;
+    (void)snprintf(id, size, "%s%s%s", result_string(job, "id"), is_rolling ? "@" : "", is_rolling ? host : "");
+}
+
+static void command_for_stuck(struct finding *finding, const json_t *job)
+{
+    const json_t *holders = json_object_get(job, "holders");
+    char id[1024];
+    culprit_id(job, id, sizeof id);
+    if (json_array_size(holders) == 1) { /* the token keeps the command from revoking a later run */
+        char options[64];
+        (void)snprintf(options, sizeof options, " %lld --reason stuck",
+                       (long long)field_number(json_array_get(holders, 0), "token"));
+        command_set(finding, "revoke", id, options);
+    } else {
+        command_set(finding, "show", id, "");
+    }
+}
+
+static void command_for_halt(struct finding *finding, const json_t *halt)
+{
+    if (result_has_string(halt, "reason", "host_down")) {
+        command_set(finding, "drain", result_string(halt, "host"), "");
+    } else {
+        command_set(finding, "resume", result_string(halt, "job"), " --halt");
+    }
+}
+
+/* If a job was stopped, got a signal or left processes behind, the first line of the message is baton's own. */
+static bool problem_has_output(const json_t *problem)
+{
+    const char *message = result_string(problem, "message");
+    bool has_own_line = !result_has_string(problem, "reason", "exit_code") ||
+                        strncmp(message, RUN_CHILDREN_NOTE, strlen(RUN_CHILDREN_NOTE)) == 0 ||
+                        strncmp(message, RUN_SIGNAL_MESSAGE, strcspn(RUN_SIGNAL_MESSAGE, "%")) == 0;
+    return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
+}
+
+static void command_for_job(struct finding *finding, const json_t *job)
+{
+    const json_t *cause = json_object_get(job, "cause");
+    const json_t *parents = json_object_get(json_object_get(job, "constraints"), "after");
+    bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") > 0;
+    bool is_failing = result_has_string(job, "state", "failing");
+    bool has_agent = result_string(job, "source")[0] != 0; /* no other client declares one */
+    bool is_about_hosts = result_has_string(cause, "code", "drained") ||
+                          (result_has_string(cause, "code", "nobody_asked") && has_agent) ||
+                          (result_has_string(cause, "code", "could_not_start") && (has_agent || !is_failing));
+    bool is_explained = is_failing && has_agent && problem_has_output(json_object_get(job, "last_problem"));
+    if (result_has_string(job, "state", "paused")) {
+        const char *scope = result_string(json_object_get(job, "freeze"), "scope");
+        command_set(finding, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
+    } else if (result_has_string(job, "state", "stuck")) {
+        command_for_stuck(finding, job);
+    } else if (json_is_object(json_object_get(job, "halt")) && !result_has_string(job, "state", "no_host")) {
+        command_for_halt(finding, json_object_get(job, "halt"));
+    } else if (is_failing && result_has_string(cause, "code", "host_down")) {
+        command_set(finding, "drain", result_string(cause, "holder"), "");
+    } else if (result_has_string(cause, "code", "dependency") && json_array_size(parents) == 1 &&
+               json_is_string(json_array_get(parents, 0))) {
+        command_set(finding, "status", json_string_value(json_array_get(parents, 0)), "");
+    } else if (result_has_string(job, "state", "no_host") || (is_about_hosts && has_timetable)) {
+        command_set(finding, "hosts --prefix", finding->name, "");
+    } else if (result_has_string(cause, "code", "group_full") && result_string(job, "group")[0] != 0) {
+        command_set(finding, "group get", result_string(job, "group"), "");
+    } else if (result_has_string(cause, "code", "previous_running") && field_flag(job, "running")) {
+        command_set(finding, "show", finding->name, "");
+    } else if (result_has_string(cause, "code", "service_down") || is_explained) {
+        char id[1024];
+        culprit_id(job, id, sizeof id);
+        command_set(finding, "trigger", is_explained ? id : finding->name, "");
+    } else if (is_failing) {
+        command_set(finding, has_timetable ? "firings" : "runs", finding->name, "");
+    }
+}
+
+/* ---- pauses and halts ---- */
+
+void finding_describe_halt(const json_t *job, char *text, size_t size)
+{
+    const json_t *halt = json_object_get(job, "halt");
+    const char *host = result_string(halt, "host");
+    const char *group = result_string(halt, "group");
+    if (!json_is_object(halt)) {
+        text[0] = 0;
+    } else if (result_has_string(halt, "reason", "host_down")) {
+        (void)snprintf(text, size, "halted by %s, which is down", host);
+    } else {
+        (void)snprintf(text, size, "halted by %s, where %s%s%s failed (%s)", host, result_string(halt, "job"),
+                       group[0] != 0 ? " of group " : "", group, result_string(halt, "reason"));
+    }
+}
+
+bool finding_warn_of_halt(const json_t *job, const char *lead)
+{
+    struct finding finding = {0};
+    char text[1024];
+    finding_describe_halt(job, text, sizeof text);
+    if (text[0] != 0) {
+        command_for_halt(&finding, json_object_get(job, "halt"));
+        command_complain("%s %s: the other hosts start when that one has recovered, or after %s", lead, text,
+                         finding.command);
+    }
+    return text[0] != 0;
+}
+
+bool finding_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail)
+{
+    static const struct part parts[] = {{"paused by ", "actor", SHOW_TEXT, ""},
+                                        {"until ", "expires_at", SHOW_INSTANT, ""},
+                                        {NULL, NULL, SHOW_TEXT, NULL}};
+    const json_t *freeze = json_object_get(job, "freeze");
+    struct finding finding = {0};
+    char text[1024];
+    phrase(output, parts, freeze, text, sizeof text);
+    if (text[0] != 0) {
+        command_set(&finding, "resume", result_string(freeze, "scope"), "");
+        command_complain("%s %s: %s ends that%s", lead, text, finding.command, tail);
+    }
+    return text[0] != 0;
+}
+
+/* ---- jobs and hosts ---- */
+
+bool finding_is_problem(const json_t *job)
+{
+    return result_has_string(job, "state", "failing") || result_has_string(job, "state", "stuck") ||
+           result_has_string(job, "state", "no_host");
+}
+
+/* A resume goes on without the failed host. A success there is the safer way to end the halt. */
+static void retry_describe(struct finding *finding, const json_t *job)
+{
+    const json_t *halt = json_object_get(job, "halt");
+    if (result_has_string(halt, "job", finding->name) && !result_has_string(halt, "reason", "host_down")) {
+        const char *host = result_string(halt, "host");
+        (void)snprintf(finding->retry, sizeof finding->retry, "To retry %s first: baton trigger %s@%s", host,
+                       finding->name, host);
+    }
+}
+
+static void source_describe(struct finding *finding, const json_t *job)
+{
+    const char *source = result_string(job, "source");
+    const char *description = result_string(job, "description");
+    if (source[0] != 0 && finding->cause[0] != 0) {
+        (void)snprintf(finding->source, sizeof finding->source, "Defined in %s%s%s", source,
+                       description[0] != 0 ? ": " : "", description);
+    }
+}
+
+void finding_of_job(struct finding *finding, const struct output *output, const json_t *job)
+{
+    const json_t *cause = json_object_get(job, "cause");
+    const json_t *problem = json_object_get(job, "last_problem");
+    *finding = (struct finding){.kind = "job",
+                                .name = result_string(job, "id"),
+                                .state = result_string(job, "state"),
+                                .cause = result_string(cause, "text"),
+                                .output = ""};
+    (void)show_value(output, &since_field, job, finding->since, sizeof finding->since);
+    command_for_job(finding, job);
+    source_describe(finding, job);
+    const char *round = result_string(json_object_get(job, "round"), "text");
+    if (strstr(finding->cause, round) == NULL) {
+        (void)snprintf(finding->round, sizeof finding->round, "Round: %s", round);
+    }
+    if (!result_has_string(job, "state", "failing") || result_has_string(cause, "code", "overdue") ||
+        result_has_string(cause, "code", "host_down")) {
+        return; /* the last problem is not the cause */
+    }
+    retry_describe(finding, job);
+    finding->output = result_string(problem, "message");
+    if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&
+        !problem_has_output(problem)) {
+        (void)snprintf(finding->hint, sizeof finding->hint, "Any output is on %s.%s", result_string(problem, "holder"),
+                       result_has_string(problem, "reason", "holder_lost") ||
+                               result_has_string(problem, "reason", "stopped")
+                           ? ""
+                           : " The job printed nothing, or report_output is off.");
+    }
+}
+
+void finding_of_host(struct finding *finding, const struct output *output, const json_t *host, char *cause, size_t size)
+{
+    static const struct part silence[] = {{"No heartbeat since ", "last_seen_at", SHOW_INSTANT, "."},
+                                          {NULL, NULL, SHOW_TEXT, NULL}};
+    bool is_down = result_has_string(host, "state", "down");
+    const json_t *subject = host;
+    const json_t *agents = json_object_get(host, "agents");
+    size_t len = 0;
+    for (size_t i = 0; !is_down && i < json_array_size(agents) && len < size / 2; i++) {
+        if (result_has_string(json_array_get(agents, i), "state", "down")) {
+            subject = json_array_get(agents, i);
+            len += (size_t)snprintf(cause + len, size - len, "Agent %.256s is down. ", result_string(subject, "name"));
+        }
+    }
+    phrase(output, silence, subject, cause + len, size - len);
+    *finding = (struct finding){.kind = "host",
+                                .name = result_string(host, "name"),
+                                .state = is_down ? "down" : "agent_down",
+                                .cause = cause,
+                                .output = ""};
+    (void)show_value(output, &since_field, subject, finding->since, sizeof finding->since);
+    command_set(finding, "hosts", finding->name, "");
+}
+
+/* ---- printing ---- */
+
+void finding_print_line(const struct output *output, const char *indent, const char *text)
+{
+    char *escaped = text_escape(text);
+    size_t room = output->is_terminal ? output->width - strlen(indent) : SIZE_MAX;
+    for (const char *rest = escaped; *rest != 0;) {
+        size_t used;
+        size_t len = text_fit(rest, room, &used);
+        const char *blank = rest[len] != 0 ? memrchr(rest, ' ', len + 1) : NULL;
+        len = blank != NULL && blank > rest ? (size_t)(blank - rest) : len + strcspn(rest + len, " ");
+        (void)fprintf(output->file, "%s%.*s\n", indent, (int)len, rest);
+        rest += len + (rest[len] == ' ');
+    }
+    free(escaped);
+}
+
+static void output_print(const struct finding *finding, const struct output *output)
+{
+    char *text = strdup(finding->output);
+    size_t count = 0;
+    const char *lines[OUTPUT_LINES];
+    char *rest = NULL;
+    for (char *line = text != NULL ? strtok_r(text, "\n", &rest) : NULL; line != NULL;
+         line = strtok_r(NULL, "\n", &rest)) {
+        lines[count++ % OUTPUT_LINES] = line;
+    }
+    size_t first = count > OUTPUT_LINES ? count - OUTPUT_LINES : 0;
+    if (first > 0) {
+        char note[512];
+        (void)snprintf(note, sizeof note, "(baton status %s shows all %zu lines)", finding->name, count);
+        finding_print_line(output, "  ", note);
+    }
+    for (size_t i = first; i < count; i++) {
+        finding_print_line(output, "  | ", lines[i % OUTPUT_LINES]);
+    }
+    free(text);
+}
+
+static void row_print(const struct finding *finding, const struct output *output)
+{
+    char text[4096];
+    (void)snprintf(text, sizeof text, "%s%s%s", finding->output,
+                   finding->output[0] != 0 && finding->hint[0] != 0 ? "\n" : "", finding->hint);
+    char cause[8192];
+    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s", finding->cause,
+                   finding->cause[0] != 0 && finding->round[0] != 0 ? " " : "", finding->round,
+                   finding->source[0] != 0 ? " " : "", finding->source);
+    const char *const cells[] = {finding->kind, finding->name, finding->state,  finding->since,
+                                 cause,         text,          finding->command};
+    static const struct table_column columns[sizeof cells / sizeof cells[0]];
+    struct table *table = table_open(output, columns, sizeof cells / sizeof cells[0]);
+    for (size_t i = 0; i < sizeof cells / sizeof cells[0]; i++) {
+        table_cell(table, TABLE_PLAIN, cells[i]);
+    }
+    table_close(table);
+}
+
+void finding_print(const struct finding *finding, const struct output *output)
+{
+    if (!output->is_terminal) {
+        row_print(finding, output);
+        return;
+    }
+    char title[1024];
+    bool is_job = strcmp(finding->kind, "job") == 0;
+    (void)snprintf(title, sizeof title, "%s%s%s: %s%s%s", is_job ? "" : finding->kind,
+                   is_job || finding->name[0] == 0 ? "" : " ", finding->name, finding->state,
+                   finding->since[0] != 0 ? " since " : "", finding->since);
+    (void)fprintf(output->file, "\n%s", output->has_colour ? table_colour_code(TABLE_BAD) : "");
+    finding_print_line(output, "", title);
+    (void)fputs(output->has_colour ? table_colour_code(TABLE_PLAIN) : "", output->file);
+    finding_print_line(output, "  ", finding->cause);
+    output_print(finding, output);
+    finding_print_line(output, "  ", finding->hint);
+    finding_print_line(output, "  ", finding->round);
+    finding_print_line(output, "  ", finding->source);
+    char *command = text_escape(finding->command); /* not wrapped, so that it can be copied */
+    (void)fprintf(output->file, "  Next: %s\n", command);
+    free(command);
+    finding_print_line(output, "  ", finding->retry);
+}

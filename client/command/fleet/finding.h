@@ -1,0 +1,42 @@
+/* finding: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. */
+#ifndef BATON_COMMAND_FLEET_FINDING_H
+#define BATON_COMMAND_FLEET_FINDING_H
+
+#include "command/format/show.h"
+
+/* The texts are borrowed from the response, are never NULL, and are not escaped. */
+struct finding {
+    const char *kind; /* "job", "host" or "cluster" */
+    const char *name;
+    const char *state;
+    const char *cause;
+    const char *output; /* what the job has reported */
+    char since[64];
+    char round[2048];  /* "Round: 2 of 3; …", unless the cause says that */
+    char source[1024]; /* "Defined in FILE:LINE: description", if there is a cause */
+    char hint[512];    /* where the output is, if it was not reported */
+    char command[2048];
+    char retry[1024]; /* the alternative to ending a halt by hand */
+};
+
+bool finding_is_problem(const json_t *job);
+void finding_of_job(struct finding *finding, const struct output *output, const json_t *job);
+
+/* For a host that is down, or that has an agent that is. `cause` is the storage for that text. */
+void finding_of_host(struct finding *finding, const struct output *output, const json_t *host, char *cause,
+                     size_t size);
+
+/* "halted by db-2, where compact failed (exit_code)", or "" if the job is not halted. */
+void finding_describe_halt(const json_t *job, char *text, size_t size);
+
+/* If the job is paused, or halted, these say so on standard error after `lead`, with the command that ends it, and return true. */
+bool finding_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail);
+bool finding_warn_of_halt(const json_t *job, const char *lead);
+
+/* A paragraph on a terminal, with the last lines of the output. One line of seven columns in a pipe. */
+void finding_print(const struct finding *finding, const struct output *output);
+
+/* One escaped line. On a terminal it is wrapped between words, and each part begins with `indent`. */
+void finding_print_line(const struct output *output, const char *indent, const char *text);
+
+#endif

@@ -1,0 +1,154 @@
+/* baton trigger: opens an extra firing, and says what it has to wait for. */
+#include "command/fleet/trigger.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "command/api/actor.h"
+#include "command/fleet/finding.h"
+#include "command/fleet/fleet.h"
+#include "command/fleet/lookup.h"
+#include "common/errors.h"
+#include "lib/random.h"
+#include "lib/result.h"
+
+struct trigger {
+    const char *actor;
+    const char *reason;
+    const char *firing;
+    bool is_forced;
+    bool waits;
+};
+
+static void parents_warn(const struct request *request, const json_t *job)
+{
+    const json_t *parents = json_object_get(json_object_get(job, "constraints"), "after");
+    for (size_t i = 0; json_is_string(json_array_get(parents, i)); i++) {
+        const char *id = json_string_value(json_array_get(parents, i));
+        json_t *parent = lookup_peek_job(request, id);
+        if (!result_has_string(parent, "state", "ok") || field_flag(parent, "running")) {
+            command_complain("the trigger waits until %s has succeeded: see baton status %s", id, id);
+        }
+        json_decref(parent);
+    }
+}
+
+static void obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
+{
+    static const char lead[] = "the trigger waits, because the job is";
+    const char *id = request->arguments.list[0];
+    json_t *overview = request_peek(request->client, request_path("/status?limit=1&prefix=", id, ""));
+    if (field_flag(overview, "restored")) {
+        command_complain("the trigger waits for the end of the freeze after a restore: see baton status");
+    } else if (!trigger->is_forced) {
+        (void)finding_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
+    }
+    json_decref(overview);
+    if (!result_has_string(json_object_get(job, "halt"), "host",
+                           strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL)) {
+        (void)finding_warn_of_halt(job, lead);
+    }
+    const json_t *hosts = json_object_get(job, "hosts");
+    bool has_host = json_array_size(hosts) == 0 && !result_has_string(job, "state", "no_host");
+    for (size_t i = 0; i < json_array_size(hosts); i++) {
+        has_host |= result_has_string(json_array_get(hosts, i), "state", "up") &&
+                    !field_flag(json_array_get(hosts, i), "drained");
+    }
+    if (!has_host) {
+        command_complain(
+            "the trigger waits, because the job's hosts are down, stopped or drained: see baton hosts --prefix %s", id);
+    }
+    if (trigger->firing == NULL) { /* a rerun depends on its parents' past, not on their state */
+        parents_warn(request, job);
+    }
+}
+
+/* NULL: the error was reported. */
+static json_t *firing_open(struct request *request, const struct trigger *trigger)
+{
+    char key[RANDOM_KEY_BYTES]; /* so that a retry opens no second firing */
+    if (!random_key(key)) {
+        command_complain(RANDOM_KEY_FAILED);
+        request_fail(request, EXIT_UNAVAILABLE);
+        return NULL;
+    }
+    json_t *body = actor_body(request, trigger->actor, trigger->reason);
+    if (body != NULL && trigger->firing != NULL) {
+        (void)json_object_set_new(body, "rerun_of", trigger_find_original(request, trigger->firing));
+    }
+    if (request->code == 0 && trigger->is_forced) {
+        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* explains an older cluster */
+        json_object_set_new(body, "force", json_true());
+    }
+    request->feature = "triggers";
+    request->names_job = true;
+    char *path = request_path("/schedules/", request->arguments.list[0], "/trigger");
+    struct baton_call call = {.method = "POST", .path = path, .body = body, .idempotency_key = key, .may_repeat = true};
+    json_t *opened = request->code == 0 ? request_call(request, &call) : NULL;
+    free(path);
+    json_decref(body);
+    return opened;
+}
+
+static void trigger_run(struct request *request, const struct trigger *trigger)
+{
+    static const struct show_field fields[] = {
+        {"occurrence", "occurrence", SHOW_TEXT, false}, {"planned", "planned_at", SHOW_INSTANT, false},
+        {"state", "state", SHOW_OUTCOME, false},        {"rerun of", "rerun_of", SHOW_INSTANT, false},
+        {"hosts", "hosts", SHOW_NUMBER, false},         {NULL, NULL, SHOW_TEXT, false},
+    };
+    json_t *opened = firing_open(request, trigger);
+    if (opened == NULL) {
+        return;
+    }
+    if (trigger->waits) {
+        (void)json_object_del(opened, "state");
+    }
+    if (!trigger->waits || !request->common.json) {
+        request_print(request, json_incref(opened), fields);
+        (void)output_flush(&request->output);
+    }
+    json_t *job = lookup_peek_job(request, request->arguments.list[0]);
+    if (job != NULL) {
+        obstacles_warn(request, job, trigger);
+    }
+    if (trigger->waits) {
+        trigger_follow(request, opened, job);
+    }
+    json_decref(job);
+    json_decref(opened);
+}
+
+int fleet_trigger(int argc, char **argv)
+{
+    struct request request;
+    struct trigger trigger = {0};
+    const struct option_entry options[] = {
+        {"wait", 'w', NULL, "follow the run, print its error, and exit with the job's exit code",
+         .flag = &trigger.waits},
+        {"firing", 0, "INSTANT",
+         "rerun this past firing: its time as baton firings prints it, or a day\nwith one firing, such as tuesday, "
+         "yesterday or 2027-01-05",
+         .text = &trigger.firing},
+        {"force", 0, NULL, "run although the job is paused; halts, drains and slots still apply",
+         .flag = &trigger.is_forced},
+        {"reason", 'r', "TEXT", "reason to record", .text = &trigger.reason},
+        ACTOR_OPTION(&trigger.actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "trigger",
+        .arguments = "SCHEDULE",
+        .about =
+            "Opens an extra firing now, which one of the agents that have the job runs. A rolling job runs on all its\n"
+            "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
+            "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
+        .example =
+            "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"",
+        .exits = "1    refused; with --wait also: the firing was missed, or failed without an exit code",
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        trigger_run(&request, &trigger);
+    }
+    return request_close(&request);
+}

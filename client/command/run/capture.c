@@ -1,0 +1,110 @@
+/* What a command prints, when it doesn't inherit the descriptors: its relay, and what a failure reports of it. */
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "command/run/run.h"
+#include "lib/client.h"
+#include "output/excerpt.h"
+
+/* The path is copied, because the relay's new name overwrites the arguments. */
+static bool open_with_mail(struct run *run, struct relay_options relay)
+{
+    char program[PATH_MAX];
+    struct words environment = {0};
+    char *const *line = run->options.command;
+    while (line[1] != NULL) {
+        line++;
+    }
+    (void)snprintf(program, sizeof program, "%s", run->options.mailer);
+    run_environment(run, &environment);
+    struct mail mail = {program, environment.list, .fd = -1, .is_for_failure = run->options.mails_only_failure};
+    relay.mail = &mail;
+    bool is_open = !environment.is_broken && mail_open(&mail, *line) && relay_open(&run->relay, &relay);
+    if (mail.fd >= 0) {
+        (void)close(mail.fd);
+    }
+    words_close(&environment);
+    return is_open;
+}
+
+bool run_capture_open(struct run *run)
+{
+    const struct run_options *options = &run->options;
+    const struct relay_options relay = {.is_labelled = options->is_labelled,
+                                        .is_json = run_options_log_json(options),
+                                        .schedule = options->schedule,
+                                        .occurrence = run_occurrence(run),
+                                        .user = run->user};
+    if (options->mailer != NULL) {
+        return open_with_mail(run, relay);
+    }
+    return (!options->is_labelled && !options->reports_output) || relay_open(&run->relay, &relay);
+}
+
+/* A pipe can be read only once, and the client has kept what it delivered. */
+static void add_api_token(struct words *variables, const struct baton *client)
+{
+    char secret[SECRET_BYTES_MAX + 1];
+    char why[256];
+    struct stat file;
+    if (client->piped_secret.has_delivered) {
+        words_add(variables, "TOKEN=%s", client->piped_secret.text);
+    } else if (client->token_file != NULL && stat(client->token_file, &file) == 0 && S_ISREG(file.st_mode) &&
+               secret_read(client->token_file, secret, why, sizeof why) == SECRET_OK) {
+        words_add(variables, "TOKEN=%s", secret);
+    }
+    explicit_bzero(secret, sizeof secret);
+}
+
+/* The fencing token is a plain number and no secret. */
+static void list_variables(const struct run *run, struct words *variables)
+{
+    run_environment(run, variables);
+    for (size_t i = 0; i < variables->count; i++) {
+        char *variable = variables->list[i];
+        const char *value = strncmp(variable, "BATON_TOKEN=", 12) == 0 ? variable + 12 : NULL;
+        if (value != NULL && value[strspn(value, "0123456789")] == 0) {
+            variable[0] = 0;
+        }
+    }
+    add_api_token(variables, run->client);
+}
+
+void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
+{
+    size_t len = strlen(message);
+    size_t begin = len > 0 ? len + 1 : 0;
+    char *tail = run->options.reports_output && begin < RUN_TEXT_BYTES ? malloc(RELAY_TAIL_BYTES) : NULL;
+    if (tail == NULL) {
+        return;
+    }
+    struct words variables = {0};
+    list_variables(run, &variables);
+    if (!variables.is_broken) {
+        size_t tail_len = relay_copy_tail(&run->relay, tail);
+        excerpt_render(tail, tail_len, tail_len == RELAY_TAIL_BYTES, variables.list, message + begin,
+                       RUN_TEXT_BYTES - begin);
+        if (len > 0 && message[begin] != 0) {
+            message[len] = '\n';
+        }
+    }
+    words_close(&variables);
+    free(tail);
+}
+
+int run_capture_export(const struct run *run)
+{
+    char *tail = run->options.reports_output ? malloc(RELAY_TAIL_BYTES) : NULL;
+    size_t len = tail != NULL ? relay_copy_tail(&run->relay, tail) : 0;
+    int fd = len > 0 ? memfd_create("output", MFD_CLOEXEC) : -1;
+    if (fd >= 0) {
+        (void)!pwrite(fd, tail, len, 0);
+    }
+    free(tail);
+    return fd;
+}

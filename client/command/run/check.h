@@ -1,0 +1,40 @@
+/* check: runs a job's `skip_if` and then its `only_if`, without blocking. `baton run` and `baton agent` share it.
+ *
+ * Each command is a job of job/job.h, so nothing that it starts outlives its time limit or the caller. Its standard streams are
+ * /dev/null. */
+#ifndef BATON_COMMAND_RUN_CHECK_H
+#define BATON_COMMAND_RUN_CHECK_H
+
+#include "firing/firing.h"
+
+enum { CHECK_LIMIT_S = 30 }; /* for each command */
+
+/* The lists are NULL-terminated. At least one command is given. */
+struct check_options {
+    char *const *only_if;
+    char *const *skip_if;
+    char *const *environment; /* all that they get */
+    const char *user;         /* NULL: the caller */
+    const char *directory;    /* NULL: the caller's */
+    bool is_directory_optional;
+    uint64_t left_ms; /* until the firing's last start; the check times out shortly before */
+};
+
+struct check;
+
+/* Copies the options. NULL: it can't start, and `decline` says why. */
+struct check *check_start(const struct check_options *options, struct decline *decline);
+
+/* Readable: call check_poll. The same for the life of the check. */
+int check_fd(const struct check *check);
+
+/* True: it is over, and `decline` is the verdict; DECLINE_NONE lets the job run. Never waits. */
+bool check_poll(struct check *check, struct decline *decline);
+
+/* Kills the command; check_poll then declines. */
+void check_stop(struct check *check);
+
+/* After check_poll has returned true. */
+void check_close(struct check *check);
+
+#endif

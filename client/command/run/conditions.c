@@ -1,0 +1,45 @@
+/* The checks of `baton run`: before it asks for the lock, and again under a grant that it had to wait for. */
+#include <poll.h>
+
+#include "command/run/check.h"
+#include "command/run/run.h"
+
+static struct check *start(const struct run *run, struct decline *decline)
+{
+    struct words environment = {0};
+    run_environment(run, &environment);
+    const struct check_options options = {.only_if = run->options.only_if,
+                                          .skip_if = run->options.skip_if,
+                                          .environment = environment.list,
+                                          .user = run->options.user,
+                                          .directory = run->options.directory,
+                                          .is_directory_optional = run->handover.is_directory_optional,
+                                          .left_ms = run_left_ms(run)};
+    *decline = (struct decline){DECLINE_CONDITION, "the check can't start: out of memory", .is_error = true};
+    struct check *check = environment.is_broken ? NULL : check_start(&options, decline);
+    words_close(&environment);
+    return check;
+}
+
+enum firing_event run_check_conditions(struct run *run)
+{
+    struct decline decline;
+    struct check *check = start(run, &decline);
+    while (check != NULL && !check_poll(check, &decline)) {
+        struct pollfd watched[] = {{.fd = run->control.events, .events = POLLIN},
+                                   {.fd = check_fd(check), .events = POLLIN}};
+        if (control_poll(&run->control)) {
+            check_stop(check);
+        }
+        (void)poll(watched, 2, -1);
+    }
+    check_close(check);
+    if (control_poll(&run->control)) {
+        return FIRING_NOTHING;
+    }
+    if (decline.is_error) {
+        run_warn(run, "schedule %s: declined, because %s", run->options.schedule, decline.message);
+    }
+    run->decline = decline;
+    return decline.reason == DECLINE_NONE ? FIRING_CHECK_PASSED : FIRING_DECLINED;
+}

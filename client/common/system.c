@@ -1,0 +1,97 @@
+#include "common/system.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <spawn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "common/errors.h"
+
+enum { FILE_BYTES = 16 << 20 };
+
+void *system_require(void *memory)
+{
+    if (memory == NULL) {
+        command_complain("out of memory");
+        _exit(EXIT_OUTPUT);
+    }
+    return memory;
+}
+
+bool system_fail(const char *action, const char *path)
+{
+    command_complain("can't %s %s: %s", action, path, strerror(errno));
+    return false;
+}
+
+char *system_read(const char *path, struct stat *status)
+{
+    int file = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (file < 0) {
+        return NULL;
+    }
+    char *text = NULL;
+    if (fstat(file, status) == 0 && S_ISREG(status->st_mode) && status->st_size <= FILE_BYTES) {
+        size_t size = (size_t)status->st_size;
+        text = system_require(calloc(size + 1, 1));
+        if (read(file, text, size) != status->st_size || strlen(text) != size) {
+            free(text);
+            text = NULL;
+        }
+    }
+    (void)close(file);
+    errno = EINVAL;
+    return text;
+}
+
+/* Cron ignores the temporary name. The rename changes the directory's time, by which cron notices it. */
+bool system_write(const char *path, const char *text, const struct stat *model)
+{
+    char temporary[PATH_MAX];
+    (void)snprintf(temporary, sizeof temporary, "%.*s/.baton-XXXXXX", (int)(strrchr(path, '/') - path), path);
+    int file = mkostemp(temporary, O_CLOEXEC);
+    if (file < 0) {
+        return system_fail("write", path);
+    }
+    bool is_written = dprintf(file, "%s", text) == (int)strlen(text) &&
+                      (model == NULL || (fchown(file, model->st_uid, model->st_gid) == 0 &&
+                                         fchmod(file, model->st_mode & 07777) == 0)) &&
+                      fsync(file) == 0 && rename(temporary, path) == 0;
+    if (!is_written) {
+        (void)system_fail("write", path);
+        (void)unlink(temporary);
+    }
+    (void)close(file);
+    return is_written;
+}
+
+bool system_has_systemd(void)
+{
+    return access("/run/systemd/system", F_OK) == 0;
+}
+
+int system_run(const char *const *argv)
+{
+    return system_run_into(argv, NULL);
+}
+
+int system_run_into(const char *const *argv, FILE *output)
+{
+    posix_spawn_file_actions_t actions;
+    if (posix_spawn_file_actions_init(&actions) != 0) {
+        return EXIT_OUTPUT;
+    }
+    char *const environment[] = {NULL};
+    pid_t child;
+    int status = 0;
+    bool has_run = posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
+                   (output == NULL || posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO) == 0) &&
+                   posix_spawnp(&child, argv[0], &actions, NULL, (char *const *)argv, environment) == 0 &&
+                   waitpid(child, &status, 0) == child;
+    (void)posix_spawn_file_actions_destroy(&actions);
+    return has_run && WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_OUTPUT;
+}

@@ -1,0 +1,23 @@
+/* system: whole files and child processes, for the commands that change a host's configuration. batond links it too. */
+#ifndef BATON_COMMON_SYSTEM_H
+#define BATON_COMMON_SYSTEM_H
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+/* Returns `memory`, or exits if it is NULL. */
+void *system_require(void *memory);
+/* Prints errno's message, and returns false. */
+bool system_fail(const char *action, const char *path);
+/* A regular file's text, which the caller frees. NULL: see errno. */
+char *system_read(const char *path, struct stat *status);
+/* Replaces a file atomically. It gets the owner and mode of `model`; NULL: it is private. */
+bool system_write(const char *path, const char *text, const struct stat *model);
+/* Runs a program with an empty environment and discards its standard output. Returns its exit code. */
+int system_run(const char *const *argv);
+/* The same, but standard output goes to `output` unless that is NULL. */
+int system_run_into(const char *const *argv, FILE *output);
+bool system_has_systemd(void);
+
+#endif

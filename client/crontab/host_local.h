@@ -1,0 +1,13 @@
+/* host_local: recognizes crontab lines that maintain their own host. Shared, they would stop on all hosts but one. */
+#ifndef BATON_CRONTAB_HOST_LOCAL_H
+#define BATON_CRONTAB_HOST_LOCAL_H
+
+#include <stdbool.h>
+
+/* The name of a well-known per-host program in `command`; NULL: it has none. */
+const char *host_local_program(const char *command);
+
+/* Whether `path` is a file in /etc/cron.d that dpkg installed. Reads the file lists of all packages. */
+bool host_local_is_packaged(const char *path);
+
+#endif

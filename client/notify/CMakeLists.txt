@@ -1,0 +1,16 @@
+# `baton notify`: reports changes of state to a webhook or a command.
+add_library(baton_notify STATIC
+    command.c
+    lapses.c
+    message.c
+    notifier.c
+    observation.c
+    outage.c
+    receiver.c
+    record.c
+    record_text.c
+    shell.c
+    survey.c
+    term.c
+    webhook_curl.c)
+target_link_libraries(baton_notify PUBLIC baton_agent_monitor baton_command baton_common baton_job PkgConfig::JANSSON)

@@ -1,0 +1,8 @@
+/* command: the entry point of `baton notify`, and all that other modules use of this one. */
+#ifndef BATON_NOTIFY_COMMAND_H
+#define BATON_NOTIFY_COMMAND_H
+
+/* argv[0] is the subcommand's name. Returns the exit code. */
+int command_notify(int argc, char **argv);
+
+#endif

@@ -1,0 +1,19 @@
+/* lapses: the jobs that the service deletes as unused. No list shows them afterwards, so a thread follows the events. */
+#ifndef BATON_NOTIFY_LAPSES_H
+#define BATON_NOTIFY_LAPSES_H
+
+#include "baton.h"
+#include "notify/observation.h"
+
+struct lapses;
+
+/* Collects the deletions after `since_ms`, as far as the service retains its events. `prefix` may be NULL. */
+struct lapses *lapses_open(const struct baton *client, const char *prefix, int64_t since_ms);
+
+/* Moves those that were collected into the observation. */
+void lapses_drain(struct lapses *lapses, struct observation *observation);
+
+/* NULL is allowed. */
+void lapses_close(struct lapses *lapses);
+
+#endif

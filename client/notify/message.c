@@ -1,0 +1,436 @@
+#include "notify/message.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "common/text.h"
+#include "lib/call.h"
+#include "lib/result.h"
+
+#define ZERO_WIDTH_SPACE "\xe2\x80\x8b"
+
+enum {
+    QUOTE_BYTES = 1400,
+    QUOTE_LINE_BYTES = 700, /* mail allows 998 */
+    NAMES_LINE_BYTES = 120,
+    TAIL_BYTES = 160, /* kept free for the last lines */
+    DETAILED_CHANGES = 50,
+};
+
+/* A string that is written like a file. */
+struct text {
+    FILE *out;
+    char *bytes;
+    size_t len;
+};
+
+static FILE *text_open(struct text *text)
+{
+    *text = (struct text){0};
+    return text->out = allocated(open_memstream(&text->bytes, &text->len));
+}
+
+static char *text_finish(struct text *text)
+{
+    return allocated(fclose(text->out) == 0 ? text->bytes : NULL);
+}
+
+/* ---- harmless text ---- */
+
+/* Whether the character at `at` begins a mention, a code fence or a Markdown link. */
+static bool begins_markup(const char *text, const char *at)
+{
+    static const char *const groups[] = {"@channel", "@all", "@here", "@everyone"};
+    for (size_t i = 0; i < sizeof groups / sizeof *groups; i++) {
+        if (strncasecmp(at, groups[i], strlen(groups[i])) == 0) {
+            return true;
+        }
+    }
+    return (*at == '@' && (at == text || !isalnum((unsigned char)at[-1]))) ||
+           (*at == '<' && at[1] != 0 && strchr("!@#", at[1]) != NULL) || strncmp(at, "``", 2) == 0 ||
+           strncmp(at, "](", 2) == 0;
+}
+
+/* Writes one line. After QUOTE_LINE_BYTES it goes on behind `wrap`. */
+static void write_harmless(FILE *out, const char *raw, bool is_chat, const char *wrap)
+{
+    char *text = allocated(text_escape(raw));
+    long begin = ftell(out);
+    for (const char *at = text; *at != 0; at++) {
+        if (ftell(out) - begin > QUOTE_LINE_BYTES && ((unsigned char)*at & 0xc0) != 0x80) {
+            (void)fputs(wrap, out);
+            begin = ftell(out);
+        }
+        const char *entity = !is_chat ? NULL : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : NULL;
+        (void)(entity != NULL ? fputs(entity, out) : fputc(*at, out));
+        (void)fputs(begins_markup(text, at) ? ZERO_WIDTH_SPACE : "", out);
+    }
+    free(text);
+}
+
+/* The lines of `raw`, each behind `mark`. malloc'd. */
+static char *harmless_lines(const char *raw, bool is_chat, const char *mark)
+{
+    struct text text;
+    FILE *out = text_open(&text);
+    char *copy = allocated(strdup(raw));
+    char *rest = NULL;
+    for (char *line = strtok_r(copy, "\r\n", &rest); line != NULL; line = strtok_r(NULL, "\r\n", &rest)) {
+        (void)fprintf(out, "%s%s", ftell(out) > 0 ? "\n" : "", mark);
+        write_harmless(out, line, is_chat, mark[0] != 0 ? "\n> " ZERO_WIDTH_SPACE : "");
+    }
+    free(copy);
+    return text_finish(&text);
+}
+
+/* Keeps the last lines that fit `room`, and at least one. */
+static void write_quote(FILE *out, const char *output, bool is_chat, size_t room)
+{
+    char *quote = harmless_lines(output, is_chat, "> ");
+    const char *from = quote;
+    while (strlen(from) > room && strchr(from, '\n') != NULL) {
+        from = strchr(from, '\n') + 1;
+    }
+    (void)fprintf(out, "%s%s\n", from != quote ? "> ...\n" : "", from);
+    free(quote);
+}
+
+/* ---- words ---- */
+
+static const char *subject_name(const struct change *change)
+{
+    char subject = change->key[0];
+    return subject == SUBJECT_JOB     ? "job"
+           : subject == SUBJECT_HOST  ? "host"
+           : subject == SUBJECT_AGENT ? "agent"
+                                      : "cluster";
+}
+
+static const char *problem_name(const struct change *change)
+{
+    switch (change->problem) {
+    case PROBLEM_FAILING:
+        return "failing";
+    case PROBLEM_STUCK:
+        return "stuck";
+    case PROBLEM_NO_HOST:
+        return "no_host";
+    case PROBLEM_UNUSED:
+        return "unused";
+    default:
+        return change->key[0] == SUBJECT_CLUSTER ? "degraded" : "down";
+    }
+}
+
+static const char *state_name(const struct change *change)
+{
+    if (change->kind == CHANGE_PASSED || change->kind == CHANGE_RECOVERED) {
+        return change->key[0] == SUBJECT_HOST || change->key[0] == SUBJECT_AGENT ? "up" : "ok";
+    }
+    return change->kind == CHANGE_DELETED ? "deleted" : problem_name(change);
+}
+
+/* "is stuck", "has recovered". */
+static void write_predicate(FILE *out, const struct change *change)
+{
+    const char *problem = change->problem == PROBLEM_NO_HOST ? "without a host (no_host)" : problem_name(change);
+    bool is_job = change->key[0] == SUBJECT_JOB;
+    if (change->kind == CHANGE_BROKEN || change->kind == CHANGE_REMINDER) {
+        (void)fprintf(out, "is %s%s", change->kind == CHANGE_REMINDER ? "still " : "", problem);
+    } else if (change->kind == CHANGE_DELETED) {
+        (void)fputs(change->problem == PROBLEM_UNUSED ? "was deleted as unused"
+                    : is_job                          ? "was deleted"
+                                                      : "was forgotten",
+                    out);
+    } else if (change->kind == CHANGE_RECOVERED) {
+        (void)fputs(strcmp(state_name(change), "up") == 0 ? "has recovered and is back" : "has recovered", out);
+    } else {
+        bool has_failed = change->problem == PROBLEM_FAILING;
+        (void)fprintf(out, "%s%s %s", has_failed ? "" : "was ", has_failed ? "failed" : problem,
+                      change->kind == CHANGE_PASSED ? "and recovered meanwhile"
+                                                    : "meanwhile; a message follows once it stays ok");
+    }
+}
+
+static void write_subject(FILE *out, const struct digest *digest)
+{
+    static const char *const words[][2] = {{"new problem", "new problems"},
+                                           {"recovered", "recovered"},
+                                           {"deleted", "deleted"},
+                                           {"still broken", "still broken"}};
+    size_t counts[] = {0, digest->unnamed, 0, 0};
+    for (size_t i = 0; i < digest->count; i++) {
+        enum change_kind kind = digest->changes[i].kind;
+        counts[kind == CHANGE_REMINDER ? 3 : kind == CHANGE_DELETED ? 2 : kind >= CHANGE_PASSED ? 1 : 0] += 1;
+    }
+    const char *separator = "[baton] ";
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        if (counts[i] > 0) {
+            (void)fprintf(out, "%s%zu %s", separator, counts[i], words[i][counts[i] > 1]);
+            separator = ", ";
+        }
+    }
+}
+
+/* ---- one change ---- */
+
+/* What describes the change's problem, with the job's URL. Never NULL. */
+static json_t *details_of(const struct message_format *format, const struct change *change,
+                          const struct observation *observation)
+{
+    const struct sighting *sighting = observation_find(observation, change->key);
+    bool applies = sighting != NULL && sighting->details != NULL && sighting->problem == change->problem &&
+                   change->kind != CHANGE_RECOVERED;
+    json_t *details = allocated(applies ? json_loads(sighting->details, 0, NULL) : json_object());
+    if (change->key[0] == SUBJECT_JOB && change->kind != CHANGE_DELETED) {
+        char *id = allocated(baton_call_escape(change->key + 1));
+        json_object_set_new(details, "url", json_sprintf("%s/#/jobs/%s", format->dashboard, id));
+        free(id);
+    }
+    return details;
+}
+
+static void write_facts(FILE *out, const json_t *details, bool is_chat)
+{
+    static const char *const keys[] = {"firing", "host", "reason"};
+    const char *separator = "(";
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (json_object_get(details, keys[i]) != NULL) {
+            (void)fprintf(out, "%s%s ", separator, keys[i]);
+            write_harmless(out, result_string(details, keys[i]), is_chat, "");
+            separator = ", ";
+        }
+    }
+    if (json_object_get(details, "exit_code") != NULL) {
+        (void)fprintf(out, "%sexit code %d", separator, (int)json_integer_value(json_object_get(details, "exit_code")));
+        separator = ", ";
+    }
+    (void)fputs(separator[0] == ',' ? ")\n" : "", out);
+    if (json_object_get(details, "source") != NULL) {
+        (void)fputs("Defined in ", out);
+        write_harmless(out, result_string(details, "source"), is_chat, "");
+        (void)fputs(json_object_get(details, "description") != NULL ? ": " : "", out);
+        write_harmless(out, result_string(details, "description"), is_chat, "");
+        (void)fputs("\n", out);
+    }
+    if (json_object_get(details, "round") != NULL) {
+        (void)fputs("Round: ", out);
+        write_harmless(out, result_string(details, "round"), is_chat, "");
+        (void)fputc('\n', out);
+    }
+}
+
+/* malloc'd. */
+static char *paragraph_of(const struct change *change, const json_t *details, bool is_chat, size_t quote_bytes)
+{
+    struct text text;
+    FILE *out = text_open(&text);
+    const char *subject = subject_name(change);
+    (void)fprintf(out, "\n%c%s ", toupper(subject[0]), subject + 1);
+    if (change->key[0] == SUBJECT_CLUSTER) {
+        write_predicate(out, change);
+        (void)fputs(" (", out);
+        write_harmless(out, change->key + 1, is_chat, "");
+        (void)fputc(')', out);
+    } else {
+        write_harmless(out, change->key + 1, is_chat, "");
+        (void)fputc(' ', out);
+        write_predicate(out, change);
+    }
+    const char *cause = result_string(details, "text");
+    (void)fputs(cause[0] != 0 ? ": " : "", out);
+    write_harmless(out, cause, is_chat, "");
+    (void)fputc('\n', out);
+    if (change->key[0] == SUBJECT_JOB) {
+        write_facts(out, details, is_chat);
+    }
+    if (json_object_get(details, "url") != NULL) {
+        (void)fprintf(out, "%s\n", result_string(details, "url"));
+    }
+    if (json_object_get(details, "output") != NULL) {
+        write_quote(out, result_string(details, "output"), is_chat, quote_bytes);
+    } else if (json_object_get(details, "exit_code") != NULL) {
+        (void)fputs("Any output is on that host. The job printed nothing, or report_output is off.\n", out);
+    }
+    return text_finish(&text);
+}
+
+/* Consumes `details`, which may be NULL. */
+static json_t *change_object(const struct change *change, json_t *details)
+{
+    json_t *object = allocated(json_object());
+    json_object_set_new(object, "type", json_string(subject_name(change)));
+    json_object_set_new(details != NULL ? details : (details = json_object()), "name", json_string(change->key + 1));
+    json_object_set_new(object, "state", json_string(state_name(change)));
+    if (strcmp(state_name(change), problem_name(change)) != 0) {
+        json_object_set_new(object, "was", json_string(problem_name(change)));
+    }
+    if (change->kind == CHANGE_WAS_BROKEN || change->kind == CHANGE_PASSED || change->kind == CHANGE_REMINDER) {
+        json_object_set_new(object, change->kind == CHANGE_REMINDER ? "reminder" : "meanwhile", json_true());
+    }
+    const char *key;
+    json_t *value;
+    json_object_foreach(details, key, value)
+    {
+        bool is_prose = strcmp(key, "output") == 0 || strcmp(key, "text") == 0 || strcmp(key, "round") == 0;
+        char *text = is_prose ? harmless_lines(json_string_value(value), false, "") : NULL;
+        json_object_set_new(object, key, is_prose ? json_string(text) : json_incref(value));
+        free(text);
+    }
+    json_decref(details);
+    return object;
+}
+
+/* ---- the whole ---- */
+
+/* Lists the changes from `first` on by name, as far as they fit. */
+static void write_names(FILE *out, const struct digest *digest, size_t first, bool is_chat, long limit)
+{
+    long line = 0;
+    size_t i = first;
+    for (; i < digest->count; i++) {
+        const struct change *change = &digest->changes[i];
+        struct text text;
+        FILE *item = text_open(&text);
+        bool begins_line = i == first || change[-1].kind != change->kind || change[-1].problem != change->problem ||
+                           change[-1].key[0] != change->key[0];
+        if (begins_line) {
+            (void)fprintf(item, "\nEach %s in this list ", subject_name(change));
+            write_predicate(item, change);
+        }
+        bool wraps = !is_chat && ftell(out) - line > NAMES_LINE_BYTES;
+        (void)fputs(begins_line ? ": " : wraps ? ",\n  " : ", ", item);
+        write_harmless(item, change->key + 1, is_chat, "");
+        char *name = text_finish(&text);
+        bool fits = ftell(out) + (long)text.len <= limit;
+        line = begins_line || wraps ? ftell(out) : line;
+        (void)fputs(fits ? name : "", out);
+        free(name);
+        if (!fits) {
+            break;
+        }
+    }
+    (void)fputs(i > first ? "\n" : "", out);
+    if (i < digest->count) {
+        (void)fprintf(out, "\nAnd %zu more: see baton status.\n", digest->count - i);
+    }
+}
+
+/* A paragraph for each of the first changes. It leaves room to name the others, up to half of the message. */
+static void write_changes(FILE *out, const struct message_format *format, const struct digest *digest,
+                          const struct observation *observation)
+{
+    enum { NAME_EXTRA_BYTES = 2, LIST_BYTES = 200 };
+    long limit = (format->is_chat ? MESSAGE_CHAT_BYTES : MESSAGE_MAIL_BYTES) - TAIL_BYTES;
+    size_t share = (size_t)limit / 2 / MAX(MIN(digest->count, DETAILED_CHANGES), 1);
+    size_t quote_bytes = MIN(MAX(share, QUOTE_BYTES / 4), QUOTE_BYTES);
+    long names = 0;
+    for (size_t i = 0; i < digest->count; i++) {
+        names += (long)strlen(digest->changes[i].key) + NAME_EXTRA_BYTES;
+    }
+    size_t i = 0;
+    for (bool fits = true; fits && i < MIN(digest->count, DETAILED_CHANGES); i += fits ? 1 : 0) {
+        json_t *details = details_of(format, &digest->changes[i], observation);
+        char *paragraph = paragraph_of(&digest->changes[i], details, format->is_chat, quote_bytes);
+        names -= (long)strlen(digest->changes[i].key) + NAME_EXTRA_BYTES;
+        fits = ftell(out) + (long)strlen(paragraph) + (names > 0 ? MIN(names + LIST_BYTES, limit / 2) : 0) <= limit;
+        (void)fputs(fits ? paragraph : "", out);
+        free(paragraph);
+        json_decref(details);
+    }
+    write_names(out, digest, i, format->is_chat, limit);
+    if (digest->unnamed > 0) {
+        (void)fprintf(out, "\n%zu more that were reported are no longer broken.\n", digest->unnamed);
+    }
+}
+
+static json_t *changes_of(const struct message_format *format, const struct digest *digest,
+                          const struct observation *observation)
+{
+    json_t *changes = allocated(json_array());
+    size_t limit = format->is_brief ? MESSAGE_BRIEF_CHANGES_BYTES : MESSAGE_CHANGES_BYTES;
+    size_t bytes = 0;
+    for (size_t i = 0; i < digest->count; i++) {
+        const struct change *change = &digest->changes[i];
+        json_t *object = change_object(change, bytes < limit / 3 ? details_of(format, change, observation) : NULL);
+        bytes += json_dumpb(object, NULL, 0, JSON_COMPACT) + 1;
+        if (bytes > limit) {
+            json_decref(object);
+            break;
+        }
+        json_array_append_new(changes, object);
+    }
+    return changes;
+}
+
+/* Turns the text into a webhook's body. Consumes `changes`. */
+static void message_wrap(struct message *message, json_t *changes, size_t total)
+{
+    json_int_t omitted = (json_int_t)(total - json_array_size(changes));
+    json_t *body = json_pack("{s:s, s:o, s:I}", "text", message->body, "changes", changes, "omitted", omitted);
+    free(message->body);
+    message->body = allocated(json_dumps(body, JSON_COMPACT));
+    json_decref(body);
+}
+
+static struct message message_compose(const struct message_format *format, const struct digest *digest,
+                                      const struct observation *observation, char *subject)
+{
+    struct text text;
+    (void)fprintf(text_open(&text), "%s\n", subject);
+    write_changes(text.out, format, digest, observation);
+    struct message message = {.subject = subject, .body = text_finish(&text)};
+    if (format->is_chat) {
+        message_wrap(&message, changes_of(format, digest, observation), digest->count + digest->unnamed);
+    }
+    return message;
+}
+
+struct message message_of_digest(const struct message_format *format, const struct digest *digest,
+                                 const struct observation *observation)
+{
+    struct text subject;
+    write_subject(text_open(&subject), digest);
+    return message_compose(format, digest, observation, text_finish(&subject));
+}
+
+struct message message_of_notice(const struct message_format *format, const struct notice *notice)
+{
+    struct text text;
+    (void)fprintf(text_open(&text), "[baton] %s", notice->subject);
+    struct message message = {.subject = text_finish(&text)};
+    (void)fprintf(text_open(&text), "%s\n\n", message.subject);
+    write_harmless(text.out, notice->text, format->is_chat, "\n  ");
+    (void)fputc('\n', text.out);
+    message.body = text_finish(&text);
+    if (format->is_chat) {
+        message_wrap(&message,
+                     json_pack("[{s:s, s:s, s:s}]", "type", "service", "name", "baton", "state", notice->state), 1);
+    }
+    return message;
+}
+
+struct message message_sample(const struct message_format *format)
+{
+    struct observation observation = {0};
+    observation_add(&observation, SUBJECT_JOB, "example", (struct sighting){.problem = PROBLEM_FAILING},
+                    json_pack("{s:s, s:s, s:s, s:s, s:i, s:s}", "reason", "exit_code", "text",
+                              "This is a sample from baton notify --test.", "firing", "2027-01-01T02:00:00Z", "host",
+                              "host-a", "exit_code", 1, "output", "The last lines of the job's output appear here."));
+    observation_sort(&observation);
+    struct change change = {.key = observation.list[0].key, .kind = CHANGE_BROKEN, .problem = PROBLEM_FAILING};
+    struct message message = message_compose(format, &(struct digest){.changes = &change, .count = 1}, &observation,
+                                             allocated(strdup("[baton] Test message")));
+    observation_close(&observation);
+    return message;
+}
+
+void message_close(struct message *message)
+{
+    free(message->subject);
+    free(message->body);
+    *message = (struct message){0};
+}

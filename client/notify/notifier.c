@@ -1,0 +1,315 @@
+#include "notify/notifier.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+#include "command/run/clock.h"
+#include "common/errors.h"
+#include "lib/call.h"
+#include "lib/result.h"
+#include "notify/lapses.h"
+#include "notify/outage.h"
+#include "notify/survey.h"
+#include "notify/term.h"
+
+enum {
+    POLL_MS = 2000,
+    POLL_ROWS_PER_MS = 10, /* long lists are read less often */
+    CLUSTER_POLL_MS = 5000,
+    STANDBY_PAUSE_MS = 100,
+    HEARTBEAT_MS = 60000,
+};
+
+/* What a busy receiver is being told. */
+struct delivery {
+    struct digest digest;
+    enum outage_news news;
+};
+
+/* Times are CLOCK_BOOTTIME. */
+struct notifier {
+    struct notifier_setup *setup;
+    struct log *log;
+    struct term term;
+    struct lapses *lapses; /* while it holds the lock */
+    struct outage outage;
+    struct baton_result failure; /* the last one */
+    struct delivery deliveries[RECEIVERS];
+    const char *role; /* as last logged; NULL: the service has not accepted this notifier yet */
+    bool follows_gap;
+    bool is_stopping;
+    int code;
+    uint64_t cluster_ms; /* when to check the cluster next */
+    uint64_t heartbeat_ms;
+    int signal_fd;
+    int done_fd;
+};
+
+/* SIGHUP needs no action: the files are read at each use. */
+static bool notifier_is_stopping(void *context)
+{
+    struct notifier *notifier = context;
+    struct signalfd_siginfo info;
+    while (read(notifier->signal_fd, &info, sizeof info) == sizeof info) {
+        notifier->is_stopping = notifier->is_stopping || info.ssi_signo != SIGHUP;
+    }
+    return notifier->is_stopping;
+}
+
+/* ---- contact with the service ---- */
+
+static void notifier_succeed(struct notifier *notifier, const char *role)
+{
+    if (notifier->role != role || notifier->outage.since_ms != 0) {
+        log_event(notifier->log, LOG_INFO, role, "name", notifier->setup->name, NULL);
+    }
+    notifier->role = role;
+    outage_update(&notifier->outage, true, run_boot_ms());
+}
+
+static void notifier_fail(struct notifier *notifier, struct baton_result *result)
+{
+    int status = result->http_status;
+    notifier->follows_gap = true;
+    if (notifier->is_stopping) {
+        return;
+    }
+    bool is_taken = strcmp(result->code, "name_in_use") == 0;
+    if (notifier->role == NULL && (status == 401 || status == 403 || is_taken)) {
+        command_complain("%s %s", result->text,
+                         is_taken
+                             ? "Use --name."
+                             : "A notifier needs the role lock, and a --prefix or --name within the token's prefixes.");
+        notifier->code = is_taken ? EXIT_USAGE : EXIT_DENIED;
+        notifier->is_stopping = true;
+        return;
+    }
+    if ((status == 404 || status == 405) && result->code[0] != 0) {
+        (void)snprintf(
+            result->text, sizeof result->text,
+            "the cluster has no job status, which notifications need: waiting until all nodes are upgraded from 0.4.0");
+    }
+    if (notifier->outage.since_ms == 0 || strcmp(result->code, notifier->failure.code) != 0) {
+        log_event(notifier->log, LOG_WARNING, "can't use the service", "error", result->text, NULL);
+    }
+    notifier->failure = *result;
+    outage_update(&notifier->outage, false, run_boot_ms());
+}
+
+/* A record that can't be stored doesn't hold up messages. It is written again after the next observation. */
+static void notifier_store(struct notifier *notifier)
+{
+    struct baton_result result;
+    if (term_is_live(&notifier->term) && term_store(&notifier->term, &result) != BATON_OK) {
+        log_event(notifier->log, LOG_WARNING, "can't store the record", "error", result.text, NULL);
+    }
+}
+
+/* ---- receivers ---- */
+
+static void notifier_log_attempt(struct notifier *notifier, const struct receiver *receiver)
+{
+    bool is_heartbeat = receiver == &notifier->setup->heartbeat;
+    if (receiver->attempt.is_accepted) {
+        log_event(notifier->log, is_heartbeat ? LOG_DEBUG : LOG_INFO, "sent", "receiver", receiver->name, NULL);
+    } else {
+        log_event(notifier->log, LOG_WARNING, "can't send", "receiver", receiver->name, "error",
+                  receiver->attempt.error, "failures", LOG_NUMBER(receiver->failures), NULL);
+    }
+}
+
+/* Ends the attempts that are over, or with `waits` all of them. A message is logged after it is recorded. */
+static void notifier_collect(struct notifier *notifier, bool waits)
+{
+    for (int r = 0; r < RECEIVERS; r++) {
+        struct receiver *receiver = &notifier->setup->receivers[r];
+        struct delivery *delivery = &notifier->deliveries[r];
+        if (!receiver->is_busy || !(waits || atomic_load(&receiver->is_done))) {
+            continue;
+        }
+        bool is_accepted = receiver_finish(receiver);
+        if (is_accepted && delivery->news != OUTAGE_NO_NEWS) {
+            outage_acknowledge(&notifier->outage, r, delivery->news);
+        } else if (is_accepted) {
+            record_acknowledge(&notifier->term.record, r, &delivery->digest);
+            notifier_store(notifier);
+        }
+        notifier_log_attempt(notifier, receiver);
+        digest_close(&delivery->digest);
+        delivery->news = OUTAGE_NO_NEWS;
+    }
+    struct receiver *heartbeat = &notifier->setup->heartbeat;
+    if (heartbeat->is_busy && (waits || atomic_load(&heartbeat->is_done))) {
+        notifier->heartbeat_ms = receiver_finish(heartbeat) ? notifier->heartbeat_ms : 0;
+        notifier_log_attempt(notifier, heartbeat);
+    }
+}
+
+static struct message outage_message(const struct notifier *notifier, const struct receiver *receiver, bool has_ended)
+{
+    char text[sizeof notifier->failure.text + BATON_NAME_MAX + 128];
+    (void)snprintf(text, sizeof text,
+                   has_ended ? "The notifier on %s can use the service again, after an outage of more than 2 minutes."
+                             : "The notifier on %s has not been able to use the service for 2 minutes: %s",
+                   baton_holder(notifier->setup->client), notifier->failure.text);
+    struct notice began = {"unreachable", "The service is unreachable", text};
+    struct notice ended = {"ok", "The service is back", text};
+    return message_of_notice(&receiver->format, has_ended ? &ended : &began);
+}
+
+/* What needs no lock. The heartbeat stops during a long outage, since this notifier then sees nothing. */
+static void notifier_send_notices(struct notifier *notifier)
+{
+    struct notifier_setup *setup = notifier->setup;
+    uint64_t now_ms = run_boot_ms();
+    for (int r = 0; r < RECEIVERS; r++) {
+        struct receiver *receiver = &setup->receivers[r];
+        enum outage_news news = notifier->outage.owed[r];
+        if (news != OUTAGE_NO_NEWS && receiver_is_ready(receiver, now_ms)) {
+            notifier->deliveries[r].news = news;
+            receiver_start(receiver, outage_message(notifier, receiver, news == OUTAGE_ENDED), notifier->done_fd);
+        }
+    }
+    if (now_ms >= notifier->heartbeat_ms && !notifier->outage.is_long && receiver_is_ready(&setup->heartbeat, now_ms)) {
+        bool is_in_step = now_ms < notifier->heartbeat_ms + HEARTBEAT_MS / 2 && notifier->heartbeat_ms != 0;
+        notifier->heartbeat_ms = (is_in_step ? notifier->heartbeat_ms : now_ms) + HEARTBEAT_MS;
+        receiver_start(&setup->heartbeat, (struct message){0}, notifier->done_fd);
+    }
+}
+
+static void notifier_send_digests(struct notifier *notifier, const struct observation *observation)
+{
+    for (int r = 0; r < RECEIVERS && term_is_live(&notifier->term); r++) {
+        struct receiver *receiver = &notifier->setup->receivers[r];
+        struct digest *digest = &notifier->deliveries[r].digest;
+        if (receiver_is_ready(receiver, run_boot_ms()) &&
+            record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, digest)) {
+            receiver_start(receiver, message_of_digest(&receiver->format, digest, observation), notifier->done_fd);
+        }
+    }
+}
+
+/* ---- the loop: each step returns the pause before the next ---- */
+
+static uint64_t notifier_observe(struct notifier *notifier)
+{
+    struct notifier_setup *setup = notifier->setup;
+    struct record *record = &notifier->term.record;
+    struct observation observation = {.follows_gap = notifier->follows_gap};
+    /* A message about the cluster needs the details, whenever it is due. Such entries come first. */
+    bool is_degraded = record->count > 0 && record->entries[0].key[0] == SUBJECT_CLUSTER;
+    struct survey survey = {
+        .client = setup->client,
+        .prefix = setup->prefix,
+        .needs_series = setup->rules.after > 1,
+        .checks_cluster = is_degraded || notifier->follows_gap || run_boot_ms() >= notifier->cluster_ms,
+        .record = record,
+        .observation = &observation,
+    };
+    if (survey_run(&survey)) {
+        notifier_succeed(notifier, "active");
+        notifier->follows_gap = false;
+        notifier->cluster_ms = survey.checks_cluster ? run_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
+        if (notifier->lapses == NULL) {
+            int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
+            notifier->lapses = lapses_open(setup->client, setup->prefix, since_ms);
+        }
+        lapses_drain(notifier->lapses, &observation);
+        observation_sort(&observation);
+        record_update(record, &setup->rules, &observation);
+        notifier_store(notifier);
+        notifier_send_digests(notifier, &observation);
+    } else {
+        notifier_fail(notifier, &survey.result);
+    }
+    observation_close(&observation);
+    return POLL_MS + survey.rows / POLL_ROWS_PER_MS;
+}
+
+static uint64_t notifier_stand_by(struct notifier *notifier)
+{
+    struct baton_result result;
+    lapses_close(notifier->lapses);
+    notifier->lapses = NULL;
+    notifier->follows_gap = true;
+    term_end(&notifier->term);
+    enum baton_status status = term_begin(&notifier->term, &result);
+    if (status == BATON_HELD) {
+        notifier_succeed(notifier, "standing by");
+    } else if (status != BATON_OK) {
+        notifier_fail(notifier, &result);
+    }
+    return status == BATON_OK ? 0 : status == BATON_HELD ? STANDBY_PAUSE_MS : POLL_MS;
+}
+
+/* A message is recorded as soon as it is accepted. */
+static void notifier_pause(struct notifier *notifier, uint64_t pause_ms)
+{
+    uint64_t end_ms = run_boot_ms() + pause_ms;
+    for (uint64_t now_ms = end_ms - pause_ms; !notifier_is_stopping(notifier); now_ms = run_boot_ms()) {
+        eventfd_t count;
+        (void)eventfd_read(notifier->done_fd, &count);
+        notifier_collect(notifier, false);
+        notifier_send_notices(notifier);
+        if (now_ms >= end_ms) {
+            break;
+        }
+        struct pollfd fds[] = {{.fd = notifier->signal_fd, .events = POLLIN},
+                               {.fd = notifier->done_fd, .events = POLLIN}};
+        (void)poll(fds, 2, (int)(end_ms - now_ms));
+    }
+}
+
+static bool never(void *context)
+{
+    (void)context;
+    return false;
+}
+
+/* Messages that are under way are completed and recorded, so that the successor doesn't repeat them. */
+static void notifier_stop(struct notifier *notifier)
+{
+    baton_call_cancel_when(notifier->setup->client, -1, never, NULL);
+    lapses_close(notifier->lapses);
+    notifier_collect(notifier, true);
+    notifier_store(notifier);
+    term_close(&notifier->term);
+    (void)close(notifier->signal_fd);
+    (void)close(notifier->done_fd);
+    log_flush();
+}
+
+int notifier_run(struct notifier_setup *setup)
+{
+    sigset_t signals;
+    (void)sigemptyset(&signals);
+    (void)sigaddset(&signals, SIGTERM);
+    (void)sigaddset(&signals, SIGINT);
+    (void)sigaddset(&signals, SIGHUP);
+    (void)sigprocmask(SIG_BLOCK, &signals, NULL);
+    struct notifier notifier = {
+        .setup = setup,
+        .log = &setup->log,
+        .term = {.client = setup->client, .name = setup->name},
+        .signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK),
+        .done_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+    };
+    if (notifier.signal_fd < 0 || notifier.done_fd < 0) {
+        command_complain("can't start: %s", strerror(errno));
+        return EXIT_OUTPUT;
+    }
+    baton_call_cancel_when(setup->client, notifier.signal_fd, notifier_is_stopping, &notifier);
+    while (!notifier_is_stopping(&notifier)) {
+        notifier_pause(&notifier,
+                       term_is_live(&notifier.term) ? notifier_observe(&notifier) : notifier_stand_by(&notifier));
+    }
+    notifier_stop(&notifier);
+    return notifier.code;
+}

@@ -1,0 +1,78 @@
+/* observation: the state of jobs, hosts and the cluster at one moment, built from the API's objects. Pure.
+ *
+ * Times are Unix milliseconds by the service's clock; 0 is none. Running out of memory aborts, here and in the whole module. */
+#ifndef BATON_NOTIFY_OBSERVATION_H
+#define BATON_NOTIFY_OBSERVATION_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/* A subject's key is one of these characters and its name, so sorted keys are in the order of a message. */
+enum subject { SUBJECT_CLUSTER = 'c', SUBJECT_HOST = 'h', SUBJECT_AGENT = 'i', SUBJECT_JOB = 'j' };
+
+/* Bits. Hosts, agents and the cluster have only PROBLEM_DOWN. */
+enum problem { PROBLEM_FAILING = 1, PROBLEM_STUCK = 2, PROBLEM_NO_HOST = 4, PROBLEM_DOWN = 8, PROBLEM_UNUSED = 16 };
+
+enum phase {
+    PHASE_BROKEN,
+    PHASE_CLEAR,
+    PHASE_SILENT, /* paused, or undecided: neither a problem nor a recovery */
+    PHASE_GONE,
+};
+
+enum { CLUSTER_GRACE_MS = 30000, CLUSTER_LOAD_GRACE_MS = 300000, CERTIFICATE_WARNING_MS = 14 * 86400000 };
+
+struct sighting {
+    char *key;
+    enum phase phase;
+    unsigned problem;   /* the present one; when PHASE_CLEAR, that of `problem_ms` */
+    int64_t since_ms;   /* of the state */
+    int64_t problem_ms; /* the last failure, miss or loss of heartbeats */
+    int64_t success_ms; /* a job's last one */
+    int64_t grace_ms;   /* the problem counts once it has lasted so long */
+    uint64_t in_a_row;  /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
+    char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
+    size_t order;       /* of two sightings of one subject, the later one counts */
+};
+
+/* Starts as all zeros. A job, host or agent of the record that has no sighting was deleted. */
+struct observation {
+    int64_t now_ms;   /* before the first list was read */
+    bool has_cluster; /* the cluster was checked, so its problems without a sighting are over */
+    bool follows_gap; /* the service did not respond, or this notifier was not active, before this one */
+    struct sighting *list;
+    size_t count;
+    size_t sorted; /* how many are in order of key, without duplicates */
+    size_t capacity;
+    size_t added;
+    size_t details_bytes;
+};
+
+/* Copies `name`, and consumes `details`, which may be NULL. */
+void observation_add(struct observation *observation, enum subject subject, const char *name, struct sighting sighting,
+                     json_t *details);
+
+/* An item of GET /status, and one of GET /hosts with its agents, which are named HOST/AGENT. */
+void observation_add_job(struct observation *observation, const json_t *job);
+void observation_add_host(struct observation *observation, const json_t *host);
+
+/* The responses to GET /cluster and to a node's GET /health. Problems of one node are named NODE/CODE. */
+void observation_add_members(struct observation *observation, const json_t *cluster);
+void observation_add_health(struct observation *observation, const json_t *health);
+void observation_add_restore(struct observation *observation);
+
+void observation_sort(struct observation *observation);
+
+/* Among those that were added before the last sort. NULL: none. */
+const struct sighting *observation_find(const struct observation *observation, const char *key);
+
+void observation_close(struct observation *observation);
+
+/* A member that is an RFC 3339 instant; else 0. */
+int64_t instant_of(const json_t *object, const char *key);
+
+/* Returns `memory`, unless it is NULL. */
+void *allocated(void *memory) __attribute__((returns_nonnull));
+
+#endif

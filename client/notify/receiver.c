@@ -1,0 +1,59 @@
+#include "notify/receiver.h"
+
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+
+#include "command/run/clock.h"
+#include "lib/client.h"
+
+bool receiver_is_configured(const struct receiver *receiver)
+{
+    return receiver->url_file != NULL || receiver->command != NULL;
+}
+
+bool receiver_is_ready(const struct receiver *receiver, uint64_t now_ms)
+{
+    return receiver_is_configured(receiver) && !receiver->is_busy && now_ms >= receiver->retry_ms;
+}
+
+static void *receiver_send(void *context)
+{
+    struct receiver *receiver = context;
+    (receiver->command != NULL ? shell_send : webhook_send)(receiver);
+    atomic_store(&receiver->is_done, true);
+    (void)eventfd_write(receiver->done_fd, 1);
+    return NULL;
+}
+
+void receiver_start(struct receiver *receiver, struct message message, int done_fd)
+{
+    receiver->message = message;
+    receiver->attempt = (struct attempt){0};
+    receiver->done_fd = done_fd;
+    receiver->is_busy = true;
+    atomic_store(&receiver->is_done, false);
+    if (!client_start_thread(&receiver->thread, receiver_send, receiver)) {
+        abort();
+    }
+}
+
+uint64_t receiver_back_off_ms(uint64_t failures, uint64_t retry_after_ms)
+{
+    uint64_t back_off_ms = (uint64_t)RETRY_FIRST_MS << MIN(failures - 1, 16);
+    return MAX(MIN(back_off_ms, RETRY_MAX_MS), MIN(retry_after_ms, RETRY_AFTER_MAX_MS));
+}
+
+bool receiver_finish(struct receiver *receiver)
+{
+    (void)pthread_join(receiver->thread, NULL);
+    const struct attempt *attempt = &receiver->attempt;
+    message_close(&receiver->message);
+    receiver->is_busy = false;
+    receiver->failures = attempt->is_accepted ? 0 : receiver->failures + 1;
+    receiver->format.is_brief = !attempt->is_accepted && (receiver->format.is_brief || attempt->is_too_large);
+    if (!attempt->is_accepted) {
+        receiver->retry_ms = run_boot_ms() + receiver_back_off_ms(receiver->failures, attempt->retry_after_ms);
+    }
+    return attempt->is_accepted;
+}

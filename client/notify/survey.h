@@ -1,0 +1,23 @@
+/* survey: reads an observation from the service. */
+#ifndef BATON_NOTIFY_SURVEY_H
+#define BATON_NOTIFY_SURVEY_H
+
+#include "baton.h"
+#include "notify/record.h"
+
+struct survey {
+    struct baton *client;
+    const char *prefix;  /* NULL: all jobs */
+    bool needs_series;   /* --after must know how often a job failed before it recovered */
+    bool checks_cluster; /* which costs a connection to each member */
+    const struct record *record;
+    struct observation *observation;
+    size_t rows;                /* out: its cost, in objects read */
+    struct baton_result result; /* out: why it failed */
+};
+
+/* Adds everything that is broken, that had a problem after the record's watermarks, or that the record has. False: the
+ * observation is incomplete and must not be used. */
+bool survey_run(struct survey *survey);
+
+#endif

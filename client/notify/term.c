@@ -1,0 +1,105 @@
+#include "notify/term.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "command/api/request.h"
+#include "common/text.h"
+
+enum { LEASE_MS = 9000, STANDBY_MS = 5000 };
+
+/* Consumes `body`. */
+static enum baton_status term_call(const struct term *term, json_t *body, json_t **response,
+                                   struct baton_result *result)
+{
+    char *path = request_path("/notifiers/", term->name, "");
+    struct baton_call call = {.method = body != NULL ? "PUT" : "GET", .path = path, .body = body, .may_repeat = true};
+    enum baton_status status = baton_call(term->client, &call, response, result);
+    json_decref(body);
+    free(path);
+    return status;
+}
+
+static enum baton_status term_load(struct term *term, struct baton_result *result)
+{
+    json_t *response = NULL;
+    enum baton_status status = term_call(term, NULL, &response, result);
+    const char *text = json_string_value(json_object_get(response, "state"));
+    if (status == BATON_OK) {
+        if (text != NULL && !text_is_same(text, term->stored) && !text_is_same(text, term->attempted)) {
+            record_clear(&term->record);
+            (void)record_decode(&term->record, text); /* without it, this is a first start */
+        }
+        free(term->stored);
+        term->stored = text != NULL ? allocated(strdup(text)) : NULL;
+        term->record.is_changed = term->record.is_changed || (text == NULL && term->record.jobs_ms != 0);
+    }
+    json_decref(response);
+    return status;
+}
+
+enum baton_status term_begin(struct term *term, struct baton_result *result)
+{
+    if (term_call(term, NULL, NULL, result) != BATON_OK &&
+        (!request_is_not_found(result) || term_call(term, json_object(), NULL, result) != BATON_OK)) {
+        return result->status;
+    }
+    struct baton_request request = {.schedule = term->name, .ttl_ms = LEASE_MS, .wait_ms = STANDBY_MS};
+    if (baton_acquire(term->client, &request, &term->lock, result) != BATON_OK && result->minimum_ms > LEASE_MS) {
+        request.ttl_ms = result->minimum_ms; /* an admin has given it a policy */
+        (void)baton_acquire(term->client, &request, &term->lock, result);
+    }
+    if (term->lock == NULL) {
+        return result->status;
+    }
+    if (baton_keep(term->lock, NULL, NULL) != BATON_OK) {
+        abort();
+    }
+    if (term_load(term, result) != BATON_OK) {
+        term_end(term);
+    }
+    return result->status;
+}
+
+bool term_is_live(const struct term *term)
+{
+    return term->lock != NULL && baton_lock_left_ms(term->lock) > 0;
+}
+
+enum baton_status term_store(struct term *term, struct baton_result *result)
+{
+    if (!term->record.is_changed) {
+        return BATON_OK;
+    }
+    char *text = record_encode(&term->record);
+    free(term->attempted);
+    term->attempted = text;
+    json_int_t token = (json_int_t)baton_lock_token(term->lock);
+    if (!text_is_same(text, term->stored) &&
+        term_call(term, allocated(json_pack("{s:I, s:s}", "token", token, "state", text)), NULL, result) != BATON_OK) {
+        return result->status;
+    }
+    free(term->stored);
+    term->stored = text;
+    term->attempted = NULL;
+    term->record.is_changed = false;
+    return BATON_OK;
+}
+
+void term_end(struct term *term)
+{
+    if (term_is_live(term)) {
+        (void)baton_release(term->lock, BATON_SUCCEEDED, NULL);
+    } else if (term->lock != NULL) {
+        baton_forget(term->lock);
+    }
+    term->lock = NULL;
+}
+
+void term_close(struct term *term)
+{
+    term_end(term);
+    record_clear(&term->record);
+    free(term->stored);
+    free(term->attempted);
+}

@@ -1,0 +1,158 @@
+/* The order of a setup's steps. */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "setup/setup_private.h"
+#include "time/duration.h"
+
+enum { WAIT_MS = 30000 };
+
+static int destination_choose(struct setup *setup)
+{
+    const struct setup_request *request = setup->request;
+    const struct bundle *bundle = &setup->bundle;
+    const char *file = env_file_quote(setup, request->file);
+    if (request->is_batond && bundle->kind != BUNDLE_NODE) {
+        command_complain("%s is for %s, not for a node: run baton setup %s", file,
+                         bundle->kind == BUNDLE_ADMIN ? "the admin" : "job hosts", file);
+        return EXIT_USAGE;
+    }
+    if (!request->is_batond && bundle->kind == BUNDLE_NODE) {
+        command_complain("%s is for the node %s: run batond setup %s there", file, bundle->name, file);
+        return EXIT_USAGE;
+    }
+    setup->is_per_user =
+        bundle->kind == BUNDLE_ADMIN || (bundle->kind == BUNDLE_HOST && geteuid() != 0 && request->root == NULL);
+    if (!setup_locate(setup, request->root)) {
+        return EXIT_USAGE;
+    }
+    if (setup->is_system && geteuid() != 0) {
+        command_complain("writing %s needs root: use sudo, or --root DIR for a trial", setup->directory);
+        return EXIT_DENIED;
+    }
+    return EXIT_DONE;
+}
+
+static bool node_load(struct setup *setup)
+{
+    setup->self = bundle_find_node(&setup->bundle, setup->bundle.name);
+    setup->settings = env_file_parse(setup, units_property(setup, SETUP_NODE, "Environment"), " ");
+    (void)json_object_update(setup->settings, env_file_read(setup, "batond.env"));
+    const char *data = field_get(setup->settings, "BATON_DATA_DIR");
+    data = data != NULL ? data : field_get(env_file_read(setup, "node.env"), "BATON_DATA_DIR");
+    data = data != NULL || units_has(setup, SETUP_NODE) ? data : getenv("BATON_DATA_DIR");
+    setup->data_directory = data != NULL ? data : setup_format(setup, "%s/var/lib/baton", setup->root);
+    if (setup->data_directory[0] != '/') {
+        command_complain("BATON_DATA_DIR must be an absolute path, not \"%s\"", setup->data_directory);
+        return false;
+    }
+    return env_file_check(setup, "batond.env");
+}
+
+static bool record_load(struct setup *setup)
+{
+    const char *path = setup_path(setup, "setup.state");
+    if (access(path, R_OK) != 0 && errno != ENOENT) {
+        return system_fail("read", path);
+    }
+    setup->old_record = setup_keep(setup, access(path, F_OK) == 0 ? json_load_file(path, 0, NULL) : json_object());
+    if (!json_is_object(setup->old_record)) {
+        command_complain("%s is damaged: delete it, and repeat this command", path);
+        return false;
+    }
+    setup->record = system_require(setup_keep(setup, json_deep_copy(setup->old_record)));
+    return true;
+}
+
+static int setup_prepare(struct setup *setup)
+{
+    setup->file_count = 0;
+    if (!record_load(setup) || (setup->request->is_batond && !node_load(setup))) {
+        return EXIT_REFUSED;
+    }
+    if (!plan_make(setup)) {
+        return EXIT_USAGE;
+    }
+    return preflight_check(setup) ? EXIT_DONE : EXIT_REFUSED;
+}
+
+static int setup_apply(struct setup *setup)
+{
+    if (!install_files(setup)) {
+        return EXIT_OUTPUT;
+    }
+    int edits_code = install_report_edits(setup) ? EXIT_DONE : EXIT_REFUSED;
+    if (setup->root[0] != 0) {
+        printf("for baton commands: export %s",
+               env_file_line(setup, "BATON_CLIENT_CONFIG", setup_path(setup, "client.env")));
+    } else if (setup->is_per_user && setup->bundle.kind == BUNDLE_HOST) {
+        printf("installed for this user only; as root, setup serves the whole host and starts the agent\n");
+    }
+    if (setup->is_per_user && setup->root[0] == 0 && geteuid() == 0 && access("/etc/baton/client.env", F_OK) == 0) {
+        command_complain("warning: root's cron lines now use the admin's token instead of this host's");
+    }
+    if (getenv("BATON_ENDPOINT") != NULL) {
+        command_complain("warning: BATON_ENDPOINT is set and overrides the installed endpoints: unset it");
+    }
+    int notifier_code = verify_notifier(setup);
+    int code = setup->self != NULL ? verify_node(setup) : verify_client(setup);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    return notifier_code != EXIT_DONE ? notifier_code : edits_code;
+}
+
+/* The directory is the lock. A refusal must not leave a new one behind, so a first setup is checked before it is created too. */
+static int setup_install(struct setup *setup)
+{
+    int code = access(setup->directory, F_OK) == 0 ? EXIT_DONE : setup_prepare(setup);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    if (!install_directory(setup, setup->directory, setup->is_per_user ? 0700 : 0755, NULL)) {
+        return EXIT_OUTPUT;
+    }
+    const char *path = setup->directory;
+    int lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (lock < 0) {
+        (void)system_fail("open", path);
+        return EXIT_OUTPUT;
+    }
+    if (flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        printf("waiting for another setup, which has locked %s\n", path);
+        (void)flock(lock, LOCK_EX);
+    }
+    code = setup_prepare(setup);
+    code = code != EXIT_DONE ? code : setup_apply(setup);
+    (void)fsync(lock);
+    (void)close(lock);
+    return code;
+}
+
+int setup_run(const struct setup_request *request)
+{
+    struct setup setup;
+    setup_init(&setup, request->is_batond);
+    setup.request = request;
+    setup.began_s = time(NULL);
+    setup.wait_ms = WAIT_MS;
+    (void)setvbuf(stdout, NULL, _IOLBF, 0);
+    (void)signal(SIGPIPE, SIG_IGN);
+    int code = EXIT_REFUSED;
+    if (request->wait != NULL && !duration_parse(request->wait, &setup.wait_ms)) {
+        command_complain("--wait takes a duration, such as 90s or 5m");
+        code = EXIT_USAGE;
+    } else if (bundle_read(request->file, &setup.bundle)) {
+        code = destination_choose(&setup);
+        code = code != EXIT_DONE ? code : setup_install(&setup);
+        bundle_close(&setup.bundle);
+    }
+    json_decref(setup.pool);
+    return code;
+}

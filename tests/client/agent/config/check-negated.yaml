@@ -1,0 +1,6 @@
+# 6: YAML drops a leading !, which would invert the check: put the whole shell line in quotes
+jobs:
+  - schedule: a
+    every: 15m
+    shell: date
+    skip_if: ! is-workday

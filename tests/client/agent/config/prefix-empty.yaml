@@ -1,0 +1,3 @@
+# 2: "prefix" is empty
+prefix:
+jobs: []

@@ -1,0 +1,102 @@
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "lib/result.h"
+#include "notify/message.h"
+
+/* The message about `count` jobs that have failed with this output. */
+static struct message failures(size_t count, const char *output, bool is_chat)
+{
+    struct observation observation = {.now_ms = 1800000000000};
+    for (size_t i = 0; i < count; i++) {
+        json_t *job =
+            json_pack("{s:o, s:s, s:{s:s, s:s}, s:{s:s, s:s, s:i, s:s?}}", "id", json_sprintf("db:%05zu", i), "state",
+                      "failing", "cause", "code", "exit_code", "text", "It failed.", "last_problem", "occurrence",
+                      "2027-01-01T02:00:00Z", "holder", "web-1", "exit_code", 3, "message", output);
+        observation_add_job(&observation, job);
+        json_decref(job);
+    }
+    observation_sort(&observation);
+    const struct rules rules = {.after = 1, .has_receiver = {true}};
+    struct record record = {0};
+    struct digest digest;
+    record_update(&record, &rules, &observation);
+    assert_true(record_digest(&record, &rules, 0, observation.now_ms, &digest));
+    struct message_format format = {.dashboard = "https://baton.example.org", .is_chat = is_chat};
+    struct message message = message_of_digest(&format, &digest, &observation);
+    digest_close(&digest);
+    record_clear(&record);
+    observation_close(&observation);
+    return message;
+}
+
+static void test_a_message_names_job_firing_host_and_reason(void **state)
+{
+    (void)state;
+    struct message message = failures(1, "disk full\r\n~!id\n.\nBcc: a@example.org\x1b[2J", false);
+    assert_string_equal(message.body, "[baton] 1 new problem\n\n"
+                                      "Job db:00000 is failing: It failed.\n"
+                                      "(firing 2027-01-01T02:00:00Z, host web-1, reason exit_code, exit code 3)\n"
+                                      "https://baton.example.org/#/jobs/db%3A00000\n"
+                                      "> disk full\n> ~!id\n> .\n> Bcc: a@example.org\\x1b[2J\n");
+    message_close(&message);
+    message = failures(1, NULL, false);
+    assert_non_null(strstr(message.body, "report_output"));
+    message_close(&message);
+}
+
+static void test_output_has_no_markup(void **state)
+{
+    (void)state;
+    const char *const markup[] = {"<!channel>", "<@U1>", "@channel", "@HERE", " @ops", "```", "](http"};
+    for (size_t i = 0; i < sizeof markup / sizeof *markup; i++) {
+        for (int is_chat = 0; is_chat <= 1; is_chat++) {
+            struct message message = failures(1, markup[i], is_chat);
+            assert_null(strstr(message.body, markup[i]));
+            message_close(&message);
+        }
+    }
+}
+
+static void test_size_limits(void **state)
+{
+    (void)state;
+    char output[1025] = {0};
+    memset(output, '&', sizeof output - 1);
+    const size_t counts[] = {1, 4, 1000, 6000};
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        struct message message = failures(counts[i], output, true);
+        json_t *body = json_loads(message.body, 0, NULL);
+        const char *text = result_string(body, "text");
+        size_t listed = json_array_size(json_object_get(body, "changes"));
+        assert_in_range(strlen(text), 1, MESSAGE_CHAT_BYTES);
+        assert_in_range(strlen(message.body), 1, 250000);
+        assert_non_null(strstr(text, "&amp;&amp;"));
+        assert_non_null(strstr(text, counts[i] > 4 ? " more: " : counts[i] > 1 ? "db:00003" : "db:00000"));
+        assert_int_equal(listed + (size_t)json_integer_value(json_object_get(body, "omitted")), counts[i]);
+        assert_int_equal(listed == counts[i], counts[i] <= 1000);
+        json_decref(body);
+        message_close(&message);
+    }
+    struct message mail = failures(1000, output, false);
+    assert_non_null(strstr(mail.body, "db:00999"));
+    for (const char *line = mail.body; *line != 0; line += strcspn(line, "\n") + 1) {
+        assert_in_range(strcspn(line, "\n"), 0, 998);
+    }
+    message_close(&mail);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_message_names_job_firing_host_and_reason),
+        cmocka_unit_test(test_output_has_no_markup),
+        cmocka_unit_test(test_size_limits),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

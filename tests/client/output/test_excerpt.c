@@ -1,0 +1,90 @@
+/* What a failed job reports of its output. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "output/excerpt.h"
+
+static char *variables[] = {(char[]){"DB_Password=two words"},
+                            (char[]){"SSH_KEY=first line\r\nsecond line"},
+                            (char[]){"OTHER_SECRET=words apart"},
+                            (char[]){"PASSES=1"},
+                            (char[]){"HOME=/root"},
+                            NULL};
+
+static void expect(const char *output, size_t size, const char *expected)
+{
+    char text[256];
+    excerpt_render(output, strlen(output), false, variables, text, size);
+    assert_string_equal(text, expected);
+}
+
+static void secrets_are_masked(void **state)
+{
+    static const char *const rows[][2] = {
+        {"said two words, exit 1 in /root", "said ***, exit 1 in /root"},
+        {"two words apart.", "***."},
+        {"> first line\n> second line", "> ***\n> ***"},
+        {"two \x1b[1mwords\x1b[0m", "***"},
+        {"API_TOKEN=abc USER=me --api-key=k=1 x", "API_TOKEN=*** USER=me --api-key=*** x"},
+        {"PASS='a b' secret = \"c \\\" d\" KEY= e", "PASS=*** secret = *** KEY= e"},
+        {"KEY=\"open\nnext", "KEY=***\nnext"},
+        {"Get \"http://h/?token=abc\": refused", "Get \"http://h/?token=*** refused"},
+        {"KeyError: 'id' (id)=(1)", "KeyError: 'id' (id)=(1)"},
+        {"pg://u:p@h/a@b redis://:p@ss@h", "pg://u:***@h/a@b redis://:***@h"},
+        {"s3://id:ab/c+d@h,ftp://a:b@c", "s3://id:***@h,ftp://a:***@c"},
+        {"http://h:80/a@b ssh://git@h:22 http://h/a:b@c", "http://h:80/a@b ssh://git@h:22 http://h/a:b@c"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        expect(rows[i][0], 256, rows[i][1]);
+    }
+}
+
+static void the_cut_follows_the_masks_and_keeps_lines_and_characters_whole(void **state)
+{
+    (void)state;
+    expect("one\ntwo\nsix\n\n", 12, "one\ntwo\nsix");
+    expect("one\ntwo\nsix\n", 11, "two\nsix");
+    expect("one\ntwo\nsix\n", 8, "two\nsix");
+    expect("one\ntwo\nsix\n", 7, "six");
+    expect("one\näöü", 6, "öü");
+    expect("a long cause\nend", 12, "g cause\nend");
+    expect("it is TOKEN=0123456789", 6, "N=***");
+    expect("text", 1, "");
+    expect("\n\n", 256, "");
+}
+
+static void a_secret_that_began_before_the_output_stays_hidden(void **state)
+{
+    char text[256];
+    (void)state;
+    excerpt_render("wo words\nthe last line", 22, true, variables, text, sizeof text);
+    assert_string_equal(text, "***\nthe last line");
+    excerpt_render("wo words, at the end", 20, true, variables, text, sizeof text);
+    assert_string_equal(text, "***at the end");
+}
+
+static void any_byte_becomes_text(void **state)
+{
+    static const char output[] = "a\0b\xff\x1b]0;t\a\xc2\x9b\r\n\t10%\r20%\xe2\x80";
+    char text[256];
+    (void)state;
+    excerpt_render(output, sizeof output - 1, false, variables, text, sizeof text);
+    assert_string_equal(text, "a\\x00b\\xff\\x1b]0;t\\x07\\x9b\n 10%\n20%\\xe2\\x80");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(secrets_are_masked),
+        cmocka_unit_test(the_cut_follows_the_masks_and_keeps_lines_and_characters_whole),
+        cmocka_unit_test(a_secret_that_began_before_the_output_stays_hidden),
+        cmocka_unit_test(any_byte_becomes_text),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,98 @@
+/* Points in time as people type them. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "time/datetime.h"
+
+static int64_t utc(const char *text)
+{
+    int64_t at_s = 0;
+    assert_true(datetime_parse(text, &at_s));
+    return at_s;
+}
+
+static void rfc_3339_has_an_offset(void **state)
+{
+    (void)state;
+    int64_t at_s;
+    assert_int_equal(utc("2027-01-04T06:00:00Z"), 1799042400);
+    assert_int_equal(utc("2027-01-04T07:30:00.999+01:30"), 1799042400);
+    assert_int_equal(utc("2027-01-03 22:00:00-08:00"), 1799042400);
+    assert_int_equal(utc("2027-1-4t7:0:0+0100"), 1799042400);
+    assert_int_equal(utc("2027-01-04T05:59:60z"), 1799042400);
+    assert_false(datetime_parse("2027-01-04T06:00:00", &at_s));
+    assert_false(datetime_parse(NULL, &at_s));
+}
+
+static void a_local_time_is_the_next_such_one(void **state)
+{
+    (void)state;
+    /* Now is Saturday 07:00, and the clocks go forward that night. */
+    static const char *const cases[][2] = {
+        {"07:01", "2027-03-27T06:01:00Z"},
+        {"07:00", "2027-03-28T05:00:00Z"},
+        {"6:00", "2027-03-28T04:00:00Z"},
+        {"00:30:15", "2027-03-27T23:30:15Z"},
+        {"monday 06:00", "2027-03-29T04:00:00Z"},
+        {"tomorrow 06:00", "2027-03-28T04:00:00Z"},
+        {"Mon", "2027-03-28T22:00:00Z"},
+        {"saturday 08:00", "2027-03-27T07:00:00Z"},
+        {"saturday 06:00", "2027-04-03T04:00:00Z"},
+        {"2027-01-04", "2027-01-03T23:00:00Z"},
+        {"2027-07-04 06:00", "2027-07-04T04:00:00Z"},
+        {"2027-07-04T06:00:00Z", "2027-07-04T06:00:00Z"},
+    };
+    assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        int64_t at_s = 0;
+        assert_true(datetime_parse_local(cases[i][0], utc("2027-03-27T06:00:00Z"), &at_s));
+        assert_int_equal(at_s, utc(cases[i][1]));
+    }
+}
+
+static void a_past_day_is_all_of_the_last_such_one(void **state)
+{
+    (void)state;
+    /* Now is Monday 00:30, and Sunday had 23 hours. */
+    static const char *const cases[][3] = {
+        {"yesterday", "2027-03-27T23:00:00Z", "2027-03-28T21:59:59Z"},
+        {"monday", "2027-03-28T22:00:00Z", "2027-03-29T21:59:59Z"},
+        {"monday 06:00", "2027-03-22T05:00:00Z", "2027-03-22T05:00:00Z"},
+        {"06:00", "2027-03-28T04:00:00Z", "2027-03-28T04:00:00Z"},
+    };
+    assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct datetime_span span;
+        assert_true(datetime_parse_past(cases[i][0], utc("2027-03-28T22:30:00Z"), &span));
+        assert_int_equal(span.first_s, utc(cases[i][1]));
+        assert_int_equal(span.last_s, utc(cases[i][2]));
+    }
+}
+
+static void anything_else_is_refused(void **state)
+{
+    (void)state;
+    static const char *const wrong[] = {"",           "6",           "24:00",   "06:60",    "06:0",
+                                        "06:00x",     "mo 06:00",    "mondays", "monday 6", "2027-02-29",
+                                        "2027-00-10", "2027-01-04 ", "2h",      "06:00Z",   "2027-02-30T06:00:00Z"};
+    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+        int64_t at_s;
+        assert_false(datetime_parse_local(wrong[i], 1799042400, &at_s));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rfc_3339_has_an_offset),
+        cmocka_unit_test(a_local_time_is_the_next_such_one),
+        cmocka_unit_test(a_past_day_is_all_of_the_last_such_one),
+        cmocka_unit_test(anything_else_is_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
