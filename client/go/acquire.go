@@ -36,7 +36,11 @@ var errGrantEnded = &Error{Kind: ErrUnavailable, Code: "grant_ended", Message: "
 
 // acquire returns a lock that is being renewed, or a skip, or an error.
 func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
-	id, body, err := job.prepare()
+	id, err := c.scheduleOf(job)
+	if err != nil {
+		return nil, nil, err
+	}
+	_, body, err := job.prepare()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -57,7 +61,9 @@ func (c *Client) acquire(ctx context.Context, job Job) (*Lock, *Skip, error) {
 		granted, skip, err = a.try(ctx)
 	}
 	if granted != nil {
-		return keep(ctx, granted), nil, nil
+		lock := keep(ctx, granted)
+		lock.reportOutput = job.ReportOutput
+		return lock, nil, nil
 	}
 	a.close()
 	var problem *Error
@@ -177,11 +183,18 @@ func (a *acquisition) extendWait(until instant) bool {
 }
 
 func (a *acquisition) ask(ctx context.Context) (*response, error) {
+	if a.body.Constraints != nil {
+		return a.awaitTurn(ctx)
+	}
+	return a.askUntil(ctx, a.waitUntil)
+}
+
+func (a *acquisition) askUntil(ctx context.Context, until instant) (*response, error) {
 	var key [16]byte
 	if _, err := rand.Read(key[:]); err != nil {
 		return nil, unavailable("no random idempotency key: %v", err)
 	}
-	body, waitUntil := a.body, shortest(a.waitUntil, a.closes)
+	body, waitUntil := a.body, shortest(until, a.closes)
 	body.Standby = body.Standby && waitUntil > now()
 	send := func() (*response, error) {
 		if now() >= a.closes {
@@ -194,6 +207,9 @@ func (a *acquisition) ask(ctx context.Context) (*response, error) {
 	}
 	r, err := send()
 	if err == nil && r.Code == "unknown_field" {
+		if body.Constraints != nil {
+			return nil, &Error{Kind: ErrInvalid, Code: r.Code, Message: "EachHost needs cluster feature version 5: upgrade all nodes of the service"}
+		}
 		if body.Occurrence == currentFiring {
 			return nil, &Error{Kind: ErrInvalid, Code: "no_timetable", Message: "Cron needs batond 0.4.0: upgrade all nodes, or set Occurrence"}
 		}
@@ -210,7 +226,7 @@ func (a *acquisition) ask(ctx context.Context) (*response, error) {
 }
 
 func (a *acquisition) refusal(r *response) (*Skip, error) {
-	skip := &Skip{Code: r.Code, Detail: r.detail()}
+	skip := &Skip{Code: r.Code, Detail: r.detail(), BlockedBy: r.BlockedBy}
 	switch r.Code {
 	case "lock_held":
 		skip.Holder, skip.Detail = r.Holder, "lock held by peer "+r.Holder

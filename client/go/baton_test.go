@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -62,6 +63,19 @@ func TestPanicIsReportedAndContinues(t *testing.T) {
 	defer func() {
 		expect(t, recover(), "boom")
 		expect(t, lastFiring(t, client, job), firing{"failed", "exit_code", "panic: boom"})
+	}()
+	_, _ = client.Run(context.Background(), job, func(context.Context, *Lock) error { panic("boom") })
+}
+
+func TestReportOutputEndsWithThePlaceOfAPanic(t *testing.T) {
+	client, job := setUp(t)
+	job.ReportOutput = true
+	defer func() {
+		expect(t, recover(), "boom")
+		message := lastFiring(t, client, job).Message
+		if !regexp.MustCompile(`baton_test\.go:\d+\)\npanic: boom$`).MatchString(message) {
+			t.Errorf("the message is %q", message)
+		}
 	}()
 	_, _ = client.Run(context.Background(), job, func(context.Context, *Lock) error { panic("boom") })
 }

@@ -33,7 +33,7 @@ const (
 type Config struct {
 	// Endpoints are the nodes' URLs. Default: BATON_ENDPOINT (comma-separated), or http://127.0.0.1:7420.
 	Endpoints []string
-	// Holder is the name that peers see. It need not be unique. Default: BATON_HOLDER, or the host name.
+	// Holder is the name that peers see. Only Job.EachHost needs a unique one. Default: BATON_HOLDER, or the host name.
 	Holder string
 	// Token is the API token.
 	Token Secret

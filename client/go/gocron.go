@@ -18,7 +18,7 @@ type Unlocker interface {
 //
 // gocron tells a locker neither the schedule nor the result, and gives the job no way to learn of a lost lock.
 // NewLocker supplies the first, and Task the others. A job without Task is recorded as "ended", even if a listener vetoed it.
-// gocron tells a locker of no removal either, so call Client.Withdraw after RemoveJob or RemoveByTags.
+// gocron tells a locker of no removal either, so call Client.WithdrawJob after RemoveJob or RemoveByTags.
 type Locker[L Unlocker] struct {
 	client *Client
 	jobs   map[string]scheduledJob
@@ -38,6 +38,9 @@ func NewLocker[L Unlocker](client *Client, jobs ...Job) (*Locker[L], error) {
 	for _, job := range jobs {
 		job, err := scheduled(job)
 		if err != nil {
+			return nil, err
+		}
+		if _, err := client.scheduleOf(job.Job); err != nil {
 			return nil, err
 		}
 		if _, exists := locker.jobs[job.Name]; exists {

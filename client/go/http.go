@@ -36,6 +36,7 @@ type response struct {
 	sentAt instant
 
 	ScheduleID                       string `json:"schedule_id"`
+	BlockedBy                        string `json:"blocked_by"`
 	Code, Detail, Holder, Occurrence string
 	Outcome                          string
 	Token                            uint64
@@ -57,9 +58,11 @@ type response struct {
 	}
 	Cron       string
 	EveryMs    int64  `json:"every_ms"`
+	WindowMs   int64  `json:"window_ms"`
 	NextAt     string `json:"next_at"`
 	LastFiring struct {
-		PlannedAt string `json:"planned_at"`
+		PlannedAt         string `json:"planned_at"`
+		Occurrence, State string
 	} `json:"last_firing"`
 	Holders []struct {
 		Token    uint64
@@ -172,7 +175,7 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	if err != nil {
 		return nil, &failure{why: err.Error()}
 	}
-	outgoing.Header.Set("User-Agent", "baton-go/0.4.0")
+	outgoing.Header.Set("User-Agent", "baton-go/0.5.0")
 	if body != nil {
 		outgoing.Header.Set("Content-Type", "application/json")
 	}

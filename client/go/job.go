@@ -37,6 +37,12 @@ type Job struct {
 	// Occurrence identifies the firing, preferably by its planned instant in RFC 3339.
 	// Default: the current firing of Cron. With neither, the lock only prevents overlapping runs.
 	Occurrence string
+	// ReportOutput reports the last lines of an error, or of a panic with its stack, with secrets masked.
+	// Default: the beginning of the error's text, as one line.
+	ReportOutput bool
+	// EachHost runs each firing on every host in turn, under the schedule NAME@HOLDER. &EachHost{} has the defaults.
+	// A host waits for its turn until the firing's window ends, or without Cron for Wait. Its holder name must be unique and stable.
+	EachHost *EachHost
 }
 
 type timetable struct {
@@ -57,6 +63,8 @@ type requestBody struct {
 	Timetable   *timetable `json:"timetable,omitempty"`
 	Provisional bool       `json:"provisional,omitempty"`
 	Standby     bool       `json:"standby,omitempty"`
+
+	Constraints *constraints `json:"constraints,omitempty"`
 }
 
 // EscapeName returns the schedule ID of a name, as the baton command and the dashboard show it.
@@ -88,6 +96,9 @@ func (job Job) prepare() (id string, body requestBody, err error) {
 		return "", body, invalid("job %s: %s", id, problem)
 	}
 	body = requestBody{TTLMs: job.TTL.Milliseconds(), Occurrence: job.Occurrence, Provisional: true}
+	if body.Constraints, err = job.EachHost.constraints(id); err != nil {
+		return "", body, err
+	}
 	body.Standby = job.Attempts > 1 && !job.NoStandby
 	if job.TTL == 0 {
 		body.TTLMs = time.Minute.Milliseconds()

@@ -24,7 +24,10 @@ type lease struct {
 	deadline atomic.Int64 // the instant by which the job must have stopped; set by the confirming renewal
 }
 
-type ending struct{ outcome, reason, message string }
+type ending struct {
+	outcome, reason, message string
+	output                   string // instead of message, and sent as it is
+}
 
 func (l *lease) path() string { return "/locks/" + l.grant.ScheduleID }
 
@@ -101,7 +104,9 @@ func (l *lease) release(end ending, timeout time.Duration) (*response, error) {
 	if end.reason != "" {
 		query.Set("reason", end.reason)
 	}
-	if message := withoutControls(end.message); len(message) > maxMessageBytes {
+	if end.output != "" {
+		query.Set("message", end.output)
+	} else if message := withoutControls(end.message); len(message) > maxMessageBytes {
 		query.Set("message", strings.ToValidUTF8(message[:maxMessageBytes], ""))
 	} else if message != "" {
 		query.Set("message", message)

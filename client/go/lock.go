@@ -26,6 +26,8 @@ type Lock struct {
 	stop       func()
 	background sync.WaitGroup
 
+	reportOutput bool
+
 	mutex    sync.Mutex
 	lost     *Error
 	finished bool

@@ -19,12 +19,15 @@ func (r runner) Run() { r() }
 //
 // Job.Cron is required, and must be the expression that the job is scheduled by. A wrapped Func gets the context and the
 // lock, and can fail. Any other job fails only by panicking, and cannot be cancelled. Errors are logged.
-// robfig/cron tells no job of its removal, so call Client.Withdraw after Remove.
+// robfig/cron tells no job of its removal, so call Client.WithdrawJob after Remove.
 //
 // The wrapper panics if it is applied twice, as cron.WithChain would do: the jobs would share one name, and only one would run.
 func JobWrapper[J interface{ Run() }](client *Client, job Job) (func(J) J, error) {
 	plan, err := scheduled(job)
 	if err != nil {
+		return nil, err
+	}
+	if _, err := client.scheduleOf(job); err != nil {
 		return nil, err
 	}
 	if _, ok := any(runner(nil)).(J); !ok {

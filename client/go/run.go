@@ -20,6 +20,8 @@ type Skip struct {
 	Code   string
 	Holder string // the peer, for lock_held
 	Detail string
+	// BlockedBy says what kept a host from its turn: parallel, pause, halt or host_down. It is empty for other skips.
+	BlockedBy string
 }
 
 // Run calls fn if this process gets the lock, renews the lock meanwhile, and reports the outcome.
@@ -69,16 +71,16 @@ func (l *Lock) run(fn Func) error {
 			l.finish(ending{outcome: "failed", message: "the goroutine exited"})
 			return
 		}
-		l.finish(ending{outcome: "failed", message: fmt.Sprint("panic: ", value)})
+		l.finish(l.failure(panicFrames(), fmt.Sprint("panic: ", value)))
 		panic(value)
 	}()
 	err := fn(lockContext{l.ctx, l}, l)
 
 	end, cancellation := ending{outcome: "succeeded"}, l.cancellation()
 	if cancellation != nil {
-		end = ending{"failed", "interrupted", cancellation.Error()}
+		end = ending{outcome: "failed", reason: "interrupted", message: cancellation.Error()}
 	} else if err != nil {
-		end = ending{outcome: "failed", message: err.Error()}
+		end = l.failure("", err.Error())
 	}
 	returned = true
 	if lost := l.finish(end); lost != nil {

@@ -65,7 +65,7 @@ func (plan scheduledJob) acquire(ctx context.Context, client *Client) (*Lock, *S
 				return nil, nil, err
 			}
 			client.logf(LevelWarn, "job %q has no timetable, so missed firings aren't recorded: %s", job.Name, problem.Message)
-			job = Job{Name: job.Name, TTL: job.TTL, Wait: job.Wait, Occurrence: planned.UTC().Format(time.RFC3339)}
+			job = Job{Name: job.Name, TTL: job.TTL, Wait: job.Wait, Occurrence: planned.UTC().Format(time.RFC3339), ReportOutput: job.ReportOutput, EachHost: job.EachHost}
 		default:
 			return nil, nil, err
 		}

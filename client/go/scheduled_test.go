@@ -69,6 +69,31 @@ func TestScheduledJobGivesUpWhatTheServiceRefuses(t *testing.T) {
 	expect(t, time.Since(planned).Round(time.Hour), 2*time.Hour)
 }
 
+func TestScheduledJobJoinsAndLeavesARollingJob(t *testing.T) {
+	client, job := setUp(t)
+	job.EachHost, client.holder = &EachHost{}, "db/1"
+	_, err := JobWrapper[interface{ Run() }](client, job)
+	expect(t, errors.Is(err, ErrInvalid), true)
+	_, err = NewLocker[Unlocker](client, job)
+	expect(t, errors.Is(err, ErrInvalid), true)
+
+	client.holder = "db-1"
+	plan, err := scheduled(job)
+	expect(t, err, nil)
+	for _, plan.Timezone = range []string{"Only/Here", "UTC"} { // without and with a timetable
+		lock, _, err := plan.acquire(context.Background(), client)
+		expect(t, err, nil)
+		expect(t, lock.ScheduleID, job.Name+"@db-1")
+		lock.finish(ending{outcome: "abandoned"})
+	}
+	for _, code := range []string{"", "not_found"} {
+		var timetable response
+		api(t, client, "GET", "/schedules/"+job.Name+"@db-1/timetable", "", &timetable)
+		expect(t, timetable.Code, code)
+		expect(t, client.WithdrawJob(context.Background(), job), nil)
+	}
+}
+
 func TestIntervalRunsAtAnyPhaseUntilWithdrawn(t *testing.T) {
 	client, job := setUp(t)
 	job.Cron, job.Window = "@every 24h", time.Second

@@ -8,7 +8,7 @@ export interface Logger {
 export interface ClientOptions {
     /** URLs, as an array or comma-separated. Default: `BATON_ENDPOINT`, or `http://127.0.0.1:7420`. */
     endpoints?: string | readonly string[];
-    /** The name that peers see. It need not be unique. Default: `BATON_HOLDER`, or the host name. */
+    /** The name that peers see. Only `eachHost` needs a unique one. Default: `BATON_HOLDER`, or the host name. */
     holder?: string;
     /** The API token. */
     token?: string;
@@ -20,6 +20,18 @@ export interface ClientOptions {
     timeoutMs?: number;
     /** Default: warnings and errors go to stderr, and so do debug lines with `NODE_DEBUG=baton`. */
     logger?: Logger;
+}
+
+/** How the hosts of a rolling job take turns. */
+export interface EachHost {
+    /** Hosts at a time. Default: 1. */
+    parallel?: number | "all";
+    /** Time for a host to settle before its slot goes to the next. Default: 0. */
+    pauseMs?: number;
+    /** With `stop`, a failed or lost attempt halts the other hosts. That is the default unless `parallel` is `all`. */
+    onError?: "stop" | "continue";
+    /** Jobs of one group share its slots, pause and halt. It is escaped like a job's name. */
+    group?: string;
 }
 
 export interface LockOptions {
@@ -47,6 +59,13 @@ export interface LockOptions {
     standby?: boolean;
     /** Identifies the firing, preferably by its planned instant. Default: the current firing of `cron`, if given. */
     occurrence?: string | Date;
+    /** Report the last lines of an error's stack and causes, with secrets masked, instead of its message alone. Default: false. */
+    reportOutput?: boolean;
+    /**
+     * Run each firing on every host in turn, under the schedule `NAME@HOLDER`. A host waits for its turn until the firing's window ends,
+     * or without `cron` for `waitMs`. Its holder name must be unique and stable.
+     */
+    eachHost?: boolean | EachHost;
     /** Cancels the acquire, and is forwarded to `Lock.signal`. */
     signal?: AbortSignal;
 }
@@ -72,6 +91,8 @@ export interface Skipped {
     /** The peer, for `lock_held`. */
     holder: string | null;
     detail: string;
+    /** What kept a host from its turn: `parallel`, `pause`, `halt` or `host_down`. */
+    blockedBy?: string;
 }
 
 export type Result<T> = { ran: true; value: T } | Skipped;
@@ -89,9 +110,9 @@ export class Baton {
 
     /**
      * Withdraws this holder's declaration of a job's timetable, if there is one. The last withdrawal deletes the timetable.
-     * Call it when the job is removed, but not at a shutdown. Rejects with a `BatonError`.
+     * Call it when the job is removed, but not at a shutdown. With `eachHost`, this host leaves the rolling job. Rejects with a `BatonError`.
      */
-    withdraw(name: string): Promise<void>;
+    withdraw(name: string, options?: Pick<LockOptions, "eachHost">): Promise<void>;
 }
 
 /** The lock of the enclosing `withLock` call or `@Locked` method. Throws `InvalidError` outside of one. */

@@ -8,7 +8,7 @@ import ledger
 import marks
 from call import Driver
 from clients import wait_waiting
-from fixtures import FaultyProxy, closed_url, outcomes, shared_node, url, without_margin
+from fixtures import FaultyProxy, closed_url, outcomes, runs, shared_node, url, without_margin
 from harness import Cluster, check, equal, unique, wait_for
 from scenarios import holders, rejected, unreachable, write
 from strangers import RESPONSES, WebServer
@@ -99,6 +99,48 @@ def test_a_call_that_begins_after_its_window_is_a_backfill(driver: Driver) -> No
         first.send(do="fail", message="disk full")
         second.finish()
         first.ends("failed")
+
+
+@marks.takes(8)
+def test_each_host_waits_for_its_turn_until_the_window_ends(driver: Driver) -> None:
+    """The margin lets the first call begin inside its window."""
+    node, name, (cron, planned), margin_s = shared_node(), unique("job"), ledger.daily(), 8
+    options = {"cron": cron, "timezone": "UTC", "each_host": {}}
+    held = ledger.granted(node.acquire(f"{name}@other", holder="other", constraints={"job": name}))
+    closing = driver.start(url(node), name, None, holder="closing", window_ms=int(time.time() - planned + margin_s) * 1000, wait_ms=100000, **options)
+    wait_waiting(node, f"{name}@closing", 1)
+    waiters = []
+    for holder, occurrence in (("unnamed", None), ("named", ledger.name(planned))):
+        waiters.append(driver.start(url(node), name, None, holder=holder, occurrence=occurrence, **options))
+        waiters[-1].send(do="return")
+        wait_waiting(node, f"{name}@{holder}", 1)
+    backfill = driver.start(url(node), name, None, holder="closing", occurrence=ledger.name(planned - ledger.DAY_S), **options)
+    for call in (backfill, closing):
+        call.finish("skipped", code="group_full", blocked_by="parallel")
+    ledger.release(node, held)
+    for waiter in waiters:
+        waiter.ends("ran")
+        equal(waiter.wait("started")["occurrence"], ledger.name(planned), "the occurrence")
+
+
+def test_report_output_sends_the_last_lines_masked(driver: Driver) -> None:
+    node, secret = shared_node(), "first half\nsecond half"
+
+    def reported(message: str) -> str:
+        name = unique("job")
+        call = driver.start(url(node), name, {"DB_PASSWORD": secret, "USE_KEY": "1"}, report_output=True)
+        call.send(do="fail", message=message)
+        call.ends("failed", message=message)
+        return runs(node, name)[0]["message"]
+
+    rows = "".join(f"row {number:03} €\n" for number in range(200))
+    text = reported(f"{rows}\x1b[31mpostgres://app:p@ss@db/x\x1b[0m\x00\x07\r\nlogin {secret} API_TOKEN=abc\nexit 1")
+    check(text.endswith("row 199 €\npostgres://app:***@db/x  \nlogin *** API_TOKEN=***\nexit 1"), f"the end of {text!r}")
+    check(text.startswith("row 1") and 1024 - 12 < len(text.encode()) <= 1024, f"whole lines fill {text!r}")
+    text = reported('10%\r> second half\ns3://id:a/b@h http://h:80/a@b\n--key-id=a&b secret = "c \\" d" Get "/?token=e": refused')
+    check(text.endswith('10%\n> ***\ns3://id:***@h http://h:80/a@b\n--key-id=*** secret = *** Get "/?token=*** refused'), f"the end of {text!r}")
+    equal(reported("€" * 400 + secret + "€" * 338 + "!"), "€€***" + "€" * 338 + "!", "a line that is cut where the secret was")
+    equal(reported("x" * 2000 + "\nexit 1"), "x" * 1017 + "\nexit 1", "a long line before a short one")
 
 
 def test_the_minimum_ttl_is_a_second(driver: Driver) -> None:

@@ -98,6 +98,13 @@ def test_a_freeze_is_a_skip(driver):
     check(line.startswith(f"schedule {name} skipped — ") and "held by peer" not in line, line)
 
 
+def test_a_drain_is_a_skip(driver):
+    node, holder = shared_node(), unique("drained")
+    response = node.request("PUT", f"/hosts/{holder}/drain", {})
+    equal(response.status // 100, 2, repr(response))
+    driver.start(url(node), unique("job"), holder=holder).finish("skipped", code="frozen")
+
+
 def test_a_waiter_runs_after_the_holder(driver):
     node, name = shared_node(), unique("job")
     first = ledger.granted(node.acquire(name))
@@ -298,6 +305,7 @@ def test_an_old_server(driver):
         failing.ends("failed")
         timetable = {"cron": ledger.daily()[0], "timezone": "UTC"}
         rejected(driver.start(url(node), "job", **timetable), about=r"0\.[34]\.0")
+        rejected(driver.start(url(node), "job", each_host={}), about="upgrade")
         occurrence = ledger.name(ledger.daily()[1])
         driver.start(url(node), "job", occurrence=occurrence, **timetable).finish()
         equal(outcomes(node, "job"), ["succeeded", "failed"], "runs")

@@ -11,6 +11,7 @@ import endpoint_scenarios
 import marks
 import package_scenarios
 import retry_scenarios
+import rolling_scenarios
 import scenarios
 from call import Driver
 
@@ -29,7 +30,7 @@ def register(module: dict, command: Callable[[], list[str]], is_package: bool = 
         test.__module__ = module["__name__"]
         return marks.takes(marks.of(scenario).seconds)(marks.long(test) if marks.of(scenario).long else test)
 
-    for source in (scenarios, endpoint_scenarios, retry_scenarios, *([package_scenarios] if is_package else [])):
+    for source in (scenarios, endpoint_scenarios, retry_scenarios, rolling_scenarios, *([package_scenarios] if is_package else [])):
         for name, scenario in inspect.getmembers(source, inspect.isfunction):
             if name.startswith("test_") and scenario.__module__ == source.__name__:
                 module[name] = as_test(scenario)

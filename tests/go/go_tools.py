@@ -12,7 +12,7 @@ OFFLINE = {"GOPROXY": "off", "GOSUMDB": "off", "GOTOOLCHAIN": "local", "GOWORK":
 
 def shell(directory: pathlib.Path, script: str, **env: str) -> str:
     inherited = {name: value for name, value in os.environ.items() if not name.startswith("BATON_")}
-    done = subprocess.run(["sh", "-ec", script], cwd=directory, env={**inherited, **OFFLINE, **env}, capture_output=True, text=True)
+    done = subprocess.run(["sh", "-ec", script], cwd=directory, env={**inherited, "BATON_CLIENT_CONFIG": "/dev/null", **OFFLINE, **env}, capture_output=True, text=True)
     equal(done.returncode, 0, f"the exit code of {script}: {done.stdout[-4000:]} {done.stderr[-4000:]}")
     return done.stdout
 

@@ -1,6 +1,7 @@
 """client/go as its users get it: installed outside the checkout, and driven by a real scheduler."""
 
 import pathlib
+import re
 import shutil
 import zipfile
 
@@ -91,15 +92,16 @@ def install_and_run(home, commands, **env):
 @marks.takes(4)
 def test_install_from_a_module_zip():
     home = pathlib.Path(harness.ROOT, unique("go"))
-    versions = home / "proxy" / MODULE / "@v"
+    escaped = re.sub("[A-Z]", lambda capital: "!" + capital[0].lower(), MODULE)
+    versions = home / "proxy" / escaped / "@v"
     versions.mkdir(parents=True)
-    (versions / "list").write_text("v0.4.0\n")
-    (versions / "v0.4.0.info").write_text('{"Version": "v0.4.0"}')
-    shutil.copy(PACKAGE / "go.mod", versions / "v0.4.0.mod")
-    with zipfile.ZipFile(versions / "v0.4.0.zip", "w") as archive:
+    (versions / "list").write_text("v0.5.0\n")
+    (versions / "v0.5.0.info").write_text('{"Version": "v0.5.0"}')
+    shutil.copy(PACKAGE / "go.mod", versions / "v0.5.0.mod")
+    with zipfile.ZipFile(versions / "v0.5.0.zip", "w") as archive:
         for file in PACKAGE.iterdir():
-            archive.write(file, f"{MODULE}@v0.4.0/{file.name}")
-    install_and_run(home, f"go get {MODULE}@v0.4.0", GOPROXY=(home / "proxy").as_uri())
+            archive.write(file, f"{MODULE}@v0.5.0/{file.name}")
+    install_and_run(home, f"go get {MODULE}@v0.5.0", GOPROXY=(home / "proxy").as_uri())
 
 
 @marks.takes(4)
@@ -111,7 +113,7 @@ def test_install_from_a_git_url():
     commands = """
         git config --global url."$URL".insteadOf https://git.example/baton
         export GOPRIVATE=git.example
-        go mod edit -replace baton.example/baton=git.example/baton.git/client/go@main
+        go mod edit -replace baton.example/baton=git.example/baton.git/client/go@HEAD
         go mod tidy
     """
     # Go chooses among the allowed protocols before git rewrites the URL.

@@ -92,7 +92,7 @@ def check_nestjs(project):
 
 @marks.takes(4)
 def test_install_from_a_git_url():
-    """npm cannot install a subdirectory of a repository, so a git dependency needs a tag of its own."""
+    """npm cannot install a subdirectory of a repository, so the package is packed from a clone."""
     repository = pathlib.Path(harness.ROOT, unique("baton"))
     shutil.copytree(PACKAGE, repository / "client/node")
     shell(repository, "git init -q && git add . && git commit -qm baton")
@@ -100,15 +100,9 @@ def test_install_from_a_git_url():
         CLONE=$(mktemp -d); git clone --depth 1 "$URL" "$CLONE"
         npm install "./$(npm pack --silent "$CLONE/client/node")"; rm -rf "$CLONE"
     """
-    tagged = """
-        CLONE=$(mktemp -d); git clone --depth 1 "$URL" "$CLONE"
-        git -C "$CLONE" push origin "$(git -C "$CLONE" commit-tree -m baton-lock HEAD:client/node):refs/tags/node-v0.4.0"; rm -rf "$CLONE"
-        npm install "git+$URL#node-v0.4.0"
-    """
-    for commands in (packed, tagged):
-        project = new_project()
-        shell(project, commands, URL=repository.as_uri())
-        run_a_job(project, "module", "import { Baton } from 'baton-lock'")
+    project = new_project()
+    shell(project, packed, URL=repository.as_uri())
+    run_a_job(project, "module", "import { Baton } from 'baton-lock'")
 
 
 @marks.takes(8)

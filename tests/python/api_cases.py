@@ -356,6 +356,20 @@ class Scheduler(Case):
         self.assertEqual(declarers(), {"kept": [client._config.holder], "shared": ["another-host"]})
         client.withdraw(self.name + "removed")  # a second time is no error
 
+    def test_each_host_waits_for_its_turn_and_leaves_when_the_job_is_removed(self) -> None:
+        from baton_client.apscheduler import ThreadPoolExecutor
+
+        host = baton_client.Client(holder="db-1", timeout=60)
+        self.scheduler.add_executor(ThreadPoolExecutor(host, prefix="p.", each_host=baton_client.EachHost(group=self.name)), "each")
+        member = f"p.{self.name}@db-1"
+        with client.lock(f"other-{self.name}", each_host=baton_client.EachHost(group=f"p.{self.name}")):
+            names = self.overdue(coalesce=True, executor="each")
+            self.until(lambda: api("GET", f"/locks/{member}")["waiting"] == 1)
+            self.assertEqual(api("GET", f"/schedules/{member}/timetable")["constraints"]["job"], f"p.{self.name}")
+        self.assertEqual(self.events.get(timeout=60).retval, names[2])
+        self.scheduler.remove_job(self.name)
+        self.until(lambda: not api("GET", f"/timetables?prefix={member}")["timetables"])
+
 
 class Celery(Case):
     """`apply` runs a task and its retries in this process."""

@@ -29,6 +29,6 @@ def recipe(file: str) -> str:
 
 def run(home, *command, **env):
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("BATON_", "PYTHON", "GIT_"))}
-    done = subprocess.run(command, cwd=home, env={**inherited, **env}, capture_output=True, text=True, timeout=120, check=False)
+    done = subprocess.run(command, cwd=home, env={**inherited, "BATON_CLIENT_CONFIG": "/dev/null", **env}, capture_output=True, text=True, timeout=120, check=False)
     harness.equal(done.returncode, 0, f"{command}: {done.stdout}{done.stderr}")
     return done.stdout

@@ -3,6 +3,7 @@
 // or calls exit.
 #include <baton/themisdb.hpp>
 
+#include <future>
 #include <jansson.h>
 #include <sys/wait.h>
 
@@ -104,6 +105,11 @@ baton::themisdb::Options optionsOf(const Input &config)
     options.estimateMs = [&config](const baton::themisdb::Schedule &schedule) {
         return config.number(("estimate_ms of " + schedule.tenant + " " + schedule.name).c_str());
     };
+    options.eachHost = [&config](const baton::themisdb::Schedule &schedule) {
+        baton::themisdb::EachHost each;
+        each.group = config.text("group");
+        return schedule.name == config.text("each_host") ? std::optional(each) : std::nullopt;
+    };
     return options;
 }
 
@@ -116,6 +122,13 @@ void runJob(Orchestrator &orchestrator, const std::string &schedule, const Input
     job.forced = line.flag("forced");
     const std::vector<Orchestrator::Task> tasks(line.number("tasks"),
                                                 orchestrator.taskOf(MaintenanceTaskType::MVCC_CLEANUP));
+    std::future<void> canceller;
+    if (line.flag("next_line_cancels")) {
+        canceller = std::async(std::launch::async, [&orchestrator] {
+            (void)Input();
+            orchestrator.cancelJob(orchestrator.listJobs(true).at(0).id);
+        });
+    }
     const auto began = std::chrono::steady_clock::now();
     const auto state = orchestrator.execute(job, !line.flag("outside_window"), tasks);
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;

@@ -9,6 +9,7 @@ import harness
 import ledger
 import marks
 from call import Process
+from clients import wait_waiting
 from fixtures import FaultyProxy, closed_url, outcomes, revoke, runs, shared_node, url
 from harness import check, equal, unique, wait_for
 from strangers import NameServer, WebServer
@@ -85,6 +86,42 @@ def test_three_nodes_run_a_firing_once():
             database.run("skipped", PLANNED + second)
             equal(database.peers()[-1], "(none: occurrence_done)", "the reason")
     equal(ledger.verdict(shared_node(), schedule, ledger.name(PLANNED)), ("succeeded", None), "the ledger")
+
+
+@marks.takes(4)
+def test_each_host_runs_in_turn_and_waits_through_a_halt() -> None:
+    node, (name, job) = shared_node(), new_schedule()
+    config = {"each_host": name, "group": f"ring {name}", "ttl_ms": 0}
+    with Database(name, "db-a", **config) as a, Database(name, "db-b", **config) as b, Database(name, "db-c", **config) as c:
+        a.fire()
+        token = a.wait("task")["token"]
+        (held,) = node.status(f"{job}@db-a").json["holders"]
+        equal((held["token"], held["ttl_ms"]), (token, 60000), "the lock")
+        equal(node.request("GET", f"/schedules/{job}@db-a/timetable").json["constraints"]["group"], f"themisdb:ring~20{name}", "the group")
+        b.fire(tasks=0, next_line_cancels=True)
+        wait_waiting(node, f"{job}@db-b", 1)
+        b.send()
+        b.ends("skipped")
+        b.fire(tasks=0)
+        wait_waiting(node, f"{job}@db-b", 1)
+        c.run("skipped", forced=True)
+        a.send(error="disk full")
+        a.ends("failed")
+        c.run("skipped", PLANNED + ledger.DAY_S - 2.5)  # its window ends
+        equal(c.peers(), ["(none: blocked by parallel)", "(none: blocked by halt)"], "the reasons")
+        equal(len(b.seen("job")), 1, "jobs that have ended during the halt")
+        equal(node.request("DELETE", f"/schedules/{job}/halt").status, 200, "the end of the halt")
+        b.ends("succeeded")
+        c.run("succeeded")
+        c.run("skipped")
+    equal([outcomes(node, f"{job}@db-{host}") for host in "abc"], [["failed"], ["succeeded"], ["succeeded"]], "runs")
+
+
+def test_each_host_needs_a_node_id_that_fits() -> None:
+    name = unique("vacuum")
+    with Database(name, "db/1", each_host=name) as database:
+        database.run("skipped")
+    check(any("db/1" in line for line in database.logged("error")), str(database))
 
 
 def test_locks_are_named_by_tenant_and_name():

@@ -1,7 +1,7 @@
 "use strict";
 
 const { randomUUID } = require("node:crypto");
-const { now } = require("./clock.js");
+const { backoffMs, now, sleep } = require("./clock.js");
 const { DeniedError, InvalidError, LockLostError, UnavailableError } = require("./errors.js");
 const { call } = require("./failover.js");
 const { Lease } = require("./lease.js");
@@ -11,6 +11,8 @@ const SKIPS = ["lock_held", "occurrence_done", "attempts_exhausted", "outside_wi
 const MAX_UNUSED_GRANTS = 3;
 /** For so long after its planned instant, a firing waits for another run's lock. */
 const ON_TIME_MS = 60_000;
+/** A shorter wait isn't worth another request. */
+const LEAST_WAIT_MS = 50;
 /** Takes the place of the response to an acquire that is too late to be sent. */
 const WINDOW_CLOSED = { status: 409, body: { code: "outside_window", detail: "the firing's window has closed" }, sentAt: 0 };
 
@@ -49,6 +51,11 @@ function canTakeOver(refusal) {
  */
 function isBlocked(refusal) {
     return refusal.same_occurrence === false && refusal.standby !== false;
+}
+
+/** @param {any} refusal */
+function mayGetTurn(refusal) {
+    return ["lock_held", "group_full", "cooling_down"].includes(refusal.code) || ["halt", "host_down"].includes(refusal.blocked_by);
 }
 
 /**
@@ -90,15 +97,15 @@ function warningsOf(request, { status, body }) {
 class Acquisition {
     /**
      * @param {import("./http.js").Connections} connections
-     * @param {string} id
+     * @param {{id: string, name: string}} job
      * @param {import("../index").LockOptions} options
      * @param {Scheduler} scheduler
      */
-    constructor(connections, id, options, { timetableIsOptional, nextFiring }) {
+    constructor(connections, { id, name }, options, { timetableIsOptional, nextFiring }) {
         this.connections = connections;
         this.log = connections.config.log;
         this.id = id;
-        this.body = acquireBody(connections.config.holder, options);
+        this.body = acquireBody(name, connections.config.holder, options);
         this.options = options;
         this.timetableIsOptional = timetableIsOptional;
         this.waitUntil = now() + (options.waitMs ?? 0);
@@ -120,8 +127,7 @@ class Acquisition {
      * By `now()`, or Infinity if it is unknown. For a host that is early, the service's next firing is its own.
      * @param {number | undefined} nextFiringMs
      */
-    windowEnd(nextFiringMs) {
-        const { plannedMs, options: { windowMs } } = this;
+    windowEnd(nextFiringMs, plannedMs = this.plannedMs, windowMs = this.options.windowMs) {
         if (plannedMs && windowMs) {
             return monotonicOf(plannedMs + windowMs);
         }
@@ -138,15 +144,20 @@ class Acquisition {
         if (this.closesAt !== Infinity || !(this.plannedMs || this.body.occurrence === FIRING)) {
             return;
         }
+        const timetable = await this.readTimetable();
+        if (this.body.occurrence === FIRING) {
+            this.plannedMs = instantOf(timetable?.last_firing?.planned_at);
+        } else if (this.plannedMs && this.beganMs >= this.plannedMs + leastGapMs(timetable)) {
+            this.plannedMs = undefined; // It may be a backfill.
+        }
+        this.closesAt = this.windowEnd(instantOf(timetable?.next_at));
+    }
+
+    async readTimetable() {
         const { signal } = this.options;
         const response = await call(this.connections, { method: "GET", path: `/schedules/${this.id}/timetable`, signal }).catch(() => undefined);
         signal?.throwIfAborted();
-        if (this.body.occurrence === FIRING) {
-            this.plannedMs = instantOf(response?.body.last_firing?.planned_at);
-        } else if (this.plannedMs && this.beganMs >= this.plannedMs + leastGapMs(response?.body)) {
-            this.plannedMs = undefined; // It may be a backfill.
-        }
-        this.closesAt = this.windowEnd(instantOf(response?.body.next_at));
+        return response?.body;
     }
 
     /**
@@ -207,14 +218,67 @@ class Acquisition {
         return undefined;
     }
 
-    async send() {
-        const waitUntil = Math.min(this.waitUntil, this.closesAt);
+    send() {
+        return this.body.constraints ? this.awaitTurn() : this.sendUntil(this.waitUntil);
+    }
+
+    /** Asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled. */
+    async awaitTurn() {
+        let response = await this.sendUntil(now()); // The end of the window may still be unknown.
+        for (let polls = 0; mayGetTurn(response.body); polls++) {
+            const deadline = await this.turnDeadline();
+            // With same_occurrence, another process of this host has the turn.
+            const until = Math.min(Math.max(response.body.same_occurrence ? 0 : deadline, this.waitUntil), this.closesAt);
+            if (polls > 0) {
+                await sleep(Math.min(2.5 * backoffMs(polls), (until - now()) / 2), this.options.signal);
+            }
+            if (until - now() < LEAST_WAIT_MS) {
+                break;
+            }
+            const latest = await this.sendUntil(Math.min(until, now() + MAX_WAIT_MS));
+            if (latest.body.code === "outside_window") {
+                break; // The refusal before it says why the turn didn't come.
+            }
+            response = latest;
+        }
+        return response;
+    }
+
+    /** The end of the firing's window, or 0 if none applies. Also names the firing, so that a later request cannot get the next one. */
+    async turnDeadline() {
+        if (this.closesAt !== Infinity) {
+            return this.closesAt;
+        }
+        if (!this.body.timetable) {
+            return 0;
+        }
+        const timetable = await this.readTimetable();
+        const newestMs = instantOf(timetable?.last_firing?.occurrence) ?? 0;
+        if (this.body.occurrence === FIRING && newestMs && timetable.last_firing.state === "open") {
+            this.body.occurrence = timetable.last_firing.occurrence;
+        }
+        const plannedMs = instantOf(this.body.occurrence) ?? 0;
+        const end = this.windowEnd(instantOf(timetable?.next_at), plannedMs, timetable?.window_ms ?? undefined);
+        if (this.body.occurrence !== FIRING && (!plannedMs || plannedMs < newestMs || end <= monotonicOf(this.beganMs))) {
+            return 0; // a backfill
+        }
+        this.closesAt = end;
+        // The end is unknown for a host that is early, so look again soon.
+        return end === Infinity ? Math.min(now() + 1000, monotonicOf(this.beganMs) + MAX_WAIT_MS) : end;
+    }
+
+    /** @param {number} until */
+    async sendUntil(until) {
+        const waitUntil = Math.min(until, this.closesAt);
         const request = { method: "POST", path: `/locks/${this.id}`, key: randomUUID(), waitUntil, repeatUntil: this.closesAt, signal: this.options.signal };
         /** @type {(body: object) => Promise<import("./http.js").Response>} */
         const post = async (body) => (now() < this.closesAt ? call(this.connections, { ...request, body }) : WINDOW_CLOSED);
         let body = { ...this.body, standby: (this.mayStandBy && waitUntil > now()) || undefined };
         let response = await post(body);
         if (response.body.code === "unknown_field") {
+            if (body.constraints) {
+                throw new InvalidError("eachHost needs cluster feature version 5: upgrade all nodes of the service", "unknown_field");
+            }
             if (body.occurrence === FIRING) {
                 throw new InvalidError("cron needs batond 0.4.0: upgrade all nodes, or set occurrence", "no_timetable");
             }
@@ -259,7 +323,7 @@ class Acquisition {
         const holder = problem.code === "lock_held" ? problem.holder : null;
         const detail = holder ? `lock held by peer ${holder}` : detailOf(problem);
         this.log("debug", `schedule ${this.id} skipped — ${detail}`);
-        return { ran: false, code: problem.code, holder, detail };
+        return { ran: false, code: problem.code, holder, detail, ...(problem.blocked_by && { blockedBy: problem.blocked_by }) };
     }
 }
 

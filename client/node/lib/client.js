@@ -10,7 +10,8 @@ const { call } = require("./failover.js");
 const { Connections } = require("./http.js");
 const { Keeper } = require("./keeper.js");
 const { Lease } = require("./lease.js");
-const { escapeName } = require("./request.js");
+const { lastLines } = require("./output.js");
+const { scheduleIdOf } = require("./request.js");
 
 /**
  * @typedef {import("../index").Lock} Lock
@@ -27,14 +28,18 @@ const configs = new WeakMap();
  * A function that was told to stop may have returned early, so it never counts as a success.
  * @param {Settled} settled
  * @param {AbortSignal | undefined} aborted
+ * @param {boolean | undefined} reportOutput
  * @returns {import("./lease.js").Ending}
  */
-function endingOf(settled, aborted) {
+function endingOf(settled, aborted, reportOutput) {
     if ("error" in settled && settled.error instanceof NotStarted) {
         return { outcome: "abandoned" };
     }
     if (aborted) {
         return { outcome: "failed", reason: "interrupted", message: messageOf(aborted.reason) };
+    }
+    if ("error" in settled && reportOutput) {
+        return { outcome: "failed", output: lastLines(settled.error) };
     }
     return "error" in settled ? { outcome: "failed", message: messageOf(settled.error) } : { outcome: "succeeded" };
 }
@@ -42,9 +47,9 @@ function endingOf(settled, aborted) {
 /**
  * @param {Lease} lease
  * @param {(lock: Lock) => unknown} fn
- * @param {AbortSignal | undefined} callerSignal
+ * @param {LockOptions} options
  */
-async function runUnder(lease, fn, callerSignal) {
+async function runUnder(lease, fn, { signal: callerSignal, reportOutput }) {
     const keeper = new Keeper(lease);
     const { signal } = keeper;
     if (callerSignal?.aborted || signal.aborted) {
@@ -61,7 +66,7 @@ async function runUnder(lease, fn, callerSignal) {
     callerSignal?.removeEventListener("abort", forward);
     const overran = now() >= lease.deadline;
     const cancelled = await keeper.stop();
-    const revoked = await lease.report(endingOf(settled, cancelled ? signal : undefined), callerSignal);
+    const revoked = await lease.report(endingOf(settled, cancelled ? signal : undefined, reportOutput), callerSignal);
 
     const lost = signal.reason instanceof LockLostError ? signal.reason : (revoked || overran) && lease.lost(revoked ? "revoked" : "deadline");
     if (lost) {
@@ -95,10 +100,10 @@ async function guard(baton, name, options, fn, scheduler = {}) {
         throw new InvalidError(config ? "withLock needs a function to run" : "expected an instance of Baton");
     }
     checkNotGenerator(fn);
-    const id = escapeName(name);
+    const id = scheduleIdOf(name, config.holder, options);
     const connections = new Connections(config);
     try {
-        const acquired = await new Acquisition(connections, id, options, scheduler).run().catch((error) => {
+        const acquired = await new Acquisition(connections, { id, name }, options, scheduler).run().catch((error) => {
             if (error instanceof InvalidError && error.endpointError) {
                 config.log("error", `schedule ${id} cannot run: ${error.message}`);
             } else if (error instanceof UnavailableError) {
@@ -106,7 +111,7 @@ async function guard(baton, name, options, fn, scheduler = {}) {
             }
             throw error;
         });
-        return acquired instanceof Lease ? { ran: true, value: await runUnder(acquired, fn, options.signal) } : acquired;
+        return acquired instanceof Lease ? { ran: true, value: await runUnder(acquired, fn, options) } : acquired;
     } finally {
         connections.close();
     }
@@ -127,10 +132,14 @@ class Baton {
         return typeof options === "function" && fn === undefined ? guard(this, name, {}, options) : guard(this, name, options, fn);
     }
 
-    /** @param {string} name */
-    async withdraw(name) {
+    /**
+     * @param {string} name
+     * @param {LockOptions} [options]
+     */
+    async withdraw(name, options) {
         const config = /** @type {import("./config.js").Config} */ (configs.get(this));
-        const path = `/schedules/${escapeName(name)}/timetable?holder=${encodeURIComponent(config.holder)}`;
+        const id = scheduleIdOf(name, config.holder, { eachHost: options?.eachHost });
+        const path = `/schedules/${id}/timetable?holder=${encodeURIComponent(config.holder)}`;
         const connections = new Connections(config);
         const response = await call(connections, { method: "DELETE", path }).finally(() => connections.close());
         if (response.status >= 300 && response.body.code !== "not_found") {

@@ -5,14 +5,14 @@
 const { now, sleep } = require("./clock.js");
 const { InvalidError, LockLostError, UnavailableError, messageOf, withoutControls } = require("./errors.js");
 const { call } = require("./failover.js");
+const { MAX_MESSAGE_BYTES } = require("./output.js");
 
 const DRIFT = 0.999;
-const MAX_MESSAGE_BYTES = 1024;
 const MAX_CANCELLED_REPORT_MS = 300_000;
 /** A success that is reported late still prevents another attempt. */
 const SUCCESS_OVERTIME_MS = 60_000;
 
-/** @typedef {{outcome: "succeeded" | "failed" | "abandoned", reason?: string, message?: string}} Ending */
+/** @typedef {{outcome: "succeeded" | "failed" | "abandoned", reason?: string, message?: string, output?: string}} Ending */
 
 /** @param {string} text */
 function truncate(text) {
@@ -119,9 +119,10 @@ class Lease {
      * @param {Ending} ending
      * @param {number} timeoutMs
      */
-    async release({ outcome, reason, message }, timeoutMs) {
+    async release({ outcome, reason, message, output }, timeoutMs) {
         const path = `${this.path}?token=${this.token}&outcome=${outcome}`;
-        const details = (reason ? `&reason=${reason}` : "") + (message ? `&message=${encodeURIComponent(truncate(message))}` : "");
+        const text = output ?? truncate(message ?? "");
+        const details = (reason ? `&reason=${reason}` : "") + (text ? `&message=${encodeURIComponent(text)}` : "");
         const response = await call(this.connections, { method: "DELETE", path: path + details, timeoutMs });
         // 0.3.0 accepts only the outcome, and a proxy may limit the URL's length.
         return details && [400, 414].includes(response.status) ? call(this.connections, { method: "DELETE", path, timeoutMs }) : response;

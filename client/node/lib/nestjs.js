@@ -15,6 +15,7 @@ const { zoneOf } = require("./zone.js");
  * A guarded method.
  * @typedef {object} Job
  * @property {string} name
+ * @property {LockOptions} options
  * @property {(key: string) => any} read returns the method's metadata
  * @property {import("../index").Baton | undefined} baton the client that it was given, or else the one that it used last
  * @property {Set<Promise<unknown>>} unfinished the calls that may still send its timetable
@@ -100,7 +101,7 @@ function Locked(name, { baton, ...options } = {}) {
         /** @type {Job["read"]} */
         const read = (what) => metadata.getMetadata?.(what, Reflect.get(prototype, key) ?? guarded) ?? metadata.getMetadata?.(what, guarded);
         /** @type {Job} */
-        const job = { name, read, baton, unfinished: new Set() };
+        const job = { name, options, read, baton, unfinished: new Set() };
         jobs.push(job);
         /**
          * @this {object}
@@ -133,7 +134,7 @@ function watch(registry, injected) {
         const withdraw = async (/** @type {Job} */ job) => {
             await Promise.allSettled(job.unfinished);
             if (registries.has(registry) && !registry.doesExist(type, job.read("SCHEDULER_NAME"))) {
-                await withdrawRemoved(job.baton ?? injected ?? (defaultClient ??= new Baton()), job.name);
+                await withdrawRemoved(job.baton ?? injected ?? (defaultClient ??= new Baton()), job.name, job.options);
             }
         };
         const remove = registry[method];

@@ -167,7 +167,7 @@ class RunCoordinator {
         await Promise.allSettled(this.#unfinished.get(task) ?? []);
         const identify = (/** @type {any} */ other) => JSON.stringify([other.name, other.getPattern(), other.timeMatcher.timezone]);
         if (!this.#tasks().some((other) => identify(other) === identify(task))) {
-            await withdrawRemoved(this.#baton, task.name);
+            await withdrawRemoved(this.#baton, task.name, this.#options);
         }
     }
 

@@ -6,7 +6,7 @@ const fs = require("node:fs");
 const { checkInteger, checkKeys } = require("./config.js");
 const { InvalidError } = require("./errors.js");
 
-const OPTIONS = ["ttlMs", "waitMs", "cron", "timezone", "attempts", "windowMs", "retryDelayMs", "standby", "occurrence", "signal"];
+const OPTIONS = ["ttlMs", "waitMs", "cron", "timezone", "attempts", "windowMs", "retryDelayMs", "standby", "occurrence", "signal", "reportOutput", "eachHost"];
 const FIRING = "@firing";
 const MAX_WAIT_MS = 3_600_000;
 
@@ -23,9 +23,45 @@ function escapeName(name) {
     return id;
 }
 
+/**
+ * The id under which this host runs the job.
+ * @param {string} name
+ * @param {string} holder
+ * @param {import("../index").LockOptions} options
+ */
+function scheduleIdOf(name, holder, options) {
+    checkOptions(options);
+    const id = options.eachHost ? `${escapeName(name)}@${holder}` : escapeName(name);
+    if (!/^[A-Za-z0-9._:@~-]{1,256}$/.test(id)) {
+        throw new InvalidError(`holder "${holder}" doesn't fit into the id JOB@HOLDER (at most 256 of A-Z a-z 0-9 . _ : @ ~ -): set holder or BATON_HOLDER`);
+    }
+    return id;
+}
+
+/** @param {import("../index").LockOptions["eachHost"]} eachHost */
+function checkEachHost(eachHost = false) {
+    if (typeof eachHost === "boolean") {
+        return;
+    }
+    if (typeof eachHost !== "object" || eachHost === null) {
+        throw new InvalidError("eachHost must be true, false or an object");
+    }
+    checkKeys(eachHost, ["parallel", "pauseMs", "onError", "group"]);
+    const { parallel, pauseMs, onError, group } = eachHost;
+    checkInteger('parallel, unless it is "all",', parallel === "all" ? undefined : parallel, 1, 10_000);
+    checkInteger("pauseMs", pauseMs, 0, 7 * 86_400_000);
+    if (![undefined, "stop", "continue"].includes(onError)) {
+        throw new InvalidError(`onError must be "stop" or "continue", not ${onError}`);
+    }
+    if (group !== undefined && (typeof group !== "string" || group === "")) {
+        throw new InvalidError("group must be a non-empty string");
+    }
+}
+
 /** @param {import("../index").LockOptions} options */
 function checkOptions(options) {
     checkKeys(options, OPTIONS);
+    checkEachHost(options.eachHost);
     checkInteger("ttlMs", options.ttlMs, 1000);
     checkInteger("waitMs", options.waitMs, 0, MAX_WAIT_MS);
     checkInteger("attempts", options.attempts, 1);
@@ -36,8 +72,10 @@ function checkOptions(options) {
             throw new InvalidError(`${key} must be a non-empty string`);
         }
     }
-    if (options.standby !== undefined && typeof options.standby !== "boolean") {
-        throw new InvalidError("standby must be true or false");
+    for (const key of /** @type {const} */ (["standby", "reportOutput"])) {
+        if (options[key] !== undefined && typeof options[key] !== "boolean") {
+            throw new InvalidError(`${key} must be true or false`);
+        }
     }
     if (options.signal !== undefined && typeof options.signal?.throwIfAborted !== "function") {
         throw new InvalidError("signal must be an AbortSignal");
@@ -97,18 +135,31 @@ function instantOf(text) {
 }
 
 /**
+ * @param {string} name
+ * @param {import("../index").LockOptions} options
+ */
+function constraintsOf(name, { eachHost }) {
+    if (!eachHost) {
+        return undefined;
+    }
+    const each = eachHost === true ? {} : eachHost;
+    return { job: escapeName(name), parallel: each.parallel, pause_ms: each.pauseMs, on_error: each.onError, group: each.group && escapeName(each.group) };
+}
+
+/**
+ * @param {string} name
  * @param {string} holder
  * @param {import("../index").LockOptions} options
  */
-function acquireBody(holder, options) {
-    checkOptions(options);
+function acquireBody(name, holder, options) {
     return {
         holder,
         ttl_ms: options.ttlMs ?? 60_000,
         occurrence: occurrenceOf(options),
         timetable: timetableOf(options),
+        constraints: constraintsOf(name, options),
         provisional: /** @type {true | undefined} */ (true),
     };
 }
 
-module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName, hostZone, instantOf };
+module.exports = { FIRING, MAX_WAIT_MS, acquireBody, checkOptions, escapeName, hostZone, instantOf, scheduleIdOf };

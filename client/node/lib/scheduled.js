@@ -11,8 +11,8 @@ const { InvalidError, messageOf } = require("./errors.js");
  * @param {LockOptions} options
  * @returns {LockOptions}
  */
-function withoutTimetable({ ttlMs, waitMs, signal, occurrence }) {
-    return { ttlMs, waitMs, signal, occurrence };
+function withoutTimetable({ ttlMs, waitMs, signal, occurrence, reportOutput, eachHost }) {
+    return { ttlMs, waitMs, signal, occurrence, reportOutput, eachHost };
 }
 
 /**
@@ -54,10 +54,11 @@ async function runScheduled(job, fn, withLock) {
  * Withdraws the timetable of a job that was removed from its scheduler, and logs a failure.
  * @param {import("../index").Baton} baton
  * @param {string} name
+ * @param {LockOptions} options
  */
-async function withdrawRemoved(baton, name) {
+async function withdrawRemoved(baton, name, options) {
     try {
-        await baton.withdraw(name);
+        await baton.withdraw(name, options);
     } catch (error) {
         logOf(baton)("warn", `the timetable of the removed job ${name} wasn't withdrawn, so its firings count as missed: ${messageOf(error)}`);
     }

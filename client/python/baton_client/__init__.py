@@ -4,12 +4,13 @@ from ._client import Client
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, LockLost, Skip, Skipped, Unavailable, UntrustedCertificate
 from ._guard import Guard, current
 from ._lock import Lock
-from ._request import escape
+from ._request import EachHost, escape
 
 __all__ = [
     "AccessDenied",
     "BatonError",
     "Client",
+    "EachHost",
     "EndpointError",
     "Guard",
     "InvalidArgument",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import math
 import secrets
 import time
@@ -10,12 +11,13 @@ from collections.abc import Iterator
 from ._errors import BatonError, InvalidArgument, Skip, Skipped, Unavailable
 from ._exchange import Json, Message, Response, now
 from ._lease import Lease
-from ._request import FIRING, Request, end_before, instant
-from ._session import Session, log
+from ._request import FIRING, MAX_WAIT, Request, end_before, instant
+from ._session import Session, backoff, log
 
 DEFAULT_TTL_MS = 60000
 MAX_UNUSED_GRANTS = 3
 ON_TIME = 60.0  # for so long after its planned instant, a firing waits for another run's lock
+LEAST_WAIT = 0.05  # a shorter wait isn't worth another request
 SKIPS = ("lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down")
 FLAG_WARNINGS = {
     "below_floor": "is rejected because it is older than the service's retained history; it may not have run. Check this host's clock",
@@ -48,6 +50,10 @@ def _is_blocked(refusal: Json) -> bool:
     return refusal.get("same_occurrence") is False and refusal.get("standby") is not False
 
 
+def _may_get_turn(response: Response) -> bool:
+    return response.code in ("lock_held", "group_full", "cooling_down") or response.body.get("blocked_by") in ("halt", "host_down")
+
+
 def _least_gap(timetable: Json) -> float:
     """No two firings are closer. It stands in for the firing after a past instant, which the service does not tell."""
     if timetable.get("every_ms"):
@@ -60,9 +66,18 @@ def _monotonic(wall: float) -> float:
     return now() + wall - time.time()
 
 
+def _window_end(planned: float | None, window: float | None, following: float | None) -> float:
+    """By `now()`, or infinity if it is unknown."""
+    if planned and window:
+        return _monotonic(planned + window)
+    if planned and following and following > planned:  # for a host that is early, the next firing is its own
+        return _monotonic(end_before(planned, following))
+    return math.inf
+
+
 class Acquisition:
     def __init__(self, session: Session, request: Request) -> None:
-        self.session, self.config, self.request = session, session.config, request
+        self.session, self.config, self.request = session, session.config, copy.copy(request)
         self.path = f"/locks/{request.schedule}"
         self.ttl_ms = request.ttl_ms or DEFAULT_TTL_MS
         self.wait_until = now() + request.wait
@@ -122,19 +137,19 @@ class Acquisition:
         """Reads the firing's planned instant and the end of its window from the timetable, unless they are known or do not apply."""
         if self.closes != math.inf or not (self.planned or self.request.occurrence == FIRING):
             return
-        try:
-            timetable = self.session.call(Message("GET", f"/schedules/{self.request.schedule}/timetable"), self.config.timeout).body
-        except BatonError:
+        if not (timetable := self._read_timetable()):
             return
         if self.request.occurrence == FIRING:
             self.planned = instant((timetable.get("last_firing") or {}).get("planned_at"))
         elif self.planned and self.began >= self.planned + _least_gap(timetable):
             self.planned = None  # it may be a backfill
-        following = instant(timetable.get("next_at"))
-        if self.planned and self.request.window:
-            self.closes = _monotonic(self.planned + self.request.window)
-        elif self.planned and following and following > self.planned:  # for a host that is early, the next firing is its own
-            self.closes = _monotonic(end_before(self.planned, following))
+        self.closes = _window_end(self.planned, self.request.window, instant(timetable.get("next_at")))
+
+    def _read_timetable(self) -> Json:
+        try:
+            return self.session.call(Message("GET", f"/schedules/{self.request.schedule}/timetable"), self.config.timeout).body
+        except BatonError:
+            return {}
 
     def _extend_wait(self, until: float) -> bool:
         """Returns whether any time is left to wait."""
@@ -142,27 +157,71 @@ class Acquisition:
         return min(self.wait_until, self.closes) > now()
 
     def _ask(self, key: str) -> Response:
-        response = self._send(key)
+        return self._await_turn(key) if self.request.constraints else self._ask_until(key, self.wait_until)
+
+    def _await_turn(self, key: str) -> Response:
+        """Asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled."""
+        response, polls = self._ask_until(key, now()), 0  # the end of the window may still be unknown
+        while _may_get_turn(response):
+            until = self._turn_deadline()
+            if response.body.get("same_occurrence"):  # another process of this host has the turn
+                until = 0
+            until = min(max(until, self.wait_until), self.closes)
+            poll_at = now() + min(2.5 * backoff(polls), (until - now()) / 2)
+            while polls and now() < poll_at and not self.session.stopped:
+                self.session.sleep(poll_at)
+            if until - now() < LEAST_WAIT:
+                break
+            latest = self._ask_until(key, min(until, now() + MAX_WAIT))
+            if latest.code == "outside_window":  # the refusal before it says why the turn didn't come
+                break
+            response, polls = latest, polls + 1
+        return response
+
+    def _turn_deadline(self) -> float:
+        """The end of the firing's window, or 0 if none applies. Also names the firing, so that a later request cannot get the next one."""
+        if self.closes != math.inf:
+            return self.closes
+        if not self.request.timetable:
+            return 0
+        timetable = self._read_timetable()
+        firing = timetable.get("last_firing") or {}
+        newest = instant(firing.get("occurrence")) or 0
+        if self.request.occurrence == FIRING and newest and firing["state"] == "open":
+            self.request.occurrence = firing["occurrence"]
+        planned = instant(self.request.occurrence)
+        end = _window_end(planned, (timetable.get("window_ms") or 0) / 1000 or self.request.window, instant(timetable.get("next_at")))
+        if self.request.occurrence != FIRING and (not planned or planned < newest or end <= _monotonic(self.began)):
+            return 0  # a backfill
+        if end == math.inf:  # as for a host that is early, so look again soon
+            return min(now() + 1, _monotonic(self.began) + MAX_WAIT)
+        self.closes = end
+        return end
+
+    def _ask_until(self, key: str, until: float) -> Response:
+        response = self._send(key, until)
         if response.code == "unknown_field" and not self.legacy:
+            if self.request.constraints:
+                raise InvalidArgument("each_host needs cluster feature version 5: upgrade all nodes of the service", response.code)
             if self.request.occurrence == FIRING:
                 raise InvalidArgument("cron and every need batond 0.4.0: upgrade all nodes, or pass occurrence", "no_timetable")
             self.legacy = True
-            response = self._send(key)
+            response = self._send(key, until)
         if response.code in ("ttl_too_short", "ttl_too_long") and (self.request.ttl_ms is None or self.request.is_flexible):
             self.ttl_ms = response.body.get("minimum_ms") or response.body["maximum_ms"]
             if self.request.ttl_ms is not None:
                 log.warning("schedule %s: the service refuses the given TTL, so it is %g s", self.request.schedule, self.ttl_ms / 1000)
-            response = self._send(key)
+            response = self._send(key, until)
         return response
 
-    def _send(self, key: str) -> Response:
+    def _send(self, key: str, until: float) -> Response:
         if now() >= self.closes:
             raise self._skipped("outside_window", "the firing's window has closed")
-        wait = max(0, min(self.wait_until, self.closes) - now())
+        wait = max(0, min(until, self.closes) - now())
         body: Json = {"holder": self.config.holder, "ttl_ms": self.ttl_ms, "occurrence": self.request.occurrence}
         if not self.legacy:
             stands_by = self.request.standby and wait > 0
-            body.update(provisional=True, timetable=self.request.timetable, standby=stands_by or None)
+            body.update(provisional=True, timetable=self.request.timetable, standby=stands_by or None, constraints=self.request.constraints)
         message = Message("POST", self.path, {name: value for name, value in body.items() if value is not None}, key, self.closes)
         return self.session.call(message, self.config.timeout, wait, self._is_queued)
 
@@ -188,10 +247,10 @@ class Acquisition:
         if response.code in SKIPS:
             holder = response.body.get("holder") if response.code == "lock_held" else None
             detail = f"lock held by peer {holder}" if holder else response.detail
-            raise self._skipped(str(response.code), detail, holder)
+            raise self._skipped(str(response.code), detail, holder, response.body.get("blocked_by"))
 
-    def _skipped(self, code: str, detail: str, holder: str | None = None) -> Skipped:
-        skip = Skip(self.request.schedule, code, detail, holder)
+    def _skipped(self, code: str, detail: str, holder: str | None = None, blocked_by: str | None = None) -> Skipped:
+        skip = Skip(self.request.schedule, code, detail, holder, blocked_by)
         log.debug("%s", skip)
         return Skipped(skip)
 

@@ -10,7 +10,7 @@ from urllib.parse import quote
 from ._config import Config
 from ._exchange import Message
 from ._guard import Guard
-from ._request import Request, escape, timetable
+from ._request import EachHost, Request, constraints, schedule_id, timetable
 from ._session import Session
 
 
@@ -52,6 +52,8 @@ class Client:
         ttl: float | timedelta | None = None,
         interrupt: bool = False,
         kill: bool = False,
+        report_output: bool = False,
+        each_host: bool | EachHost = False,
     ) -> Guard:
         """Guards a block (`with`, `async with`) or a function (decorator). Durations are seconds or timedelta objects.
 
@@ -72,15 +74,20 @@ class Client:
             ttl: How long the lock outlives a crashed host. Default: 60 s, or what the schedule's policy requires.
             interrupt: Raise LockLost inside synchronous code when it must stop. Only in the main thread.
             kill: Exit the process with code 76 if the code is still running when the lock ends.
+            report_output: Report the last lines of an exception's traceback, with secrets masked, instead of its type and text.
+            each_host: Run each firing on every host in turn, under the schedule NAME@HOLDER. A host waits for its turn until the
+                firing's window ends, or without a timetable for `wait`. Its holder name must be unique and stable.
         """
         table = timetable(cron, every, timezone, attempts=attempts, window=window, retry_delay=retry_delay)
-        return Guard(self._config, Request(name, table, occurrence, ttl=ttl, wait=wait, standby=standby), interrupt, kill)
+        schedule = schedule_id(name, self._config.holder, each_host)
+        request = Request(schedule, table, occurrence, ttl=ttl, wait=wait, standby=standby, constraints=constraints(name, each_host))
+        return Guard(self._config, request, interrupt, kill, report_output)
 
-    def withdraw(self, name: str) -> None:
+    def withdraw(self, name: str, *, each_host: bool | EachHost = False) -> None:
         """Says that this host no longer schedules the job. Once no host does, its firings no longer count as missed.
 
-        Does nothing if this host has not declared a timetable."""
-        path = f"/schedules/{escape(name)}/timetable?holder={quote(self._config.holder, safe='')}"
+        Does nothing if this host has not declared a timetable. With `each_host`, this host leaves the rolling job."""
+        path = f"/schedules/{schedule_id(name, self._config.holder, each_host)}/timetable?holder={quote(self._config.holder, safe='')}"
         session = Session(self._config)
         try:
             response = session.call(Message("DELETE", path), self._config.timeout)

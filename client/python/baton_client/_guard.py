@@ -98,22 +98,24 @@ class _Interrupter:
 class Guard:
     """What `Client.lock` returns. Use it in `with`, in `async with`, or as a decorator."""
 
-    def __init__(self, config: Config, request: Request, interrupt: bool, kill: bool) -> None:
+    def __init__(self, config: Config, request: Request, interrupt: bool, kill: bool, report_output: bool = False) -> None:
         self._config, self._request, self._interrupt, self._kill = config, request, interrupt, kill
+        self._report_output = report_output
         self._in_use = threading.Lock()
         self._interrupter: _Interrupter | None = None
         self._task: asyncio.Task[Any] | None = None
         self._cancelled_task = False
 
     def _copy(self) -> Guard:
-        return Guard(self._config, self._request, self._interrupt, self._kill)
+        return Guard(self._config, self._request, self._interrupt, self._kill, self._report_output)
 
     def _claim(self) -> None:
         if not self._in_use.acquire(blocking=False):
             raise RuntimeError("this guard is in use: call client.lock() for each `with`")
 
     def _acquire(self, session: Session, delivery: Delivery | None) -> Lock:
-        return Lock(delivery.acquire(session, self._request) if delivery else Acquisition(session, self._request).run(), self._kill)
+        lease = delivery.acquire(session, self._request) if delivery else Acquisition(session, self._request).run()
+        return Lock(lease, self._kill, self._report_output)
 
     def _begin(self, lock: Lock) -> Lock:
         self._lock, self._outer = lock, _current.get()

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from ._errors import BatonError, LockLost
 from ._exchange import now
 from ._lease import Lease, describe, run_outcome
+from ._output import last_lines
 from ._session import MAX_SLEEP, Session, backoff, log
 
 POLL_INTERVAL = 0.5  # for revocations
@@ -26,13 +27,13 @@ REASONS = {
 class Lock:
     """The lock under which a function runs. Its public members may be used from any thread."""
 
-    def __init__(self, lease: Lease, kill: bool) -> None:
+    def __init__(self, lease: Lease, kill: bool, report_output: bool = False) -> None:
         self.schedule: str = lease.schedule
         self.holder: str = lease.config.holder
         self.token: int = lease.token  # the fencing token
         self.occurrence: str | None = lease.grant.get("occurrence")
         self.attempt: int | None = lease.grant.get("attempt")
-        self._lease, self._kill = lease, kill
+        self._lease, self._kill, self._report_output = lease, kill, report_output
         self._pid = os.getpid()
         self._reason: str | None = None
         self._noticed = False  # the function was told to stop, so a normal return doesn't mean that its work is complete
@@ -196,7 +197,8 @@ class Lock:
             fields = {"outcome": "succeeded"}
             until += SUCCESS_OVERTIME if self._lease.grant.get("attempts_left") else 0
         else:
-            fields = {"outcome": "failed", "message": describe(error), **({"reason": "interrupted"} if interrupted else {})}
+            message = last_lines(error) if self._report_output and error.__traceback__ else describe(error)
+            fields = {"outcome": "failed", "message": message, **({"reason": "interrupted"} if interrupted else {})}
         response = self._lease.release(fields, self._lease.config.timeout, until)
         if response is not None and run_outcome(response) == "revoked":
             self._reason, lost = "revoked", True

@@ -8,8 +8,10 @@ import os
 import re
 import time
 import zoneinfo
+from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone, tzinfo
 from pathlib import Path
+from typing import Literal
 
 from ._config import seconds
 from ._errors import InvalidArgument
@@ -32,6 +34,52 @@ def escape(name: str) -> str:
     if not name or len(escaped) > 256:
         raise InvalidArgument(f"name {name[:300]!r}: expected 1 to 256 characters after escaping")
     return escaped
+
+
+@dataclass(frozen=True)
+class EachHost:
+    """How the hosts of a rolling job take turns. `each_host=True` stands for the defaults.
+
+    Args:
+        parallel: How many hosts run at a time.
+        pause: The time for a host to settle before its slot goes to the next.
+        on_error: With "stop", a failed or lost attempt halts the other hosts. That is the default unless `parallel` is "all".
+        group: Jobs of one group share its slots, pause and halt. It is escaped like a job's name.
+    """
+
+    parallel: int | Literal["all"] = 1
+    pause: float | timedelta = 0
+    on_error: Literal["stop", "continue"] | None = None
+    group: str | None = None
+
+    def __post_init__(self) -> None:
+        if self.parallel != "all" and not (type(self.parallel) is int and 1 <= self.parallel <= 10000):
+            raise InvalidArgument(f'parallel: expected 1 to 10000 or "all", got {self.parallel!r}')
+        if seconds("pause", self.pause) > 7 * 86400:
+            raise InvalidArgument(f"pause: expected at most 7 days, got {self.pause!r}")
+        if self.on_error not in (None, "stop", "continue"):
+            raise InvalidArgument(f'on_error: expected "stop" or "continue", got {self.on_error!r}')
+        if self.group is not None and not (isinstance(self.group, str) and self.group):
+            raise InvalidArgument(f"group: expected a name, got {self.group!r}")
+
+
+def constraints(name: str, each_host: bool | EachHost) -> Json | None:
+    if each_host is False:
+        return None
+    each = EachHost() if each_host is True else each_host
+    if not isinstance(each, EachHost):
+        raise InvalidArgument(f"each_host: expected True, False or an EachHost, got {each_host!r}")
+    fields: Json = {"job": escape(name), "parallel": each.parallel, "pause_ms": round(seconds("pause", each.pause) * 1000)}
+    fields.update(on_error=each.on_error, group=each.group and escape(each.group))
+    return {field: value for field, value in fields.items() if value is not None}
+
+
+def schedule_id(name: str, holder: str, each_host: bool | EachHost) -> str:
+    """The id under which this host runs the job."""
+    schedule = f"{escape(name)}@{holder}" if each_host else escape(name)
+    if not re.fullmatch(r"[A-Za-z0-9._:@~-]{1,256}", schedule):
+        raise InvalidArgument(f"holder {holder!r} doesn't fit into the id JOB@HOLDER (at most 256 of A-Z a-z 0-9 . _ : @ ~ -): set holder or BATON_HOLDER")
+    return schedule
 
 
 def zone_name(zone: str | tzinfo) -> str:
@@ -119,15 +167,17 @@ def end_before(planned: float, following: float) -> float:
 class Request:
     def __init__(
         self,
-        name: str,
+        schedule: str,
         timetable: Json | None,
         occurrence: str | datetime | None,
         *,
         ttl: float | timedelta | None,
         wait: float | timedelta,
         standby: bool | None,
+        constraints: Json | None,
     ) -> None:
-        self.schedule = escape(name)
+        self.schedule = schedule
+        self.constraints = constraints
         self.timetable = timetable
         self.occurrence = _occurrence(occurrence) if occurrence is not None else FIRING if timetable else None
         self.ttl_ms = None if ttl is None else round(seconds("ttl", ttl) * 1000)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
+import dataclasses
 import functools
 import logging
 import re
@@ -25,7 +26,7 @@ from apscheduler.util import iscoroutinefunction_partial
 from . import _triggers
 from ._client import Client
 from ._errors import BatonError, InvalidArgument, Skip, Unavailable
-from ._request import end_before, escape
+from ._request import MAX_WAIT, EachHost, end_before
 
 __all__ = ["AsyncIOExecutor", "JobRefused", "ThreadPoolExecutor"]
 
@@ -56,14 +57,19 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         retry_delay: float | timedelta | None = None,
         ttl: float | timedelta | None = None,
         kill: bool = False,
+        report_output: bool = False,
+        each_host: bool | EachHost = False,
     ) -> None:
-        """`prefix` goes before each job id. With `timetables`, triggers are declared to the service, which records missed firings.
+        """`prefix` goes before each job id and the group. With `timetables`, triggers are declared to the service, which records missed firings.
 
         The other options are those of `Client.lock`. `attempts` and `retry_delay` need a trigger that can be declared.
         `ttl` is for all jobs, so a schedule's policy overrides it."""
         super().__init__()
         self._client = client or Client()
-        self._guard = functools.partial(self._client.lock, ttl=ttl, kill=kill)
+        if isinstance(each_host, EachHost) and each_host.group:
+            each_host = dataclasses.replace(each_host, group=prefix + each_host.group)
+        self._each_host = each_host
+        self._guard = functools.partial(self._client.lock, ttl=ttl, kill=kill, report_output=report_output, each_host=each_host)
         self._guard(prefix + "x", every=1, attempts=attempts, retry_delay=retry_delay)  # rejects bad options now
         self._prefix, self._timetables, self._attempts, self._retry_delay = prefix, timetables, attempts, retry_delay
         self._max_workers = max_workers
@@ -106,7 +112,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         if ((self._attempts or 1) > 1 or self._retry_delay) and not self._timetable(job):
             raise _refusal(job, "attempts and retry_delay need a trigger that can be declared as a timetable. Use a plain cron trigger")
         try:
-            escape(self._prefix + job.id)
+            self._guard(self._prefix + job.id)
         except InvalidArgument as error:
             raise _refusal(job, f"{error}. Shorten its id") from None
 
@@ -149,7 +155,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
             try:
                 if outage:  # one timeout is enough
                     raise outage
-                self._client.withdraw(name)
+                self._client.withdraw(name, each_host=self._each_host)
             except BatonError as error:
                 outage = error if isinstance(error, Unavailable) else None
                 self._logger.warning('The timetable of "%s" was not withdrawn, so its firings may count as missed: %s', name, error)
@@ -164,7 +170,9 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
             timetable.update(attempts=self._attempts, retry_delay=self._retry_delay)
         guard = self._guard(self._prefix + job.id, occurrence=_triggers.occurrence(job.trigger, planned), **timetable)
         guard._request.is_flexible = True
-        if timetable and (following := _triggers.next_firing(job.trigger, planned)):
+        if self._each_host and not timetable:
+            guard._request.wait = MAX_WAIT  # for a trigger without a next firing
+        if (timetable or self._each_host) and (following := _triggers.next_firing(job.trigger, planned)):
             guard._request.window_end = end_before(planned.timestamp(), following.timestamp())
         return functools.partial(guard(job.func), *job.args, **job.kwargs)
 

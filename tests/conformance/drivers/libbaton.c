@@ -90,6 +90,14 @@ static enum baton_status acquire(struct baton *client, const json_t *call, struc
         request.timetable = &timetable;
         request.occurrence = request.occurrence != NULL ? request.occurrence : BATON_FIRING;
     }
+    const json_t *each = json_object_get(call, "each_host");
+    const struct baton_constraints constraints = {.parallel = text(each, "parallel") != NULL ? BATON_PARALLEL_ALL
+                                                                                             : number(each, "parallel"),
+                                                  .pause_ms = number(each, "pause_ms"),
+                                                  .on_error = text(each, "on_error"),
+                                                  .group = text(each, "group")};
+    request.flags = each != NULL ? BATON_EACH_HOST : 0;
+    request.constraints = json_object_size(each) > 0 ? &constraints : NULL;
     enum baton_status status = baton_escape_name(text(call, "name"), schedule, result);
     return status == BATON_OK ? baton_acquire(client, &request, lock, result) : status;
 }
@@ -109,8 +117,9 @@ int main(void)
     if (baton_open(&options, &client, &result) == BATON_OK && acquire(client, call, &lock, &result) == BATON_OK) {
         run(lock);
     } else {
-        emit(json_pack("{ss ss ss ss ss ss}", "event", "result", "result", classify(&result), "code", result.code,
-                       "holder", result.holder, "message", result.text, "endpoint_error", result.endpoint_error));
+        emit(json_pack("{ss ss ss ss ss ss ss}", "event", "result", "result", classify(&result), "code", result.code,
+                       "holder", result.holder, "message", result.text, "endpoint_error", result.endpoint_error,
+                       "blocked_by", result.blocked_by));
     }
     baton_close(client);
     json_decref(call);

@@ -27,9 +27,11 @@ async function run(call) {
         timeoutMs: call.timeout_ms,
         logger: { debug: log("debug"), warn: log("warning"), error: log("error") },
     });
-    const { ttl_ms: ttlMs, wait_ms: waitMs, window_ms: windowMs, occurrence, cron, timezone, attempts, standby } = call;
-    const result = await baton.withLock(call.name, { ttlMs, waitMs, windowMs, occurrence, cron, timezone, attempts, standby }, job);
-    return result.ran ? { result: "ran" } : { result: "skipped", code: result.code, holder: result.holder };
+    const { ttl_ms: ttlMs, wait_ms: waitMs, window_ms: windowMs, occurrence, cron, timezone, attempts, standby, report_output: reportOutput } = call;
+    const { pause_ms: pauseMs, on_error: onError, ...each } = call.each_host ?? {};
+    const eachHost = call.each_host && (Object.keys(call.each_host).length === 0 || { ...each, pauseMs, onError });
+    const result = await baton.withLock(call.name, { ttlMs, waitMs, windowMs, occurrence, cron, timezone, attempts, standby, reportOutput, eachHost }, job);
+    return result.ran ? { result: "ran" } : { result: "skipped", code: result.code, holder: result.holder, blocked_by: result.blockedBy };
 }
 
 function classify(error) {

@@ -68,7 +68,9 @@ def main():
     call = json.loads(sys.stdin.readline())
     try:
         client = baton.Client(**arguments(call, ("endpoints", "holder", "token_file", "ca_file"), ("timeout",)))
-        options = arguments(call, ("occurrence", "cron", "timezone", "attempts", "standby"), ("ttl", "wait", "window"))
+        options = arguments(call, ("occurrence", "cron", "timezone", "attempts", "standby", "report_output"), ("ttl", "wait", "window"))
+        if (each := call.get("each_host")) is not None:
+            options["each_host"] = baton.EachHost(**arguments(each, ("parallel", "on_error", "group"), ("pause",))) if each else True
         guard = client.lock(call["name"], **options)
         if sys.argv[1] == "asyncio":
             import asyncio  # half of the driver's start-up time
@@ -83,7 +85,7 @@ def main():
         emit("result", result="endpoint" if name == "invalid,unavailable" else name, message=str(error), endpoint_error=error.endpoint_error)
     else:
         if isinstance(result, baton.Skip):
-            emit("result", result="skipped", code=result.code, holder=result.holder)
+            emit("result", result="skipped", code=result.code, holder=result.holder, blocked_by=result.blocked_by)
         else:
             emit("result", result="ran")
 

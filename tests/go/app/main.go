@@ -9,8 +9,9 @@ import (
 	"os"
 	"time"
 
-	"baton.example/baton"
 	"github.com/robfig/cron/v3"
+
+	"baton.example/baton"
 )
 
 const everySecond = "* * * * * *"

@@ -29,9 +29,9 @@ async function untilWithdrawn(name) {
 class RecordingBaton extends Baton {
     withdrawn = [];
 
-    withdraw(name) {
+    withdraw(name, options) {
         this.withdrawn.push(name);
-        return super.withdraw(name);
+        return super.withdraw(name, options);
     }
 }
 
@@ -73,6 +73,11 @@ describe("NestJS", () => {
         const name = newName();
         await api(`/schedules/${name}`, "PUT", { estimated_duration_ms: 300_000 });
         assert.equal(await method(name, Interval(86_400_000), { windowMs: 1000, ttlMs: 40_000 }, () => ttlOf(name)).run(), 330_000);
+    });
+
+    it("keeps eachHost for a job without a timetable", async () => {
+        const [name, options] = [newName(), { eachHost: true, baton: new Baton({ logger, holder: "db-1" }) }];
+        assert.equal(await method(name, Interval(1500), options, () => currentLock().scheduleId).run(), `${name}@db-1`);
     });
 
     it("follows the registry, but not through a shutdown", async () => {
@@ -134,6 +139,20 @@ describe("node-cron", () => {
         const task = create("30 2 * * *");
         const planned = task.timeMatcher.getNextMatch(new Date("2025-10-25T12:00:00Z"));
         assert.equal(await fire(task, (lock) => lock.occurrence, planned), "2025-10-26T00:30:00Z");
+    });
+
+    it("joins and leaves a rolling job", async () => {
+        const [name, each] = [newName(), new RunCoordinator(new Baton({ logger, holder: "db-1" }), cron, { eachHost: true })];
+        const task = cron.schedule("@yearly", () => {}, { name, distributed: true, runCoordinator: each });
+        const key = `${name}:${task.getNextRuns(1)[0].toISOString()}`;
+        try {
+            assert.equal(await each.shouldRun(key, 30_000), true);
+            await each.onComplete(key);
+            assert.equal((await timetable(`${name}@db-1`)).constraints.job, name);
+        } finally {
+            task.destroy();
+        }
+        await untilWithdrawn(`${name}@db-1`);
     });
 
     it("withdraws a destroyed task, unless it is replaced or shut down", async () => {

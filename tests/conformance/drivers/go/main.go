@@ -27,6 +27,26 @@ type call struct {
 	WindowMs                                            time.Duration `json:"window_ms"`
 	Attempts                                            int
 	Standby                                             *bool
+	ReportOutput                                        bool      `json:"report_output"`
+	EachHost                                            *eachHost `json:"each_host"`
+}
+
+type eachHost struct {
+	Parallel any
+	PauseMs  time.Duration `json:"pause_ms"`
+	OnError  string        `json:"on_error"`
+	Group    string
+}
+
+func (e *eachHost) option() *baton.EachHost {
+	if e == nil {
+		return nil
+	}
+	parallel, _ := e.Parallel.(float64)
+	if e.Parallel == "all" {
+		parallel = baton.AllHosts
+	}
+	return &baton.EachHost{Parallel: int(parallel), Pause: e.PauseMs * time.Millisecond, OnError: e.OnError, Group: e.Group}
 }
 
 type jobError struct{ error }
@@ -79,7 +99,8 @@ func run(c call) (baton.Result, error) {
 	return client.Run(context.Background(), baton.Job{
 		Name: c.Name, TTL: c.TTLMs * time.Millisecond, Wait: c.WaitMs * time.Millisecond,
 		Occurrence: c.Occurrence, Cron: c.Cron, Timezone: c.Timezone, Attempts: c.Attempts,
-		Window: c.WindowMs * time.Millisecond, NoStandby: c.Standby != nil && !*c.Standby,
+		Window: c.WindowMs * time.Millisecond, NoStandby: c.Standby != nil && !*c.Standby, ReportOutput: c.ReportOutput,
+		EachHost: c.EachHost.option(),
 	}, job)
 }
 
@@ -100,7 +121,7 @@ func describe(result baton.Result, err error) fields {
 	case err != nil:
 		panic(err)
 	case result.Skip != nil:
-		return fields{"result": "skipped", "code": result.Skip.Code, "holder": result.Skip.Holder}
+		return fields{"result": "skipped", "code": result.Skip.Code, "holder": result.Skip.Holder, "blocked_by": result.Skip.BlockedBy}
 	}
 	return fields{"result": "ran"}
 }

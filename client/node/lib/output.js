@@ -1,0 +1,78 @@
+"use strict";
+
+// The end of an error's stack, as `reportOutput` sends it: masked, harmless as text, and within the limit of a message.
+
+const { messageOf } = require("./errors.js");
+
+const MAX_MESSAGE_BYTES = 1024;
+const MAX_CAUSES = 4;
+/** Shorter values, such as "1" or "no", occur in any text. */
+const MIN_SECRET_LENGTH = 4;
+const SECRET_NAME = /PASS|SECRET|TOKEN|KEY/i;
+const ASSIGNMENT = /((?:PASS|SECRET|TOKEN|KEY)[\w-]{0,64}(?:=| = ))(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)/gi;
+/** A password may hold an unescaped @ or /, unless what precedes the / is a port. */
+const URL_PASSWORD = /(:\/\/[^\s/:]*:)(?:(?:\d*[^\s\d/@]|\/)[^\s@]{0,256})?[^\s/]*@/g;
+// eslint-disable-next-line no-control-regex
+const ESCAPE_SEQUENCE = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))/g;
+const CONTROL = /(?!\n)[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
+
+/**
+ * @param {string} text
+ * @returns {string}
+ */
+function plain(text) {
+    return text.replace(/\r\n?/g, "\n").replace(ESCAPE_SEQUENCE, "").replace(CONTROL, " ").trim();
+}
+
+/**
+ * @param {string} text
+ * @returns {string}
+ */
+function masked(text) {
+    const secrets = Object.entries(process.env).flatMap(([name, value]) => (SECRET_NAME.test(name) ? [plain(value ?? "")] : []));
+    return secrets
+        .flatMap((secret) => [secret, ...secret.split("\n")])
+        .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
+        .sort((a, b) => b.length - a.length)
+        .reduce((rest, secret) => rest.replaceAll(secret, "***"), text)
+        .replace(URL_PASSWORD, "$1***@")
+        .replace(ASSIGNMENT, "$1***");
+}
+
+/**
+ * The frames, outermost first, then the messages of the error and its causes. In V8's order, a cut would drop the message.
+ * @param {any} error anything that was thrown
+ * @returns {string}
+ */
+function traceOf(error) {
+    try {
+        const lines = typeof error?.stack === "string" ? error.stack.split("\n") : [];
+        const trace = lines.slice(lines.findLastIndex((/** @type {string} */ line) => !line.startsWith("    at ")) + 1).reverse();
+        for (let depth = 0, link = error; depth === 0 || (link && depth <= MAX_CAUSES); depth++, link = link?.cause) {
+            trace.push(`${depth > 0 ? "caused by " : ""}${link?.name ? `${link.name}: ` : ""}${messageOf(link)}`);
+        }
+        return trace.map((/** @type {string} */ line) => line.replace(/^ {4}at /, "at ")).join("\n");
+    } catch {
+        return messageOf(error);
+    }
+}
+
+/**
+ * The last lines that fit; only a long one is cut. Masking comes first, because a cut could split a secret.
+ * @param {unknown} error
+ * @returns {string}
+ */
+function lastLines(error) {
+    const bytes = Buffer.from(masked(plain(traceOf(error))));
+    let start = Math.max(0, bytes.length - MAX_MESSAGE_BYTES);
+    if (start > 0) {
+        const boundary = bytes.indexOf("\n", start - 1) + 1;
+        start = boundary > 0 && bytes.length - boundary >= MAX_MESSAGE_BYTES / 2 ? boundary : start;
+    }
+    while ((bytes[start] & 0xc0) === 0x80) {
+        start++;
+    }
+    return bytes.toString("utf8", start);
+}
+
+module.exports = { MAX_MESSAGE_BYTES, lastLines };
