@@ -1,7 +1,8 @@
 #!/bin/sh
-# Makes packages of this checkout, for the release of Debian that this is: build/packages/*.deb.
+# Makes packages of this checkout: build/packages/*.deb. Those made on Debian 12 also install on Debian 13.
 #
 #   deploy/packages.sh [deb|rpm]
+#   deploy/packages.sh sources    then: the sources of the libraries in the batond package, in build/packages/sources
 #
 # As root or with sudo, unless what that needs is installed. The same checkout makes the same bytes.
 set -eu
@@ -9,12 +10,20 @@ cd "$(dirname "$0")/.."
 kind=${1:-deb}
 out=$PWD/build/packages
 case $kind in
-deb) generator=DEB tools=dpkg-dev ;;
+deb) generator=DEB tools='dpkg-dev patchelf' ;;
 rpm) generator=RPM tools=rpm ;;
-*) echo "usage: deploy/packages.sh [deb|rpm]" >&2 && exit 64 ;;
+sources)
+    set -- "$out"/batond_*.deb
+    [ -f "$1" ] || { echo 'packages.sh: there is no batond package yet: run deploy/packages.sh first' >&2 && exit 1; }
+    dpkg-deb --fsys-tarfile "$1" | tar -xO ./usr/share/doc/batond/copyright | sed -n 's/^Debian source package: //p' |
+        xargs deploy/packages/debian/sources.sh "$out/sources"
+    exit
+    ;;
+*) echo "usage: deploy/packages.sh [deb|rpm|sources]" >&2 && exit 64 ;;
 esac
 # RPMs are made on the distribution that will use them, where what deploy/deps.sh lists is installed by hand.
-[ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file "$tools"
+# shellcheck disable=SC2086 # a list of words
+[ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file $tools
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 cmake --preset release

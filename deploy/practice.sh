@@ -7,6 +7,7 @@
 #   stop n2             ends it, and waits until it has ended; `crash n2` is kill -9
 #
 # 127.0.0.1, 127.0.0.2 and 127.0.0.3 are the hosts, /tmp/baton/NODE is the data directory of each, /tmp/baton/NODE.log its log.
+export BATON_CLIENT_CONFIG=/dev/null # not this host's real cluster
 export BATON_ENDPOINT=http://127.0.0.1:7420,http://127.0.0.2:7420,http://127.0.0.3:7420
 
 start() {

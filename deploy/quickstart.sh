@@ -1,18 +1,21 @@
 #!/bin/sh
 # From a fresh checkout to a running cluster, and a proof: installs what is missing, builds, starts three nodes on this
-# machine, and lets five agents race for the same twenty jobs while the leader is killed. The cluster stays up.
+# machine, and lets five agents race for the same twenty jobs while the leader is killed. The cluster stays up, with
+# three `baton agent` processes that run the jobs of quickstart-jobs.yaml.
 #
 #   deploy/quickstart.sh          run it (again: starts over)
-#   deploy/quickstart.sh --stop   end the cluster and remove what it left
+#   deploy/quickstart.sh --stop   end the agents and the cluster, and remove what they left
 set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd)
 home=$root/build/quickstart
 batond=$root/build/release/server/node/batond
+baton=$root/build/release/client/command/baton
 spec=n1=127.0.0.1:7420,n2=127.0.0.1:7422,n3=127.0.0.1:7424
 n1=http://127.0.0.1:7420
 n2=http://127.0.0.1:7422
 n3=http://127.0.0.1:7424
+endpoints=$n1,$n2,$n3
 
 say() {
     printf '%s\n' "$*"
@@ -31,34 +34,63 @@ url_of() {
     esac
 }
 
-# Prints the process of node $1 if it is alive and is a batond of ours: a process id may have been used again.
+# Prints the process of node or host $1 if it is alive and is ours: a process id may have been used again.
 process_of() {
     [ -f "$home/$1.pid" ] || return 0
     read -r process <"$home/$1.pid" || return 0
-    case $(tr '\0' ' ' <"/proc/$process/cmdline" 2>/dev/null) in
-    "$batond --node $1 "*) echo "$process" ;;
+    case $(tr '\0' ' ' 2>/dev/null <"/proc/$process/cmdline") in
+    "$batond --node $1 "* | "$baton agent --config $home/jobs.yaml "*) echo "$process" ;;
     esac
 }
 
-start_node() {
-    setsid "$batond" --node "$1" --cluster "$spec" --data-dir "$home/$1" --cluster-key-file "$home/cluster-key" \
-        >/dev/null 2>>"$home/$1.log" </dev/null &
-    echo $! >"$home/$1.pid"
+# detach NAME COMMAND…: starts it without the caller's terminal and pipes, so that `quickstart.sh | tee` ends.
+detach() {
+    files=$home/$1
+    shift
+    setsid "$@" </dev/null >>"$files.log" 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
+    echo $! >"$files.pid"
 }
 
-stop_nodes() {
-    for node in n1 n2 n3; do
-        process=$(process_of "$node")
+start_node() {
+    detach "$1" "$batond" --node "$1" --cluster "$spec" --data-dir "$home/$1" --cluster-key-file "$home/cluster-key"
+}
+
+# The agents and the command get an empty environment: the caller's settings may be those of a real cluster.
+start_host() {
+    detach "$1" env -i -C "$home/shop" PATH="$PATH" BATON_CLIENT_CONFIG=/dev/null BATON_ENDPOINT="$endpoints" BATON_HOLDER="$1" \
+        "$baton" agent --config "$home/jobs.yaml"
+}
+
+client() {
+    timeout --foreground 60 env -i BATON_CLIENT_CONFIG=/dev/null BATON_ENDPOINT="$endpoints" "$baton" "$@"
+}
+
+# With its children: an agent's `baton run` would go on trying to report to nodes that are gone.
+kill_process() {
+    process=$(process_of "$1")
+    # shellcheck disable=SC2046 # a list of process ids
+    [ -z "$process" ] || kill -9 "$process" $(cat "/proc/$process"/task/*/children 2>/dev/null) 2>/dev/null || :
+}
+
+# stop_processes NAME…: SIGTERM, and SIGKILL after six seconds.
+stop_processes() {
+    for name in "$@"; do
+        process=$(process_of "$name")
         [ -z "$process" ] || kill "$process" 2>/dev/null || :
     done
     waited=0
-    for node in n1 n2 n3; do
-        while [ -n "$(process_of "$node")" ]; do
+    for name in "$@"; do
+        while [ -n "$(process_of "$name")" ]; do
             waited=$((waited + 1))
-            [ "$waited" -le 60 ] || kill -9 "$(process_of "$node")" 2>/dev/null || :
+            [ "$waited" -le 60 ] || kill_process "$name"
             sleep 0.1
         done
     done
+}
+
+stop_all() {
+    stop_processes web-1 web-2 web-3 # first, while they can still release their locks
+    stop_processes n1 n2 n3
     rm -rf "$home"
 }
 
@@ -90,9 +122,28 @@ lines() {
     wc -l <"$home/ran" | tr -d ' '
 }
 
+# wait_declared SCHEDULE…: until each has a timetable. An earlier trigger would be refused, or leave a host out of the round.
+wait_declared() {
+    deadline=$(($(date +%s) + 60))
+    for schedule in "$@"; do
+        until client status "$schedule" 2>/dev/null | grep -q '^timetable'; do
+            [ "$(date +%s)" -lt "$deadline" ] || fail "no agent has declared $schedule: $(tail -n 1 "$home"/web-?.log)"
+            sleep 0.2
+        done
+    done
+}
+
+# run_job JOB STATE: triggers it, and waits for its firing to end in that state.
+run_job() {
+    wait_declared "$1"
+    report=$(client trigger "$1" --wait --reason quickstart 2>&1) || :
+    say "$report" | grep -q "^state[[:space:]]*$2\$" || fail "$1 should have $2: $report"
+    say "   $1 $2: $(say "$report" | sed -n 's/^result[[:space:]]*\(exit_code, \)\?//p')"
+}
+
 case ${1:-} in
 --stop)
-    stop_nodes
+    stop_all
     say "stopped the cluster and removed $home"
     exit 0
     ;;
@@ -115,7 +166,7 @@ mkdir -p "$root/build"
 }
 
 say "3. Three nodes on loopback: $spec"
-stop_nodes
+stop_all
 umask 077 # the cluster key and the data are private, the build is not
 mkdir -p "$home"
 head -c 32 /dev/urandom >"$home/cluster-key"
@@ -177,6 +228,26 @@ cat <<END
    token=\$(curl -s $n1/locks/demo | sed 's/.*"token": *\([0-9]*\).*/\1/')
    curl -s -X DELETE "$n3/locks/demo?token=\$token"; echo
    tail $home/n1.log
+END
+
+say "7. Three hosts run baton agent with the five jobs of $home/jobs.yaml; one fails on purpose"
+mkdir -p "$home/shop/sessions"
+printf '%s\n' 1001,teapot,24.00 1002,kettle,39.50 >"$home/shop/orders.csv"
+cp "$root/deploy/quickstart-jobs.yaml" "$home/jobs.yaml"
+for host in web-1 web-2 web-3; do
+    start_host "$host"
+done
+wait_declared compact@web-1 compact@web-2 compact@web-3
+for job in backup check-backup compact expire-sessions; do
+    run_job "$job" succeeded
+done
+run_job export-orders failed
+say "8. The agents stay up too. Open the dashboard at $n1/ or try:"
+cat <<END
+   export PATH="${baton%/*}:\$PATH"
+   export BATON_ENDPOINT=$endpoints
+   baton status
+   baton trigger compact --wait
    deploy/quickstart.sh --stop
 The tour in README.md continues from here.
 END

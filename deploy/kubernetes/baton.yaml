@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: baton-membership
 spec:
   podSelector:
@@ -29,7 +29,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   podSelector:
     matchLabels:
@@ -74,7 +74,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: baton-membership
 ---
 # To read the replica count, and to undo a change to fewer than three.
@@ -98,7 +98,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: baton-membership
 rules:
   - apiGroups: [apps]
@@ -112,7 +112,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
   name: baton-membership
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -130,7 +130,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   type: ClusterIP
   selector:
@@ -149,7 +149,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     baton/metrics: "true"
 spec:
   clusterIP: None
@@ -173,7 +173,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   replicas: 1
   revisionHistoryLimit: 1
@@ -220,7 +220,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 1
-          image: localhost/baton:0.4.0
+          image: localhost/baton:0.5.0
           imagePullPolicy: IfNotPresent
           env:
             - name: BATON_ENDPOINT
@@ -250,7 +250,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   replicas: 3
   serviceName: baton-peers
@@ -291,7 +291,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: batond
-          image: localhost/baton:0.4.0
+          image: localhost/baton:0.5.0
           imagePullPolicy: IfNotPresent
           # The first ones found the cluster together, and come back as new members when their volume was lost; the others join.
           # The data of a removed member is discarded, unless the member was removed while in this pod: that removal must last.

@@ -33,7 +33,7 @@ spec:
               type: RuntimeDefault
           initContainers:
             - name: baton
-              image: localhost/baton:0.4.0
+              image: localhost/baton:0.5.0
               command: [cp, /usr/local/bin/baton, /baton/]
               resources:
                 requests:
@@ -67,6 +67,12 @@ spec:
                       fieldPath: metadata.name
                 - name: BATON_ENDPOINT
                   value: http://baton.baton.svc:7420
+                # Each line that the command prints becomes a log record with time, schedule and stream.
+                - name: BATON_OUTPUT
+                  value: labelled
+                # A failure sends its last lines to the service. Turn it off for a command that prints secrets.
+                - name: BATON_REPORT_OUTPUT
+                  value: "true"
                 # A token with the role `lock`.
                 - name: BATON_TOKEN_FILE
                   value: /etc/baton/token

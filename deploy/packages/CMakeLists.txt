@@ -1,6 +1,6 @@
 # What the packages have beside the programs, and how CPack makes them; deploy/packages.sh runs it all. Each component is a package:
 #   batond        server, unit, configuration
-#   baton         command, agent and its unit, completion
+#   baton         command, the units of agent and notifier, completion
 #   libbaton0     libbaton.so.0 (as RPM libbaton)
 #   libbaton      headers, archive, pkg-config and CMake files: libbaton-dev (as RPM libbaton-devel), without libbaton.so.0
 set(BATON_MAINTAINER "baton maintainers <maintainers@baton.invalid>" CACHE STRING "Who answers for the packages: NAME <ADDRESS>")
@@ -15,12 +15,16 @@ endfunction()
 
 # Only packages have what follows: it names /usr and /etc, wherever `cmake --install` is told to install.
 install(FILES batond.service DESTINATION lib/systemd/system COMPONENT batond EXCLUDE_FROM_ALL)
+# Never change batond.env, not even a comment: dpkg would stop the upgrade with a question wherever the operator has edited it.
 install(FILES batond.env DESTINATION /etc/baton COMPONENT batond EXCLUDE_FROM_ALL)
 install(PROGRAMS batond-configured DESTINATION lib/baton COMPONENT batond EXCLUDE_FROM_ALL)
 install(FILES batond.sysusers DESTINATION lib/sysusers.d RENAME batond.conf COMPONENT batond EXCLUDE_FROM_ALL)
 install(FILES baton-agent.service DESTINATION lib/systemd/system COMPONENT baton EXCLUDE_FROM_ALL)
 install(FILES baton-agent.sysusers DESTINATION lib/sysusers.d RENAME baton-agent.conf COMPONENT baton EXCLUDE_FROM_ALL)
-install(FILES agent.yaml as-root.conf crontab.conf DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/baton/examples COMPONENT baton EXCLUDE_FROM_ALL)
+install(FILES baton-notify.service DESTINATION lib/systemd/system COMPONENT baton EXCLUDE_FROM_ALL)
+install(FILES baton-notify.sysusers DESTINATION lib/sysusers.d RENAME baton-notify.conf COMPONENT baton EXCLUDE_FROM_ALL)
+install(PROGRAMS ../backup.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/batond/examples COMPONENT batond EXCLUDE_FROM_ALL)
+install(FILES agent.yaml as-root.conf crontab.conf notify.env DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/baton/examples COMPONENT baton EXCLUDE_FROM_ALL)
 
 install(FILES completion/batond DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT batond)
 install(FILES completion/baton DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT baton)

@@ -8,6 +8,9 @@ file(REMOVE ${shared})
 if(CPACK_GENERATOR STREQUAL RPM)
     file(GLOB debian ${CPACK_TEMPORARY_DIRECTORY}/*/usr/share/lintian ${CPACK_TEMPORARY_DIRECTORY}/*/usr/share/doc/*/changelog.Debian.gz)
     file(REMOVE_RECURSE ${debian})
+else()
+    execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/debian/private-libraries.sh ${CPACK_TEMPORARY_DIRECTORY}/batond
+                    COMMAND_ERROR_IS_FATAL ANY)
 endif()
 # The same sources make the same packages: no file is later than they are.
 if(DEFINED ENV{SOURCE_DATE_EPOCH})

@@ -9,8 +9,7 @@ set(scripts ${CMAKE_CURRENT_SOURCE_DIR}/debian)
 
 set(CPACK_DEBIAN_BATOND_PACKAGE_NAME batond)
 set(CPACK_DEBIAN_BATOND_PACKAGE_SECTION admin)
-# batond works around defects of exactly this libraft, and refuses any other.
-set(CPACK_DEBIAN_BATOND_PACKAGE_DEPENDS "libraft0 (>= ${RAFT_HEADER_VERSION}~), libraft0 (<< ${RAFT_HEADER_VERSION}.0~), tzdata")
+set(CPACK_DEBIAN_BATOND_PACKAGE_DEPENDS "passwd | systemd, tzdata")
 set(CPACK_DEBIAN_BATOND_PACKAGE_RECOMMENDS baton)
 set(CPACK_DEBIAN_BATOND_DESCRIPTION
     "lock service that gives each firing of a job to one node
@@ -24,6 +23,7 @@ set(CPACK_DEBIAN_BATOND_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/batond
 
 set(CPACK_DEBIAN_BATON_PACKAGE_NAME baton)
 set(CPACK_DEBIAN_BATON_PACKAGE_SECTION admin)
+set(CPACK_DEBIAN_BATON_PACKAGE_DEPENDS "passwd | systemd")
 set(CPACK_DEBIAN_BATON_PACKAGE_RECOMMENDS tzdata)
 set(CPACK_DEBIAN_BATON_PACKAGE_SUGGESTS "bash-completion, batond")
 set(CPACK_DEBIAN_BATON_DESCRIPTION

@@ -196,6 +196,54 @@ groups:
           summary: "No backup was taken of cluster {{ $labels.cluster }} for more than a day"
           runbook_url: docs/operations/monitoring.md#batonbackupstale
 
+  # The states of `baton status`. Jobs without a policy or a timetable have no series, so their alert has no name. Only a leader
+  # exports these metrics; the range keeps an alert firing through a failover or a short outage.
+  - name: baton-jobs
+    rules:
+      - alert: BatonJobFailing
+        expr: |
+          max by (cluster, schedule) (max_over_time(baton_job_state{state="failing"}[2m]))
+            or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.schedule }}{{ . }}{{ else }}A job of cluster {{ $labels.cluster }}{{ end }}
+            is failing
+          runbook_url: docs/operations/monitoring.md#batonjobfailing
+
+      - alert: BatonJobStuck
+        expr: |
+          max by (cluster, schedule) (max_over_time(baton_job_state{state="stuck"}[2m]))
+            or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.schedule }}{{ . }}{{ else }}A job of cluster {{ $labels.cluster }}{{ end }}
+            is stuck: it runs far too long, or its host is down
+          runbook_url: docs/operations/monitoring.md#batonjobstuck
+
+      - alert: BatonJobWithoutHost
+        expr: |
+          max by (cluster, schedule) (max_over_time(baton_job_state{state="no_host"}[2m]))
+            or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ with $labels.schedule }}{{ . }}{{ else }}A job of cluster {{ $labels.cluster }}{{ end }}
+            has no host that is up and undrained
+          runbook_url: docs/operations/monitoring.md#batonjobwithouthost
+
+      - alert: BatonHostDown
+        expr: max by (cluster, host) (max_over_time(baton_agent_down[2m]))
+        labels:
+          severity: warning
+        annotations:
+          summary: "An agent on {{ $labels.host }} has stopped sending heartbeats"
+          runbook_url: docs/operations/monitoring.md#batonhostdown
+
   # By name for schedules that have a policy.
   - name: baton-schedules
     rules:
@@ -285,7 +333,7 @@ groups:
               baton_schedule_last_missed_timestamp_seconds{reason="service_down"}
                 unless on (cluster, schedule, reason) baton_schedule_last_missed_timestamp_seconds offset 15m
             ) < 7 * 86400
-            or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total[14m])) > 0
+            or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total{reason!="skipped"}[14m])) > 0
         labels:
           severity: warning
         annotations:

@@ -512,6 +512,8 @@ tests:
         values: "0x9 1x50"
       - series: baton_firings_missed_total{cluster="c", instance="n1", reason="service_down"}
         values: "0x39 1x20"
+      - series: baton_firings_missed_total{cluster="c", instance="n1", reason="skipped"}
+        values: "0+1x60"
     alert_rule_test:
       - eval_time: 9m
         alertname: BatonFiringMissed
@@ -690,4 +692,124 @@ tests:
               runbook_url: docs/operations/monitoring.md#batonfiringmissed
       - eval_time: 140m
         alertname: BatonFiringMissed
+        exp_alerts: []
+
+  # ---- jobs and hosts by state ----
+
+  - name: a job is failing across a failover and recovers; in another cluster one without a series is
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", instance="n1", schedule="backup", state="failing"}
+        values: "_ _ 1 1 stale"
+      - series: baton_job_state{cluster="c", instance="n2", schedule="backup", state="failing"}
+        values: "_ _ _ _ _ 1 stale"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="other", state="paused"}
+        values: "1 1 1 1 stale"
+      - series: baton_jobs{cluster="c", instance="n1", state="failing"}
+        values: "0 0 1 1 stale"
+      - series: baton_jobs{cluster="d", instance="m1", state="failing"}
+        values: "0 0 0 0 1 0x6"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonJobFailing
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonJobFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: backup}
+            exp_annotations:
+              summary: "backup is failing"
+              runbook_url: docs/operations/monitoring.md#batonjobfailing
+          - exp_labels: {severity: warning, cluster: d}
+            exp_annotations:
+              summary: "A job of cluster d is failing"
+              runbook_url: docs/operations/monitoring.md#batonjobfailing
+      - eval_time: 8m
+        alertname: BatonJobFailing
+        exp_alerts: []
+
+  - name: a job is stuck across a failover and recovers; in another cluster one without a series is
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", instance="n1", schedule="backup", state="stuck"}
+        values: "_ _ 1 1 stale"
+      - series: baton_job_state{cluster="c", instance="n2", schedule="backup", state="stuck"}
+        values: "_ _ _ _ _ 1 stale"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="other", state="paused"}
+        values: "1 1 1 1 stale"
+      - series: baton_jobs{cluster="c", instance="n1", state="stuck"}
+        values: "0 0 1 1 stale"
+      - series: baton_jobs{cluster="d", instance="m1", state="stuck"}
+        values: "0 0 0 0 1 0x6"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonJobStuck
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonJobStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: backup}
+            exp_annotations:
+              summary: "backup is stuck: it runs far too long, or its host is down"
+              runbook_url: docs/operations/monitoring.md#batonjobstuck
+          - exp_labels: {severity: warning, cluster: d}
+            exp_annotations:
+              summary: "A job of cluster d is stuck: it runs far too long, or its host is down"
+              runbook_url: docs/operations/monitoring.md#batonjobstuck
+      - eval_time: 8m
+        alertname: BatonJobStuck
+        exp_alerts: []
+
+  - name: a job is no_host across a failover and recovers; in another cluster one without a series is
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", instance="n1", schedule="backup", state="no_host"}
+        values: "_ _ 1 1 stale"
+      - series: baton_job_state{cluster="c", instance="n2", schedule="backup", state="no_host"}
+        values: "_ _ _ _ _ 1 stale"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="other", state="paused"}
+        values: "1 1 1 1 stale"
+      - series: baton_jobs{cluster="c", instance="n1", state="no_host"}
+        values: "0 0 1 1 stale"
+      - series: baton_jobs{cluster="d", instance="m1", state="no_host"}
+        values: "0 0 0 0 1 0x6"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonJobWithoutHost
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonJobWithoutHost
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: backup}
+            exp_annotations:
+              summary: "backup has no host that is up and undrained"
+              runbook_url: docs/operations/monitoring.md#batonjobwithouthost
+          - exp_labels: {severity: warning, cluster: d}
+            exp_annotations:
+              summary: "A job of cluster d has no host that is up and undrained"
+              runbook_url: docs/operations/monitoring.md#batonjobwithouthost
+      - eval_time: 8m
+        alertname: BatonJobWithoutHost
+        exp_alerts: []
+
+  - name: two agents of one host are down, and return
+    interval: 1m
+    input_series:
+      - series: baton_agent_down{cluster="c", instance="n1", host="db-1", agent="a"}
+        values: "_ _ 1 1 stale"
+      - series: baton_agent_down{cluster="c", instance="n1", host="db-1", agent="b"}
+        values: "_ _ 1 1 stale"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: BatonHostDown
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: BatonHostDown
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, host: db-1}
+            exp_annotations:
+              summary: "An agent on db-1 has stopped sending heartbeats"
+              runbook_url: docs/operations/monitoring.md#batonhostdown
+      - eval_time: 6m
+        alertname: BatonHostDown
         exp_alerts: []

@@ -206,6 +206,21 @@ prometheus_sees_all() {
     poll nodes_up && curl -s -m 5 http://127.0.0.1:9090/api/v1/rules | grep BatonNoLeader
 }
 
+# ---- notifications ----
+
+notifier_reports() {
+    gateway=$(podman network inspect --format '{{(index .Subnets 0).Gateway}}' "$(network)") || return 1
+    "$here/webhook.py" 7490 >"$mine/messages" &
+    receiver=$!
+    export WEBHOOK_FILE="$mine/webhook"
+    echo "http://$gateway:7490/hook" | install -m 400 -o 7420 /dev/stdin "$WEBHOOK_FILE" &&
+        compose -f deploy/compose.notify.yaml up -d notify && poll grep 'Job failed-1 is failing' "$mine/messages"
+    status=$?
+    podman logs "$(container notify)"
+    kill "$receiver"
+    return "$status"
+}
+
 # ---- restarts ----
 
 ids=$(seq -f 'job-%02g' 20)
@@ -317,5 +332,6 @@ check 'after down and up nothing is lost' nothing_is_lost
 check 'all crash at once and are restarted' crash_all
 check 'after the crash nothing is lost' nothing_is_lost
 check 'what is still held can be released' held_locks_can_be_released
+check 'the notifier reports a failed job' notifier_reports
 
 checks_end

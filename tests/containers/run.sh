@@ -5,7 +5,8 @@
 #   tests/containers/run.sh [SCRIPT]    SCRIPT: another test for the image, in place of cluster.sh; called as that one is
 #   tests/containers/run.sh --build     only builds
 #
-# For other tests it leaves the image in build/containers/image.tar, and the image's static program in build/containers/baton.
+# For other tests and deploy/release.sh, it leaves in build/containers: image.tar, labelled with $REVISION; the image's static baton,
+# NOTICES and sources.list; and image-sources.txt, which names the source of each Debian package in the image.
 #
 # Wants root. Debian's base image is made here by mmdebstrap instead of pulled; that and the image's packages need the
 # network. Images are kept below build/containers. Everything else is gone at the end, however it ends: it happens in
@@ -93,6 +94,7 @@ END
             --customize-hook="copy-in $transient/slim /etc/dpkg/dpkg.cfg.d" \
             --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/locale/*' \
             --customize-hook='find "$1/usr/share/doc" ! -type d ! -name copyright -delete' \
+            --customize-hook='truncate --size 0 "$1/etc/hostname" "$1/etc/resolv.conf"' \
             "${suite%-slim}" "$work/part.tar" $(mirror) &&
             mv "$work/part.tar" "$archive"
     fi && podman import "$archive" "$1"
@@ -112,7 +114,7 @@ monitor() {
 # than half a minute, so it is off unless BUILDAH_LAYERS=true.
 docker() {
     shift
-    buildah bud --isolation chroot --format docker "$@"
+    buildah bud --isolation chroot --format docker --build-arg REVISION="${REVISION:-unknown}" "$@"
 }
 
 build() {
@@ -120,14 +122,19 @@ build() {
     podman pod rm --all --force --time 0 && podman rm --all --force --time 0 && podman volume prune --force && buildah rm --all || return 1
     from=docker.io/library/$(sed -n 's/^FROM \([^ ]*\).*/\1/p' "$root/deploy/Dockerfile" | sort -u)
     podman image exists "$from" || base "$from" || return 1
-    monitor || return 1
+    [ "$script" = --build ] || monitor || return 1
     (cd "$root" && docker build -f deploy/Dockerfile -t localhost/baton .) && export_image
 }
 
 export_image() {
     rm -f "$work/image.tar"
-    podman save --quiet --output "$work/image.tar" "$image" && cp "$(podman image mount "$image")/usr/local/bin/baton" "$work/baton" &&
-        podman image unmount "$image"
+    versioned=$image:$(sed -n 's/^ARG VERSION=//p' "$root/deploy/Dockerfile")
+    podman tag "$image" "$versioned" && podman save --quiet --output "$work/image.tar" "$image" "$versioned" &&
+        files=$(podman image mount "$image") &&
+        cp "$files/usr/local/bin/baton" "$files/usr/local/share/doc/baton/NOTICES" "$files/etc/apt/sources.list" "$work" || return 1
+    # shellcheck disable=SC2016 # dpkg-query's fields
+    dpkg-query --admindir="$files/var/lib/dpkg" -W -f '${source:Package}=${source:Version}\n' | sort -u >"$work/image-sources.txt"
+    podman image unmount "$image"
 }
 
 if [ -d "$work/storage" ] && [ "$(du -sm "$work/storage" 2>/dev/null | cut -f 1)" -gt "$KEPT_MIB" ]; then

@@ -137,6 +137,9 @@ def test_schedules(shell, endpoint):
     completes(shell, "baton runs team:alpha@", "baton runs team:alpha@1 ")
     completes(shell, f"baton --endpoint {endpoint} show comp", f"baton --endpoint {endpoint} show compaction ")
     offers(shell, "baton show ", ["compaction", "held-only", "team:alpha@1"])
+    completes(shell, "baton status compa", "baton status compaction ")
+    completes(shell, "baton pause held-only compa", "baton pause held-only compaction ")
+    completes(shell, "baton host rm db", "baton host rm db-1 ")
     completes(shell, "baton group get bac", "baton group get backups ")
     completes(shell, "baton schedule set x --group bac", "baton schedule set x --group backups ")
 
@@ -157,7 +160,8 @@ def main():
     threading.Thread(target=hostile.serve_forever, daemon=True).start()
     shells = []
     try:
-        for command in ("schedule set compaction", "schedule set team:alpha@1", "group set backups --slots 2", "acquire held-only --ttl 1h"):
+        commands = ("schedule set compaction", "schedule set team:alpha@1", "group set backups --slots 2", "acquire held-only --ttl 1h", "drain db-1")
+        for command in commands:
             subprocess.run([BATON, *command.split()], env=environment, check=True, stdout=subprocess.DEVNULL)
         shells.append(Shell(environment))
         test_words(shells[0])

@@ -1,76 +1,40 @@
 #!/bin/sh
-# The second half of run.sh, in a network of its own: three hosts, each with a systemd that runs, go through what docs/operations/install.md says
-# and through what happens to services.
+# A part of run.sh, in a network of its own: three hosts under systemd go through docs/operations/manual-install.md, and through
+# what happens to services. n2 starts with the packages of 0.4.0.
 #
-#   nodes.sh SCRATCH DEBIAN PASSED FAILED
+#   nodes.sh SYSTEMS SUITE
 # shellcheck disable=SC2016 # much is expanded on the hosts
 set -u
-scratch=$1
-debian=$2
-# shellcheck source=tests/packages/support.sh
-. "$(dirname "$0")/support.sh"
-passed=$3 # so far
-failed=$4
+systems=$1
+suite=$2
 root=$(cd "$(dirname "$0")/../.." && pwd)
-
-ip link set lo up
-ip link add hosts type bridge
-ip link set hosts up
-
-# The first process of the host that this systemd-nspawn runs.
-leader_of() {
-    pgrep -P "$1" -x systemd
-}
-
-# boot NAME ADDRESS: a host of this name, where the packages are installed.
-boot() {
-    layer "$1" "$scratch/installed.upper" "$debian"
-    echo "$2" >"$scratch/$1.address"
-    cp -r "$scratch/newer" "$layer"
-    echo "$1" >"$layer/etc/hostname"
-    (
-        # Systemds can't share a control group.
-        for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
-            if [ -e "$hierarchy/cgroup.procs" ]; then
-                mkdir -p "$hierarchy/baton-packages-$1"
-                echo 0 >"$hierarchy/baton-packages-$1/cgroup.procs"
-            fi
-        done
-        SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn -q -D "$scratch/$1" -M "$1" --boot --register=no --keep-unit \
-            --private-network >"$scratch/$1.console" 2>&1 </dev/null
-    ) &
-    supervisor=$!
-    within 20 leader_of "$supervisor" || return 1
-    leader=$(leader_of "$supervisor")
-    echo "$leader" >"$scratch/$1.leader"
-    ip link add "$1" type veth peer name eth0 netns "$leader" && ip link set "$1" master hosts up &&
-        nsenter -n -t "$leader" ip link set eth0 up && nsenter -n -t "$leader" ip address add "$2/24" dev eth0
-}
+scratch=$systems/nodes
+debs=$root/build/packages
+# shellcheck source=tests/packages/support.sh
+. "$root/tests/packages/support.sh"
+# shellcheck source=tests/packages/systems.sh
+. "$root/tests/packages/systems.sh"
+mkdir "$scratch" && make_network || exit 1
 
 # on HOST SCRIPT: as an admin, who asks the host's own node.
 on() {
-    nsenter -a -t "$(cat "$scratch/$1.leader")" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive \
-        BATON_ENDPOINT="https://$(cat "$scratch/$1.address"):7420" BATON_CA_FILE=/etc/baton/ca.pem BATON_TOKEN_FILE=/root/secrets/ops \
-        sh -euc "$2"
-}
-
-# property HOST UNIT NAME
-property() {
-    on "$1" "systemctl show -P $3 $2"
+    enter "$1" BATON_ENDPOINT="https://$(cat "$scratch/$1.address"):7420" BATON_CA_FILE=/etc/baton/ca.pem \
+        BATON_TOKEN_FILE=/root/secrets/ops sh -euc "$2"
 }
 
 # ---- what the steps look at ----
 
 hosts_boot() {
-    boot n1 10.0.0.1 && boot n2 10.0.0.2 && boot n3 10.0.0.3 || return 1
-    for host in n1 n2 n3; do
-        within 60 on "$host" 'systemctl is-system-running' || return 1
+    for number in 1 2 3; do
+        boot "n$number" "10.0.0.$number" "$systems/versions" "$systems/installed.upper" "$systems/$suite" || return 1
     done
+    on n2 'dpkg --purge batond baton; groupdel baton; userdel baton-notify; cp /older/libraries/* /usr/lib; dpkg -i /older/*.deb'
 }
 
 unconfigured() {
-    on n1 'systemctl status batond || :' | tee /dev/stderr | grep -q 'this node has no cluster yet' && on n1 '! systemctl is-failed batond' &&
-        [ "$(property n1 batond NRestarts)" = 0 ] && on n1 '! ls /var/lib/baton/* 2>/dev/null'
+    on n1 'systemctl status batond || :' | tee /dev/stderr | grep -q 'this node has no cluster yet.*batond setup' &&
+        on n1 '! systemctl is-failed batond' && [ "$(property n1 batond NRestarts)" = 0 ] &&
+        on n1 '! ls /var/lib/baton/* 2>/dev/null'
 }
 
 # in_checkout SCRIPT: where the secrets are made.
@@ -89,7 +53,7 @@ hand_over() {
         install -m 640 -g batond $(hostname).key /etc/baton/node.key'
 }
 
-# As docs/operations/install.md has it.
+# As docs/operations/manual-install.md has it.
 configure() {
     in_checkout "
         deploy/make-certs.sh secrets n1,10.0.0.1 n2,10.0.0.2 n3,10.0.0.3
@@ -159,10 +123,13 @@ fails_once() {
         on n2 'sed -i /HEARTBEAT/d /etc/baton/batond.env; systemctl restart batond' && within 20 on n2 'baton health'
 }
 
+# Without input, dpkg fails if it asks about the edited batond.env. Debian's libraft stays installed, but is no longer used.
 upgrades() {
     before=$(property n2 batond MainPID)
-    on n2 'cp /etc/baton/batond.env /tmp/kept; dpkg -i /newer/batond_*.deb' &&
-        [ "$(property n2 batond MainPID)" != "$before" ] && within 20 on n2 'baton health' && on n2 'cmp /etc/baton/batond.env /tmp/kept'
+    on n2 'cp /etc/baton/batond.env /tmp/kept; dpkg -i batond_*.deb baton_*.deb </dev/null' &&
+        [ "$(property n2 batond MainPID)" != "$before" ] && within 20 on n2 'baton health' &&
+        on n2 'cmp /etc/baton/batond.env /tmp/kept; id -Gn baton-agent | tr " " "\n" | grep -x baton
+            grep /usr/lib/baton/libraft "/proc/$(systemctl show -P MainPID batond)/maps"'
 }
 
 # ---- the agent ----
@@ -179,7 +146,7 @@ END
 
 # One that runs until it may end, in a control group of its own, and may write to nothing but its home.
 agent_runs_job() {
-    agent '[{schedule: long, every: 1s, ttl: 1m, command: [sh, -c, "
+    agent '[{schedule: long, every: 1s, ttl: 1m, drain: 5m, command: [sh, -c, "
         cat /proc/self/cgroup >>began; ! touch /srv/job && until [ -e end ]; do sleep 0.1; done && echo $BATON_TOKEN >>ended"]}]'
     on n1 'cd /root/secrets; install -m 640 -g baton-agent agent /etc/baton/agent-token
         systemctl restart baton-agent' && within 20 on n1 'grep baton-agent.service/baton- /var/lib/baton-agent/began'
@@ -188,8 +155,14 @@ agent_runs_job() {
 upgrade_leaves_job() {
     before=$(property n1 baton-agent MainPID)
     on n1 'dpkg -i /newer/baton_*.deb' | tee /dev/stderr | grep -q 'systemctl restart baton-agent' &&
-        [ "$(property n1 baton-agent MainPID)" = "$before" ] && on n1 'touch /var/lib/baton-agent/end' &&
-        within 20 on n1 'grep . /var/lib/baton-agent/ended'
+        [ "$(property n1 baton-agent MainPID)" = "$before" ]
+}
+
+sandbox_waits() {
+    on n1 'systemctl restart --no-block baton-agent' && within 20 on n1 'journalctl -u baton-agent | grep "msg=stopping.*running=1"' &&
+        [ "$(property n1 baton-agent ActiveState)" = deactivating ] && on n1 'touch /var/lib/baton-agent/end' &&
+        within 20 on n1 '[ "$(journalctl -u baton-agent | grep -c msg=started)" = 2 ]' &&
+        on n1 'journalctl -u baton-agent | grep -m 1 "job ended" | grep outcome=succeeded'
 }
 
 upgrade_restarts_agent() {
@@ -197,8 +170,20 @@ upgrade_restarts_agent() {
     before=$(property n1 baton-agent MainPID)
     on n1 'systemctl reload baton-agent' &&
         within 20 on n1 '[ "$(wc -l </sys/fs/cgroup/system.slice/baton-agent.service/cgroup.procs)" -le 2 ]' &&
-        on n1 'dpkg -i /newer/baton_*.deb' && [ "$(property n1 baton-agent MainPID)" != "$before" ] &&
+        on n1 'printf "[Service]\nUMask=0022\n" | install -D -m 644 /dev/stdin /etc/systemd/system/baton-agent.service.d/as-root.conf
+            dpkg -i /newer/baton_*.deb' | tee /dev/stderr | grep 'as-root.conf is outdated' &&
+        [ "$(property n1 baton-agent MainPID)" != "$before" ] &&
         [ "$(property n1 baton-agent ActiveState)" = active ]
+}
+
+notifier_reports() {
+    on n1 'install -m 640 -g baton-notify /root/secrets/agent /etc/baton/notify-token
+        printf "%s\n" BATON_ENDPOINT=https://10.0.0.1:7420,https://10.0.0.2:7420 BATON_CA_FILE=/etc/baton/ca.pem \
+            BATON_TOKEN_FILE=/etc/baton/notify-token BATON_NOTIFY_PREFIX=notified "BATON_NOTIFY_COMMAND=cat >/var/lib/baton-notify/message" \
+            >/etc/baton/notify.env
+        systemctl restart baton-notify
+        env $(head -n 3 /etc/baton/notify.env) baton run notified --ttl 1m -- false || :' &&
+        within 30 on n1 'grep "Job notified is failing" /var/lib/baton-notify/message' && on n1 'systemctl stop baton-notify; rm /etc/baton/notify*'
 }
 
 agent_as_root() {
@@ -211,10 +196,80 @@ agent_runs_crontab() {
     cat >"$scratch/n1/etc/baton/crontab" <<'END'
 # baton: endpoints=https://10.0.0.1:7420,https://10.0.0.2:7420 ca_file=/etc/baton/ca.pem token_file=/etc/baton/agent-token
 @every 1s nobody id -un >/tmp/crontab-user
+# baton: schedule=kept
+@every 1s nobody if mkdir /tmp/kept 2>/dev/null; then (gate; echo kept work done >/dev/stdout) & fi
+MAILTO=ops@example.org
+# baton: schedule=slow on_failure="touch /tmp/slow/hook"
+@every 1s nobody if mkdir /tmp/slow 2>/dev/null; then gate; echo slow job done >/dev/stderr; exit 3; fi
 END
+    printf '#!/bin/sh\nuntil [ -e /tmp/gate ]; do sleep 0.2; done\n' | install /dev/stdin "$scratch/n1/usr/bin/gate"
     on n1 'cd /usr/share/doc/baton/examples
         install -D -m 644 -t /etc/systemd/system/baton-agent.service.d as-root.conf crontab.conf
         systemctl daemon-reload && systemctl restart baton-agent' && within 20 on n1 'grep -x nobody /tmp/crontab-user'
+}
+
+restart_leaves_jobs() {
+    within 20 on n1 'ls -d /tmp/slow; journalctl -u baton-agent | grep "job ended.*schedule=kept"' &&
+        on n1 'systemctl reset-failed baton-agent; timeout 30 systemctl restart baton-agent' || return 1
+    before=$(property n1 baton-agent MainPID)
+    adopted=$(property n1 baton-cron MainPID)
+    on n1 'timeout 60 dpkg -i /newer/baton_*.deb && rm /tmp/crontab-user' && [ "$(property n1 baton-agent MainPID)" != "$before" ] &&
+        [ "$(property n1 baton-cron MainPID)" != "$adopted" ] && within 20 on n1 'ls /tmp/crontab-user'
+}
+
+left_jobs_finish() {
+    on n1 'touch /tmp/gate' && within 20 on n1 'journalctl -u baton-agent >/tmp/journal
+        grep "kept work done" /tmp/journal | grep schedule=kept
+        grep "slow job done" /tmp/journal | grep schedule=slow
+        grep "job ended.*schedule=slow.*exit_code=3" /tmp/journal
+        baton runs slow --json | grep -E "\"exit_code\": *3"
+        grep -x "slow job done" /tmp/mail-nobody
+        ls /tmp/slow/hook
+        ! grep -sx baton-detached /proc/[0-9]*/comm | grep .' && on n1 'systemctl stop baton-agent'
+}
+
+# ---- baton adopt, on n1 and n2; the steps in between fill the wait for the next minute ----
+
+cron_is_set_up() {
+    for host in n1 n2; do
+        cat >"$scratch/$host/etc/cron.d/shop" <<'END'
+MAILTO=ops@example.org
+* * * * * root note shared
+* * * * * root echo disk full; false
+* * * * * root run-parts /etc/cron.hourly && note local
+END
+        cat >"$scratch/$host/usr/bin/note" <<'END'
+#!/bin/sh
+echo "$(($(date +%s) / 60)) $1" >>/srv/notes
+END
+        printf '#!/bin/sh\ntee -a "/tmp/mail-$(id -un)" | grep -x "disk full" >/dev/null && note mail\n' >"$scratch/$host/usr/sbin/sendmail"
+        on "$host" 'chmod 755 /usr/bin/note /usr/sbin/sendmail; install -m 666 /dev/null /srv/notes
+            echo "* * * * * note \$(id -un)" | crontab -u nobody -; cp /etc/cron.d/shop /root/shop' || return 1
+    done
+}
+
+# on_both SCRIPT: at the same time.
+on_both() {
+    on n1 "$1" &
+    on n2 "$1" && wait $!
+}
+
+adopts() {
+    before=$(property n1 baton-agent MainPID)
+    cron_is_set_up && on_both 'export BATON_TOKEN_FILE=/root/secrets/agent
+        baton adopt --apply /etc/cron.d/shop /var/spool/cron/crontabs/nobody' || return 1
+    adopted_minute=$(($(date +%s) / 60))
+    [ "$(property n1 baton-agent MainPID)" = "$before" ]
+}
+
+next_minute_ran() {
+    [ "$(sed -n "s/^$((${adopted_minute:-0} + 1)) //p" "$scratch"/n[12]/srv/notes | sort | xargs | tee /dev/stderr)" = 'local local mail nobody shared' ]
+}
+
+# The agents have stopped by now, so a late duplicate would show.
+undoes() {
+    on_both 'baton adopt --undo; cmp /etc/cron.d/shop /root/shop; crontab -u nobody -l | grep "^\*"
+        [ -z "$(sort /srv/notes | uniq -d)" ]; ! systemctl is-active baton-cron' && next_minute_ran
 }
 
 # ---- removal, and a host that joins ----
@@ -257,25 +312,27 @@ check 'a node that was told nothing founds nothing, and says what to do' unconfi
 check 'the nodes are configured' configure
 check 'the first node is up, and waits for the others' waits_for_others
 check 'the cluster is founded' founded
+check 'an upgrade from 0.4.0 asks nothing, restarts the node, and leaves its configuration' upgrades
 check 'it is protected' is_protected
 check 'reload reads the tokens again, and ends no node' reloads
 check 'a leader is stopped, another one leads, and it comes back' stops_and_starts
 check 'a killed node comes back' comes_back
 check 'a wrong configuration fails once, and says why' fails_once
-check 'an upgrade restarts the node, and leaves its configuration' upgrades
 check 'the agent runs a job, which may do little' agent_runs_job
+check 'one command on each of two hosts moves lines from cron' adopts
 check 'an upgrade lets the job end' upgrade_leaves_job
-check 'an upgrade restarts an agent without jobs' upgrade_restarts_agent
+check 'a restart of the sandboxed unit waits for the job' sandbox_waits
+check 'an upgrade restarts an agent without jobs, and points out an old as-root.conf' upgrade_restarts_agent
+check 'the notifier reports a failed job' notifier_reports
 check 'jobs may be allowed everything' agent_as_root
 check 'the agent runs a crontab' agent_runs_crontab
+check 'with as-root.conf, neither a restart nor an upgrade waits for jobs' restart_leaves_jobs
+check 'they finish, with output, record, mail and on_failure, and so does kept work' left_jobs_finish
 check 'purge keeps the data, and says so' purge_keeps_data
 check 'installed again, it waits to be told its cluster' installs_again
 check 'it joins' joins
+check 'shared lines run once, local ones on both hosts, and one mail is sent' within 90 next_minute_ran
+check 'the lines return to cron, and none ran twice' undoes
 
-for host in n1 n2 n3; do
-    kill -KILL "$(cat "$scratch/$host.leader")" # with all that runs there
-done
-for folder in /sys/fs/cgroup/baton-packages-n* /sys/fs/cgroup/unified/baton-packages-n* /sys/fs/cgroup/systemd/baton-packages-n*; do
-    [ ! -d "$folder" ] || within 5 find "$folder" -depth -type d -exec rmdir {} + >/dev/null
-done
+halt_hosts
 summary

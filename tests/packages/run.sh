@@ -1,10 +1,11 @@
 #!/bin/sh
 # Makes packages of this checkout and uses them as people do: looks at them (lintian, the units' exposure, manuals, completion),
-# installs them in a minimal Debian, compiles a program there, and runs three nodes and an agent under real systemds (nodes.sh).
+# installs them in a minimal Debian, compiles a program there, and runs clusters under real systemds: one set up from bundles
+# (bundles.sh), and one by hand (nodes.sh).
 #
 #   tests/packages/run.sh        ends with a line `N passed, N failed`
 #
-# Wants root, and a build in build/release. The minimal Debian, of the release that this is, is made once below build/packages-test,
+# Wants root, and a build in build/release. Minimal systems of this release and of Debian 13 are made once below build/packages-test,
 # for which the network is needed, as it is for what the packages depend on. Everything else is gone at the end, however it ends: it
 # happens in namespaces of its own (processes, mounts, network).
 # shellcheck disable=SC2016 # much is expanded by others
@@ -24,50 +25,48 @@ if [ "${1:-}" != --inside ]; then
     exec timeout -k 5 "$DEADLINE_SECONDS" unshare --mount --pid --fork --kill-child --mount-proc "$here/run.sh" --inside
 fi
 scratch=$work/run
-debian=$scratch/debian
-mount -t tmpfs tmpfs "$scratch"
+suite=$(. /etc/os-release && printf %s "$VERSION_CODENAME")
+suites=$(printf '%s\n' "$suite" trixie | sort -u)
 # shellcheck source=tests/packages/support.sh
 . "$here/support.sh"
+# shellcheck source=tests/packages/systems.sh
+. "$here/systems.sh"
+mount_scratch || exit 1
 
-# From where this machine has its packages.
-sources() {
-    apt-get indextargets --format '$(ORIGIN)|deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Identifier: Packages' |
-        sed -n 's/^Debian[^|]*|//p' | sort -u
-}
-
-# In memory, since dpkg waits for the disk at each file.
-minimal_debian() {
-    suite=$(. /etc/os-release && printf %s "$VERSION_CODENAME")
-    if [ ! -f "$work/$suite.tar" ]; then
-        [ -n "$(sources)" ] || apt-get -q update # a machine that has just been made knows none
-        sources | TMPDIR=$scratch mmdebstrap --quiet --variant=minbase --include=systemd-sysv --skip=cleanup/apt/lists \
-            "$suite" "$work/part.tar" - && mv "$work/part.tar" "$work/$suite.tar" || return 1
-    fi
-    mkdir "$debian" && tar -C "$debian" -xf "$work/$suite.tar"
-}
-
-# in_layer NAME SCRIPT: with the network of this machine, but without a running systemd.
-in_layer() {
-    mkdir -p "$work/archives/$1/partial"
-    systemd-nspawn -q -D "$scratch/$1" -M "$1" --register=no --keep-unit --pipe --bind="$work/archives/$1:/var/cache/apt/archives" \
-        --bind-ro="$debs:/packages" --bind-ro="$here/../client/lib/installed/program.c:/program.c" \
-        --setenv=DEBIAN_FRONTEND=noninteractive sh -euc "$2" </dev/null
+# prepare SUITE
+prepare() {
+    stock_system "$1" && end packages >/dev/null && download "$1" cron
 }
 
 compile() {
-    layer dev "$debian" && in_layer dev '
-        apt-get install -q -y --no-install-recommends gcc libc6-dev pkg-config /packages/libbaton*.deb
+    layer dev "$scratch/$suite" && cp "$here/../client/lib/installed/program.c" "$layer" && in_system dev '
+        apt-get install -q --no-install-recommends gcc libc6-dev pkg-config /packages/libbaton*.deb
         cc /program.c -o /tmp/program $(pkg-config --cflags --libs baton)
         /tmp/program | grep "lock service unavailable"'
 }
 
+without_systemd() {
+    in_system dev '
+        dpkg --purge --force-remove-protected systemd-sysv systemd
+        apt-get install -q --no-install-recommends libraft-dev /packages/batond_*.deb /packages/baton_*.deb
+        [ ! -e /usr/bin/systemd-sysusers ]
+        runuser -u batond -- batond --version
+        [ "$(getent group baton | cut -d : -f 4)" = baton-agent,baton-notify ]'
+}
+
 install() {
-    layer installed "$debian" && in_layer installed '
-        echo "APT::Get::Assume-Yes true;" >/etc/apt/apt.conf.d/yes
-        cd /packages
-        apt install ./batond_*.deb ./baton_*.deb
-        baton --version
-        batond --version'
+    layer installed "$scratch/$suite" &&
+        in_system installed 'apt-get install -q --no-install-recommends cron /packages/batond_*.deb /packages/baton_*.deb'
+}
+
+# Each library in the package has its notice, its licence and its source.
+licenses() {
+    dpkg-deb -x "$debs"/batond_*.deb "$scratch/unpacked" && zcat "$scratch/unpacked/usr/share/doc/batond/NOTICES.gz" >"$scratch/notices" ||
+        return 1
+    for text in "$scratch"/unpacked/usr/lib/baton/lib* 'Canonical Ltd' 'GNU GENERAL PUBLIC LICENSE' 'GNU LESSER GENERAL PUBLIC LICENSE'; do
+        grep -F "${text#"$scratch/unpacked"}" "$scratch/notices" || return 1
+    done
+    "$root/deploy/packages.sh" sources && ls "$debs"/sources/raft_0.22.1.orig.* "$debs"/sources/libaio_*.orig.*
 }
 
 # Each option and command that --help has is in the manual, too.
@@ -94,28 +93,35 @@ rpms() {
 
 # The next version of both, for upgrades.
 newer() {
-    mkdir "$scratch/newer"
+    mkdir -p "$scratch/versions/newer"
     for package in batond baton; do
         dpkg-deb -R "$debs/${package}"_*.deb "$scratch/$package" && sed -i 's/^Version: .*/&.1/' "$scratch/$package/DEBIAN/control" &&
-            dpkg-deb -Znone -b "$scratch/$package" "$scratch/newer/${package}_newer.deb" || return 1
+            dpkg-deb -Znone -b "$scratch/$package" "$scratch/versions/newer/${package}_newer.deb" || return 1
     done
 }
 
-# begin NAME COMMAND…: beside what follows, until `end NAME`.
-begin() {
-    part=$1
-    shift
-    ("$@" >"$scratch/$part.log" 2>&1 && touch "$scratch/$part.right"; touch "$scratch/$part.over") &
+# scenario NAME: waits for that script, and adds its checks to ours.
+scenario() {
+    end "$1" | grep -v '^[0-9]* passed, '
+    passed=$((passed + $(grep -c '^ok ' "$scratch/$1.log")))
+    failures=$(grep -c '^FAILED ' "$scratch/$1.log")
+    [ -e "$scratch/$1.right" ] || failed=$((failed + (failures > 0 ? failures : 1)))
 }
 
-end() {
-    until [ -e "$scratch/$1.over" ]; do sleep 0.1; done
-    cat "$scratch/$1.log"
-    [ -e "$scratch/$1.right" ]
-}
-
-begin debian minimal_debian
-check 'packages are made' "$root/deploy/packages.sh"
+begin packages "$root/deploy/packages.sh"
+for each in $suites; do
+    begin "$each" prepare "$each"
+done
+check 'packages are made' end packages
+check 'RPMs are made' rpms
+check 'a newer version is made' newer
+check 'the packages of 0.4.0 are made' "$here/older.sh" "$scratch/versions/older"
+for each in $suites; do
+    check "a stock $each has all that the packages need" end "$each"
+done
+check 'server and command are installed' install
+begin nodes unshare --net "$here/nodes.sh" "$scratch" "$suite"
+begin bundles unshare --net "$here/bundles.sh" "$scratch" "$suite"
 check 'lintian has nothing to say' lintian --fail-on warning,error --allow-root "$debs"/*.deb
 for unit in batond baton-agent; do
     check "the exposure of $unit.service is below 2.0" \
@@ -124,10 +130,9 @@ done
 check 'manuals are right, and have what --help has' manuals
 check 'bash completes commands, options and schedules' \
     "$here/completion.py" "$root/build/release/server/node/batond" "$root/build/release/client/command/baton"
-check 'RPMs are made' rpms
-check 'a minimal Debian is made' end debian
-begin compiled compile
-check 'server and command are installed in it' install
-check 'a newer version is made' newer
-check 'a program is compiled with libbaton-dev in it' end compiled
-unshare --net "$here/nodes.sh" "$scratch" "$debian" "$passed" "$failed"
+check 'libraft and libaio come with notices and sources' licenses
+check 'a program is compiled with libbaton-dev' compile
+check "without systemd and beside Debian's libraft, batond runs and the accounts exist" without_systemd
+scenario nodes
+scenario bundles
+summary

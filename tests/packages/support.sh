@@ -1,4 +1,4 @@
-# Sourced by run.sh and nodes.sh, which say where: `scratch`.
+# Sourced by the scripts of this folder, which set `scratch`.
 # shellcheck shell=sh disable=SC2154
 passed=0
 failed=0
@@ -18,17 +18,31 @@ check() {
 }
 
 # within SECONDS COMMAND…: until it succeeds; its last output is shown in any case.
-within() {
+within() (
     end=$(($(date +%s) + $1))
     shift
-    until "$@" >"$scratch/try" 2>&1; do
-        if [ "$(date +%s)" -ge "$end" ]; then
-            cat "$scratch/try"
-            return 1
-        fi
+    output=$(mktemp "$scratch/try.XXXXXX")
+    trap 'cat "$output"' EXIT
+    until "$@" >"$output" 2>&1; do
+        [ "$(date +%s)" -lt "$end" ] || return 1
         sleep 0.2
     done
-    cat "$scratch/try"
+)
+
+# begin NAME COMMAND…: beside what follows, until `end NAME`.
+begin() {
+    part=$1
+    shift
+    (
+        ("$@") >"$scratch/$part.log" 2>&1 && touch "$scratch/$part.right"
+        touch "$scratch/$part.over"
+    ) &
+}
+
+end() {
+    until [ -e "$scratch/$1.over" ]; do sleep 0.1; done
+    cat "$scratch/$1.log"
+    [ -e "$scratch/$1.right" ]
 }
 
 # layer NAME LOWER…: mounts these folders at NAME, with what is written there in NAME.upper.

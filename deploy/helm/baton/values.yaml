@@ -85,6 +85,16 @@ prometheusRule:
   enabled: false
   labels: {}
 
+# Runs `baton notify`: docs/guides/notifications.md.
+notify:
+  enabled: false
+  replicas: 2
+  # Its keys: webhook (the URL), token (the secret of a token with the role `lock`, when tokens are on), and heartbeat (a URL).
+  secretName: baton-notify
+  heartbeat: false # request the URL under the key heartbeat each minute
+  # Other settings, as listed by `baton notify --help`: {BATON_NOTIFY_REMIND: 24h, BATON_NOTIFY_DASHBOARD_URL: https://baton.example.org}
+  settings: {}
+
 # Pods idle, so that their data can be inspected, restored or recovered: docs/operations/kubernetes.md.
 maintenance: false
 

@@ -20,7 +20,8 @@ or more nodes replicate their state with Raft. While a majority is up, locks are
 
 # THE SERVICE
 
-The package runs *batond* as user _batond_ in the unit _batond.service_, with the variables in _/etc/baton/batond.env_. The unit doesn't
+The package runs *batond* as user _batond_ in the unit _batond.service_, with the variables in _/etc/baton/node.env_ and
+_/etc/baton/batond.env_. The unit doesn't
 start until these name a cluster to bootstrap (*BATON_CLUSTER*) or to join (*BATON_JOIN*). *systemctl status batond* shows the node's
 state, or why it has not started.
 
@@ -46,6 +47,9 @@ Without flags, batond runs as a single durable node. Each flag has an environmen
 
 _/etc/baton/batond.env_
 	environment variables for the service
+
+_/etc/baton/node.env_
+	the variables that *batond setup* wrote; _batond.env_ overrides them
 
 _/var/lib/baton_
 	the service's data directory

@@ -44,6 +44,9 @@ ownership, and the thread on which callbacks run.
 *baton_lock_occurrence*
 	the firing that the lock was granted for
 
+*baton_lock_planned_at*
+	the instant of a trigger, or of the firing that it reruns
+
 *baton_lock_left_ms*, *baton_lock_deadline_ns*, *baton_lock_token*
 	the lock's remaining time, deadline and fencing token
 

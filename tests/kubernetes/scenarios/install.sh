@@ -44,7 +44,7 @@ scheduled_job_runs_once() {
     kubectl patch cronjob nightly --subresource status --type merge --patch "{\"status\": {\"lastScheduleTime\": \"$(date -u -d yesterday +%FT%TZ)\"}}"
     await kubectl get "job/nightly-$minute"
     ends_as "nightly-$minute" Complete
-    grep -x "BATON_OCCURRENCE=$(date -u -d "@$((minute * 60))" +%FT%TZ)" "nightly-$minute"
+    grep -F "msg=\"BATON_OCCURRENCE=$(date -u -d "@$((minute * 60))" +%FT%TZ)\"" "nightly-$minute"
     kubectl create job --from=cronjob/nightly "elsewhere-$minute"
     git -c safe.directory="$root" -C "$root" show "$RELEASE_0_3_0:deploy/kubernetes/cronjob.yaml" |
         sed -e 's/^  name: nightly/  name: released/' -e 's/^  schedule: .*/&\n  suspend: true/' | kubectl apply -f -
@@ -65,8 +65,8 @@ manual_jobs_run() {
     kubectl create job --from=cronjob/nightly nightly-20261226
     ends_as nightly-20261226 Complete
     for job in nightly-manual-1 nightly-20261226; do
-        grep '^BATON_TOKEN=[0-9]' "$job"
-        is 0 awk '/^BATON_OCCURRENCE=./ { n++ } END { print n + 0 }' "$job"
+        grep 'msg="BATON_TOKEN=[0-9]' "$job"
+        is 0 awk '/msg="BATON_OCCURRENCE=[^"]/ { n++ } END { print n + 0 }' "$job"
     done
 }
 
@@ -79,10 +79,22 @@ failing_command_fails_its_job() {
         -o 'jsonpath={.items[*].status.containerStatuses[0].state.terminated.exitCode}'
 }
 
+notifier_reports() {
+    timeout "$PATIENCE_SECONDS" "$root/tests/containers/webhook.py" 7490 >messages &
+    echo "http://$(field pod/baton-0 .status.hostIP):7490/hook" >webhook
+    cp admin token
+    kubectl -n baton create secret generic baton-notify --from-file=webhook --from-file=token
+    helm upgrade baton deploy/helm/baton -n baton --reuse-values --set notify.enabled=true \
+        --set notify.settings.BATON_NOTIFY_DASHBOARD_URL=https://baton.example.org
+    await grep 'is failing.*https://baton.example.org/#/jobs/' messages
+    kill "$!"
+}
+
 stage 'the chart is installed' installed
 stage 'a new token is accepted without a restart' token_is_reloaded
 stage "the CronJob's firing runs once" scheduled_job_runs_once
 stage 'the recipe of 0.3.0 names the same firing' recipe_of_0_3_0_names_the_same_firing
 stage 'every manual Job runs' manual_jobs_run
 stage 'a failing command fails its Job' failing_command_fails_its_job
+stage 'the notifier reports that job' notifier_reports
 checks_end

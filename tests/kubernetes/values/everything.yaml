@@ -29,6 +29,10 @@ serviceMonitor:
   tokenSecret: {name: baton-metrics}
 prometheusRule:
   enabled: true
+notify:
+  enabled: true
+  heartbeat: true
+  settings: {BATON_NOTIFY_AFTER: 2}
 podAnnotations: {example.org/owner: ops}
 podLabels: {team: ops}
 nodeSelector: {disk: ssd}

@@ -30,7 +30,7 @@ spec:
             matchExpressions:
               - key: app.kubernetes.io/name
                 operator: In
-                values: [baton-membership, baton-scale-down]
+                values: [baton-membership, baton-notify, baton-scale-down]
       {{- end }}
   egress:
     - to:

@@ -1,0 +1,91 @@
+# Runs .ci/run. For a tag vVERSION, it also runs deploy/release.sh and publishes the files as a GitHub release.
+# This workflow has never run on GitHub. It is only checked by actionlint: tests/run.sh workflow.
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v[0-9]*"]
+  pull_request:
+
+permissions: {}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    permissions:
+      contents: read
+    # The tests need Debian and root. They make namespaces, control groups, loop devices and overlay mounts.
+    container:
+      image: debian:12
+      options: --privileged --init --cgroupns=host --volume /dev:/dev --volume /tmp --volume /var/tmp
+    steps:
+      - name: Install git, without which the checkout has no history
+        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the tests build earlier releases
+          persist-credentials: false
+      - name: Give the checkout to root, or git refuses it
+        run: chown -R 0:0 .
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes, ruff and actionlint
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: build/tests/*.log
+
+  build:
+    if: github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    # Debs from Debian 12 also install on Debian 13. Building the image needs mounts.
+    container:
+      image: debian:12
+      options: --privileged --init --volume /var/tmp
+    steps:
+      - name: Install git, without which the checkout has no history
+        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Give the checkout to root, or git refuses it
+        run: chown -R 0:0 .
+      - run: deploy/release.sh "$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: dist
+          path: build/dist
+          if-no-files-found: error
+          compression-level: 0
+
+  # Only this job can write, and it runs no code from the repository.
+  publish:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          name: dist
+      - run: sha256sum --check --strict SHA256SUMS
+      - name: Publish the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          files=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME
+          gh release create "$GITHUB_REF_NAME" ./* --verify-tag --title "baton ${GITHUB_REF_NAME#v}" \
+            --notes "See the [changelog]($files/CHANGELOG.md) and [which file to download]($files/docs/operations/downloads.md)."

@@ -1,0 +1,99 @@
+# Clean Debian systems in containers. Sourced after support.sh, in a mount namespace, with these folders set: `root` (the checkout),
+# `scratch` (a tmpfs, since dpkg waits for the disk at each file) and `debs`.
+# shellcheck shell=sh disable=SC2154,SC2016
+cache=$root/build/packages-test
+
+# systemd-nspawn's own files go to memory too, so that none is left on this machine.
+mount_scratch() {
+    mount -t tmpfs tmpfs "$scratch" && mkdir -p /run/systemd/nspawn && mount -t tmpfs tmpfs /run/systemd/nspawn
+}
+
+# Where this machine gets Debian's packages.
+mirror() {
+    apt-get indextargets --format '$(REPO_URI)' 'Identifier: Packages' 'Label: Debian' | head -n 1
+}
+
+# stock_system SUITE: a minimal Debian with systemd in $scratch/SUITE. Its apt asks no questions.
+stock_system() {
+    archive=$cache/stock-$1.tar
+    if [ ! -f "$archive" ]; then
+        [ -n "$(mirror)" ] || flock "$cache" apt-get -q update # a new machine has no lists
+        TMPDIR=$scratch mmdebstrap --quiet --variant=minbase --include=systemd-sysv --skip=cleanup/apt/lists \
+            --aptopt='APT::Get::Assume-Yes "true"' "$1" "$archive.part.tar" "$(mirror)" && mv "$archive.part.tar" "$archive" || return 1
+    fi
+    mkdir "$scratch/$1" && tar -C "$scratch/$1" -xf "$archive"
+}
+
+# in_system NAME SCRIPT: with the network of this machine, but without a running systemd.
+in_system() {
+    systemd-nspawn -q -D "$scratch/$1" -M "$1" --register=no --keep-unit --pipe --bind-ro="$debs:/packages" \
+        --setenv=DEBIAN_FRONTEND=noninteractive sh -euc "$2" </dev/null
+}
+
+# download SUITE [PACKAGE…]: fills apt's cache with what baton's packages need, since booted hosts reach only each other.
+# ca-certificates, which a standard system has, would take most of the time of each host's installation.
+download() (
+    system=$1
+    shift
+    in_system "$system" "apt-get -q update; apt-get -q install ca-certificates
+        apt-get -q install --download-only /packages/batond_*.deb /packages/baton_*.deb $*"
+)
+
+# In a network namespace of its own.
+make_network() {
+    ip link set lo up && ip link add hosts type bridge && ip link set hosts up
+}
+
+# The control groups of a host, since systemds can't share one. Their names are unique to this network.
+control_groups() {
+    for hierarchy in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+        [ ! -e "$hierarchy/cgroup.procs" ] || echo "$hierarchy/baton-packages-$(stat -Lc %i /proc/self/ns/net)-$1"
+    done
+}
+
+# boot NAME ADDRESS LOWER…: starts a host on top of these folders. Its files are in $scratch/NAME, with the packages in /root.
+boot() (
+    host=$1 address=$2
+    shift 2
+    layer "$host" "$@" && cp "$debs"/*.deb "$layer/root" || return 1
+    echo "$address" >"$layer.address"
+    echo "$host" >"$layer/etc/hostname"
+    (
+        for group in $(control_groups "$host"); do
+            mkdir -p "$group" && echo 0 >"$group/cgroup.procs"
+        done
+        # Hosts of one name in two networks would share their files in /run.
+        SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn -q -D "$layer" -M "$host-$(stat -Lc %i /proc/self/ns/net)" \
+            --boot --register=no --keep-unit --private-network
+    ) >"$layer.console" 2>&1 </dev/null &
+    leader=$(within 60 pgrep -P $! -x systemd) || { cat "$layer.console" && return 1; }
+    echo "$leader" >"$layer.leader"
+    ip link add name "$host" type veth peer name eth0 netns "$leader" && ip link set dev "$host" master hosts up &&
+        nsenter -n -t "$leader" ip link set eth0 up && nsenter -n -t "$leader" ip address add "$address/24" dev eth0 &&
+        within 60 enter "$host" systemctl is-system-running
+)
+
+# enter HOST [VARIABLE=VALUE…] COMMAND…: as root, in /root.
+enter() (
+    leader=$(cat "$scratch/$1.leader") || return 1
+    shift
+    exec nsenter -a -t "$leader" env -i -C /root HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive "$@"
+)
+
+# copy HOST FILE HOST: into the second host's /root, as scp would.
+copy() {
+    enter "$1" tar -C "$(dirname "$2")" -c "$(basename "$2")" | enter "$3" tar -x
+}
+
+# property HOST UNIT NAME
+property() {
+    enter "$1" systemctl show -P "$3" "$2"
+}
+
+# Ends all hosts, with all that runs there.
+halt_hosts() {
+    cat "$scratch"/*.leader | xargs -r kill -KILL
+    for group in $(control_groups '*'); do
+        [ ! -d "$group" ] || within 5 find "$group" -depth -type d -exec rmdir {} + >/dev/null
+    done
+}
