@@ -33,11 +33,14 @@ def measured(build, paths):
             continue
         if not (TOP / name).is_file():
             continue  # generated, or from elsewhere
+        counts = notes.with_suffix(".gcda")
+        if counts.exists() and counts.stat().st_size == 0:
+            counts.unlink()  # nothing ran since `clear`, and gcov rejects an empty file
         command = ["gcov", "--json-format", "--branch-probabilities", "--stdout", notes]
         report = json.loads(subprocess.run(command, check=True, capture_output=True).stdout)
         lines = files.setdefault(name, {})
         for file in report["files"]:
-            if (TOP / file["file"]).resolve() != TOP / name:
+            if (build / file["file"]).resolve() != TOP / name:  # ccache may have made it relative
                 continue
             for line in file["lines"]:
                 _, ran, taken = lines.get(line["line_number"], ("", 0, []))
@@ -46,7 +49,9 @@ def measured(build, paths):
                 # A file that is built into several programs counts once.
                 both = [sum(counts) for counts in itertools.zip_longest(taken, branches, fillvalue=0)]
                 lines[line["line_number"]] = (function, ran + line["count"], both)
-    return files or sys.exit(f"{build} has nothing of {' '.join(paths)}: cmake --preset coverage, and build it")
+    if not any(files.values()):
+        sys.exit(f"{build} has nothing of {' '.join(paths)}: cmake --preset coverage, and build it")
+    return files
 
 
 def lines_by_room(build):
@@ -137,8 +142,10 @@ def main(arguments):
         sys.exit(__doc__)
     build = pathlib.Path(arguments[0]).resolve()
     if arguments[1:] == ["clear"]:
-        for counts in build.rglob("*.gcda"):
-            counts.unlink()
+        # Some tests run programs as other users. libgcov complains on stderr if those cannot write the counts.
+        for notes in build.rglob("*.gcno"):
+            notes.with_suffix(".gcda").write_bytes(b"")
+            notes.with_suffix(".gcda").chmod(0o666)
         return 0
     if arguments[1:] == ["lines"]:
         return 1 if lines_by_room(build) else 0

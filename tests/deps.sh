@@ -6,7 +6,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages containers kubernetes docs'
+ALL='unit e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages image containers release kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -21,9 +21,9 @@ packages() {
     harness) echo python3-jsonschema openssl ca-certificates ;;
     releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
     e2e) # prometheus: promtool. Java: openapi/examples.
-        echo strace faketime prometheus golang-go nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)"
+        echo strace faketime prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx "$(packages releases)" "$(packages harness)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
-        for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables
+        for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables cron
         ;;
     python) echo python3-pip python3-venv python3-apscheduler python3-celery python3-django python3-redis ;;
     languages)
@@ -31,7 +31,7 @@ packages() {
             "$(packages harness)" "$(packages node)"
         ;;
     compat) echo "$(packages e2e)" "$(packages languages)" ;;
-    web) echo chromium fonts-dejavu-core nginx haproxy "$(packages harness)" "$(packages node)" ;;
+    web) echo chromium fonts-dejavu-core nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)" ;;
     analysis) echo clang-format clang-tidy cppcheck shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
     fuzz) echo clang libclang-rt-dev ;;
@@ -44,14 +44,13 @@ packages() {
     monitoring) echo prometheus "$(packages harness)" "$(packages node)" ;;
     packages)
         for_root scdoc mandoc lintian dpkg-dev file rpm systemd systemd-container bash-completion procps mmdebstrap iproute2 \
-            "$(packages harness)"
+            patchelf openssl "$(packages harness)"
         ;;
-    containers)
-        for_root buildah podman catatonit podman-compose runc netavark aardvark-dns iptables iproute2 mmdebstrap prometheus \
-            "$(packages harness)"
-        ;;
+    image) for_root buildah podman runc netavark iptables mmdebstrap ca-certificates ;;
+    containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 prometheus "$(packages harness)" ;;
+    release) echo git python3-venv "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/kubernetes/tools.sh
-    docs) for_root sqlite3 systemd etcd-server etcd-client procps "$(packages python)" "$(packages e2e)" ;;
+    docs) for_root sqlite3 systemd etcd-server etcd-client postgresql procps "$(packages python)" "$(packages e2e)" ;;
     *)
         echo "deps.sh: unknown group '$1'; the groups are: $ALL" >&2
         exit 64
@@ -66,12 +65,18 @@ for group in "$@"; do
     wanted="$wanted $(packages "$group")"
 done
 
-# Debian's packages of Prometheus, etcd, nginx, haproxy and Redis start a service when they are installed. The tests run their own, so a service
-# that this script brought is disabled.
+# Debian's packages of Prometheus, etcd, nginx, haproxy, Redis, Exim, cron and PostgreSQL start a service when they are installed. The tests run their own,
+# so a service that this script brought is disabled.
 PATH=$PATH:/usr/sbin
+is_installed() {
+    case $1 in
+    postgresql) command -v pg_ctlcluster ;;
+    *) command -v "$1" ;;
+    esac >/dev/null
+}
 absent=
-for service in prometheus etcd nginx haproxy redis-server; do
-    command -v "$service" >/dev/null || absent="$absent $service"
+for service in prometheus etcd nginx haproxy redis-server exim4 cron postgresql; do
+    is_installed "$service" || absent="$absent $service"
 done
 
 # shellcheck disable=SC2046,SC2086 # a list of words
@@ -80,8 +85,10 @@ done
 sudo=
 [ "$(id -u)" -eq 0 ] || sudo=sudo
 for service in $absent; do
-    if command -v "$service" >/dev/null && [ -d /run/systemd/system ]; then
+    if is_installed "$service" && [ -d /run/systemd/system ]; then
         $sudo systemctl disable --now "$service.service"
+    elif [ "$service" = postgresql ] && is_installed "$service"; then
+        $sudo /etc/init.d/postgresql stop
     fi
 done
 

@@ -5,7 +5,7 @@
 #   tests/full.sh --list
 #
 # MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. Below 60 it also reduces the numbers
-# of rounds that --list shows, except those of fleet, disk-faults and sim-coverage. `tests/full.sh 1` is a short run that has every
+# of rounds that --list shows, except those of fleet, rounds, disk-faults and sim-coverage. `tests/full.sh 1` is a short run that has every
 # step, but it leaves out checks that need a large sample, such as the failover time. Named steps run one at a time.
 #
 # A run can be resumed: it skips the steps that have passed with the same sources and MINUTES, and skipped no test. --restart runs the
@@ -22,9 +22,10 @@ steps() {
     #    name packages after description command
     step build unit - 'the release preset' build release
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
-        tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings
+        tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings -test_1000_rounds
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
+    step rounds e2e build '1,000 rounds of rolling jobs on five hosts under faults' tests/e2e/run.sh "$batond" test_1000_rounds
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step compat-all compat build "the last release's client, API and conformance tests" tests/compat/run.sh --all
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
@@ -38,6 +39,7 @@ steps() {
     step image containers - 'the container image' tests/containers/run.sh --build
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
+    step release release - 'deploy/release.sh, and each of its files in use' tests/release/downloads.sh
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
     step asan-build unit - 'the asan preset' build asan
     step tsan-unit unit tsan-build 'the fast unit tests of the modules that have threads, with ThreadSanitizer' \
@@ -54,6 +56,8 @@ steps() {
     step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
     step model-fresh unit build 'the reference model, from fresh seeds' \
         build/release/tests/contract/contract --fresh --seeds "$((100 + $(scaled 400)))" --steps 20000 # rare events need 100
+    step model-rolling unit build 'the reference model with rolling jobs, from fresh seeds' \
+        build/release/tests/contract/contract --rolling --fresh --seeds "$((50 + $(scaled 200)))" --steps 10000
     step asan-sim-fresh unit asan-build 'the simulator, sanitized, from fresh seeds' \
         build/asan/tests/sim/sim --seeds "$(scaled 500)" --fresh --steps 25000 --jobs "$jobs"
     step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh "$batond" test_capacity
@@ -66,8 +70,8 @@ steps() {
 }
 
 # A whole run overlaps the steps that mostly wait with those that only compute. The others run in the order of the table.
-WAITING='fleet'
-COMPUTING='tsan-build asan-build sim-coverage planted tidy-all valgrind model-fresh asan-sim-fresh'
+WAITING='fleet rounds'
+COMPUTING='tsan-build asan-build sim-coverage planted tidy-all valgrind model-fresh model-rolling asan-sim-fresh'
 ALONE='full-state failover sim-fresh fuzz-fresh million benchmark' # they need the memory, run for a fixed time, or measure time
 
 # scaled COUNT: all of it from 60 minutes on, and never 0.
@@ -95,6 +99,7 @@ fresh_simulation() {
     while :; do
         build/release/tests/sim/sim --seeds "$(scaled 500)" --fresh --jobs "$jobs" || return
         build/release/tests/sim/sim --seeds "$(scaled 4000)" --fresh --steps 25000 --jobs "$jobs" || return
+        build/release/tests/sim/sim --rolling --seeds "$(scaled 500)" --fresh --steps 50000 --jobs "$jobs" || return
         [ "$(date +%s)" -lt "$deadline" ] || return 0
     done
 }

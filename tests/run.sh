@@ -43,6 +43,8 @@ steps() {
     step lint lint - 'linters for new Python, JavaScript and Go' tests/lint/run.sh
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
+    step workflow analysis - 'actionlint on the GitHub workflow' tests/release/workflow.sh
+    step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/release/scripts.sh
     step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh
     step openapi-types node - 'type-checks requests against generated TypeScript types' tests/openapi/types.sh
     step licenses unit build 'docs/reference/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
@@ -83,7 +85,7 @@ DEFAULT='build web languages cluster e2e' # those that leave CPU time to the bac
 DEFAULT_BACKGROUND='unit model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
 EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi openapi-types licenses alerts chart monitoring
-    compat packages containers kubernetes docs asan-unit asan-e2e'
+    workflow release-scripts compat packages containers kubernetes docs asan-unit asan-e2e'
 EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
@@ -113,6 +115,7 @@ results=${BATON_TEST_RESULTS:-$(mktemp -d "$logs/results.XXXXXX")} || exit 1
 own_results=$results
 [ -z "${BATON_TEST_RESULTS:-}" ] || own_results=
 unset BATON_TEST_RESULTS
+export BATON_CLIENT_CONFIG=/dev/null # keeps tests away from the developer's own cluster
 trap '[ -z "$own_results" ] || rm -rf "$own_results"' EXIT
 trap 'exit 1' HUP INT TERM
 

@@ -4,6 +4,7 @@ of the loop's turns and an agent's starts, the worst round."""
 import collections
 import operator
 import statistics
+from collections.abc import Iterator
 
 import storm
 from compare import CONNECTIONS
@@ -94,8 +95,33 @@ def of_run_skips(results):
     yield Goal("a skipped static `baton run` ÷ `flock -n`", "≤", 1.5, of_medians(results["static"]["wall_us"], results["flock -n"]["wall_us"]))
 
 
+def of_job_output(results):
+    reported = results["--report-output"]
+    yield Goal("1 GB of output with report_output ÷ through `cat`", "≤", 2, of_medians(reported["wall_s"], results["cat"]["wall_s"]))
+    yield Goal("… memory of `baton run` and its helpers, MB", "≤", 10, reported["memory_mb"], max)
+
+
+def of_idle_agents(results):
+    yield Goal("10,000 idle agents, percent of a CPU on the busiest node", "≤", 15, list(map(max, results["leader_percent"], results["follower_percent"])))
+    yield Goal("… log entries in 20 s; any idle cluster writes one a minute", "≤", 0, results["entries"])
+
+
+def of_status(results):
+    yield Goal("counts and first page of problems of 100,000 jobs, ms", "≤", 100, results["status"]["elapsed_ms"])
+    yield Goal("… after a host has changed", "≤", 100, results["status after a host has changed"]["elapsed_ms"])
+    yield Goal("… longest turn, also of a scrape, CPU ms", "≤", 10, [max(case["longest_cpu_ms"]) for case in results.values()], max)
+
+
+def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[Goal]:
+    many, few = (results[f"{hosts} HTTP clients"]["host_cpu_us"] for hosts in (1000, 100))
+    yield Goal("CPU per host of a round, 1,000 hosts ÷ 100", "≤", 1.5, ratios(many, few))
+    for case, figures in results.items():
+        yield Goal(f"a slot passes to the next of {case}, ms", "≤", 100, figures["handover_ms"])
+
+
 def judge(results):
     parts = {"compare": of_comparison, "closed-loop": of_comparison, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
-             "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips,
+             "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
+             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling,
              "stalls": of_stalls, "timetables": of_timetables, "worst-requests": of_worst_requests, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     return [goal for part, of in parts.items() if part in results for goal in of(results[part])]

@@ -16,17 +16,21 @@ import compare
 import counts
 import growth
 import harness
+import idle_agents
+import job_output
 import report
+import rolling
 import shares
 import skips
 import stalls
+import status
 import storm
 import systems
 import timetables
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "run-skips", *storm.SCENES)
+         "run-skips", "idle-agents", "status", "job-output", "rolling", *storm.SCENES)
 
 
 def parse():
@@ -79,6 +83,10 @@ def main():
         "agent-starts": lambda: agent.measure_starts(options.rounds, options.against_baton),
         "agent-skips": lambda: agent.measure_skips(options.rounds),
         "agent-skips-10x": agent.measure_tenfold_skips,
+        "job-output": lambda: job_output.measure(options.rounds),
+        "idle-agents": lambda: idle_agents.measure(options.rounds),
+        "status": lambda: status.measure(options.rounds),
+        "rolling": lambda: rolling.measure(options.rounds),
         "run-skips": lambda: skips.measure(options.rounds),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }

@@ -1,6 +1,7 @@
 """Results as tables (Markdown, which a terminal shows as well) and as a picture."""
 
 import statistics
+from collections.abc import Iterator
 
 import goals
 import storm
@@ -113,10 +114,30 @@ def of_run_skips(results):
     yield table("A skipped `baton run`", ["", "wall time, µs", "CPU, µs"], ([name, *map(spread, figures.values())] for name, figures in results.items()))
 
 
+def of_job_output(results):
+    yield table("A job that prints 1 GB", ["", "wall time, s", "memory, MB"],
+                ([name, *map(spread, figures.values())] for name, figures in results.items()))
+
+
+def of_idle_agents(results):
+    yield table("10,000 idle agents", ["leader, % of a CPU", "follower, % of a CPU", "log entries", "event streams"], [map(spread, results.values())])
+
+
+def of_status(results):
+    yield table("One request with 100,000 jobs", ["", "elapsed ms", "leader CPU ms", "longest turn, CPU ms, at most"],
+                ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
+
+
+def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    yield table("One round of a rolling job", ["", "CPU of all nodes, ms", "… per host, µs", "median handover, ms"],
+                ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
+
+
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
-             "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips,
+             "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests,
+             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"

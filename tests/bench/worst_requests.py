@@ -31,6 +31,10 @@ RARE = "* * * 30W,31W 2 tue#5"
 ZONES = sorted(zoneinfo.available_timezones())
 FULL = [f"a.full-{number}" for number in range(4)]  # every slot is held, with the longest holder and metadata
 LEDGER = "a.ledger"  # a full ledger, with the longest messages
+AGENTS = 20000
+HOST_AGENTS = 64
+AGENT_JOBS = 10000
+CROWDED = "a-crowded"  # a host with every agent that it may have, each with a list of its own
 
 
 def longest(name: str) -> str:
@@ -50,6 +54,14 @@ def batch(item: Callable[[int], Body]) -> Request:
 
 def declaring(cron: Callable[[int], str], zone: Callable[[int], str], schedule: str | None = None) -> Request:
     return batch(lambda i: acquire(schedule or unique("a.new"), occurrence="@firing", timetable={"cron": cron(i), "timezone": zone(i)}))
+
+
+def heartbeat(host: str, agent: str, jobs: list[str], **fields: object) -> Request:
+    return "POST", "/heartbeats", {"host": host, "agent": agent, "jobs": jobs, **fields}
+
+
+def cannot_start(jobs: list[str]) -> list[Body]:
+    return [{"id": job, "message": '"' * 256} for job in jobs[:16]]
 
 
 def respelled(zone: str) -> str:
@@ -77,8 +89,8 @@ class Scene:
         check(status < 300, f"{method} {path}: {status} {text[:300]!r}")
         return json.loads(text or "null")
 
-    def put_all(self, requests: Iterable[tuple[str, Body]]) -> None:
-        head = "PUT {} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + str(self.leader.secret) + "\r\nContent-Length: {}\r\n\r\n{}"
+    def put_all(self, requests: Iterable[tuple[str, Body | None]], method: str = "PUT") -> None:
+        head = method + " {} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + str(self.leader.secret) + "\r\nContent-Length: {}\r\n\r\n{}"
         encoded = [head.format(path, len(text := json.dumps(body)), text).encode() for path, body in requests]
         with Crowd(self.leader.http_port, 64) as crowd:
             equal(crowd.ask(encoded, depth=16, seconds=600), {200: len(encoded)}, "responses")
@@ -100,6 +112,39 @@ class Scene:
             occurrence = self.call("POST", f"/schedules/{LEDGER}/trigger", {"actor": longest("ops"), "reason": TEXT})["occurrence"]
             token = self.call("POST", f"/locks/{LEDGER}", {"holder": longest("h"), "ttl_ms": DAY_MS, "occurrence": occurrence})["token"]
             self.call("DELETE", f"/locks/{LEDGER}?token={token}&outcome=failed&message={'m' * 1024}")
+        self.prepare_hosts()
+
+    def prepare_hosts(self) -> None:
+        """The agents are stopped, so that none goes down during another request."""
+        for agent in range(HOST_AGENTS):
+            jobs = [f"a.{i * HOST_AGENTS + agent:037}" for i in range(AGENT_JOBS)]
+            self.call(*heartbeat(CROWDED, f"agent-{agent}", jobs, cannot_start=cannot_start(jobs), stopping=True))
+        long_ids = ["p." + longest(str(i))[2:] for i in range(100)]
+        lists = (long_ids if i < 100 else [f"z.{i}"] for i in range(AGENTS - 1000))
+        self.put_all((heartbeat(f"h-{i:05}", "main", jobs, stopping=True)[1:] for i, jobs in enumerate(lists)), "POST")
+        self.put_all((f"/hosts/h-{i:05}/drain", {"reason": TEXT}) for i in range(BATCH))
+
+    def host_cases(self) -> Iterator[tuple[str, Request]]:
+        host, prefix = unique("host"), unique("a.listed")
+        jobs = [f"{prefix}.{i}".ljust(39, "x") for i in random.sample(range(AGENT_JOBS), AGENT_JOBS)]
+        yield "team, longest new list", heartbeat(host, "main", jobs, cannot_start=cannot_start(sorted(jobs, reverse=True)))
+        yield "team, longest list again", heartbeat(host, "main", jobs, cannot_start=cannot_start(sorted(jobs, reverse=True)))
+        yield "team, longest list replaced", heartbeat(host, "main", jobs[1:], stopping=True)
+        self.call("DELETE", f"/hosts/{host}")
+        declared = [f"a.policy-{i:06}" for i in range(AGENT_JOBS)]
+        yield "team, jobs with timetables", heartbeat(host, "main", declared)
+        self.put_all((f"/schedules/{job}/timetable", {"cron": RARE, "timezone": ZONES[i % len(ZONES)], "holder": host}) for i, job in enumerate(declared))
+        yield "declarer of the longest list", ("PUT", f"/hosts/{host}/drain", None)
+        yield "team, declarer of the longest list stops", heartbeat(host, "main", declared, stopping=True)
+        yield "declarer of the longest list", ("DELETE", f"/hosts/{host}", None)
+        yield "every agent", ("GET", f"/hosts/{CROWDED}", None)
+        for path in ("/hosts?limit=1000", "/hosts?state=down"):
+            yield path, ("GET", path, None)
+            yield f"team, {path}", ("GET", path, None)
+        self.call("PUT", f"/notifiers/{(name := unique('a.notify'))}")
+        token = self.call("POST", f"/locks/{name}", {"holder": "h", "ttl_ms": DAY_MS})["token"]
+        yield "longest state", ("PUT", f"/notifiers/{name}", {"token": token, "state": '"' * 128 * 1024})
+        yield "longest state", ("GET", f"/notifiers/{name}", None)
 
     def cases(self) -> Iterator[tuple[str, Request]]:
         """Those that need more than the example of the OpenAPI file."""
@@ -127,6 +172,7 @@ class Scene:
         for path in ("/locks?prefix=a.full", "/schedules", "/schedules?overdue=true", "/timetables", "/timetables?triggered=true", "/groups", "/freezes"):
             yield path, ("GET", path, None)
         yield "all retained events", ("GET", "/events?recent=1000", None)
+        yield from self.host_cases()
 
     def longest_turn_ms(self, node: Node, request: Request, token: str) -> float:
         """CPU time, on any node. Nodes log turns from 5 ms on."""
@@ -149,14 +195,14 @@ def measure(rounds: int) -> dict[str, list[float]]:
     STARTED.clear()  # whose logs a failure shows
     tokens = TokenFile()
     tokens.add("team", "lock", ",".join(f"{letter}.*" for letter in "abcdefghijklmnop"))
-    set_quota(tokens, "team", "max_schedules=999999")
+    set_quota(tokens, "team", "max_schedules=999999 max_agents=19500")
     results: dict[str, list[float]] = {}
     with Guarded(tokens, flags=[*TELLING, *PATIENT, "--fleetlock"]) as cluster:
         scene = Scene(cluster.start())
         scene.prepare()
         for node in itertools.islice(itertools.cycle([scene.leader, cluster.followers()[0]]), rounds):
             for name, request in scene.cases():
-                token = "team" if request[1] == "/acquisitions" else "root"
+                token = "team" if request[1] == "/acquisitions" or name.startswith("team, ") else "root"
                 results.setdefault(f"{route_of(request)}: {name}", []).append(scene.longest_turn_ms(node, request, token))
             for operation, path, body in operations():
                 if operation.method == "GET" or not path.startswith("/cluster"):  # those change the membership

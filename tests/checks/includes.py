@@ -18,6 +18,7 @@ CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.i
 # Headers of the client that the server uses, and where: each exists once for the whole project.
 SHARED = {
     "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$",
+    "setup/setup.h": r"server/tools/",
     "time/cron.h": r"server/cron/",
     "time/zone.h": r"server/cron/",
     "time/timetable.h": r"server/(cron|replica/timetables)/",
@@ -31,11 +32,11 @@ FOREIGN = [
     (r"libaio\.h", r"server/storage/"),
     (r"raft(/.*)?\.h", r"server/replica/"),
     (r"microhttpd\.h", r"server/http/|client/agent/"),
-    (r"jansson\.h", r"server/api/|client/(lib|firing|command|agent)/"),
-    (r"gnutls/.*", r".*_tls\.[ch]$|client/command/cmd/token_secret\.c$"),
-    (r"openssl/.*", r"client/command/cmd/token_secret\.c$"),
+    (r"jansson\.h", r"server/api/|client/(lib|firing|command|agent|notify|bundle|authority|setup)/"),
+    (r"gnutls/.*", r".*_tls\.[ch]$"),
+    (r"openssl/.*", r"client/bundle/[a-z_]*_tls\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
-    (r"curl/.*", r"client/lib/|server/(tools|batond)/[a-z0-9_]*_curl\.[ch]$"),
+    (r"curl/.*", r"client/lib/|(client/(notify|setup)|server/(tools|batond))/[a-z0-9_]*_curl\.[ch]$"),
     (r"yaml\.h", r"client/agent/config/"),
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
@@ -44,8 +45,8 @@ FOREIGN = [
 # The C library's and the kernel's headers that the server may use; a new one is added here, a new library above.
 LIBC = set(
     """
-    assert ctype dirent dlfcn errno execinfo fcntl ftw fenv float getopt grp ifaddrs inttypes libgen limits locale malloc math
-    netdb nss poll pthread pwd sched search setjmp signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string strings
+    assert ctype dirent dlfcn endian errno execinfo fcntl ftw fenv float fnmatch getopt glob grp ifaddrs inttypes libgen limits locale malloc math
+    netdb nss poll pthread pwd sched search setjmp shadow signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string strings
     syslog termios time unistd wchar
     """.split()
 )

@@ -62,6 +62,16 @@ def set_feature_version() -> None:
     harness.write_text(line.sub(today, harness.read_text()))
 
 
+def set_go_module(commit: str) -> None:
+    """deploy/set-address.sh may have renamed the module since the release."""
+    old = subprocess.check_output(["git", "show", f"{commit}:client/go/go.mod"], cwd=REPOSITORY, text=True).split()[1]
+    today = (REPOSITORY / "client/go/go.mod").read_text().split()[1]
+    escaped = re.sub("[A-Z]", lambda capital: "!" + capital[0].lower(), today)  # as in the folders of a module proxy
+    for pattern in ("tests/**/*.go", "tests/**/go.mod", "tests/go/*.py", "docs/guides/go.md"):
+        for path in TREE.glob(pattern):
+            path.write_text(path.read_text().replace(old, today).replace('"proxy" / MODULE', f'"proxy" / "{escaped}"'))
+
+
 def compile_programs(commit: str) -> None:
     old, library = TREE / "build/release/old", REPOSITORY / "build/release/client/lib"
     extract(commit, ("client/baton.h",), old)
@@ -88,4 +98,5 @@ def assemble(commit: str) -> None:
         (TREE / name).parent.mkdir(parents=True, exist_ok=True)
         (TREE / name).symlink_to(REPOSITORY / name)
     set_feature_version()
+    set_go_module(commit)
     compile_programs(commit)

@@ -26,6 +26,7 @@ VOLATILE = [
     (r"[0-9A-Za-z+/_-]{40,}=*|\b[0-9a-f]{16,}\b|\b\d+-\d+-\d+\b", "<random>"),
     (rf'\b({NUMBERS})"?: *(\d+|null)', r"\1<number>"),
     (r'(?i)(leader"?:?\s*"?)(n\d\b|127\.0\.0\.1:\d+)', r"\1<leader>"),
+    (r"(?s)cluster \S+: degraded\s+stalled_loop: .*?Next: baton cluster|; cluster (ok|degraded)", ""),
     (r'(?s)"?stalled_loop: .*?CPU starvation\."?|\bREASONS\b|\s+-$', ""),
     (r'\b(leader|follower) +(ok|degraded) +\d+ +\d+|\bterm +\d+|\bmembers( +n\d)+|"status":"(ok|degraded)"', "<member>"),
     (r"\bweb-\d\b", "<racer>"),

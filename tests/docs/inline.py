@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import shlex
+import socket
 import subprocess
 import tempfile
 
@@ -15,8 +16,18 @@ USAGE = 64
 
 
 def run(*words):
-    nowhere = {"PATH": os.environ["PATH"], "BATON_ENDPOINT": "http://127.0.0.1:1", "BATON_TIMEOUT": "100ms"}
-    with tempfile.TemporaryDirectory() as home:  # one of the commands writes a file
+    with socket.socket() as held, tempfile.TemporaryDirectory() as home:  # one of the commands writes a file
+        held.bind(("127.0.0.1", 0))  # bound but not listening: connections are refused, and no other program can take the port
+        nowhere = {
+            "PATH": os.environ["PATH"],
+            "BATON_ENDPOINT": f"http://127.0.0.1:{held.getsockname()[1]}",
+            "BATON_TIMEOUT": "100ms",
+            "BATON_CLIENT_CONFIG": "/dev/null",
+        }
+        if words[0] in ("setup", "service"):  # these would use the real /etc/baton
+            words = (*words, "--root", home)
+        if words[0] == "adopt":  # it would change the real crontabs; the options before --help are still parsed
+            words = (*words, "--help")
         return subprocess.run([BATON, *words], env=nowhere, cwd=home, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=20, check=False)
 
 

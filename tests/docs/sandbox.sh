@@ -27,11 +27,13 @@ over /
 mount --rbind /dev "$machine/dev"
 mount --rbind /sys "$machine/sys"
 mount -t proc proc "$machine/proc"
-for folder in /tmp /root /run; do
+for folder in /tmp /root /run /dev/shm; do
     mount -t tmpfs tmpfs "$machine$folder"
 done
+rm -f "$machine/etc/baton/client.env" # only in the overlay: it names the developer's own cluster
 mkdir -p "$machine$repository" # it may be in one of those folders
 over "$repository"
+install -D "$repository/tests/e2e/bin/sendmail" "$machine/usr/local/sbin/sendmail"
 ip link set lo up
 ip address add 10.0.0.1/24 dev lo # the hosts of the examples
 hostname host-a

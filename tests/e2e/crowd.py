@@ -85,6 +85,10 @@ class Crowd:
             if client.socket.fileno() >= 0:
                 self._give(client, [request])
 
+    def send_on(self, index, request):
+        """To one connection; waits for nothing."""
+        self._give(self.clients[index], [request])
+
     def _read(self, client):
         """True when all its answers are there."""
         try:

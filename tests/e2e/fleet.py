@@ -2,6 +2,7 @@
 
 import contextlib
 import glob
+import json
 import os
 import pathlib
 import signal
@@ -108,7 +109,26 @@ class Host:
             send(self.paused, signal.SIGKILL)
             self.process.wait(20)
 
-    def restart(self):
+    def stop(self):
         self.process.terminate()
         equal(self.process.wait(180), 0, f"{self.name}'s exit code after SIGTERM")
+
+    def restart(self):
+        self.stop()
         self.start()
+
+
+class Member(Host):
+    """A host with its own configuration file, state directory and link to the nodes."""
+
+    def __init__(self, name, link, offset_s, journal):
+        self.link = link
+        self.files = pathlib.Path(harness.ROOT, unique(f"{name}-files"))
+        self.failures, state = self.files / "failures", self.files / "state"
+        for directory in (self.failures, state):
+            directory.mkdir(parents=True)
+        env = {"BATON_ENDPOINT": link.endpoints, "STATE_DIRECTORY": str(state), "JOURNAL": str(journal.path), "FAILURES": str(self.failures)}
+        super().__init__(name, ["--config", str(self.files / "agent.yaml")], [], offset_s, env)
+
+    def configure(self, configuration):
+        (self.files / "agent.yaml").write_text(json.dumps(configuration), encoding="utf-8")

@@ -73,6 +73,17 @@ def record_of(records, planned_s):
     return found[0] if len(found) == 1 else None
 
 
+def recent_grants(cluster, schedule):
+    """By token."""
+    return {
+        run["token"]: Grant(
+            run["token"], run["holder"], run["occurrence"], seconds_of(run["acquired_at"]),
+            seconds_of(run["ended_at"]) if run["ended_at"] else math.inf, run["outcome"], run["late_outcome"], run.get("exit_code"),
+        )
+        for run in request(cluster, "GET", f"/schedules/{schedule}/runs").json["runs"]
+    }  # fmt: skip
+
+
 class Ledger:
     def __init__(self, plan, cluster, since_s, lag_s):
         """`lag_s`: how far the slowest clock is behind."""
@@ -80,12 +91,7 @@ class Ledger:
         self.grants = collections.defaultdict(dict)  # schedule to token to Grant
 
     def read_grants(self, job):
-        for run in request(self.cluster, "GET", f"/schedules/{job.schedule}/runs").json["runs"]:
-            ended = seconds_of(run["ended_at"]) if run["ended_at"] else math.inf
-            self.grants[job.schedule][run["token"]] = Grant(
-                run["token"], run["holder"], run["occurrence"], seconds_of(run["acquired_at"]), ended,
-                run["outcome"], run["late_outcome"], run.get("exit_code"),
-            )  # fmt: skip
+        self.grants[job.schedule] |= recent_grants(self.cluster, job.schedule)
 
     @contextlib.contextmanager
     def collecting_grants(self):

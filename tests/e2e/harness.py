@@ -27,6 +27,8 @@ BATON = None  # path of the clients' program, likewise
 ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
 RULES = 5  # what the program under test brings
 TIMEOUTS = {}  # flag to value, for a Cluster that doesn't have that flag; set by worker.py
+NO_CLIENT_FILE = {"BATON_CLIENT_CONFIG": "/dev/null"}  # keeps tests away from the developer's own cluster
+os.environ.update(NO_CLIENT_FILE)
 MOUNTS = []
 PROCESSES = []
 STARTED = []  # nodes that the running test has started; worker.py empties it before each test
@@ -366,7 +368,7 @@ class Cluster:
 
     def start_stable(self, election_timeout_ms=10000):
         """With a long election timeout, so that the leader stays on a busy machine, and for that long without its followers. A first
-        election would take as long: so n1 begins with a short one, hands leadership on, and is started again."""
+        election would take as long: so n1 begins with a short one, hands leadership to n2, and is started again."""
         first, *others = self.nodes
         first.start(extra=["--election-timeout", "300"])
         for node in self.nodes:
@@ -374,10 +376,10 @@ class Cluster:
         for node in others:
             node.start()
 
-        def another_leads():
-            if self.leader(60) is not first:
+        def second_leads():
+            if self.leader(60) is others[0]:
                 return True
-            first.try_request("POST", "/cluster/transfer", {})
+            first.try_request("POST", "/cluster/transfer", {"to": others[0].name})
             return False
 
         def connected():
@@ -385,7 +387,7 @@ class Cluster:
 
         self.wait_ready()
         self.wait_rules()
-        wait_for(another_leads, f"{first.name} hands leadership on", 60, pause=0.1)
+        wait_for(second_leads, f"{others[0].name} leads", 60, pause=0.1)
         equal(first.stop(), 0, f"{first.name}'s exit code")
         first.start()
         self.wait_ready()

@@ -20,7 +20,7 @@ class Client:
 
     def __init__(self, *nodes, **variables):
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(("BATON_", "NO_COLOR"))}
-        self.environment = {**inherited, "TZ": "Asia/Tokyo", "TERM": "xterm", **variables}
+        self.environment = {**inherited, **harness.NO_CLIENT_FILE, "TZ": "Asia/Tokyo", "TERM": "xterm", **variables}
         if nodes:
             self.environment["BATON_ENDPOINT"] = ",".join(f"http://127.0.0.1:{node.http_port}" for node in nodes)
 
@@ -58,7 +58,7 @@ class Client:
         check(re.fullmatch(r"baton: [^\n]+\n", error), f"not one line: {error!r}")
         return error.removeprefix("baton: ").rstrip("\n")
 
-    def on_terminal(self, *arguments, columns=80):
+    def on_terminal(self, *arguments, columns=80, codes=(OK,)):
         """What a terminal of that width gets."""
         ours, theirs = pty.openpty()
         fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
@@ -72,7 +72,7 @@ class Client:
                 break
             out += part
         os.close(ours)
-        equal(process.wait(20), OK, f"baton {arguments} on a terminal, which got {out!r}")
+        check(process.wait(20) in codes, f"baton {arguments} on a terminal exited with {process.returncode}, and wrote {out!r}")
         return out.decode().replace("\r\n", "\n")
 
 

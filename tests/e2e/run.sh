@@ -36,4 +36,5 @@ fi
     echo "run.sh: no batond is built: cmake --preset release && cmake --build --preset release" >&2
     exit 1
 }
+PATH=$here/bin:$PATH # a mock sendmail
 exec /usr/bin/python3 -B "$here/main.py" "$batond" "$@"

@@ -14,7 +14,7 @@ from harness import Failure, check, readable, unique, wait_for
 
 def environment(extra=None):
     kept = {name: value for name, value in os.environ.items() if not name.startswith("BATON_")}
-    return {**kept, **(extra or {})}
+    return {**kept, **harness.NO_CLIENT_FILE, **(extra or {})}
 
 
 def children(pid):
@@ -41,11 +41,11 @@ def is_alive(pid):
 class Run:
     """One `baton run`. What it writes goes to files, so that nobody has to read it."""
 
-    def __init__(self, node, schedule, *command, options=(), holder="a", port=None, env=None, **popen):
+    def __init__(self, node, schedule, *command, options=(), holder="a", port=None, env=None, binary=None, **popen):
         self.path = os.path.join(harness.ROOT, unique("run"))
         self.status_path = f"{self.path}.json"
         endpoint = f"http://127.0.0.1:{port or node.http_port}"
-        line = [harness.BATON, "run", "--endpoint", endpoint, "--holder", holder, "--status-file", self.status_path,
+        line = [binary or harness.BATON, "run", "--endpoint", endpoint, "--holder", holder, "--status-file", self.status_path,
                 *options, schedule, "--", *command]  # fmt: skip
         with open(f"{self.path}.out", "wb") as out, open(f"{self.path}.err", "wb") as err:
             self.process = subprocess.Popen(

@@ -48,8 +48,9 @@ def clock(**variables):
 class Agent:
     """One `baton agent`, whose jobs write what they did to `journal`."""
 
-    def __init__(self, jobs, holder="node-a", endpoints=None, env=None, at=None, **top):
+    def __init__(self, jobs, holder="node-a", endpoints=None, env=None, at=None, binary=None, **top):
         """`at`: what its clock shows when it starts, in UTC."""
+        self.binary = binary or harness.BATON
         self.home = os.path.join(harness.ROOT, unique("agent"))
         os.makedirs(self.home)
         self.path = os.path.join(self.home, "agent.yaml")
@@ -72,7 +73,7 @@ class Agent:
     def start(self):
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(
-                [harness.BATON, "agent", "--config", self.path], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                [self.binary, "agent", "--config", self.path], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 env=self.env, start_new_session=True,
             )  # fmt: skip
         harness.PROCESSES.append(self.process)

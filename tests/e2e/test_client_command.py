@@ -114,7 +114,8 @@ def test_refusals_say_what_to_do():
     client.done("group", "set", group, "--slots", "0")
     client.done("schedule", "set", schedule, "--group", group)
     check(group in client.refused("acquire", schedule, "--ttl", "1m"), "a full group")
-    client.done("schedule", "set", schedule, "--min-hold", "1h")
+    said = f"baton: warning: options that were not given are reset: --group (was {group})\n"
+    equal(client.run("schedule", "set", schedule, "--min-hold", "1h")[::2], (OK, said), "the group is dropped")
     token = client.done("acquire", schedule, "--ttl", "1m", "--occurrence", "1").strip()
     check("--outcome" in client.refused("release", schedule, token, code=USAGE), "an outcome is missing")
     client.done("release", schedule, token, "--outcome", "failed")

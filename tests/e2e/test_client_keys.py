@@ -37,4 +37,4 @@ def test_nothing_is_sent_without_a_random_source():
         agent = Agent([due()], endpoints=[balancer.url], env=faults)
         agent.wait_log("can't generate an idempotency key")
         agent.stop()
-        check(b"POST" not in balancer.requests, f"no acquire was sent: {balancer.requests}")
+        check(not re.search(rb"POST (?!/heartbeats )", balancer.requests), f"no acquire was sent: {balancer.requests}")

@@ -1,5 +1,6 @@
 """baton firings, trigger, schedule, release and watch with timetables, and against a server that has none."""
 
+import json
 import subprocess
 
 import marks
@@ -103,12 +104,16 @@ def test_policy_and_timetable_are_set_independently():
 
     client.done("schedule", "set", schedule, "--slots", "2")
     equal(timetable(leader, schedule).json, stored, "a policy leaves the timetable alone")
-    client.done("schedule", "set", schedule, "--every", "365d")
+    reset = "baton: warning: options that were not given are reset: "
+    lost = "--timezone (was Europe/Berlin), --window (was 2h), --attempts (was 3), --retry-delay (was 90s), --enforced (was yes)\n"
+    equal(client.run("schedule", "set", schedule, "--every", "365d")[::2], (0, reset + lost), "what is reset")
     got = client.json("schedule", "get", schedule)
     equal((got["slots"], got["timetable"]["every_ms"], got["timetable"]["enforced"]), (2, 365 * 86400000, False), "and the reverse")
-    got = client.json("schedule", "set", schedule, "--max-attempts", "4", "--every", "365d", "--enforced")
+    code, out, error = client.run("schedule", "set", schedule, "--max-attempts", "4", "--every", "365d", "--enforced", "--json")
+    equal((code, error), (0, reset + "--slots (was 2)\n"), "what is reset")
+    got = json.loads(out)
     equal((got["slots"], got["max_attempts"], got["timetable"]["max_attempts"]), (1, 4, 4), "both at once")
-    client.done("schedule", "set", schedule)
+    equal(client.run("schedule", "set", schedule)[::2], (0, reset + "--max-attempts (was 4)\n"), "what is reset")
     got = client.json("schedule", "get", schedule)
     equal((got["max_attempts"], got["timetable"]["max_attempts"]), (1, 4), "no option resets only the policy")
 
@@ -138,8 +143,8 @@ def test_the_list_merges_policies_and_timetables():
     leader, _ = leader_and_follower()
     client, prefix = Client(leader), unique("merged") + "."
     client.done("schedule", "set", prefix + "a", "--description", "policy")
-    declare(leader, prefix + "b", cron="0 4 1 1 *", holder="host-a")
     stored = declare(leader, prefix + "b", cron="0 3 1 1 *", holder="host-b")
+    declare(leader, prefix + "b", cron="0 4 1 1 *", holder="host-a", replace=False)
     client.done("schedule", "set", prefix + "c", "--max-attempts", "2", "--every", "365d", "--attempts", "5")
     rows = columns_of(client.done("schedule", "list", prefix))
     equal(rows[0], [prefix + "a", "0s", "30s", "1", "-", "1", "-", "policy"], "a line without a timetable has its 8 columns")

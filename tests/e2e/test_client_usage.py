@@ -19,6 +19,9 @@ COMMANDS = {
     "runs": ["x"],
     "firings": ["x"],
     "trigger": ["x"],
+    "stop": ["x"],
+    "pause": ["x", "--for", "1m"],
+    "resume": ["x"],
     "watch": [],
     "schedule set": ["x"],
     "schedule get": ["x"],
@@ -31,6 +34,12 @@ COMMANDS = {
     "freeze": ["x", "--for", "1m", "--reason", "r"],
     "unfreeze": ["x"],
     "freezes": [],
+    "status": [],
+    "next": [],
+    "hosts": [],
+    "host rm": ["x"],
+    "drain": ["x"],
+    "undrain": ["x"],
     "cluster": [],
     "member rm": ["n9"],
     "health": [],
@@ -54,7 +63,7 @@ def test_help_and_usage():
             check(part in text, f"{part!r} in the help of {command}")
         check(max(map(len, text.splitlines())) <= 120, f"lines of {command} --help")
         check(f"baton {command} --help" in client.refused(*words, *arguments, "--nonsense", code=USAGE), command)
-        client.refused(*words, *arguments, *["more"] * 3, code=USAGE)
+        client.refused(*words, *arguments, *["more"] * (200 if command == "pause" else 3), code=USAGE)
         client.refused(*words, *arguments, "--timeout", "10", code=USAGE)
         if arguments:
             client.refused(*words, code=USAGE)
@@ -71,7 +80,8 @@ def test_help_and_usage():
         ["acquire", "x", "--metadata", "[1]"], ["acquire", "x", "--metadata", "{"], ["fence-check", "x", "-1"],
         ["list", "--endpoint", "ftp://x"], ["list", "--log-level", "x"], ["list", "--timeout", "0"], ["--json"],
         ["watch", "--only", "granted,expire"], ["watch", "--since", "a\r\nb"], ["cluster", "--endpoint", ","],
-        ["list", "--token-file", ""],
+        ["list", "--token-file", ""], ["next", "--for", "0"], ["drain", "x", "--until", "soon"], ["drain", "x", "--until", "2020-01-01"],
+        ["drain", "x", "--until", "06:00", "--for", "1h"],
     ]  # fmt: skip
     at_once(lambda arguments: client.refused(*arguments, code=USAGE), wrong)
 

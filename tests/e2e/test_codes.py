@@ -8,9 +8,11 @@ from harness import Cluster, check, equal, leader_and_follower, unique, wait_for
 from ledger import declare_daily
 from openapi import CONTRACT
 from test_bounds import LIMIT
+from test_constraints_api import test_a_forced_rerun_opens_on_every_host_and_can_be_stopped  # noqa: F401: named below
 from test_contract import both, problem
 from test_freezes import freeze, test_there_are_at_most_a_thousand  # noqa: F401: named below
 from test_groups import put_group
+from test_host_api import test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed  # noqa: F401: named below
 from test_members import test_leadership_goes_where_it_is_wanted, test_what_cannot_be_done_is_refused  # noqa: F401: named below
 from test_schedules import put, revoke
 from test_tokens import test_unknown_tokens_are_limited_by_address  # noqa: F401: named below
@@ -117,6 +119,9 @@ ELSEWHERE = {
     (504, "outcome_unknown"): "test_codes_of_a_cluster_that_cannot_decide",
     (503, "not_ready"): "test_not_ready",
     (503, "overloaded"): "test_overloaded_by_readers",
+    (409, "unknown_revision"): "test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed",
+    (409, "host_is_up"): "test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed",
+    (409, "firing_open"): "test_a_forced_rerun_opens_on_every_host_and_can_be_stopped",
     (507, "capacity"): "test_there_are_at_most_a_thousand",
     (409, "change_in_progress"): "test_what_cannot_be_done_is_refused",
     (409, "name_in_use"): "test_what_cannot_be_done_is_refused",

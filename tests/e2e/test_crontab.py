@@ -21,7 +21,7 @@ from test_rolling_upgrade import released
 SYSTEM_CRONTAB = r"""# /etc/cron.d/shop
 SHELL=/bin/bash
 PATH=/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin
-MAILTO=ops@example.org
+MAILTO=-ops
 OUT = "@OUT@"
 
 # m h dom mon dow user	command

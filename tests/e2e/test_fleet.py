@@ -2,7 +2,6 @@
 
 import collections
 import contextlib
-import json
 import os
 import pathlib
 import time
@@ -10,7 +9,7 @@ import time
 import fleet_report
 import harness
 import marks
-from fleet import Host
+from fleet import Member
 from fleet_audit import Audit
 from fleet_faults import Faults
 from fleet_journal import Journal, job_line
@@ -26,22 +25,6 @@ EQUAL = (0, 0, 0, 0, 0)
 SKEWED = (10, 5, 0, -5, -10)
 SHORT = Plan(lasting_jobs=24, passing_jobs=3, broken_among=11, period_s=20, rounds=1, fault_gap_s=2, trigger_gap_s=3, ttl_s=5)
 LONG = long_plan(int(os.environ.get("BATON_FLEET_FIRINGS", "10000")))
-
-
-class Member(Host):
-    """A host with its own configuration file, state directory and link to the nodes."""
-
-    def __init__(self, name, link, offset_s, journal):
-        self.link = link
-        self.files = pathlib.Path(harness.ROOT, unique(f"{name}-files"))
-        self.failures, state = self.files / "failures", self.files / "state"
-        for directory in (self.failures, state):
-            directory.mkdir(parents=True)
-        env = {"BATON_ENDPOINT": link.endpoints, "STATE_DIRECTORY": str(state), "JOURNAL": str(journal.path), "FAILURES": str(self.failures)}
-        super().__init__(name, ["--config", str(self.files / "agent.yaml")], [], offset_s, env)
-
-    def configure(self, configuration):
-        (self.files / "agent.yaml").write_text(json.dumps(configuration), encoding="utf-8")
 
 
 def declarers(cluster, schedule):

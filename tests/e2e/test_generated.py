@@ -13,6 +13,7 @@ import marks
 import openapi
 from generate import allowed, probes, spoil
 from harness import Cluster, Failure, check, unique
+from test_bounds import LIMIT
 
 SEED = os.environ.get("BATON_SEED", "1")
 ROUNDS = int(os.environ.get("BATON_ROUNDS", "4"))
@@ -20,6 +21,7 @@ ROUNDS = int(os.environ.get("BATON_ROUNDS", "4"))
 SHARED = {
     "schedule_id": ("a", "b", "nightly-backup", "c.d:e@f~g-h_i"),
     "holder": ("host-a", "host-b"),
+    "host": ("host-b", "host-c"),
     "occurrence": ("2026-03-01T02:00:00Z", "2026-03-01T03:00:00+01:00", "first", "@firing"),
     "name": ("db", "disk"),
     "group": ("db", "disk", None),
@@ -75,6 +77,36 @@ class Players:
             self.mend_timetable(request.body["timetable"])
         if request.body.get("wait_ms"):  # it must not have to wait
             request.names["schedule_id"] = unique("alone")
+        if request.body.get("message") and not request.body.get("decline"):
+            request.body["decline"] = "declined"
+        self.mend_constraints(request)
+
+    def mend_acquireLocks(self, request):  # noqa: N802
+        items = request.body["locks"]
+        for item in items:
+            if item.get("constraints") and len(item["schedule_id"]) < 3:  # later requests could draw the same id
+                item["schedule_id"] = unique("constrained")
+        while len(request.bytes) > LIMIT["BATCH_BODY_BYTES"]:
+            del items[-100:]
+
+    def mend_constraints(self, request):
+        """Each request gets its own schedule, job and group, because stored constraints bind later requests."""
+        constraints = request.body.get("constraints")
+        if not constraints or any(len(text or "") > 256 for text in (
+            request.names["schedule_id"], request.body.get("holder"), constraints.get("job"), constraints.get("group"),
+        )):  # fmt: skip
+            return
+        name = request.names["schedule_id"] = unique("constrained")
+        if constraints.get("group"):
+            constraints["group"] = name.ljust(len(constraints["group"]), "g")
+        if constraints.get("after"):
+            constraints["after"] = list(dict.fromkeys(constraints["after"]))
+        if any(constraints.get(field) is not None for field in ("job", "parallel", "pause_ms", "on_error")):
+            constraints["job"], request.body["holder"], request.names["schedule_id"] = name, "host-a", f"{name}@host-a"
+
+    def mend_triggerFiring(self, request):  # noqa: N802
+        if 0 < len(request.body.get("rerun_of") or "") <= 128:
+            request.body["rerun_of"] = "2026-03-01T02:00:00Z"
 
     def mend_putSchedule(self, request):  # noqa: N802
         body = {name: value for name, value in request.body.items() if value is not None}
@@ -95,15 +127,42 @@ class Players:
 
     def mend_putTimetable(self, request):  # noqa: N802
         self.mend_timetable(request.body)
+        self.mend_constraints(request)
 
     def mend_releaseLock(self, request):  # noqa: N802
         if "outcome" not in dict(request.query):  # needed where there is an occurrence
             request.query.append(("outcome", "succeeded"))
         if "reason" in dict(request.query):
-            request.query = [(name, "failed" if name == "outcome" else text) for name, text in request.query]
+            outcome = "abandoned" if dict(request.query)["reason"] in ("declined", "skipped", "hosts_busy") else "failed"
+            request.query = [(name, outcome if name == "outcome" else text) for name, text in request.query]
 
     def mend_renewLocks(self, request):  # noqa: N802
         request.body["locks"] = list({(lock["schedule_id"], lock["token"]): lock for lock in request.body["locks"]}.values())
+
+    def mend_deleteTimetable(self, request):  # noqa: N802
+        if "agent" in dict(request.query) and "holder" not in dict(request.query):
+            request.query.append(("holder", "host-a"))
+
+    def mend_listHosts(self, request):  # noqa: N802
+        request.query = [(name, "2026-03-01T02:00:00Z" if name == "changed_since" and len(text) <= 64 else text)
+                         for name, text in request.query]  # fmt: skip
+
+    def mend_listJobs(self, request):  # noqa: N802
+        self.mend_listHosts(request)
+
+    def mend_sendHeartbeat(self, request):  # noqa: N802
+        body = request.body
+        if body.get("revision") is not None and not any(body.get(name) for name in ("cannot_start", "version", "forget_after_ms")):
+            body.update(jobs=None, cannot_start=None, version=None)
+            return
+        body["revision"] = None
+        body["jobs"] = (body.get("jobs") or [])[:1000] + [item["id"] for item in body.get("cannot_start") or []]
+
+    def mend_putNotifier(self, request):  # noqa: N802
+        if request.body.get("token") is None and request.body.get("state") is not None:
+            request.body["token"] = 1
+        if request.body.get("token") is not None and request.body.get("state") is None:
+            request.body["state"] = ""
 
     def mend_addMember(self, request):  # noqa: N802
         request.body.update(name="extra", http="127.0.0.1:1", raft="127.0.0.1:2")  # nobody is asked for an address
@@ -130,7 +189,17 @@ class Players:
             sent = f"{request.method} {request.target[:900]} {(request.bytes or b'')[:300]!r}"
             check(answer.status not in (400, 413), f"the file allows {sent}: {answer!r}")
 
+    def omit_required(self, operation):
+        """Each required field several times, because the server may refuse a request for another reason."""
+        for name in (operation.body or {}).get("required", []) * 8:
+            request = self.allowed(operation)
+            del request.body[name]
+            if request.names.get("schedule_id") in SHARED["schedule_id"]:
+                request.names["schedule_id"] = unique("alone")
+            self.send(request, operation)
+
     def probe(self, operation):
+        self.omit_required(operation)
         for request in probes(operation, self.allowed):
             self.judge(self.mended(request, operation), operation)
 
@@ -140,11 +209,15 @@ class Players:
         for _ in range(2):
             request = self.allowed(operation)
             spoil(self.chance, request, operation)
+            may_wait = isinstance(request.body, dict) and request.body.get("wait_ms")
+            if may_wait and request.names.get("schedule_id") in SHARED["schedule_id"]:  # the server may accept it
+                request.names["schedule_id"] = unique("alone")
             self.send(request, operation)
 
     def thaw(self):
         for freeze in self.nodes[0].request("GET", "/freezes").json.get("freezes", []):
             self.nodes[0].request("DELETE", f"/freezes/{freeze['scope']}")
+        self.nodes[0].request("DELETE", "/hosts/host-b/drain")
 
 
 def run(cluster, seed, rounds, operations):

@@ -268,6 +268,7 @@ def test_an_outage_is_recorded_and_a_long_gap_is_one_record():
             equal(reader.wait_kind("missed")[0].data["first_planned_at"], gap[0]["first_planned_at"], "one event for the gap")
         equal([(each["first_planned_at"], each["reason"], each["count"]) for each in gap],
               [("2027-03-01T10:30:00.000Z", "service_down", 90)], "a long gap")  # fmt: skip
+        equal(get(node, "/status/often")["recent"], gap, "the gap in the job's status")
         equal(total([node], "baton_firings_missed_total", reason="service_down"), 93, "the counter")
         wait_for(lambda: "firing missed" in node.log and "reason=service_down" in node.log, "the log warns")
         equal(get(node, "/schedules/hourly")["overdue"], True, "overdue counts the outage")
@@ -295,8 +296,8 @@ def check_counted_once(nodes, node, leader):
     schedule = unique("a-counted")
     before = total(nodes, "baton_firings_failed_total", reason="interrupted")
     conflicts = total(nodes, "baton_timetable_mismatches_total", kind="conflict")
-    declare(node, schedule, every_ms=24 * HOUR_MS, holder="a")
     current = declare_daily(node, schedule, holder="b")
+    declare(node, schedule, every_ms=24 * HOUR_MS, holder="a", replace=False)
     release(node, granted(node.acquire(schedule, occurrence=current)), outcome="failed", reason="interrupted")
     for each in nodes:
         firings(each, schedule)  # it has applied the release

@@ -15,6 +15,7 @@ from ledger import declare, granted, release
 from ledger import name as occurrence_at
 from prometheus import Prometheus
 from test_fleetlock import LOCK, ask
+from test_host_api import beat, done
 from test_metrics import Scrape
 from test_schedules import put
 from test_tls import Authority, Guarded
@@ -70,7 +71,7 @@ def firing(prometheus):
     if data is None:
         return None
     found = [alert["labels"] for alert in data["alerts"] if alert["state"] == "firing"]
-    return {(labels["alertname"], labels.get("schedule") or labels.get("instance") or labels.get("cluster")) for labels in found}
+    return {(labels["alertname"], labels.get("schedule") or labels.get("host") or labels.get("instance") or labels.get("cluster")) for labels in found}
 
 
 def table(scrape, families):
@@ -104,7 +105,7 @@ def check_metrics(cluster):
 def check_board(prometheus):
     """Every query of the dashboard finds something, but for those that look for trouble which there wasn't."""
     board = json.loads((TOP / "deploy/grafana/baton.json").read_text(encoding="utf-8"))
-    quiet = {"Requests that failed"}
+    quiet = {"Requests that failed", "Agents that are down"}
     for panel in board["panels"]:
         for target in panel["targets"]:
             query = target["expr"].replace("$cluster", "baton").replace("$__rate_interval", "5s")
@@ -117,6 +118,7 @@ def test_alerts_come_and_go_with_their_causes():
         wait_for(lambda: firing(prometheus) == set(), "nothing is wrong")
         node, away = cluster.followers()
         away.kill()
+        done(beat(node, "silent", jobs=["idle"]))
         put(node, "late", expected_every_ms=1)
         equal(node.release("late", node.acquire("late").json["token"]).status, 200, "it ran once")
         equal(node.acquire("late").status, 201, "and runs")
@@ -133,11 +135,13 @@ def test_alerts_come_and_go_with_their_causes():
         release(node, granted(node.acquire("broken", occurrence=occurrence_at(time.time()))), outcome="failed")
         wanted = {("BatonScheduleOverdue", "late"), ("BatonLockExpired", "short"), ("BatonForcedRelease", f"127.0.0.1:{node.http_port}")}
         wanted |= {("BatonFiringMissed", "idle"), ("BatonFiringFailed", "broken"), ("BatonFiringUnplanned", "broken")}
+        wanted |= {("BatonJobFailing", "broken")}
         wait_for(lambda: wanted <= (firing(prometheus) or set()), f"these fire: {wanted}")
         check_board(prometheus)
 
         put(node, "late", expected_every_ms=3600000)
         wait_for(lambda: ("BatonScheduleOverdue", "late") not in firing(prometheus), "it isn't overdue any more")
+        wait_for(lambda: ("BatonHostDown", "silent") in firing(prometheus), "an agent is down", 90, pause=0.5)
         check_metrics(cluster)
 
         wait_for(lambda: ("BatonQuorumAtRisk", "baton") in firing(prometheus), "one of three is dead")

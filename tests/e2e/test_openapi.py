@@ -26,6 +26,17 @@ READS_AND_WRITES = [operation for operation in OPERATIONS if "no_leader" in oper
 WRITES = [operation for operation in OPERATIONS if 504 in operation.responses]
 # Not to be tried on the cluster that all share: test_members.py has its own.
 OF_MEMBERS = ("addMember", "removeMember", "transferLeadership")
+LARGE = ("acquireLocks", "renewLocks", "sendHeartbeat", "putNotifier")
+# What a field or parameter can't be sent without (None: with).
+COMPANIONS = {
+    ("acquireLock", "message"): {"decline": "declined"},
+    ("putTimetable", "every_ms"): {"cron": None},
+    ("sendHeartbeat", "revision"): {"jobs": None, "version": None},
+    ("putNotifier", "token"): {"state": ""},
+    ("putNotifier", "state"): {"token": 7},
+    ("releaseLock", "reason"): {"outcome": "failed"},
+    ("deleteTimetable", "agent"): {"holder": "host-a"},
+}
 
 
 def path_of(operation, name):
@@ -146,8 +157,8 @@ def test_the_commands_of_the_page_work_when_they_are_pasted():
             said[command] = ran.stderr.decode()
         refused = [re.search(r":\d+(/[^' ]*)", command)[1] for command, code in said.items() if code not in ("200", "201", "202")]
         refused = [path for path in refused if not path.startswith("/v1/")]  # off unless they are asked for
-        equal(refused, ["/locks/nightly-backup/renew", "/schedules/nightly-backup/trigger", "/cluster/transfer"],
-              "what isn't done: the lock was released and the timetable deleted before, and there is nobody else")  # fmt: skip
+        equal(refused, ["/locks/nightly-backup/renew", "/schedules/nightly-backup/trigger", "/hosts/host-a", "/cluster/transfer"],
+              "what isn't done: the lock was released and the timetable deleted before, the host is up, and there is nobody else")  # fmt: skip
 
 
 def test_every_operation_refuses_what_no_request_may_have():
@@ -156,12 +167,13 @@ def test_every_operation_refuses_what_no_request_may_have():
             method, where, sent = operation.method, target(operation), body(operation)
             if operation.name != "getAsset":  # public, so that a page behind a proxy can say what is wrong
                 problem(node.request(method, where, sent, {"Origin": "http://evil.example"}), 403, "forbidden")
-            most = LIMIT["BATCH_BODY_BYTES" if operation.name in ("acquireLocks", "renewLocks") else "BODY_BYTES"]
+            most = LIMIT["BATCH_BODY_BYTES" if operation.name in LARGE else "BODY_BYTES"]
             problem(node.request(method, where, b" " * (most + 1)), 413, "body_too_large")
             found = problem(node.request(method, target(operation, nonsense=1), sent), 400, "unknown_field")
             equal(found["field"], "nonsense", f"the place, {operation.name}")
             if operation.path_parameters:
-                problem(node.request(method, target(operation, "-a"), sent), 400, "invalid_name")
+                invalid = "a%20b" if "{host}" in operation.path else "-a"
+                problem(node.request(method, target(operation, invalid), sent), 400, "invalid_name")
             for name, parameter in operation.query.items():
                 twice = f"{target(operation, **{name: parameter['example']})}&{name}={text_of(parameter['example'])}"
                 equal(problem(node.request(method, twice, sent), 400, "invalid_field")["field"], name, "the place")
@@ -178,7 +190,8 @@ def test_every_body_is_refused_when_it_is_wrong():
             found = problem(node.request(method, where, {**body(operation), "nonsense": 1}), 400, "unknown_field")
             equal(found["field"], "nonsense", f"the place, {operation.name}")
             for name in operation.fields:
-                found = problem(node.request(method, where, {**body(operation), name: []}), 400, "invalid_field")
+                wrong = {} if "array" in operation.fields[name].get("type", []) else []
+                found = problem(node.request(method, where, {**body(operation), name: wrong}), 400, "invalid_field")
                 equal(found["field"], name, f"the place, {operation.name}")
             for name in operation.body.get("required", []):
                 less = {field: value for field, value in body(operation).items() if field != name}
@@ -199,13 +212,11 @@ def test_every_field_and_parameter_and_example_is_taken():
                 answer = node.request(operation.method, target(operation), example)
                 check(answer.status != 400, f"{operation.name} with {example}: {answer!r}")
             for name in operation.fields:
-                sent = {**body(operation), name: value_for(operation, name)}
-                if name == "every_ms":
-                    del sent["cron"]
+                sent = {**body(operation), name: value_for(operation, name), **COMPANIONS.get((operation.name, name), {})}
                 answer = node.request(operation.method, target(operation), sent)
                 check(answer.status != 400, f"{operation.name} with {sent}: {answer!r}")
             for name, parameter in operation.query.items():
-                needed = {"outcome": "failed"} if name == "reason" else {}
+                needed = COMPANIONS.get((operation.name, name), {})
                 answer = ask(node, operation, **needed, **{name: parameter["example"]})
                 check(answer.status != 400, f"{operation.name} with {name}: {answer!r}")
 

@@ -52,7 +52,7 @@ def session(baton, endpoint):
         skipped,
         call("acquire", schedule, "--ttl", "1m", holder="b"),
         call("renew", schedule, token, "--ttl", "2m", "--json"),
-        call("status", schedule, "--json"),
+        call("show", schedule, "--json"),
         call("release", schedule, token, "--json"),
         call(*run, "sh", "-c", 'echo "$BATON_OCCURRENCE"'),
         call(*run, "echo", "again"),

@@ -1,17 +1,22 @@
 """A cluster goes from a released version to this one, node by node and under load: both run side by side, either leads, and
 the way back is open until the rules are raised. tests/upgrade/build.sh makes the released program from its commit."""
 
+import contextlib
 import os
+import signal
 import subprocess
+import time
 
 import harness
 import marks
 from disks import big_entries
-from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, wait_for
+from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
+from test_client_agent import job as agent_job
 from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
+from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs
 
 MARKS = (marks.unsanitized, marks.takes(100))
 
@@ -81,6 +86,45 @@ def keeps_dst_marker(node):
     return node.request("GET", "/schedules/job/timetable").json["cron"].startswith("DST=cron ")
 
 
+def has_hosts(node):
+    requests = [("POST", "/heartbeats", {"host": "h", "agent": "a", "jobs": []}), ("GET", "/hosts", None), ("GET", "/status", None),
+                ("GET", "/schedules/job/rounds", None),
+                ("PUT", "/hosts/idle/drain", None), ("PUT", "/notifiers/notify", None)]  # fmt: skip
+    answers = [node.request(*request) for request in requests]
+    if answers[0].status == 200:
+        equal([answer.status for answer in answers], [200] * len(requests), "statuses")
+    else:
+        check(all(answer.status == 404 and b"supports version 5" in answer.body for answer in answers), repr(answers))
+    return answers[0].status == 200
+
+
+def enforces_constraints(node):
+    """Until it does, it refuses every restriction, and serves the jobs that have none."""
+    job = unique("rolling")
+    path, restricted = f"/schedules/{job}", {"holder": "h", "constraints": {"group": job}}
+    if is_accepted(node.request("PUT", f"{path}/timetable", {"cron": "@yearly", **restricted}), 5):
+        return True
+    equal(node.request("PUT", f"{path}/timetable", {"cron": "@yearly", "constraints": {}}).status, 200, "empty constraints")
+    for answer in (
+        node.acquire(job, **restricted, timetable={"cron": "never"}), node.acquire(job, decline="skipped"),
+        node.acquire(job, timetable={"cron": "@manual"}), node.request("POST", f"{path}/trigger", {"force": True}),
+    ):  # fmt: skip
+        check(not is_accepted(answer, 5), repr(answer))
+    for answer in (node.request("POST", f"{path}/stop"), node.request("DELETE", f"{path}/halt")):
+        check(answer.status == 404 and b"supports version 5" in answer.body, repr(answer))
+    item = {"schedule_id": job, "idempotency_key": "key", "ttl_ms": 600000, **restricted}
+    refused, lock = node.request("POST", "/acquisitions", {"locks": [item, {**item, "constraints": {}}]}).json["results"]
+    equal((refused["status"], lock.get("schedule_id")), (503, job), "a batch")
+    equal(node.request("DELETE", f"/locks/{job}?token={lock['token']}&outcome=abandoned&reason=skipped").status, 200, "the release")
+    return False
+
+
+def has_version_5(node):
+    found = {keeps_dst_marker(node), has_hosts(node), enforces_constraints(node)}
+    equal(len(found), 1, "the number of verdicts")
+    return found.pop()
+
+
 def upgrade_from(version, has_what_is_new):
     old = released(version)
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
@@ -132,7 +176,7 @@ def upgrade_from(version, has_what_is_new):
 
 
 def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
-    return upgrade_from("0.4.0", keeps_dst_marker)
+    return upgrade_from("0.4.0", has_version_5)
 
 
 def test_the_last_release_may_be_left_out():
@@ -147,3 +191,69 @@ def test_one_release_may_be_left_out():
 @marks.long
 def test_a_release_may_be_left_out():
     return upgrade_from("0.1.0", lambda node: is_accepted(node.request("PUT", "/groups/g", {"slots": 1}), 2))
+
+
+def upgrade_nodes(cluster: Cluster, jobs: Jobs, leader_first: bool) -> None:
+    while old := [node for node in cluster.nodes if node.binary]:
+        leader = cluster.leader()
+        change(cluster, next((node for node in old if (node is leader) == leader_first), old[0]), None)
+        jobs.wait_progress()
+    cluster.wait_rules()
+
+
+def run_rolling_job(jobs: Jobs) -> None:
+    for agent in jobs.agents.values():
+        agent.configure([*jobs.file, agent_job("rolling", SHORT, cron="@manual", hosts="each", window="10m")])
+        agent.signal(signal.SIGHUP)
+    node = jobs.cluster.nodes[0]
+    wait_for(lambda: all(node.request("GET", f"/schedules/rolling@{host}/timetable").status == 200 for host in HOSTS), "both declare it")
+    code, out, error = jobs.client.run("trigger", "rolling", "--wait")
+    equal(code, 0, f"the exit code of baton trigger, which said {out + error!r}")
+    turns = [line.split()[2:] for line in jobs.journal.read_text(encoding="utf-8").splitlines() if line.startswith("rolling")]
+    equal(sorted([turns[:2], turns[2:]]), [[[host, "start"], [host, "end"]] for host in HOSTS], "the turns")
+
+
+def upgrade_with_jobs(version: str, leader_first: bool) -> str:
+    """Upgrades the nodes and then the agents, while the release's own `baton` runs jobs."""
+    old = released(version)
+    with Cluster(key=True, default_timing=True) as cluster:
+        for node in cluster.nodes:
+            node.binary = old
+        cluster.start()
+        rules = versions_of(old)[1]["rules"]
+        wait_for(lambda: all(rules_of(node) == rules for node in cluster.nodes), "the release's feature version is in force")
+        with contextlib.closing(Jobs(cluster, os.path.join(os.path.dirname(old), "baton"))) as jobs:
+            wait_for(lambda: all(map(jobs.records, SPANNING)), "the long jobs run")
+            jobs.wait_firings_after(time.time())  # An agent begins with a late firing, which may block the next one.
+            began_s = time.time()
+            upgrade_nodes(cluster, jobs, leader_first)
+            jobs.finish_spanning()
+            for host in HOSTS:
+                jobs.upgrade_agent(host)
+                jobs.wait_progress()
+                jobs.check_no_alarm()
+            upgraded_s = time.time()
+            run_rolling_job(jobs)
+            jobs.wait_firings_after(upgraded_s)
+            jobs.check_no_alarm()
+            equal(jobs.hosts(), dict.fromkeys(HOSTS, "up"), "the hosts")
+            # An agent of 0.3.0 declares no timetable, so its jobs have no ledger.
+            return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
+
+
+def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.4.0", leader_first=True)
+
+
+def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.3.0", leader_first=False)
+
+
+@marks.long
+def test_jobs_of_0_4_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.4.0", leader_first=False)
+
+
+@marks.long
+def test_jobs_of_0_3_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.3.0", leader_first=True)

@@ -219,7 +219,8 @@ def test_the_latest_declaration_wins_and_conflicts_are_reported():
         with Reader(other, f"schedule={schedule}&types=mismatch") as reader:
             declare(node, schedule, cron="0 3 1 1 *", holder="a")
             found = declare(node, schedule, cron="0 4 1 1 *", holder="b")
-            equal((found["cron"], sorted(found["declarers"]), found["conflicts"]), ("0 4 1 1 *", ["a", "b"], ["a"]), "two hosts")
+            equal((found["cron"], sorted(found["declarers"]), found["conflicts"]), ("0 4 1 1 *", ["a", "b"], []), "a change")
+            equal(declare(node, schedule, cron="0 3 1 1 *", holder="a")["conflicts"], ["b"], "a host that has not changed")
             equal(reader.wait_kind("mismatch")[0].data["kind"], "conflict", "the event")
         equal(declare(node, schedule, cron="0 4 1 1 *", holder="a")["conflicts"], [], "they agree again")
         equal(withdraw(node, schedule, "a").status, 200, "one withdraws")

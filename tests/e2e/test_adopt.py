@@ -1,0 +1,194 @@
+"""`baton adopt` on cron files in a mount namespace. tests/packages/nodes.sh runs it with real cron and systemd."""
+
+import contextlib
+import os
+import pathlib
+import pwd
+import shutil
+import signal
+import subprocess
+import time
+from collections.abc import Iterator
+
+import harness
+import marks
+from fleet import skewed_clock
+from harness import check, equal, readable, shared_cluster, unique, wait_for
+from runs import environment
+from test_tokens import Guarded, TokenFile
+
+SHOP = "A=1\n# baton: schedule=report attempts=2\n0 3 * * * root report\nB=2\n0 4 * * * root export\n0 5 * * * root logrotate x\n"
+LABELLED = "# baton: output=labelled"
+SPOOL = "var/spool/cron/crontabs/nobody"
+FILES = {
+    "etc/cron.d/shop": SHOP,
+    "etc/cron.d/vendor": "0 3 * * * root tidy\n",
+    "var/lib/dpkg/status": "Package: vendor\nStatus: install ok installed\nVersion: 1\nArchitecture: all\n",
+    "var/lib/dpkg/info/vendor.list": "/etc/cron.d/vendor\n",
+    "etc/crontab": "@reboot root warm\n0 3 * * * no-such-user report\n",
+    SPOOL: "SECRET=1\n# baton defaults: on_failure=id\n# baton: user=root\n0  3 * * *\tid\n",
+}
+SLOW_SYSTEMCTL = """#!/bin/sh
+[ "$2" = restart ] || exit 0
+mkdir /var/lib/baton-cron
+export STATE_DIRECTORY=/var/lib/baton-cron
+(sleep 5; exec {baton} agent --crontab /etc/baton/adopted --system) >/run/log 2>&1 &
+echo $! >/run/pid
+"""
+
+
+def endpoint() -> str:
+    return f"http://127.0.0.1:{shared_cluster().nodes[0].http_port}"
+
+
+def make_host(more: dict[str, str] | None = None) -> pathlib.Path:
+    host = pathlib.Path(harness.ROOT, unique("host"))
+    for name, text in (FILES | (more or {})).items():
+        (host / name).parent.mkdir(parents=True, exist_ok=True)
+        (host / name).write_text(text, encoding="utf-8")
+        (host / name).chmod(0o600)
+    (host / "run").mkdir(exist_ok=True)
+    for name in ("passwd", "group"):
+        shutil.copy(f"/etc/{name}", host / "etc")
+    shutil.chown(host / SPOOL, "nobody")
+    return host
+
+
+@contextlib.contextmanager
+def adopting(host: pathlib.Path, *arguments: str, stdin: int = subprocess.DEVNULL) -> Iterator[subprocess.Popen[str]]:
+    script = 'for part in etc run var; do mount -n --bind "$0/$part" /$part || exit; done; PATH=$0/bin:$PATH exec "$@"'
+    env = {"BATON_ENDPOINT": endpoint(), **skewed_clock(70 - int(time.time()) % 60)}
+    if (host / "etc/baton/client.env").exists():
+        env |= {"BATON_ENDPOINT": "", "BATON_CLIENT_CONFIG": ""}
+    with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, host, harness.BATON, "adopt", *arguments],
+                          stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment(env)) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def adopt(host: pathlib.Path, *arguments: str, code: int = 0) -> str:
+    with adopting(host, *arguments) as process:
+        output = process.communicate(timeout=90)[0]
+    equal(process.returncode, code, f"the exit code of {arguments}: {output}")
+    return output
+
+
+def moved(output: str) -> list[str]:
+    return [line.split()[1] for line in output.splitlines() if line.startswith("moved")]
+
+
+@marks.root
+def test_the_plan_and_refusals_change_nothing() -> None:
+    host = make_host()
+    shared = [line.split()[1] for line in adopt(host).splitlines() if line.startswith("share")]
+    equal(shared, ["/etc/cron.d/shop:3", "/etc/cron.d/shop:5", f"/{SPOOL}:4"], "the lines to share")
+    for names in ([], ["/etc/cron.d/shop:6"], ["/etc/cron.d/shop:1"], ["/etc/cron.d/vendor"]):
+        adopt(host, "--apply", "--no-unit", *names, code=64)
+    adopt(host, "--apply", "/etc/cron.d/shop", code=64)  # no systemd
+    no_tls = f"https://127.0.0.1:{shared_cluster().nodes[0].http_port}"
+    adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop", "--endpoint", no_tls, "--timeout", "200ms", code=125)
+    (host / "run/systemd/system").mkdir(parents=True)
+    adopt(host, "--apply", "/etc/cron.d/shop", code=1)  # the unit can't be written
+    equal({name: (host / name).read_text() for name in FILES}, FILES, "cron's files")
+    equal(list(host.glob("etc/baton/adopted/*")), [], "the agent's files")
+
+
+@marks.root
+def test_lines_move_with_their_context_and_return() -> None:
+    host = make_host()
+    for _ in range(2):
+        adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:3", f"/{SPOOL}")
+    shop, user = sorted(host.glob("etc/baton/adopted/*"))
+    equal(shop.read_text().splitlines()[1:], [*SHOP.splitlines()[:2], LABELLED, "0 3 * * * root report"], "the moved line")
+    equal([line for line in user.read_text().splitlines()[1:] if "schedule=" not in line],
+          ["SECRET=1", LABELLED, "0 3 * * * nobody\tid"], "the user's line")
+    backups = list(host.glob("var/backups/baton-adopt/*"))
+    equal({path.read_text() for path in backups}, {SHOP, FILES[SPOOL]}, "the backups")
+    check(all(path.stat().st_mode & 0o77 == 0 for path in (user, host / SPOOL, *backups)), "secrets stay private")
+    equal((host / SPOOL).stat().st_uid, pwd.getpwnam("nobody").pw_uid, "the owner")
+    source = host / "etc/cron.d/shop"
+    equal(source.read_text(), SHOP.replace("0 3", "#moved-to-baton# 0 3"), "cron's file")
+    source.write_text("LATER=1\n" + source.read_text())
+    for _ in range(2):
+        adopt(host, "--undo")
+    equal((source.read_text(), (host / SPOOL).read_text()), ("LATER=1\n" + SHOP, FILES[SPOOL]), "the restored files")
+    equal(list(host.glob("etc/baton/adopted/*")), [], "the agent's files")
+
+
+@marks.root
+def test_the_prompt_moves_confirmed_lines_and_excludes_a_second_run() -> None:
+    host = make_host()
+    keyboard, terminal = os.openpty()
+    with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb"), adopting(host, "--apply", "--no-unit", stdin=terminal) as process:
+        check(readable(process.stdout, 60), "it asks")
+        check("another baton adopt" in adopt(host, "--undo", code=1), "a second run is refused")
+        keys.write(b"\ny\n\x04")
+        equal(moved(process.communicate(timeout=90)[0]), ["/etc/cron.d/shop:5"], "the confirmed line")
+
+
+@marks.root
+def test_force_moves_only_a_numbered_host_local_line() -> None:
+    host = make_host()
+    adopt(host, "--apply", "--no-unit", "--force", "/etc/cron.d/vendor", code=64)
+    check("--force" not in adopt(host, "--apply", "--no-unit", "--force", "/etc/crontab:1", code=64), "no useless advice for @reboot")
+    equal(moved(adopt(host, "--apply", "--no-unit", "--force", "/etc/cron.d/vendor:1")), ["/etc/cron.d/vendor:1"], "the forced line")
+
+
+@marks.root
+def test_lines_are_checked_together() -> None:
+    host = make_host({"etc/cron.d/more": "# baton: after=report\n0 3 * * * root send\n# baton: schedule=report\n0 6 * * * root twin\n"})
+    output = adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2", "/etc/cron.d/shop:3")
+    check("already has a job" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:4", code=1), "the clash is explained")
+    check("warning" not in output, f"the parent is found: {output}")
+    equal(moved(adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2")), moved(output), "the lines after the refusal")
+
+
+@marks.root
+def test_the_crontab_of_root_keeps_its_settings() -> None:
+    host = make_host({"var/spool/cron/crontabs/root": "# baton: hosts=each\n0 3 * * * tidy\n"})
+    adopt(host, "--apply", "--no-unit", "/var/spool/cron/crontabs/root")
+    check("hosts=each" in next(host.glob("etc/baton/adopted/*")).read_text(), "the line still runs on each host")
+
+
+@marks.root
+def test_lines_that_run_twice_or_nowhere_are_reported() -> None:
+    host = make_host()
+    adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5", f"/{SPOOL}")
+    (host / "etc/cron.d/shop").write_text(SHOP)
+    next(host.glob("etc/baton/adopted/user-*")).unlink()
+    plan = adopt(host)
+    check("export  (runs twice" in plan and "id  (runs nowhere" in plan, plan)
+    check("export\n" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5"), "--apply repairs it")
+    (host / "etc/cron.d/shop").unlink()
+    check("no line of cron matches /etc/baton/adopted/cron_d-shop-" in adopt(host, "--undo"), "the job that cron does not get back is named")
+
+
+@marks.root
+def test_lines_wait_for_an_agent_that_starts_slowly() -> None:
+    host = make_host({"bin/systemctl": SLOW_SYSTEMCTL.format(baton=harness.BATON), "etc/baton/client.env": f"BATON_ENDPOINT={endpoint()}\n",
+                      "run/systemd/system/other": "", "etc/systemd/system/other": "", "etc/cron.d/idle": "@manual root true\n"})
+    (host / "bin/systemctl").chmod(0o700)
+    log = host / "run/log"
+    try:
+        adopt(host, "--apply", "/etc/cron.d/idle")
+        unit = (host / "etc/systemd/system/baton-cron.service").read_text()
+        check("BATON_" not in unit, f"the unit copies nothing from the client file: {unit}")
+        wait_for(lambda: "jobs=" in log.read_text(), "the agent starts")
+        check("jobs=0" in log.read_text(), f"it starts without the line, whose last firing it would repeat: {log.read_text()}")
+    finally:
+        os.kill(int((host / "run/pid").read_text()), signal.SIGTERM)
+        wait_for(lambda: "stopped" in log.read_text(), "the agent stops")
+
+
+@marks.root
+def test_nothing_moves_if_the_token_cannot_run_a_line() -> None:
+    host = make_host({"run/systemd/system/other": "", "secret": ""})
+    tokens = TokenFile()
+    (host / "secret").write_text(tokens.add("narrow", "lock", "report*"))
+    with Guarded(tokens, size=1) as cluster:
+        service = ["--endpoint", f"http://127.0.0.1:{cluster.start().nodes[0].http_port}", "--token-file", str(host / "secret")]
+        output = adopt(host, "--apply", "/etc/cron.d/shop", *service, code=1)
+    check("could not run cron." in output and "could not run report" not in output, output)
+    equal((host / "etc/cron.d/shop").read_text(), SHOP, "cron's file")

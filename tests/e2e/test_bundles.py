@@ -1,0 +1,185 @@
+"""`baton init` and `baton bundle`, and their bundles on real nodes."""
+
+import concurrent.futures
+import json
+import pathlib
+import socket
+import ssl
+import time
+
+import harness
+import marks
+from harness import check, equal, free_port, unique
+from test_setup import Host, Issuer
+
+
+def baton(*words: object, code: int = 0, says: str = "") -> str:
+    return Host().run(harness.BATON, *words, code=code, says=says)
+
+
+def entry(name: str) -> str:
+    return f"{name}=127.0.0.1:{free_port()}:{free_port()}"
+
+
+def init(*words: str) -> pathlib.Path:
+    directory = pathlib.Path(harness.ROOT, unique("cluster"))
+    baton("init", directory, *words, says="batond setup n1.bundle")
+    return directory
+
+
+def contents(directory: pathlib.Path) -> dict[str, str]:
+    return {path.name: path.read_text() for path in directory.iterdir()}
+
+
+def test_init_keeps_secrets_apart_and_never_overwrites() -> None:
+    nodes = ["n1=10.0.0.1", "n2=[fd00::2]:8000", "n3=db3.example:1:9"]
+    ca = init(*nodes)
+    files = contents(ca)
+    equal([path for path in [ca, *ca.iterdir()] if path.stat().st_mode & 0o077], [], "files that others can read")
+    equal({name for name, text in files.items() if files["ca.key"].split("\n")[2] in text}, {"ca.key"}, "the CA's key")
+    for bundle in ("hosts.bundle", "admin.bundle"):
+        secret = json.loads(files[bundle])["token"]
+        equal({name for name, text in files.items() if secret in text}, {bundle, "state.json"}, "files with the token")
+    (ca / "n2.bundle").unlink()
+    baton("init", ca, *nodes, says="unchanged")
+    baton("init", ca, "n1=10.0.0.9", code=1, says="already has a cluster")
+    equal(contents(ca), files, "the files after repeats")
+    (ca / "ca.key").write_text(contents(init("n1=a"))["ca.key"])
+    baton("bundle", "renew", ca, code=1, says="ca.key is not the file")
+    (ca / "state.json").write_text(files["state.json"].replace("10.0.0.1", "10.0.0.9"))
+    baton("bundle", "list", ca, code=1, says="damaged")
+    (ca / "state.json").unlink()
+    baton("init", ca, *nodes, code=1, says="already has a CA")
+
+
+def test_bad_arguments_leave_nothing() -> None:
+    ca = pathlib.Path(harness.ROOT, unique("cluster"))
+    cases = {
+        "is not NAME=HOST": ["n1", "n1=", "n1=::1", "n1=[::1", "n1=0.0.0.0", "n1=10.0.0.256", "n1=a:65535", "n1=a:1:1", "n1=a,"],
+        "already the name": ["hosts=a", "Admin=a", "n1=a n1=b"],
+        "same address": ["n1=a n2=A:7421"],
+        "must be": ["../n1=a", "n1=a --san a,b"],
+        "URL is a secret": ["n1=a --webhook-file https://hooks.example/1"],
+        "--days": ["n1=a --days 0"],
+    }
+    for message, lines in cases.items():
+        for line in lines:
+            baton("init", ca, *line.split(), code=64, says=message)
+            check(not ca.exists(), f"{line} leaves no directory")
+
+
+def test_simultaneous_changes_are_all_kept() -> None:
+    ca = init("n1=a")
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        list(pool.map(lambda i: baton("bundle", "add-host", ca, f"web-{i}"), range(6)))
+    equal(baton("bundle", "list", ca).count("bound"), 6, "bound tokens")
+
+
+def test_bundle_from_the_future_is_refused() -> None:
+    Host().refuses(Issuer("n1").bundle("n1", valid_from_s=int(time.time()) + 3600), says="not yet valid")
+
+
+def test_only_a_replaced_founder_of_three_joins() -> None:
+    ca = init("n1=a", "n2=b", "n3=c")
+    baton("bundle", "replace-node", ca, "n2")
+    equal({name for name, text in contents(ca).items() if "join_token" in text}, {"n2.bundle"}, "bundles that join")
+
+
+def test_an_edit_hides_no_revocation() -> None:
+    ca = init(entry("n1"))
+    node = Host()
+    tokens = node.etc / "tokens"
+    baton("bundle", "add-host", ca, "web")
+    node.node(ca / "n1.bundle")
+    tokens.write_text(tokens.read_text().rstrip() + " max_schedules=50\n")
+    baton("bundle", "revoke", ca, "web")
+    node.node(ca / "n1.bundle", code=1, says="still accepts revoked")
+    (node.etc / "tokens.new").unlink()
+    node.node(ca / "n1.bundle", code=1, says="still accepts revoked")
+    (node.etc / "tokens.new").rename(tokens)
+    node.node(ca / "n1.bundle")
+
+
+def test_a_bound_token_must_fit_the_agents_holder() -> None:
+    ca = init(entry("n1"))
+    baton("bundle", "add-host", ca, "web")
+    host = Host()
+    host.etc.mkdir(parents=True, exist_ok=True)
+    (host.etc / "agent.yaml").write_text("holder: 'mine' # by hand\n")
+    host.client(ca / "web.bundle", code=1, says="--holder mine")
+    check(not (host.etc / "client-token").exists(), "no token is installed")
+    host.client(ca / "hosts.bundle", "--wait", "0", code=125, says="agent.yaml is invalid")
+    (host.etc / "agent.yaml").write_text("jobs: [\n")
+    host.client(ca / "web.bundle", code=1, says="correct that file first")
+    (host.etc / "agent.yaml").unlink()
+    host.client(ca / "web.bundle", "--wait", "0", code=125)
+    host.client(ca / "hosts.bundle", "--wait", "0", code=125, says="replaced the one bound to web")
+
+
+def test_a_node_refuses_a_rotated_host_bundle() -> None:
+    ca = init(entry("n1"))
+    old = (ca / "hosts.bundle").rename(ca / "old")
+    baton("bundle", "rotate", ca, "hosts")
+    node = Host()
+    node.node(ca / "n1.bundle")
+    node.client(old, code=1, says="has been rotated")
+
+
+@marks.takes(20)
+def test_certificates_and_tokens_change_while_a_lock_is_held() -> None:
+    address = entry("n1")
+    ca = init(address)
+    with Host() as node, Host() as host, Host() as web:
+
+        def change(verb: str, *words: str, says: str = "") -> None:
+            baton("bundle", verb, ca, *words, says=says)
+            node.node(ca / "n1.bundle", "--wait", "60s")
+
+        node.start_node(ca / "n1.bundle")
+        host.client(ca / "hosts.bundle")
+        token = host.run(harness.BATON, "acquire", "backup", "--ttl", "10m").strip()
+        change("renew", "--san", "lb.example", "--days", "3650", says="together with the CA")
+        context = ssl.create_default_context(cafile=ca / "ca.pem")
+        context.verify_flags |= ssl.VERIFY_X509_STRICT
+        with socket.create_connection(("127.0.0.1", int(address.split(":")[1]))) as connection:
+            context.wrap_socket(connection, server_hostname="lb.example").close()
+        baton("bundle", "rotate", ca, "hosts")
+        change("rotate", "hosts")
+        host.run(harness.BATON, "renew", "backup", token)
+        change("add-host", "web", "--holder", "n1")
+        web.client(ca / "web.bundle")
+        web.run(harness.BATON, "acquire", "own", "--ttl", "1m")
+        web.run(harness.BATON, "acquire", "other", "--ttl", "1m", "--holder", "db", code=77)
+        baton("bundle", "revoke", ca, "web")
+        baton("bundle", "add-reader", ca, "viewer")
+        baton("bundle", "set-receiver", ca, "--notify-command", "logger")
+        baton("bundle", "rotate", ca, "hosts", "--grace", "0")
+        change("rotate", "nodes")  # setup waits until the node accepts this token, and so has read the file
+        check("logger" in (node.etc / "notify.env").read_text(), "the receiver is installed")
+        web.run(harness.BATON, "list", code=77)
+        host.run(harness.BATON, "list", code=77)
+        host.run(harness.BATON, "list", "--token-file", ca / "viewer.token", says="backup")
+        host.run(harness.BATON, "acquire", "other", "--ttl", "1m", "--token-file", ca / "viewer.token", code=77)
+        host.client(ca / "hosts.bundle")
+        host.run(harness.BATON, "renew", "backup", token)
+
+
+@marks.takes(25)
+def test_membership_changes_while_a_lock_is_held() -> None:
+    ca = init(entry("n1"))
+    with Host() as n1, Host() as n2, Host() as n3, Host() as n4, Host() as new_n1, Host() as host:
+        n1.start_node(ca / "n1.bundle")
+        token = n1.run(harness.BATON, "acquire", "backup", "--ttl", "10m").strip()
+        baton("bundle", "remove-node", ca, "n1", code=1, says="the only node")
+        for name, node in {"n2": n2, "n3": n3, "n4": n4}.items():
+            baton("bundle", "add-node", ca, entry(name))
+            node.start_node(ca / f"{name}.bundle", says="has joined as a voter")
+        n1.stop()
+        baton("bundle", "remove-node", ca, "n4", says="baton member rm n4")
+        new_n1.start_node(ca / "n1.bundle", says="has joined as a voter")  # the founder must not start a second cluster
+        host.client(ca / "hosts.bundle")
+        equal((host.etc / "client.env").read_text().count("https://"), 3, "endpoints")
+        (host.root / "admin-token").write_text(json.loads(contents(ca)["admin.bundle"])["token"])
+        (host.root / "admin-token").chmod(0o600)
+        host.run(harness.BATON, "member", "rm", "n4", "--token-file", host.root / "admin-token")
+        host.run(harness.BATON, "renew", "backup", token)

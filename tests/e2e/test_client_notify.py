@@ -1,0 +1,173 @@
+"""`baton notify` with a real cluster, webhook and mail system. tests/client/notify has the timing rules."""
+
+import pathlib
+import urllib.parse
+
+import harness
+import marks
+from certificates import Issuer
+from clients import Reader
+from harness import Cluster, Node, check, equal, shared_cluster, unique, wait_for
+from program import DENIED, REFUSED, USAGE, Client
+from receivers import HANG, Mail, Notifier, Webhook
+from test_client_tls import https_node
+from test_clocks import DAY_S, Clock
+from test_rolling_upgrade import released
+from test_status import join, run_member
+from test_tokens import TokenFile
+
+OUTPUT = "disk <full> & more\n<!channel> @channel ```\n~!touch x\n.\nBcc: other@example.org\nthe end"
+
+
+def run(node: Node, job: str, outcome: str = "failed", message: str = "broken") -> None:
+    token = node.acquire(job, holder="web-1").json["token"]
+    details = f"&exit_code=3&message={urllib.parse.quote(message)}" if outcome == "failed" else ""
+    equal(node.release(job, token, outcome + details).status, 200, "the release")
+
+
+def test_the_sample_and_receivers_that_refuse_it() -> None:
+    client = Client(no_proxy="127.0.0.1")
+    with Webhook() as webhook:
+        out = client.done("notify", "--test", "--webhook-file", webhook.url_file, "--heartbeat-file", webhook.url_file,
+                          "--command", 'echo "$BATON_SUBJECT"')  # fmt: skip
+        check("[baton] Test message" in out.splitlines(), f"the command gets the subject: {out}")
+        equal((webhook.changes, webhook.pings), ([("example", "failing")], 1), "what arrived")
+        for webhook.status, why in ((500, "HTTP status 500"), (307, "redirects are not followed"), (HANG, "Timeout")):
+            timeout = "300ms" if webhook.status == HANG else "30s"
+            code, _, error = client.run("notify", "--test", "--webhook-file", webhook.url_file, "--send-timeout", timeout)
+            check(code == REFUSED and why in error and webhook.secret not in error, f"{code}: {error}")
+    for line, timeout, why in (("exit 3", "30s", "exit code 3"), ("sleep 600 | cat", "100ms", "killed after 100ms")):
+        code, _, error = client.run("notify", "--test", "--command", line, "--send-timeout", timeout)
+        check(code == REFUSED and why in error, f"{code}: {error}")
+
+
+def test_wrong_arguments() -> None:
+    path = pathlib.Path(harness.ROOT, unique("url"))
+    path.write_text("hooks.example.org/hidden\n")
+    for arguments, why in (
+        ([], "there is no receiver"),
+        (["--webhook-file", "https://hooks.example.org/hidden"], "write it into a file"),
+        (["--webhook-file", str(path)], "must hold a URL"),
+        (["--webhook-file", f"{path}.absent"], "can't read"),
+        (["--command", "cat", "--after", "0"], "at least 1"),
+        (["--command", "cat", "--prefix", "db.*"], "without *"),
+        (["--command", "cat", "--dashboard-url", "https://me:hidden@example.org"], "without credentials"),
+    ):
+        code, _, error = Client(*shared_cluster().nodes).run("notify", *arguments)
+        check(code == USAGE and why in error and "hidden" not in error, f"{arguments}: {code}: {error}")
+
+
+@marks.takes(10)
+def test_mail_arrives_once_while_the_webhook_is_rate_limited() -> None:
+    nodes, prefix = shared_cluster().nodes, unique("team") + "."
+    run(nodes[0], prefix + "backup", message=OUTPUT)
+    run(nodes[0], unique("other"))
+    with Webhook() as webhook, Mail() as mail:
+        webhook.status, webhook.retry_after = 429, 5
+        command = f'{mail.mail} -s "$BATON_SUBJECT" ops@example.org'
+        with Notifier(nodes, "--prefix", prefix, "--webhook-file", webhook.url_file, "--command", command) as notifier:
+            wait_for(lambda: webhook.attempts and mail.inbox, "the mail arrives")
+            webhook.status = 200
+            message = webhook.wait(prefix + "backup", "failing")
+            notifier.stop()
+        check(webhook.attempts[1] - webhook.attempts[0] >= 4.9, f"Retry-After is honored: {webhook.attempts}")
+        equal([change["name"] for change in message["changes"] if change["type"] == "job"], [prefix + "backup"], "the jobs")
+        for part in ("host web-1", "exit code 3", "> disk &lt;full&gt; &amp; more", f":{nodes[0].http_port}/#/jobs/{prefix}backup"):
+            check(part in message["text"], f"{part} in {message}")
+        check(webhook.secret not in notifier.log, "the URL is not logged")
+        (letter,) = [letter for letter in mail.inbox if prefix in letter.get_content()]
+        equal((letter["Envelope-to"], letter["Bcc"]), ("ops@example.org", None), "the recipients")
+        check(letter["Subject"].startswith("[baton] ") and "> the end" in letter.get_content(), letter.get_content())
+
+
+def test_a_rolling_job_makes_one_change_with_its_round() -> None:
+    nodes, job = shared_cluster().nodes, unique("team") + ".compact"
+    for host in ("h1", "h2"):
+        join(nodes[0], job, host)
+    occurrence = nodes[0].request("POST", f"/schedules/{job}/trigger").json["occurrence"]
+    run_member(nodes[0], job, "h2", occurrence, "outcome=failed&exit_code=3&message=broken")
+    equal(nodes[0].request("POST", f"/schedules/{job}/stop").status, 200, "the stop")
+    with Webhook() as webhook, Notifier(nodes, "--prefix", job, "--webhook-file", webhook.url_file) as notifier:
+        message = webhook.wait(job, "failing")
+        notifier.stop()
+    equal([(change["host"], change["output"]) for change in message["changes"] if change["type"] == "job"], [("h2", "broken")], "changes")
+    check("Round: 0 of 2; h2 failed: exit code 3; h1 missed: cancelled\n" in message["text"], message["text"])
+
+
+@marks.takes(45)
+def test_a_successor_reports_the_gap_and_repeats_nothing() -> None:
+    with Cluster(1) as cluster, Webhook() as webhook:
+        (node,) = cluster.start().nodes
+        arguments = ("--webhook-file", webhook.url_file, "--settle", "0")
+        for job in ("stays", "recovers", "purged"):
+            run(node, job)
+        with Notifier([node], *arguments) as first:
+            webhook.wait("stays", "failing")
+            first.wait_log("msg=sent")
+            first.stop()
+        run(node, "recovers", "succeeded")
+        run(node, "brief")
+        run(node, "brief", "succeeded")
+        equal(node.request("DELETE", "/schedules/purged?purge=true").status // 100, 2, "the purge")
+        equal(node.request("PUT", "/freezes/baton.*", {"actor": "ops", "reason": "test", "ttl_ms": 600000}).status // 100, 2, "the freeze")
+        webhook.status = HANG
+        with Notifier([node], *arguments, BATON_HOLDER="second") as second:
+            second.wait_log("msg=active")
+            with Notifier([node], *arguments, BATON_HOLDER="third", BATON_NOTIFY_SEND_TIMEOUT="1m") as third:
+                third.wait_log("standing by")
+                second.kill()
+                webhook.status = 200
+                webhook.wait("brief", "ok")
+                third.stop()
+        jobs = webhook.changes_of("job")  # a busy machine may degrade the node
+        wanted = [("purged", "failing"), ("recovers", "failing"), ("stays", "failing"), ("brief", "ok"), ("recovers", "ok"), ("purged", "deleted")]
+        equal(jobs, wanted, "the changes")
+
+
+def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
+    issuer, tokens = Issuer("cluster CA"), TokenFile()
+    token_file = pathlib.Path(harness.ROOT, unique("token"))
+    token_file.write_text(tokens.add("team", "lock", "team.*"))
+    node = https_node(issuer.issue(days=5), "--tokens", tokens.path)
+    node.secret = tokens.secrets["root"]
+    node.start().wait_ready()
+    with Webhook() as webhook:
+        arguments = ("--endpoint", node.url, "--ca-file", issuer.certificate, "--token-file", token_file, "--webhook-file", webhook.url_file)
+        code, _, error = Client().run("notify", *arguments)
+        check(code == DENIED and "--prefix" in error, f"{code}: {error}")
+        with Notifier([], *arguments, "--prefix", "team."):
+            message = webhook.wait("n1/certificate_expiring", "degraded")
+        check("renew it" in message["text"], message["text"])
+    equal(node.stop(), 0, "the node's exit code")
+
+
+@marks.unsanitized
+@marks.takes(10)
+def test_a_job_that_nobody_asks_for_fails_and_is_deleted_as_unused() -> None:
+    clock = Clock(pathlib.Path(harness.ROOT, unique("clock")).as_posix())
+    with Cluster(1) as cluster, Webhook() as webhook:
+        (node,) = cluster.start(env=clock.environment()).nodes
+        equal(node.request("PUT", "/schedules/old/timetable", {"cron": "0 3 * * *", "holder": "web-1"}).status, 200, "the declaration")
+        with Notifier([node], "--webhook-file", webhook.url_file) as notifier:
+            notifier.wait_log("msg=active")
+            clock.set(3 * DAY_S)
+            check("nobody_asked" in webhook.wait("old", "failing")["text"], f"the reason in {webhook.messages}")
+            with Reader(node, "types=timetable") as reader:
+                clock.set(50 * DAY_S)
+                equal(reader.wait_kind("timetable")[0].data["unused"], True, "the event")
+            wait_for(lambda: any("old was deleted as unused" in message["text"] for message in webhook.messages), "the deletion", 120)
+
+
+@marks.unsanitized
+def test_it_waits_for_the_upgrade_of_an_old_cluster() -> None:
+    with Cluster(1) as cluster, Webhook() as webhook:
+        (node,) = cluster.nodes
+        node.binary = released("0.4.0")
+        cluster.start()
+        run(node, "backup")
+        with Notifier([node], "--webhook-file", webhook.url_file) as notifier:
+            notifier.wait_log("waiting until all nodes are upgraded")
+            equal(node.stop(), 0, "the node's exit code")
+            node.binary = None
+            cluster.start()
+            webhook.wait("backup", "failing")

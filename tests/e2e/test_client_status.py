@@ -1,0 +1,157 @@
+"""`baton status`, `next`, `hosts` and `drain` against real nodes."""
+
+import json
+import subprocess
+import time
+
+import ledger
+import marks
+from harness import Cluster, Node, check, equal, leader_and_follower, readable, unique, wait_for
+from program import OK, REFUSED, USAGE, Client, columns_of, without_colour
+from test_released_clients import server
+from test_rolling_upgrade import released
+
+
+def heartbeat(node: Node, host: str, jobs: list[str], **fields: object) -> None:
+    response = node.request("POST", "/heartbeats", {"host": host, "agent": "main", "version": "1.2.3", "jobs": jobs, **fields})
+    equal(response.status, 200, repr(response))
+
+
+def fail(node: Node, job: str, **report: object) -> None:
+    occurrence = ledger.declare_daily(node, job)
+    ledger.release(node, ledger.granted(node.acquire(job, holder="db-1", occurrence=occurrence)), outcome="failed", exit_code=3, **report)
+
+
+def check_only_the_cluster_counts(client: Client, *options: str) -> str:
+    """Returns the summary. A busy machine can degrade a node at any time."""
+    code, out, _ = client.run("status", *options)
+    summary = str(out.splitlines()[0])
+    equal(code, OK if summary.endswith("; cluster ok") else REFUSED, f"the exit code with {summary}")
+    return summary
+
+
+def test_status_names_problems_with_their_output() -> None:
+    leader, follower = leader_and_follower()
+    client, prefix = Client(follower), unique("status") + "."
+    for name in ("fine", "paused"):
+        ledger.declare_daily(leader, prefix + name, window_ms=ledger.DAY_S * 1000)
+    client.done("freeze", prefix + "paused", "--for", "1h", "--reason", "moving")
+    fail(leader, prefix + "backup", message="connecting\n\x1b[2Jdisk full")
+    fail(leader, prefix + "quiet", message="ended by signal 11")
+
+    code, out, _ = client.run("status", "--prefix", prefix)
+    (summary,), *rows = columns_of(out)
+    equal((code, summary.split(";")[0]), (REFUSED, "4 jobs: 2 failing, 1 paused, 1 new"), "the exit code and the summary")
+    backup, quiet, paused, fine = (row for row in rows if row[0] == "job")
+    equal((*backup[1:3], *backup[5:]), (prefix + "backup", "failing", "connecting\\n\\x1b[2Jdisk full", f"baton firings {prefix}backup"), "backup")
+    check("db-1" in backup[4], f"the cause in {backup}")
+    check("on db-1" in quiet[5] and "report_output" in quiet[5], f"the hint in {quiet}")
+    equal((paused[2], paused[6], fine[2]), ("paused", f"baton resume {prefix}paused", "new"), "the other jobs")
+    shown = without_colour(client.on_terminal("status", "--prefix", prefix, codes=(REFUSED,)))
+    check("\n  | connecting\n  | \\x1b[2Jdisk full\n" in shown and "\x1b" not in shown, f"on a terminal: {shown!r}")
+    document = json.loads(client.run("status", "--prefix", prefix, "--json")[1])
+    equal((document["counts"]["failing"], len(document["jobs"]), document["hosts_down"]), (2, 4, []), "the document")
+
+    code, out, _ = client.run("status", prefix + "backup")
+    equal((code, [text for title, text in columns_of(out) if title == "output"]), (REFUSED, ["connecting", "\\x1b[2Jdisk full"]), "one job")
+    client.done("status", prefix + "paused")
+    check(f"did you mean {prefix}backup" in client.refused("status", prefix + "bakcup"), "a typing error")
+
+
+def test_status_warns_of_a_job_that_no_host_can_start() -> None:
+    leader, _ = leader_and_follower()
+    client, host, job = Client(leader), unique("host"), unique("long") + ".x" * 30
+    heartbeat(leader, host, [job], cannot_start=[{"id": job, "message": "no such program"}])
+    ledger.declare(leader, job, cron="0 0 29 2 *", holder=host)
+    check_only_the_cluster_counts(client, "--prefix", job)
+    shown = without_colour(client.on_terminal("status", "--prefix", job, codes=(OK, REFUSED)))
+    check(f"\n{job}: new\n" in shown and "can start it" in shown and f"Next: baton hosts --prefix {job}\n" in shown, shown)
+    check(job in client.on_terminal("hosts", "--prefix", job), "the id is whole at 80 columns")
+    heartbeat(leader, host, [], stopping=True)
+
+
+def test_a_plain_run_that_could_not_start_leads_to_its_runs() -> None:
+    client, job = Client(*leader_and_follower()), unique("absent")
+    equal(client.run("run", job, "--ttl", "1m", "--", "/no/such/program")[0], 127, "the exit code")
+    check(["next command", f"baton runs {job}"] in columns_of(client.run("status", job)[1]), "no agent has the job")
+
+
+def test_a_drain_waits_through_a_leader_change() -> None:
+    with Cluster() as cluster:
+        cluster.start()
+        cluster.wait_rules()
+        leader = cluster.leader()
+        client = Client(leader, *cluster.followers(), BATON_HOLDER="db-1")
+        heartbeat(leader, "db-1", ["backup", "report"], cannot_start=[{"id": "report", "message": "no such program"}])
+        lock = ledger.granted(leader.acquire("backup", holder="db-1", ttl_ms=600000))
+        waiter = client.start("drain", "db-1", "--wait", "--reason", "reboot", stdout=subprocess.PIPE)
+        check(readable(waiter.stdout, 60), "the drain is not printed")
+        said = client.refused("acquire", "report", "--ttl", "1m")
+        check("drained" in said and "reboot" in said and "unfreeze" not in said, said)
+        (row,) = columns_of(client.done("hosts"))
+        equal(row[:1] + row[2:5] + row[6:8], ["db-1", "yes", "1.2.3", "2", "backup", "report"], "the host")
+        check(["cannot start", "report, no such program"] in columns_of(client.done("hosts", "db-1")), "the host's record")
+        check("; 1 host drained;" in check_only_the_cluster_counts(client), "the summary counts the drained host")
+
+        leader.kill()
+        wait_for(lambda: "member_unreachable" in client.run("status")[1], "the status names the dead node")
+        equal((client.run("status")[0], waiter.poll()), (REFUSED, None), "the exit codes of status and drain")
+        client.done("release", "backup", lock["token"])
+        equal(waiter.wait(60), OK, "drain --wait")
+
+
+def test_hosts_are_drained_and_removed() -> None:
+    leader, follower = leader_and_follower()
+    client, host = Client(follower), unique("retired")
+    heartbeat(leader, host, [unique("job")])
+    check("stop its agent" in client.refused("host", "rm", host), "a host that is up")
+    check(f"did you mean {host}" in client.refused("hosts", host + "x"), "a typing error")
+
+    until = ledger.name(time.time() + 7200)
+    code, out, error = client.run("drain", host + "x", "--until", until, "--json")
+    check(code == OK and f"no agent has that name: did you mean {host}" in error, f"a holder without an agent: {code} {error}")
+    check(abs(ledger.seconds(json.loads(out)["drain"]["expires_at"]) - ledger.seconds(until)) < 120, f"the end of {out}")
+    client.done("undrain", host + "x")
+    check("there is no drained host" in client.refused("undrain", host + "x"), "a second undrain")
+
+    client.refused("drain", "", code=USAGE)
+
+    heartbeat(leader, host, [], stopping=True)
+    client.done("host", "rm", host)
+    check(f"there is no host {host}" in client.refused("hosts", host), "a removed host")
+
+
+def test_next_merges_firings_and_marks_meetings() -> None:
+    leader, _ = leader_and_follower()
+    client, prefix, start = Client(leader), unique("next") + ".", int(time.time()) // 60 * 60 + 3600
+    client.done("group", "set", prefix + "io", "--slots", "1")
+    for name, minute in (("a", 0), ("b", 5), ("paused", 6), ("c", 15)):
+        cron = time.strftime("%M %H * * *", time.gmtime(start + minute * 60 + 9 * 3600))
+        client.done("schedule", "set", prefix + name, "--cron", cron, "--timezone", "Asia/Tokyo", "--estimate", "10m", "--group", prefix + "io")
+    client.done("freeze", prefix + "paused", "--for", "3h", "--reason", "test")
+    ledger.declare(leader, prefix + "tick", every_ms=1000)
+
+    def coming(selected: str) -> list[tuple[str, str]]:
+        rows = columns_of(client.done("next", "--for", "2h", "--prefix", prefix + selected).replace(prefix, ""))
+        return [(row[1], row[4]) for row in rows]
+
+    ticks = [("tick", "-"), ("tick", "-"), ("tick", "then 7197 more")]
+    equal(coming(""), [*ticks, ("a", "meets b"), ("b", "meets a"), ("paused", "paused"), ("c", "-")], "the firings")
+    equal(coming("a"), [("a", "meets b")], "a meeting with a job outside the prefix")
+    client.done("group", "set", prefix + "io", "--slots", "2")
+    (firing,) = client.json("next", "--for", "2h", "--prefix", prefix + "a")["firings"]
+    equal((ledger.seconds(firing["planned_at"]), firing["meets"]), (start, []), "with two slots")
+    limited = client.json("next", "--prefix", prefix + "tick", "--all", "--limit", "200")
+    equal((len(limited["firings"]), limited["truncated"]), (200, True), "--all with a limit")
+    ledger.withdraw(leader, prefix + "tick")
+
+
+@marks.unsanitized
+@marks.takes(60)
+def test_an_older_cluster_is_named() -> None:
+    with server(released("0.4.0")) as endpoint:
+        Client(BATON_ENDPOINT=endpoint).done("pause", "x", "--for", "1h")
+        Client(BATON_ENDPOINT=endpoint).done("resume", "x")
+        verbs = ("stop x", "resume x --halt", "trigger x --force", "trigger x --firing monday")
+        for command in (*verbs, "status", "status x", "next", "hosts", "hosts x", "drain x", "undrain x", "host rm x"):
+            check("upgrade all nodes" in Client(BATON_ENDPOINT=endpoint).refused(*command.split()), command)

@@ -1,0 +1,248 @@
+"""The files of `baton agent`: reloads, errors that cost only their file or line, users' rights, and state files."""
+
+import json
+import os
+import pathlib
+import pwd
+import signal
+import subprocess
+import time
+
+import harness
+import marks
+from fleet import Host
+from harness import check, equal, shared_cluster, unique, wait_for
+from program import Client
+from receivers import Notifier, Webhook
+from runs import environment
+from test_crontab import baton, lines_of, open_directory
+
+NOBODY = pwd.getpwnam("nobody").pw_uid
+STRANGER = 54321  # a uid without an account
+
+
+def write(path: pathlib.Path, text: str, uid: int = -1, mode: int = 0o644) -> pathlib.Path:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text, encoding="utf-8")
+    path.chmod(mode)
+    os.chown(path, uid, -1)
+    return path
+
+
+def yearly(*names: str) -> str:
+    return "".join(f"# baton: schedule={name}\n0 0 29 2 * true\n" for name in names)
+
+
+class Site:
+    """A directory, and a prefix on the shared cluster."""
+
+    def __init__(self) -> None:
+        self.prefix = unique("site") + "."
+        self.root = pathlib.Path(harness.ROOT, unique("files"))
+        self.nodes = shared_cluster().nodes
+
+    def agent(self, *paths: pathlib.Path, **env: str) -> Host:
+        arguments = [f"--{'config' if path.suffix == '.yaml' else 'crontab'}={path}" for path in paths]
+        return Host(self.prefix + "host", [*arguments, "--set", "listen=off"], self.nodes, env={"BATON_PREFIX": self.prefix, **env})
+
+    def jobs(self) -> set[str]:
+        timetables = self.nodes[0].request("GET", f"/timetables?prefix={self.prefix}").json["timetables"]
+        return {timetable["schedule_id"].removeprefix(self.prefix) for timetable in timetables}
+
+    def wait_jobs(self, *names: str) -> None:
+        wait_for(lambda: self.jobs() == set(names), f"the jobs are {names}", pause=0.1)
+
+    def status(self) -> str:
+        return str(Client(*self.nodes).run("status", "--prefix", self.prefix)[1])
+
+    def wait_status(self, *parts: str) -> None:
+        for part in parts:
+            wait_for(lambda part=part: part in self.status(), f"the status has {part}", pause=0.2)
+
+
+def test_errors_cost_only_their_file_or_line() -> None:
+    site = Site()
+    ran = site.root / "ran.txt"
+    write(site.root / "a", yearly(*(f"a{i}" for i in range(60))))  # more than the status lists
+    write(site.root / "b", "0 0 31 2 * true\n" + yearly("a0", "b"))
+    write(site.root / "open", yearly("open"), mode=0o666)
+    tab = write(site.root / "shop", f"@every 2s touch {ran}\n")
+    with site.agent(site.root) as host:
+        wait_for(ran.exists, "the first run")
+        write(tab, "hunter2 * * * * true\n")
+        host.reload()
+        site.wait_status("/shop:1: the file is invalid", "/b:1: its date never comes", "/b:3: another file", "/open: its mode")
+        check("hunter2" not in site.status() + Client(*site.nodes).done("hosts", host.name), "the line stays on the host")
+        equal(site.jobs() & {"a0", "b", "open"}, {"a0", "b"}, "the other jobs")
+        ran.unlink()
+        wait_for(ran.exists, "a run of the old job")
+
+
+def test_an_invalid_file_is_a_problem_until_it_is_corrected() -> None:
+    site = Site()
+    tab = write(site.root / "shop", "61 * * * * true\n")
+    with site.agent(site.root) as host, Webhook() as webhook:
+        site.wait_status("failing", "/shop:1: the file is invalid")
+        (job,) = site.jobs()
+        with Notifier(site.nodes, "--prefix", site.prefix, "--webhook-file", webhook.url_file):
+            message = webhook.wait(site.prefix + job, "failing")
+        check(f"{tab}:1: the file is invalid" in message["text"], message)
+        write(tab, yearly("shop"))
+        host.reload()
+        site.wait_jobs("shop")
+        check("failing" not in site.status(), "the problem is gone")
+
+
+def test_a_config_map_is_reloaded_as_file_directory_and_yaml() -> None:
+    site = Site()
+
+    def publish(version: int) -> None:
+        write(site.root / f"..{version}/entry", yearly(f"entry{version}"))
+        write(site.root / f"..{version}/named.cron", yearly(f"named{version}"))
+        for name, head in (("watched", "watch: true\n"), ("plain", "")):
+            write(site.root / f"..{version}/{name}.yaml", f"{head}jobs: [{{schedule: {name}{version}, cron: 0 0 29 2 *, shell: exit}}]\n")
+        (site.root / "..new").symlink_to(f"..{version}")
+        (site.root / "..new").rename(site.root / "..data")
+
+    publish(1)
+    links = [site.root / name for name in ("entry", "named.cron", "watched.yaml", "plain.yaml")]
+    for link in links:
+        link.symlink_to(f"..data/{link.name}")
+    with site.agent(site.root), site.agent(links[1]), site.agent(links[2]), site.agent(links[3]) as plain:
+        site.wait_jobs("entry1", "named1", "watched1", "plain1")
+        publish(2)
+        site.wait_jobs("entry2", "named2", "watched2", "plain1")
+        plain.process.send_signal(signal.SIGUSR2)
+        site.wait_jobs("entry2", "named2", "watched2", "plain2")
+
+
+@marks.takes(10)
+def test_a_file_written_in_pieces_waits_and_delays_no_other() -> None:
+    site = Site()
+    slow, renamed, removed = (write(site.root / name, yearly(name)) for name in ("slow", "renamed", "removed"))
+    pipe = site.root / "pipe.cron"
+    os.mkfifo(pipe)
+    with site.agent(site.root, pipe):
+        pipe.write_text(yearly("piped"))
+        site.wait_jobs("slow", "renamed", "removed", "piped")
+        with slow.open("w", buffering=1) as pieces:
+            pieces.write(yearly("first"))
+            write(site.root / "renamed.tmp", yearly("new")).rename(renamed)
+            removed.unlink()
+            times = [time.monotonic()]
+
+            def write_until_reloaded() -> bool:
+                pieces.write("# more\n")
+                jobs = site.jobs()
+                times.append(time.monotonic())
+                has_stalled = any(end - start > 1.5 for start, end in zip(times, times[1:], strict=False))
+                check(has_stalled or jobs & {"slow", "first"} == {"slow"}, f"a piece was loaded: {jobs}")
+                return "new" in jobs and "removed" not in jobs
+
+            wait_for(write_until_reloaded, "the other files are reloaded", pause=0.2)
+            pieces.write(yearly("last"))
+        site.wait_jobs("first", "last", "new", "piped")
+
+
+def test_log_status_and_notification_name_the_line() -> None:
+    site = Site()
+    tab = write(site.root / "tab", "# hunter2\n# baton: schedule=bill description=Invoices on_failure=false\n@every 2s false hunter2\n")
+    with site.agent(tab) as host, Webhook() as webhook:
+        site.wait_status(f"Defined in {tab}:3: Invoices")
+        host.wait_logged("on_failure failed")
+        for line in host.log.split("\n")[:-1]:
+            equal(line.count(f" source={tab}:3 description=Invoices"), line.count(" schedule="), line)
+        with Notifier(site.nodes, "--prefix", site.prefix, "--webhook-file", webhook.url_file):
+            message = webhook.wait(site.prefix + "bill", "failing")
+        check(f"{tab}:3: Invoices" in message["text"], message)
+        check("hunter2" not in json.dumps(message) + site.status(), "the command stays on the host")
+
+
+def test_state_follows_its_agent_and_no_other() -> None:
+    site = Site()
+    state = write(site.root / "state/.keep", "").parent
+
+    def run(name: str, jobs: list[str], others: list[str]) -> None:
+        with site.agent(write(site.root / name, yearly(*jobs)), STATE_DIRECTORY=str(state)) as host:
+            host.wait_started()
+            site.wait_jobs(*jobs, *others)
+            host.stop()
+
+    run("a", ["kept", "old"], [])
+    next(state.glob("*.json")).rename(state / "timetables.json")  # as 0.4.0 left it
+    run("other", ["other"], ["kept", "old"])
+    run("a", ["kept", "upgraded"], ["other"])
+    run("copied", ["kept", "copied"], ["other"])
+    (site.root / "copied").unlink()
+    run("moved", ["moved"], ["other"])
+
+
+@marks.root
+def test_a_named_crontab_may_have_any_owner_or_be_a_device() -> None:
+    root = pathlib.Path(harness.ROOT, unique("checkout"))
+    text = "# baton: listen=off user=root\n@daily root true\n"
+    for options in (["--check"], ["--check", "--system"]):
+        command = [harness.BATON, "agent", "--crontab", "/dev/stdin", *options]
+        expected = subprocess.run(command, input=text, capture_output=True, text=True, env=environment(None), timeout=60, check=True).stdout
+        for uid in (NOBODY, STRANGER):
+            tab, link = write(root / "tab", text, uid, 0o664), root / unique("link")
+            link.symlink_to(tab)
+            os.lchown(link, uid, -1)
+            done = baton("agent", "--crontab", str(link), *options)
+            equal(done.stdout.split()[0], expected.split()[0], "the id")
+            check(f"uid {uid}, can run commands as root" in done.stderr, done.stderr)
+    equal(baton("agent", "--crontab", "/dev/null", "--check").stdout, "", "the jobs of /dev/null")
+
+
+@marks.root
+def test_files_and_keys_that_would_gain_rights_are_refused() -> None:
+    root = pathlib.Path(harness.ROOT, unique("users"))
+    for comment in ("baton: user=root", "baton defaults: user=root", "baton: holder=other", "baton: token_file=secret"):
+        tab = write(root / "nobody", f"# {comment}\n@daily true\n", NOBODY)
+        unnamed = write(root / "home/jobs.cron", tab.read_text(), NOBODY)
+        for paths in ([tab], [root], ["/dev/null", unnamed]):
+            check("it is refused" in baton("agent", *(f"--crontab={path}" for path in paths), "--check", code=78).stderr, comment)
+    write(tab, "@daily root true\n", NOBODY)
+    for path, why in ((tab, "as another user"), (root, "wrong owner")):
+        check(why in baton("agent", "--crontab", str(path), "--system", "--check", code=78).stderr, why)
+    tab.rename(root / "daemon")
+    check("wrong owner" in baton("agent", "--crontab", str(root), "--check", code=78).stderr, "another user's name")
+
+
+@marks.root
+def test_all_that_a_users_crontab_starts_runs_as_that_user() -> None:
+    site = Site()
+    with open_directory() as out:
+        parts = ("job", "only_if", "on_failure", "sendmail")
+        for part in parts:
+            write(out / part, f"#!/bin/sh\nid >>{out}/{part}.id\n", mode=0o755)
+        keys = f"schedule=mine only_if={out}/only_if on_failure={out}/on_failure"
+        write(site.root / "nobody", f"MAILTO=ops\n# baton: {keys}\n@every 2s {out}/job; echo text; false\n" + yearly("taken"), NOBODY, 0o600)
+        write(site.root / "root", yearly("taken"))
+        expected = subprocess.check_output(["id", "nobody"], text=True).strip()
+        with site.agent(site.root, PATH=f"{out}:{os.environ['PATH']}"):
+            wait_for(lambda: all(lines_of(out / f"{part}.id") for part in parts), "all parts have run")
+            equal({lines_of(out / f"{part}.id")[0] for part in parts}, {expected}, "user and groups")
+            site.wait_status("/nobody:5: another file")
+
+
+def test_spool_files_and_lines_start_when_their_user_appears() -> None:
+    marks.require_root()
+    site = Site()
+    with open_directory() as out:
+        passwd = write(site.root / "passwd", "root:x:0:0::/:/bin/sh\n")
+        write(site.root / "spool/cron/crontabs/late", f"@every 2s id -un >>{out}/late\n", STRANGER, 0o600)
+        write(site.root / "spool/cron/crontabs/restored", f"@every 2s id -un >>{out}/restored\n", 0, 0o600)
+        host = site.agent(pathlib.Path("/var/spool/cron/crontabs"))
+        script = f'mount --bind {passwd} /etc/passwd && mount --bind {site.root}/spool /var/spool && exec "$@"'
+        command = ["unshare", "--mount", "sh", "-c", script, "sh", harness.BATON, "agent", *host.arguments]
+        host.process = subprocess.Popen(command, env=host.env, stderr=subprocess.DEVNULL)
+        try:
+            site.wait_status("/late: wrong owner", "/restored:1: its user is unknown")
+            for uid, name in enumerate(("late", "restored"), STRANGER):
+                with passwd.open("a") as accounts:
+                    accounts.write(f"{name}:x:{uid}:{uid}::/:/bin/sh\n")
+                wait_for(lambda name=name: name in lines_of(out / name), f"a job runs as {name}")
+            wait_for(lambda: "cron.error" not in site.status(), "the errors are gone", pause=0.2)
+        finally:
+            host.kill()

@@ -1,0 +1,65 @@
+"""What setup asks of systemd, with a mock systemctl in a mount namespace. tests/packages uses the real one."""
+
+import harness
+import marks
+from harness import check, equal
+from test_setup import Host, Issuer
+
+# A property is a file in /run. A verb fails if /run/VERB.fails exists.
+SYSTEMCTL = """#!/bin/sh
+[ "$1" != show ] || exec cat "/run/$4" 2>/dev/null
+echo "$2 $3" >>/run/calls
+[ ! -e "/run/$2.fails" ]
+"""
+FILES = {
+    "bin/systemctl": SYSTEMCTL,
+    "bin/journalctl": "#!/bin/sh\necho the last log line\n",
+    "etc/passwd": "root:x:0:0::/:\nbatond:x:900:900::/:\n",
+    "etc/group": "root:x:0:\nbatond:x:900:\nbaton:x:901:\n",
+    "var/lib/other": "",
+    "run/systemd/system/other": "",
+    "run/LoadState": "loaded",
+    "run/UnitFileState": "disabled",
+    "run/ActiveState": "failed",
+    "run/SubState": "running",
+}
+ENTER = (
+    'for part in etc run var; do mount -n --bind "$0/$part" /$part || exit; done; '
+    'HOME=/var/home XDG_CONFIG_HOME= PATH=$0/bin:$PATH exec "$@"'
+)
+
+
+class System(Host):
+    def __init__(self, changes: dict[str, str]) -> None:
+        super().__init__()
+        for name, text in (FILES | changes).items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+            (self.root / name).chmod(0o755)
+
+    def setup(self, program: str, *words: object, code: int, says: str) -> str:
+        return self.run("unshare", "--mount", "sh", "-c", ENTER, self.root, program, "setup", *words, "--wait", "0", code=code, says=says)
+
+
+@marks.root
+def test_a_node_that_does_not_start_shows_its_log() -> None:
+    bundle = Issuer("n1").bundle("n1")
+    for changes, code, says in (
+        ({"run/start.fails": ""}, 1, "systemctl start batond failed"),
+        ({"run/SubState": "failed", "run/ExecMainStatus": "65"}, 1, "replace-node"),
+        ({}, 125, "not running"),
+    ):
+        system = System(changes)
+        output = system.setup(harness.BATOND, bundle, code=code, says=says)
+        check("the last log line" in output, output)
+        equal((system.root / "run/calls").read_text(), "enable batond\nreset-failed batond\nstart batond\n", "the calls")
+
+
+@marks.root
+def test_only_a_job_host_with_unmasked_units_starts_services() -> None:
+    issuer = Issuer("n1")
+    for name, state, started in (("hosts", "loaded", True), ("hosts", "masked", False), ("admin", "loaded", False)):
+        system = System({"run/LoadState": state})
+        output = system.setup(harness.BATON, issuer.bundle(name), code=125, says="no node is ready")
+        equal("started baton-agent" in output, started, output)
+        equal((system.root / "var/home/.config/baton/client.env").exists(), name == "admin", "the user's client file")
