@@ -1,11 +1,14 @@
 """Every released version's data directory is opened by this one: tests/upgrade/releases lists them."""
 
+import datetime
 import json
 import os
 import shutil
 import subprocess
+import time
 
 import upgrade
+from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
 from test_rules import rules_of
 
@@ -34,20 +37,27 @@ def covers(new, old, place):
         equal(new, old, place)
 
 
-def opened(version):
+def clock_after(state):
+    """A wall clock that starts a minute after the fixture was written. Downtime counts toward a cool-down, so the real one would end it."""
+    written_s = max(datetime.datetime.fromisoformat(lock["acquired_at"]).timestamp() for lock in state["locks"])
+    return fake_clock(thread_safe=True, FAKETIME=f"{round(written_s + 60 - time.time()):+d}", NO_FAKE_STAT="1")
+
+
+def opened(version, clock):
     home = os.path.join(ROOT, unique(f"release-{version}"))
     os.makedirs(home, mode=0o700)
     subprocess.run(["tar", "-xf", os.path.join(FIXTURES, f"{version}.tar.xz"), "-C", home], check=True)
     ports = free_port(), free_port()
     flags = ["--http", f"127.0.0.1:{ports[0]}", "--raft", f"127.0.0.1:{ports[1]}", "--state-hash-every", "10"]
-    return Node("n1", home, flags, *ports).start()
+    return Node("n1", home, flags, *ports).start(env=clock)
 
 
 def check_release(version):
     with open(os.path.join(FIXTURES, f"{version}.json"), encoding="utf-8") as file:
         expected = json.load(file)
     equal(expected["version"], version, "fixture")
-    node = opened(version)
+    clock = clock_after(expected["state"])
+    node = opened(version, clock)
     node.wait_ready()
     covers(upgrade.state_of(node), expected["state"], version)
     found = upgrade.hashes(node)
@@ -71,7 +81,7 @@ def check_release(version):
     equal(node.request("PUT", "/freezes/none*", {"reason": "r", "actor": "a", "ttl_ms": DAY}).status, 200, "a freeze")
     shown = upgrade.state_of(node)
     equal(node.stop(), 0, "exit")
-    node.start()
+    node.start(env=clock)
     node.wait_ready()
     equal((rules_of(node), upgrade.state_of(node)), (RULES, shown), "after a restart")
     equal(node.request("GET", "/groups/new").json, {"name": "new", "slots": 1, "held": 0, "schedules": 1}, "the group")
