@@ -19,6 +19,7 @@ from harness import Cluster, check, equal, free_port, shared_cluster, unique, wa
 from runs import Gate, environment
 
 FIRED = 'echo "$BATON_SCHEDULE $BATON_OCCURRENCE $BATON_HOLDER" >>"$JOURNAL"'
+YEAR = time.gmtime().tm_year + 2  # of the agents' fake clocks; the service's real clock must not have passed their firings
 
 TOLD = re.compile(r" schedule=(\S+) occurrence=(\S+) (?:reason|outcome)=")
 
@@ -130,7 +131,7 @@ def job(schedule, script=FIRED, **fields):
     return {**base, **fields}
 
 
-LATE = "2027-03-01 05:10:00"  # a clock by which a job `at_once` is due
+LATE = f"{YEAR}-03-01 05:10:00"  # a clock by which a job `at_once` is due
 
 
 def known(schedule, node=None):
@@ -208,22 +209,22 @@ def test_clocks_that_are_set_lose_and_repeat_nothing():
             file.write(text + "\n")
         os.rename(f"{time_file}.new", time_file)
 
-    set_clock("@2027-03-01 01:00:00")
+    set_clock(f"@{YEAR}-03-01 01:00:00")
     agent = Agent(
         [job(schedule, cron="0 3 * * *", window="4h")],
         env=clock(FAKETIME_TIMESTAMP_FILE=time_file, FAKETIME_NO_CACHE="1", TZ="UTC"),
     )
     agent.wait_log("msg=started")
-    equal(agent.health(schedule)["next_at"], "2027-03-01T03:00:00Z", "next firing")
-    set_clock("@2027-03-01 03:30:00")
+    equal(agent.health(schedule)["next_at"], f"{YEAR}-03-01T03:00:00Z", "next firing")
+    set_clock(f"@{YEAR}-03-01 03:30:00")
     agent.page("/health")  # which wakes the agent
     agent.wait_lines()
-    equal(agent.lines, [f"{schedule} 2027-03-01T03:00:00Z node-a"], "firings")
+    equal(agent.lines, [f"{schedule} {YEAR}-03-01T03:00:00Z node-a"], "firings")
     wait_for(lambda: agent.health(schedule)["state"] == "idle", "it has ended")
-    set_clock("@2027-03-01 02:59:58")
+    set_clock(f"@{YEAR}-03-01 02:59:58")
     agent.page("/health")
     agent.wait_log("the clock was set", 2)
-    equal(agent.health(schedule)["next_at"], "2027-03-02T03:00:00Z", "next firing")
+    equal(agent.health(schedule)["next_at"], f"{YEAR}-03-02T03:00:00Z", "next firing")
     equal(agent.stop(), 0, "exit code")
     equal(len(agent.lines), 1, "firings")
 
@@ -348,14 +349,14 @@ def test_what_was_missed_is_made_up_for_while_its_window_lasts():
     fields = {"cron": "0 3 * * *", "window": "4h", "estimate": "45m"}
     at_five = Agent(
         [job(made_up, misfire="run", **fields), job(left, misfire="skip", **fields)],
-        at="2027-03-01 05:00:00",
+        at=f"{YEAR}-03-01 05:00:00",
     )
     at_five.wait_log("outcome=succeeded")
-    equal(at_five.lines, [f"{made_up} 2027-03-01T03:00:00Z node-a"], "firings")
-    equal(at_five.health(left)["next_at"], "2027-03-02T03:00:00Z", "the other waits for the next")
+    equal(at_five.lines, [f"{made_up} {YEAR}-03-01T03:00:00Z node-a"], "firings")
+    equal(at_five.health(left)["next_at"], f"{YEAR}-03-02T03:00:00Z", "the other waits for the next")
     at_half_past_six = Agent(
         [job(made_up, misfire="run", **fields), job(late, misfire="run", **fields)],
-        holder="node-b", at="2027-03-01 06:30:00",
+        holder="node-b", at=f"{YEAR}-03-01 06:30:00",
     )  # fmt: skip
     at_half_past_six.wait_log(f"schedule {late} skipped — the job no longer fits into its window")
     equal((at_five.stop(), at_half_past_six.stop()), (0, 0), "exit codes")
@@ -364,10 +365,10 @@ def test_what_was_missed_is_made_up_for_while_its_window_lasts():
 
 def test_the_lock_lasts_as_long_as_the_window():
     schedule = fresh()
-    agent = Agent([job(schedule, f"{FIRED}; sleep 1000", every="1h", window="1h", kill_after="100ms")], at="2027-03-01 05:00:00")
+    agent = Agent([job(schedule, f"{FIRED}; sleep 1000", every="1h", window="1h", kill_after="100ms")], at=f"{YEAR}-03-01 05:00:00")
     agent.wait_lines()
     holder = nodes()[0].status(schedule).json["holders"][0]
-    equal((holder["ttl_ms"], holder["occurrence"]), (3600000, "2027-03-01T05:00:00Z"), "lock")
+    equal((holder["ttl_ms"], holder["occurrence"]), (3600000, f"{YEAR}-03-01T05:00:00Z"), "lock")
     equal(agent.stop(), 0, "exit code")
 
 
@@ -392,7 +393,7 @@ def test_a_lock_whose_answer_was_lost_is_found_again():
     gate = Gate(nodes()[0])
     gate.is_mute.set()
     on_time = job(schedule, every="1h", window="50m")  # a catch-up would wait for the response to its declaration
-    agent = Agent([on_time], endpoints=[f"http://127.0.0.1:{gate.port}"], env={"BATON_TIMEOUT": "500ms"}, at="2027-03-01 05:00:01")
+    agent = Agent([on_time], endpoints=[f"http://127.0.0.1:{gate.port}"], env={"BATON_TIMEOUT": "500ms"}, at=f"{YEAR}-03-01 05:00:01")
     agent.wait_log("lock service unavailable, retrying")
     wait_for(lambda: nodes()[0].status(schedule).json["held"], "the lock was granted all the same")
     gate.is_mute.clear()
@@ -432,7 +433,7 @@ def test_metrics_pass_promtool():
     for line in (f'last_outcome{{schedule="{good}",outcome="succeeded"}} 1', f'last_outcome{{schedule="{bad}",outcome="failed"}} 1'):
         check(f"\nbaton_agent_{line}\n" in text, f"{line} in {text}")
     for name in ("last_success_timestamp_seconds", "next_firing_timestamp_seconds"):
-        check(re.search(rf'^baton_agent_{name}{{schedule="{good}"}} 1[0-9]{{9}}$', text, re.M), f"{name} in {text}")
+        check(re.search(rf'^baton_agent_{name}{{schedule="{good}"}} [1-9][0-9]{{9}}$', text, re.M), f"{name} in {text}")
     answer = harness.raw_exchange(agent.port, b"DELETE /metrics HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
     check(answer.startswith(b"HTTP/1.1 405 "), f"GET only: {answer!r}")
     equal(agent.stop(), 0, "exit code")

@@ -1,5 +1,6 @@
 """`baton agent` and `baton run` beside a broken or dead host, a freeze, an outage, a rename and an update of tzdata."""
 
+import datetime
 import os
 import pathlib
 import signal
@@ -11,7 +12,7 @@ from client_setups import Balancer
 from fleet import process_tree, send
 from harness import equal, free_port, wait_for
 from runs import Run, is_alive
-from test_client_agent import FIRED, Agent, clock, fresh, job, known, nodes
+from test_client_agent import FIRED, YEAR, Agent, clock, fresh, job, known, nodes
 from test_client_agent_firings import ON_TIME, THREE, children, new_path, nightly, record, reload, stop, timetable, wait_state
 
 ONLY_ON_B = f'{FIRED}; [ "$BATON_HOLDER" = node-b ] || no-such-program'
@@ -35,7 +36,7 @@ def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_
     declare(schedule, "node-b")
     jobs = [nightly(schedule, ONLY_ON_B, attempts=3)]
     with Balancer([nodes()[0].http_port]) as proxy:
-        broken = Agent(jobs, endpoints=[proxy.url], at="2027-03-01 02:00:00")
+        broken = Agent(jobs, endpoints=[proxy.url], at=f"{YEAR}-03-01 02:00:00")
         wait_for(lambda: len(timetable(schedule)["declarers"]) == 2, "both have declared")
         name = nodes()[0].request("POST", f"/schedules/{schedule}/trigger", {}).json["occurrence"]
         broken.wait_log("exit_code=127")
@@ -45,7 +46,7 @@ def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_
                 broken.start()
             asked = proxy.requests.count(b"/runs ")
             wait_for(lambda asked=asked: proxy.requests.count(b"/runs ") >= asked + 3, "it waits for its peer")
-        healthy = Agent(jobs, holder="node-b", at="2027-03-01 02:00:00")
+        healthy = Agent(jobs, holder="node-b", at=f"{YEAR}-03-01 02:00:00")
         wait_state(schedule, "succeeded", name)
         stop(broken, healthy)
     equal([run["holder"] for run in runs_of(schedule)], ["node-a", "node-b"], "the attempts")
@@ -73,7 +74,7 @@ def test_on_failure_and_the_log_name_the_signal():
 
 def test_with_attempts_an_earlier_firings_lock_does_not_cost_this_one():
     schedule = fresh()
-    token = nodes()[0].acquire(schedule, occurrence="2027-02-28T03:00:00Z").json["token"]
+    token = nodes()[0].acquire(schedule, occurrence=f"{datetime.date(YEAR, 3, 1) - datetime.timedelta(days=1)}T03:00:00Z").json["token"]
     agent = Agent([nightly(schedule, attempts=2)], at=ON_TIME)
     wait_for(lambda: nodes()[0].status(schedule).json["waiting"] == 1, "it waits")
     nodes()[0].release(schedule, token, "failed")
@@ -187,19 +188,19 @@ def install_zone(directory, east_s):
 def test_a_running_agent_follows_new_zone_rules():
     schedule, zones = fresh(), new_path("zones")
     install_zone(zones, 4 * 3600)
-    agent = Agent([job(schedule, cron="0 8 * * *", timezone="Etc/GMT-5")], at="2027-03-01 03:30:00", env={"TZDIR": str(zones)})
+    agent = Agent([job(schedule, cron="0 8 * * *", timezone="Etc/GMT-5")], at=f"{YEAR}-03-01 03:30:00", env={"TZDIR": str(zones)})
     agent.wait_log("msg=started")
-    equal(agent.health(schedule)["next_at"], "2027-03-01T04:00:00Z", "the plan")
+    equal(agent.health(schedule)["next_at"], f"{YEAR}-03-01T04:00:00Z", "the plan")
     install_zone(zones, 5 * 3600)
     wait_for(lambda: agent.health(schedule)["last_outcome"] == "succeeded", "08:00 has passed by the new rules, so it runs now")
-    equal((agent.lines, agent.health(schedule)["next_at"]), ([f"{schedule} {THREE} node-a"], "2027-03-02T03:00:00Z"), "run and plan")
+    equal((agent.lines, agent.health(schedule)["next_at"]), ([f"{schedule} {THREE} node-a"], f"{YEAR}-03-02T03:00:00Z"), "run and plan")
     stop(agent)
 
 
 def run_at(schedule, zones, day_and_time):
     """A `baton run` for 08:00 and 08:30 local time, started in March at that time in UTC."""
     options = ["--cron", "0,30 8 * * *", "--timezone", "Etc/GMT-5"]
-    run = Run(nodes()[0], schedule, "echo", "ran", options=options, env=clock(FAKETIME=f"@2027-03-{day_and_time}:05", TZ="UTC", TZDIR=str(zones), NO_FAKE_STAT="1"))
+    run = Run(nodes()[0], schedule, "echo", "ran", options=options, env=clock(FAKETIME=f"@{YEAR}-03-{day_and_time}:05", TZ="UTC", TZDIR=str(zones), NO_FAKE_STAT="1"))
     equal(run.wait(), 0, run.err)
     return "shifted" if "under other time zone rules" in run.err else run.out.strip()
 
@@ -218,5 +219,5 @@ def test_a_run_by_hand_is_not_taken_for_other_zone_rules():
     schedule, zones = fresh(), new_path("zones")
     install_zone(zones, 5 * 3600)
     equal(run_at(schedule, zones, "01 03:30"), "ran", "the day before")
-    nodes()[0].release(schedule, nodes()[0].acquire(schedule, occurrence="2027-03-02T02:00:00Z").json["token"], "succeeded")
+    nodes()[0].release(schedule, nodes()[0].acquire(schedule, occurrence=f"{YEAR}-03-02T02:00:00Z").json["token"], "succeeded")
     equal(run_at(schedule, zones, "02 03:00"), "ran", "an hour after the run by hand")

@@ -14,11 +14,11 @@ from client_setups import Balancer
 from harness import Cluster, check, equal, unique, wait_for
 from runs import Gate
 from test_backup import restore, save
-from test_client_agent import FIRED, Agent, fresh, job, known, nodes
+from test_client_agent import FIRED, YEAR, Agent, fresh, job, known, nodes
 from test_rolling_upgrade import released
 
-THREE = "2027-03-01T03:00:00Z"
-ON_TIME = "2027-03-01 03:00:01"
+THREE = f"{YEAR}-03-01T03:00:00Z"
+ON_TIME = f"{YEAR}-03-01 03:00:01"
 SHORT = {"ttl": "4s", "kill_after": "100ms"}
 
 
@@ -143,7 +143,7 @@ def test_a_restart_resumes_what_the_ledger_shows_as_unfinished():
     before.wait_lines(2)
     wait_state(done, "succeeded")
     stop(before)
-    after = Agent([nightly(untouched), *reversed(jobs)], at="2027-03-01 03:10:00", env={"AGAIN": "1"})
+    after = Agent([nightly(untouched), *reversed(jobs)], at=f"{YEAR}-03-01 03:10:00", env={"AGAIN": "1"})
     equal(wait_state(interrupted, "succeeded")["attempts"], 2, "attempts")
     stop(after)
     equal(after.lines, [f"{interrupted} {THREE} node-a"], "what ran after the restart")
@@ -211,10 +211,10 @@ def test_an_edit_leaves_a_run_alone_and_applies_to_its_next_attempt():
 def test_a_new_expression_catches_up_on_nothing():
     edited, kept = fresh(), fresh()
     fields = {"window": "4h", "misfire": "run"}
-    before = Agent([nightly(edited, **fields), nightly(kept, **fields)], at="2027-03-01 02:00:00")
+    before = Agent([nightly(edited, **fields), nightly(kept, **fields)], at=f"{YEAR}-03-01 02:00:00")
     wait_for(lambda: timetable(edited) and timetable(kept), "both are declared")
     stop(before)
-    after = Agent([nightly(edited, cron="0 4 * * *", **fields), nightly(kept, **fields)], at="2027-03-01 05:00:00")
+    after = Agent([nightly(edited, cron="0 4 * * *", **fields), nightly(kept, **fields)], at=f"{YEAR}-03-01 05:00:00")
     after.wait_log("outcome=succeeded")  # declared after the other
     equal(after.health(edited)["state"], "idle", "the edited job")
     stop(after)
