@@ -98,8 +98,20 @@ has_passed() {
     [ -f "$results/$1" ] && read -r _ failures _ <"$results/$1" && [ "$failures" -eq 0 ]
 }
 
+# list_failures [NAME...]: repeats what failed at the end of a run, where a truncated CI log still shows it.
+list_failures() (
+    cd "$results" || exit
+    [ $# -gt 0 ] || set -- *
+    for name in "$@"; do
+        has_passed "$name" && continue
+        echo "failed: $name"
+        grep -sE '^FAILED |^[[:space:]]+[0-9]+ - .* \(.*\)$' "$logs/$name.log" | head -n 20 | cut -c 1-300 | sed 's/^/        | /'
+    done
+)
+
 # summary [NAME...]: prints the last line of a run, for these steps or for all that ran. Fails if a test failed.
 summary() {
+    list_failures "$@"
     (cd "$results" && if [ $# -gt 0 ]; then cat -- "$@"; else cat -- *; fi) | awk '
         { passed += $1; failed += $2; skipped += $3 }
         END {
@@ -165,6 +177,7 @@ execute_row() {
         execute "$name" "$@"
     else
         echo 0 1 0 >"$results/$name"
+        rm -f "$logs/$name.log"
         printf 'FAILED  %s: not run, because %s failed\n' "$name" "$after"
     fi
 }

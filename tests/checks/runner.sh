@@ -145,6 +145,7 @@ tiers_have_every_step() {
 
 check 'counts are added up, and a failure in the background fails the run' fresh ends 1 '8 passed, 1 failed, 2 skipped' ctest counted
 check 'a step that two others need runs once' base_ran_once
+check 'the failed steps are listed at the end' test "$(grep '^failed: ' out)" = 'failed: ctest'
 check 'a skipped step says why' fresh ends 0 '1 passed, 0 failed, 1 skipped' base skipped
 check 'its reason is shown' grep -x 'skip    skipped: needs root' out
 check 'so is a note' grep -x '        | of the base' out
