@@ -52,6 +52,7 @@ void audit_hear_tick(struct audit *audit, struct followed_job *job, const struct
     for (int64_t s = job->next_s; audit->clocks_are_sound && s != 0 && s < tick->next_s; s += period_s) {
         add_due(job, s);
     }
+    job->may_add = job->may_add || job->next_s == 0; /* requests may have made records before the cursor was placed */
     job->next_s = tick->next_s;
     job->ticked_wall_ms = audit->agreed_wall_ms;
     audit->counts->ticks++;
