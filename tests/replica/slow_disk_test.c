@@ -172,6 +172,13 @@ static void a_still_slower_voter_is_waited_for_longer(void **state)
     cluster_close(&cluster);
 }
 
+static void block_incoming(struct cluster *cluster, const struct node *node)
+{
+    for (unsigned i = 0; i < cluster->n; i++) {
+        sim_network_block(&cluster->world, i, node->sim->index, i != node->sim->index);
+    }
+}
+
 static void deliver(struct node *to, const struct node *from, const struct frame *frame)
 {
     node_enter(to);
@@ -190,9 +197,7 @@ static void a_voter_that_repeats_its_vote_keeps_its_pre_vote_round(void **state)
     struct node *rival = cluster_wait_leader(&cluster);
     struct node *voter = cluster_other(&cluster, rival);
     const struct raft *raft = &voter->replica->raft;
-    for (unsigned i = 0; i < cluster.n; i++) {
-        sim_network_block(&cluster.world, i, voter->sim->index, i != voter->sim->index);
-    }
+    block_incoming(&cluster, voter);
     cluster_run(&cluster, 1000);
     raft_term term = raft->current_term + 1;
     const struct frame request = {
@@ -225,9 +230,7 @@ static void a_candidate_that_answers_a_late_pre_vote_still_counts_its_votes(void
     struct node *voter = cluster_wait_leader(&cluster);
     struct node *candidate = cluster_other(&cluster, voter);
     const struct raft *raft = &candidate->replica->raft;
-    for (unsigned i = 0; i < cluster.n; i++) {
-        sim_network_block(&cluster.world, i, candidate->sim->index, i != candidate->sim->index);
-    }
+    block_incoming(&cluster, candidate);
     cluster_run(&cluster, 10000);
     assert_false(member_reachable(member_by_id(candidate->replica, voter->replica->raft.id)));
     raft_term term = raft->current_term + 1;
