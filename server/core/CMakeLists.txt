@@ -41,6 +41,7 @@ baton_room(core
         model/firing.c
         model/firing_pack.c
         model/fleet.c
+        model/image.c
         model/instant.c
         model/ledger.c
         model/occurrence_memory.c

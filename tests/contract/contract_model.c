@@ -315,8 +315,9 @@ bool model_runs_now(struct contract_schedule *schedule, const struct contract_oc
 
 static bool is_future(const struct contract_model *model, struct contract_instant instant)
 {
+    int64_t wall_ms = model_estimated_wall_ms(model);
     struct contract_instant horizon = {
-        .is_valid = true, .s = model->wall_ms / 1000 + 60, .ns = (uint32_t)(model->wall_ms % 1000) * 1000000};
+        .is_valid = true, .s = wall_ms / 1000 + 60, .ns = (uint32_t)(wall_ms % 1000) * 1000000};
     return model->rules >= 4 && contract_instant_compare(instant, horizon) > 0;
 }
 

@@ -347,10 +347,10 @@ static struct contract_firing *twin_of(struct contract_schedule *schedule, const
                : NULL;
 }
 
-static bool is_ahead(const struct contract_model *model, const char *text)
+static bool is_ahead(const char *text, int64_t wall_ms)
 {
     struct contract_instant instant = contract_instant_read(text);
-    return instant.is_valid && instant.s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
+    return instant.is_valid && instant.s * 1000 > wall_ms + MODEL_AHEAD_MS;
 }
 
 static void note_occurrence(struct contract_model *model, const struct contract_command *command, const char *text,
@@ -366,7 +366,7 @@ static void note_occurrence(struct contract_model *model, const struct contract_
         notes->is_rerun = trigger->rerun_of_s != 0;
         notes->planned_s = notes->is_rerun ? trigger->rerun_of_s : trigger->planned_s;
     }
-    notes->is_ahead = is_ahead(model, text);
+    notes->is_ahead = is_ahead(text, model_estimated_wall_ms(model));
     notes->is_unplanned =
         is_resolved(schedule, &command->facts, text) && (!command->facts.is_planned || instant.ns != 0);
     notes->has_attempts_left =
@@ -396,13 +396,6 @@ static void take_from_range(struct contract_schedule *schedule, struct contract_
     }
 }
 
-static bool is_marked_ahead(const struct contract_model *model, const struct contract_schedule *schedule,
-                            const struct contract_facts *facts, const struct contract_notes *notes)
-{
-    bool is_near_cursor = (facts->instant_s - schedule->timetable.next_s) * 1000 <= MODEL_AHEAD_MS;
-    return notes->is_ahead && !(model->rules >= 5 && !model->wall_is_agreed && is_near_cursor);
-}
-
 static void record_grant(struct contract_model *model, struct contract_schedule *schedule,
                          const struct contract_facts *facts, const char *text, const struct contract_notes *notes)
 {
@@ -414,7 +407,7 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
             notes->is_unplanned ? NULL : model_ledger_range_around(schedule, firing.planned_s);
         struct contract_firing *twin = notes->is_unplanned ? NULL : twin_of(schedule, facts, text);
         firing.local_s = facts->local_s;
-        firing.is_ahead = is_marked_ahead(model, schedule, facts, notes);
+        firing.is_ahead = notes->is_ahead;
         firing.is_unplanned = notes->is_unplanned;
         if (range != NULL) {
             firing.state = "missed";
@@ -438,8 +431,7 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
 {
     struct contract_firing *known = model_ledger_find(schedule, text);
     known = known != NULL ? known : twin_of(schedule, facts, text);
-    if (known != NULL || !is_resolved(schedule, facts, text) || notes->is_unplanned ||
-        is_marked_ahead(model, schedule, facts, notes)) {
+    if (known != NULL || !is_resolved(schedule, facts, text) || notes->is_unplanned || notes->is_ahead) {
         return known;
     }
     struct contract_firing firing = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
@@ -601,7 +593,7 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
                                 struct contract_answer *answer)
 {
     const char *asked = command->body.occurrence;
-    if (model->rules >= 5 && is_enforced(schedule) && is_ahead(model, asked)) {
+    if (model->rules >= 5 && is_enforced(schedule) && is_ahead(asked, model->wall_ms)) {
         answer->notes.is_ahead = model->wall_is_agreed;
         answer->notes.next_s = model->wall_is_agreed ? schedule->timetable.next_s : 0;
         return model->wall_is_agreed ? "outside_window" : "not_ready";

@@ -180,6 +180,7 @@ void model_purge(struct contract_model *model, struct contract_schedule *schedul
 
 /* Records the outage that the current entry ends, if it ends one. */
 void model_measure_downtime(struct contract_model *model);
+int64_t model_estimated_wall_ms(const struct contract_model *model);
 uint64_t model_downtime_since(const struct contract_model *model, uint64_t since_ms);
 
 /* The agents that list `job`. NULL in the other fields matches all. */

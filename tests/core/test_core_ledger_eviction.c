@@ -72,23 +72,6 @@ static void of_too_many_records_ahead_the_first_granted_is_dropped(void **state)
     fixture_close(&f);
 }
 
-/* The mark would hide the failure, and the record would be evicted by those that are really ahead. */
-static void a_leader_whose_clock_is_behind_marks_no_due_firing_as_ahead(void **state)
-{
-    (void)state;
-    for (uint32_t rules = 4; rules <= 5; rules++) {
-        struct fixture f;
-        firings_open_under(&f, rules, MINUTELY);
-        f.wall_ahead_ms -= DAY_S * 1000;
-        f.wall_is_agreed = false;
-        firings_run(&f, 60, RUN_FAILED);
-        firings_run(&f, DAY_S, RUN_SUCCEEDED);
-        assert_true(firings_record(&f, 0).record.is_ahead);
-        assert_int_equal(firings_record(&f, 1).record.is_ahead, rules == 4);
-        fixture_close(&f);
-    }
-}
-
 /* A late abandonment reopens a failed trigger, whatever the limit. */
 static void a_timetable_shows_only_the_newest_open_triggers(void **state)
 {
@@ -139,7 +122,6 @@ int main(void)
         cmocka_unit_test(the_limit_of_open_firings_spares_triggers_and_those_ahead),
         cmocka_unit_test(a_full_ledger_drops_its_oldest_closed_record_that_is_not_ahead),
         cmocka_unit_test(of_too_many_records_ahead_the_first_granted_is_dropped),
-        cmocka_unit_test(a_leader_whose_clock_is_behind_marks_no_due_firing_as_ahead),
         cmocka_unit_test(a_timetable_shows_only_the_newest_open_triggers),
         cmocka_unit_test(an_idle_schedule_is_not_deleted_while_it_is_locked),
     };

@@ -114,7 +114,7 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
     notes.is_same_occurrence = code == OUTCOME_LOCK_HELD && acquisition->history.is_running;
     notes.is_retry_delay = acquisition->is_retry_delay;
     notes.is_below_floor = acquisition->is_below_floor;
-    notes.is_ahead = firing_is_ahead(&key, numbers->wall_ms);
+    notes.is_ahead = firing_is_ahead(&key, table_estimated_wall_ms(numbers));
     notes.is_unplanned = firing_is_unplanned(&acquisition->draft->image, &key, &acquisition->command->facts);
     return notes;
 }

@@ -295,15 +295,6 @@ const struct firing_image *firing_waiting_trigger(const struct lock_table *table
     return NULL;
 }
 
-/* A leader's own clock may be far behind. The cursor was set by the agreed one. */
-static int64_t ahead_reference_ms(const struct lock_table *table)
-{
-    const struct table_image *numbers = &table->numbers;
-    int64_t cursor_ms = table->draft.image.timetable.next_s * 1000;
-    bool is_doubtful = !numbers->wall_is_agreed && numbers->rules_version >= RULES_VERSION_GUARDED_FUTURE;
-    return is_doubtful && cursor_ms > numbers->wall_ms ? cursor_ms : numbers->wall_ms;
-}
-
 /* False: the request gets no record. */
 static bool record_of(const struct lock_table *table, const struct firing_request *request, struct firing_image *record)
 {
@@ -316,7 +307,7 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
                          firing_window_end_ms(&image->timetable.definition, facts->instant_s, facts->next_s));
     record->local_s = facts->local_s;
     record->is_unplanned = !facts->is_planned;
-    record->is_ahead = firing_is_ahead(request->key, ahead_reference_ms(table));
+    record->is_ahead = firing_is_ahead(request->key, table_estimated_wall_ms(&table->numbers));
     return true;
 }
 

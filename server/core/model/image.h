@@ -51,6 +51,10 @@ struct table_image {
     struct downtime downtime;
 };
 
+/* The time by which an instant counts as future. Without an agreed wall clock, the entry has the leader's own, which may be far behind.
+ * The result is then at least the last agreed time plus the state time since. */
+int64_t table_estimated_wall_ms(const struct table_image *numbers);
+
 /* One schedule, complete: everything that must survive a snapshot is in here, and nothing else. Durations and instants
  * are state time unless named wall. Slices are valid until the next lock_table_frozen_next or thaw. */
 struct grant_image { /* belongs to the run with the same token */

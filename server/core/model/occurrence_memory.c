@@ -13,7 +13,8 @@ enum kind { KIND_PAST, KIND_FUTURE, KIND_NAME, KINDS };
 
 static bool is_future(struct instant instant, const struct table_image *numbers)
 {
-    return instant.seconds * 1000 + instant.nanoseconds / 1000000 > numbers->wall_ms + CLOCK_TOLERANCE_MS;
+    return instant.seconds * 1000 + instant.nanoseconds / 1000000 >
+           table_estimated_wall_ms(numbers) + CLOCK_TOLERANCE_MS;
 }
 
 /* Only the agreed clock can put a floor into the future: a leader's own may be behind, and would grant again what has run. */

@@ -139,7 +139,7 @@ struct acquire_notes {
     bool is_same_occurrence; /* LOCK_HELD: the one that was asked for is running */
     bool is_retry_delay;     /* COOLING_DOWN: by retry_delay_ms, which lasts at least as long as min_hold_ms */
     bool is_below_floor;     /* OCCURRENCE_DONE: by the floor alone */
-    bool is_ahead;           /* the occurrence lies more than LIMIT_AHEAD_MS after the wall clock */
+    bool is_ahead;           /* the occurrence lies more than LIMIT_AHEAD_MS after table_estimated_wall_ms */
     bool is_unplanned;       /* it is an instant, and no firing of the timetable */
     bool is_surplus_standby; /* set by the leader, never by the table: it was not allowed to wait */
     int64_t next_s;          /* OUTSIDE_WINDOW: the next firing; 0 or FIRING_NEVER_S: none */
