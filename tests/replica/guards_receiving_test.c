@@ -143,12 +143,12 @@ static void guard_02_entries_below_the_snapshot_are_cut(void **state)
     assert_int_not_equal(rig_death_of(receive_from_the_beginning_unguarded), 0);
 }
 
-static struct raft_append_entries_result reply_to_old_probe(unsigned off)
+static struct raft_append_entries_result reply_to_old_probe(unsigned off, unsigned n_entries)
 {
     struct rig rig;
     const struct rig_item item = {2, 4, NULL};
     open_behind_snapshot(&rig, off);
-    rig_receive_append(&rig, (struct rig_append_entries){2, 3, 3, 2, 3, &item, 1});
+    rig_receive_append(&rig, (struct rig_append_entries){2, 3, 3, 2, 3, &item, n_entries});
     struct raft_append_entries_result result = rig_newest(&rig, RAFT_APPEND_ENTRIES_RESULT)->append_entries_result;
     rig_close(&rig);
     return result;
@@ -157,13 +157,21 @@ static struct raft_append_entries_result reply_to_old_probe(unsigned off)
 static void guard_02_probe_below_the_snapshot_is_answered_with_it(void **state)
 {
     (void)state;
-    struct raft_append_entries_result with = reply_to_old_probe(0);
+    struct raft_append_entries_result with = reply_to_old_probe(0, 1);
     assert_int_equal(with.rejected, 0);
     assert_int_equal(with.last_log_index, 5);
     /* The leader has all that we need, and is led away from it. */
-    struct raft_append_entries_result without = reply_to_old_probe(RIG_OFF(2));
+    struct raft_append_entries_result without = reply_to_old_probe(RIG_OFF(2), 1);
     assert_int_equal(without.rejected, 3);
     assert_int_equal(without.last_log_index, 2);
+}
+
+static void guard_02_heartbeat_below_the_snapshot_is_accepted(void **state)
+{
+    (void)state;
+    struct raft_append_entries_result result = reply_to_old_probe(0, 0);
+    assert_int_equal(result.rejected, 0);
+    assert_int_equal(result.last_log_index, 5);
 }
 
 static void guard_02_another_term_at_the_snapshot_ends_the_process(void **state)
@@ -448,6 +456,7 @@ int main(void)
         cmocka_unit_test(guard_01_looks_again_when_a_held_install_is_delivered),
         cmocka_unit_test(guard_02_entries_below_the_snapshot_are_cut),
         cmocka_unit_test(guard_02_probe_below_the_snapshot_is_answered_with_it),
+        cmocka_unit_test(guard_02_heartbeat_below_the_snapshot_is_accepted),
         cmocka_unit_test(guard_02_another_term_at_the_snapshot_ends_the_process),
         cmocka_unit_test(guard_03_split_change_behind_a_command),
         cmocka_unit_test(guard_03_without_it_the_change_is_forgotten_at_the_next_restart),
