@@ -103,7 +103,7 @@ list_failures() (
     cd "$results" || exit
     [ $# -gt 0 ] || set -- *
     for name in "$@"; do
-        has_passed "$name" && continue
+        if [ ! -f "$name" ] || has_passed "$name"; then continue; fi
         echo "failed: $name"
         grep -sE '^FAILED |^[[:space:]]+[0-9]+ - .* \(.*\)$' "$logs/$name.log" | head -n 20 | cut -c 1-300 | sed 's/^/        | /'
     done
