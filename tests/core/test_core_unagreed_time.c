@@ -76,6 +76,26 @@ static void a_forgotten_firing_does_not_run_again(void **state)
     fixture_close(&f);
 }
 
+/* The leader answers a refusal without an entry only if applying it would change nothing. */
+static void a_preview_uses_the_agreed_time_of_the_last_entry(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, MINUTELY);
+    f.wall_ahead_ms += 3 * HOUR_S * 1000;
+    expect_code(firings_acquire(&f, (struct firing_ask){.is_bare = true}), OUTCOME_DONE);
+    const struct command command = firings_acquire_command(&f, (struct firing_ask){.holder = "h2", .at_s = 3 * HOUR_S});
+    struct apply_context context = f.context;
+    context.wall_ms -= DAY_S * 1000;
+    context.wall_is_agreed = false;
+    struct outcome outcome;
+    assert_false(lock_table_refuses(f.table, &context, &command.acquire, &outcome));
+    lose_agreement_a_day_behind(&f);
+    expect_code(fixture_apply(&f, &command), OUTCOME_LOCK_HELD);
+    assert_int_equal(firings_count(&f), 1);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -83,6 +103,7 @@ int main(void)
         cmocka_unit_test(a_due_firing_is_not_ahead_hours_after_the_last_tick),
         cmocka_unit_test(the_next_firing_of_a_rare_job_is_ahead),
         cmocka_unit_test(a_forgotten_firing_does_not_run_again),
+        cmocka_unit_test(a_preview_uses_the_agreed_time_of_the_last_entry),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
 #include "core/model/feature_version.h"
+#include "core/store/downtime.h"
 #include "core/store/index.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
@@ -130,14 +131,12 @@ bool acquire_changes_nothing(struct lock_table *table, const struct apply_contex
         return false;
     }
     struct table_image *numbers = &table->numbers;
-    const struct apply_context before = {
-        .now_ms = numbers->now_ms, .wall_ms = numbers->wall_ms, .wall_is_agreed = numbers->wall_is_agreed};
+    const struct table_image before = *numbers;
+    downtime_end_entry(numbers);
     numbers->now_ms = context->now_ms;
     numbers->wall_ms = context->wall_ms;
     numbers->wall_is_agreed = context->wall_is_agreed && numbers->rules_version >= RULES_VERSION_FIRINGS;
     bool is_refused = refuses_now(table, command, outcome);
-    numbers->now_ms = before.now_ms;
-    numbers->wall_ms = before.wall_ms;
-    numbers->wall_is_agreed = before.wall_is_agreed;
+    *numbers = before;
     return is_refused;
 }

@@ -38,7 +38,7 @@
 #define RULES_VERSION_ROLLING            5u
 /* … and since when grants may overlap. */
 #define RULES_VERSION_OVERLAP            5u
-/* … and since when the last agreed time limits what a leader's own clock can put into the future. */
+/* … and since when future instants are judged by the last agreed time. */
 #define RULES_VERSION_ESTIMATED_WALL     5u
 
 /* The newest rules that this build can apply. */

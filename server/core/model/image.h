@@ -52,7 +52,7 @@ struct table_image {
 };
 
 /* The time by which an instant counts as future. Without an agreed wall clock, the entry has the leader's own, which may be far behind.
- * The result is then at least the last agreed time plus the state time since. */
+ * The result is then at least the last agreed time plus the state time that has passed since then, which excludes outages. */
 int64_t table_estimated_wall_ms(const struct table_image *numbers);
 
 /* One schedule, complete: everything that must survive a snapshot is in here, and nothing else. Durations and instants
