@@ -111,6 +111,8 @@ def test_a_standby_is_told_to_ask_again_after_a_grant_has_lapsed():
             release(node, lock)
             found = problem(dismissed.answer(), 503, "not_ready")
         check("which standbys are still reachable" in found["detail"], f"the detail: {found}")
+        # The leader dismisses by its clock, so the response can precede the entry that ends the grant.
+        wait_for(lambda other=other, schedule=schedule: runs(other, schedule)[0]["outcome"] != "running", "the grant ends")
         equal([run["outcome"] for run in runs(other, schedule)], ["abandoned", "succeeded"], "the runs")
 
 
