@@ -403,8 +403,9 @@ class Cluster:
                      nodes=[node])  # fmt: skip
 
     def wait_ready(self, nodes=None, seconds=60):
-        """Until all of `nodes` serve and agree on a leader."""
+        """Until all of `nodes` serve and agree on a leader. A dead one, which followers still name for a moment, doesn't count."""
         nodes = nodes or self.nodes
+        dead = {node.name for node in self.nodes if not node.running} - {node.name for node in nodes}
 
         def agreed():
             leaders = set()
@@ -413,7 +414,7 @@ class Cluster:
                 if health is None or health["http_status"] != 200:
                     return False
                 leaders.add(health["leader"])
-            return len(leaders) == 1
+            return len(leaders) == 1 and not leaders & dead
 
         wait_for(agreed, f"{[node.name for node in nodes]} serve and agree on a leader", seconds, nodes=nodes)
 
