@@ -195,6 +195,7 @@ def test_raft_and_disk_are_shown():
             equal(cluster.leader().acquire(f"x-{i}").status, 201, "acquire")
         equal(total(cluster.nodes, "baton_raft_is_leader"), 1, "leaders")
         for node in cluster.nodes:
+            equal(node.status("x-19").status, 200, "a read, which waits until this node has applied the grants")
             scrape, health = Scrape(node), node.health()
             equal(scrape.get("baton_build_info", version=health["version"]), 1, "version")
             equal(scrape.get("baton_raft_has_leader"), 1, "has a leader")
