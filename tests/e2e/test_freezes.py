@@ -154,7 +154,8 @@ def test_a_freeze_ends_by_itself():
         first = other.acquire(scope)
         if time.monotonic() - began < 1.1:
             problem(first, 409, "frozen")
-        wait_for(lambda: granted(other, scope), "it ends", nodes=[other])
+        if first.status != 201:
+            wait_for(lambda: granted(other, scope), "it ends", nodes=[other])
         check(time.monotonic() - began >= 1.19, "not before its time")
         problem(node.request("GET", f"/freezes/{scope}"), 404, "not_found")
         equal(get(other, f"/locks/{scope}")["frozen"], False, "nor is it shown")

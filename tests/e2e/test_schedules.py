@@ -184,9 +184,9 @@ def test_after_a_grant_a_schedule_cools_down():
             body = problem(answer, 409, "cooling_down")
             check(0 < body["remaining_ms"] <= 1500, f"{body}")
             equal(answer.headers["retry-after"], str(-(-body["remaining_ms"] // 1000)), "Retry-After")
-        granted = wait_for(lambda: (lambda a: a if a.status == 201 else None)(other.acquire(schedule, holder="x")), "granted")
+            answer = wait_for(lambda: (lambda a: a if a.status == 201 else None)(other.acquire(schedule, holder="x")), "granted")
         check(time.monotonic() - began >= 1.4, "not before min_hold_ms")
-        check(granted.json["token"] > token, "tokens grow")
+        check(answer.json["token"] > token, "tokens grow")
 
 
 def test_an_occurrence_is_tried_max_attempts_times():
