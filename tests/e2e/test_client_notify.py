@@ -110,9 +110,10 @@ def test_a_successor_reports_the_gap_and_repeats_nothing() -> None:
         run(node, "brief", "succeeded")
         equal(node.request("DELETE", "/schedules/purged?purge=true").status // 100, 2, "the purge")
         equal(node.request("PUT", "/freezes/baton.*", {"actor": "ops", "reason": "test", "ttl_ms": 600000}).status // 100, 2, "the freeze")
-        webhook.status = HANG
+        webhook.status, attempts = HANG, len(webhook.attempts)
         with Notifier([node], *arguments, BATON_HOLDER="second") as second:
             second.wait_log("msg=active")
+            wait_for(lambda: len(webhook.attempts) > attempts, "its message hangs")
             with Notifier([node], *arguments, BATON_HOLDER="third", BATON_NOTIFY_SEND_TIMEOUT="1m") as third:
                 third.wait_log("standing by")
                 second.kill()
