@@ -159,7 +159,7 @@ def test_a_trigger_opens_an_extra_firing():
         equal([event.data["occurrence"] for event in events], [first["occurrence"], second["occurrence"]], "events")
         equal((first["state"], first["trigger"], first["occurrence"][:8]), ("open", True, "trigger-"), "the firing")
         listed = get(other, f"/timetables?prefix={schedule}&triggered=true&limit=1")["timetables"]
-        equal(sorted(each["occurrence"] for each in listed[0]["triggers"]), [first["occurrence"], second["occurrence"]], "listed")
+        equal(sorted(each["occurrence"] for each in listed[0]["triggers"]), sorted([first["occurrence"], second["occurrence"]]), "listed")
 
         release(node, granted(node.acquire(schedule, occurrence=second["occurrence"])), outcome="succeeded")
         problem(other.acquire(schedule, occurrence=second["occurrence"]), 409, "occurrence_done")
