@@ -6,6 +6,7 @@ leaves a gap.
 
 import collections
 import concurrent.futures
+import json
 import pathlib
 import threading
 import time
@@ -13,7 +14,7 @@ import time
 import harness
 import ledger
 from harness import Cluster, check, equal, unique, wait_for
-from program import Client
+from program import OK, REFUSED, Client
 from runs import Run
 from test_client_agent import Agent, job
 
@@ -124,9 +125,16 @@ class Jobs:
         return {each["name"]: each["state"] for each in self.client.json("hosts")["hosts"]}
 
     def check_no_alarm(self) -> None:
-        jobs = self.client.json("status")["jobs"]
+        """A busy machine may degrade a node, which `baton status` rightly reports."""
+        code, out, error = self.client.run("status", "--json")
+        equal(error, "", "the errors of baton status")
+        status = json.loads(out)
+        reasons = [reason for node in status["cluster"]["nodes"] for reason in (node.get("health") or {}).get("reasons", [])]
+        equal([reason for reason in reasons if not reason.startswith(("stalled_loop:", "disk_slow:"))], [], "problems of the cluster")
+        jobs = status["jobs"]
         check({each["id"] for each in jobs} >= {*SPANNING, "chain"}, f"jobs are absent from the status: {jobs}")
         equal([each for each in jobs if each["state"] not in ("ok", "new")], [], "jobs with a problem")
+        equal((code, status["hosts_down"]), (REFUSED if reasons else OK, []), "the exit code, and hosts that are down")
 
     def completed(self, schedule: str, until_s: float = float("inf")) -> list[tuple[int, str]]:
         """The instant and host of each run, sorted. Each must have ended before the next began."""

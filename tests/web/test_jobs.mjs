@@ -1,7 +1,7 @@
 // The list of jobs and a job's own page: states, order, search, and what an admin does there.
 import { shared, unique } from "./shared.mjs";
 import { act, daily, declare, occurrenceOf, pageState, row, run } from "./steps.mjs";
-import { check, close, equal, live, lookForBarriers, open, order, request, shoot, until } from "./world.mjs";
+import { check, close, equal, live, lookForBarriers, noProblems, open, order, request, shoot, until } from "./world.mjs";
 
 const OUTPUT = "dumping orders\n<b>disk full</b><script>document.title = 'hit'</script>";
 
@@ -55,7 +55,7 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     await page.getByText("There is no job with this name.").waitFor();
     await page.getByRole("link", { name: "All jobs" }).click();
     await shows(page, ["a-fine", "backup"]);
-    await page.locator("#attention", { hasText: "No problems." }).waitFor();
+    await noProblems(page);
     equal(await page.title(), "baton", "the title");
     await close(page);
 }

@@ -1,6 +1,6 @@
 // What is shown while things happen, and when nothing is heard any more.
 import { shared, unique } from "./shared.mjs";
-import { check, close, equal, live, open, order, request, shoot, until } from "./world.mjs";
+import { check, close, equal, live, noProblems, open, order, request, shoot, until } from "./world.mjs";
 
 const row = (page, schedule) => page.locator(".locks [role=rowgroup]:not(.head) [role=row]", { hasText: schedule });
 
@@ -38,7 +38,7 @@ export async function an_empty_cluster_says_what_to_do_next() {
     const { nodes, leader } = await order("cluster", { plays: false });
     const page = await open(nodes[leader]);
     await live(page);
-    await page.locator("#attention", { hasText: "No problems." }).waitFor();
+    await noProblems(page);
     const command = await page.locator("#locks code").innerText();
     await shoot(page, "empty");
     const body = /-d '([^']*)' (\S+)$/.exec(command);
@@ -125,7 +125,7 @@ export async function a_full_disk_of_the_leader_is_told_first_and_in_red() {
     const page = await open(at);
     await live(page);
     const attention = page.locator("#attention");
-    await attention.getByText("No problems.").waitFor();
+    await noProblems(page);
     await order("fill_disk", { cluster });
     await attention.locator("li.bad:first-child", { hasText: `${leader} has exhausted its disk reserve` }).waitFor();
     const acquire = () => request("POST", `${at}/locks/nightly`, { holder: "h", ttl_ms: 60000 });
@@ -134,6 +134,6 @@ export async function a_full_disk_of_the_leader_is_told_first_and_in_red() {
     await order("free_disk", { cluster });
     await attention.locator("li", { hasText: "exhausted its disk reserve" }).waitFor({ state: "detached" });
     equal((await acquire()).status, 201, "a lock");
-    await attention.getByText("No problems.").waitFor();
+    await noProblems(page);
     await close(page);
 }

@@ -89,6 +89,11 @@ export async function live(page) {
     await page.locator("#link", { hasText: /^Live$/ }).waitFor();
 }
 
+/** A node reports a stall for a minute, which is longer than Playwright waits by default. */
+export async function noProblems(page) {
+    await page.locator("#attention").getByText("No problems.").waitFor({ timeout: 120000 });
+}
+
 async function screenshot(page, name) {
     fs.mkdirSync(shots, { recursive: true });
     await page.screenshot({ path: `${shots}/${name}.png`, fullPage: true });
