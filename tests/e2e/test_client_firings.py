@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import subprocess
+import time
 
 import harness
 import marks
@@ -14,7 +15,8 @@ from harness import Cluster, check, equal, shared_cluster, unique, wait_for
 from runs import Run, children
 from test_rolling_upgrade import released
 
-YEARLY = ["--every", "366d"]  # one firing that lasts for the whole test
+# One firing that lasts for the whole test. Periods count from 1970, so this takes one that neither begins nor ends within a day.
+YEARLY = ["--every", next(f"{days}d" for days in (366, 365) if 1 < time.time() / 86400 % days < days - 1)]
 STAY = ("sh", "-c", "echo up; exec sleep 1000")
 
 

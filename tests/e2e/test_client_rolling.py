@@ -164,7 +164,7 @@ def test_a_terminal_is_told_why_a_job_is_skipped() -> None:
     equal(start(job, "true", *YEARLY).wait(), 0, "the first run")
     terminal = Terminal({"BATON_ENDPOINT": f"http://127.0.0.1:{node().http_port}"})
     try:
-        terminal.type(f"{harness.BATON} run {job} --every 366d -- true\n")
+        terminal.type(f"{harness.BATON} run {job} {' '.join(YEARLY)} -- true\n")
         terminal.wait_text(f"schedule {job} skipped")
     finally:
         terminal.close()

@@ -13,6 +13,7 @@ import marks
 import runs
 from harness import Cluster, Failure, check, equal, shared_cluster, unique, wait_for
 from runs import Gate, Run, Terminal
+from test_client_firings import YEARLY
 
 # Each process of the job writes its token over and over, deaf to what can be ignored: one is the command, one a grandchild
 # in a session of its own. Since they append, the order in the file is the order in time.
@@ -154,7 +155,7 @@ def test_retries_under_one_lock():
     equal((len(run.out.split()), len(set(run.out.split())), run.status["attempts"]), (3, 1, 3), "attempts under one token")
     run = Run(node(), fresh(5000), "false", options=["--retry", "2", "--estimate", "3s"])
     equal((run.wait(), run.status["attempts"], run.err), (1, 3, ""), "with a TTL of just the estimate and its margin")
-    options = ["--every", "366d", "--window", "400d", "--retry", "2", "--retry-delay", "400d"]
+    options = [*YEARLY, "--window", "400d", "--retry", "2", "--retry-delay", "400d"]
     run = Run(node(), fresh(), "false", options=options)
     equal((run.wait(), run.status["outcome"], run.status["attempts"]), (1, "failed", 1), run.err)
     check("window is too short to try again" in run.err, run.err)

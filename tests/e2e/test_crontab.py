@@ -25,7 +25,7 @@ MAILTO=-ops
 OUT = "@OUT@"
 
 # m h dom mon dow user	command
-*  *	* * *	root	cd / && echo "$BATON_OCCURRENCE $(date +\%Y)" | tr -d Z >>$OUT/piped 2>&1
+*  *	* * *	root	cd / && echo "$BATON_OCCURRENCE $(date -ud @0 +\%Y)" | tr -d Z >>$OUT/piped 2>&1
 * * * * * nobody [[ -d $OUT ]] && { id -un; pwd; echo "$LOGNAME ${SECRET-unset}"; cat; } >>$OUT/input%Dear ops,%100\% done
 * * * * * root test -x /usr/sbin/no-such-program && no-such-program >$OUT/never
 @reboot root touch $OUT/never
@@ -90,7 +90,7 @@ def test_three_hosts_share_a_system_crontab_and_one_dies_in_a_job():
 
         equal((firing(dump)["attempts"], [firing(dump)["holder"]]), (2, lines_of(out / "dumped")), "the dump")
         check(firing(dump)["holder"] != victim.name, "the dead host has the dump")
-        equal(lines_of(out / "piped"), [f"{firing(piped)['occurrence'][:-1]} {time.strftime('%Y')}"], "the piped line")
+        equal(lines_of(out / "piped"), [f"{firing(piped)['occurrence'][:-1]} 1970"], "the piped line")
         home = pwd.getpwnam("nobody").pw_dir
         expected = ["nobody", home if pathlib.Path(home).is_dir() else "/", "nobody unset", "Dear ops,", "100% done"]
         equal(lines_of(out / "input"), expected, "user, directory, environment and input")
