@@ -19,6 +19,8 @@ ROOT = HERE.parent.parent
 PAGES = ["README.md", "CONTRIBUTING.md", "docs/**/*.md", "openapi/examples/README.md"]
 AT_ONCE = 8  # most of them wait for something
 PAGE_SECONDS = 180  # a page takes half a minute; the rest is for a busy machine
+FIRING_HOURS = range(4)  # the examples fire on the hour, from midnight to 03:00, by UTC or by local time
+FIRING_LEAD_SECONDS = 150  # a firing is named a minute early; the rest is for the page
 
 
 @dataclasses.dataclass
@@ -63,8 +65,15 @@ def judge(block, command, result):
     return f"$ {command.text}\n--- page\n{printed}\n--- printed\n" + "\n".join(compare.as_written(result["printed"]))
 
 
+def is_firing_near(now):
+    hour = (now + FIRING_LEAD_SECONDS) // 900 * 900  # a local hour may begin at any quarter
+    return now < hour + 1 and any(at.tm_hour in FIRING_HOURS and at.tm_min == 0 for at in (time.gmtime(hour), time.localtime(hour)))
+
+
 def run(steps):
-    """Results of the commands that came to an end, in order."""
+    """Results of the commands that came to an end, in order. Commands with a timetable must all get the same firing."""
+    while any("cron" in command.text.lower() for _, command in steps) and is_firing_near(time.time()):
+        time.sleep(1)
     asked = "".join(json.dumps({"text": command.text, "printed": "\n".join(command.printed)}) + "\n" for _, command in steps)
     process = subprocess.Popen(
         [HERE / "sandbox.sh", "/usr/bin/python3", "-B", HERE / "session.py"],
