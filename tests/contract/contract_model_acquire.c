@@ -526,6 +526,9 @@ static void record_refusal(struct contract_model *model, const struct contract_c
         model_ledger_explain(schedule, firing, message);
         model->counts.refusals_drained += model_text_equal(reason, "drained");
         schedule->timetable.idle_since_s = 0;
+        if (model_ledger_skip_closes(schedule, firing) && model_text_equal(answer->notes.blocked_by, "declined")) {
+            model_ledger_enter(model, schedule, firing, "missed");
+        }
     }
     if (firing != NULL) {
         model_ledger_tidy(model, schedule);

@@ -320,6 +320,16 @@ static void record_decline(struct contract_schedule *schedule, struct contract_f
     }
 }
 
+static bool is_skipped(const struct contract_firing *firing)
+{
+    return firing->reason != NULL && model_text_equal(firing->reason, "skipped");
+}
+
+bool model_ledger_skip_closes(const struct contract_schedule *schedule, const struct contract_firing *firing)
+{
+    return schedule->rolling.is_member && firing->trigger != 0 && is_skipped(firing);
+}
+
 static void settle_unattempted(struct contract_model *model, struct contract_schedule *schedule,
                                struct contract_firing *firing, const struct contract_run *newest, bool is_barred)
 {
@@ -332,16 +342,20 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
     bool has_declined = newest != NULL && is_miss(newest->report.failure);
     if (is_barred) {
-        firing->reason = "cancelled";
+        firing->reason = is_skipped(firing)                         ? "skipped"
+                         : model_is_drained_member(model, schedule) ? "drained"
+                                                                    : "cancelled";
         is_missed = true;
     } else if (has_declined && !is_miss(firing->reason)) {
         record_decline(schedule, firing, &newest->report);
+        is_missed |= model_ledger_skip_closes(schedule, firing);
     } else if (model->rules < 5 || !is_miss(firing->reason)) {
         firing->reason = "could_not_start";
     } else if (was_missed || (newest != NULL && newest->acquired_wall_ms >= firing->window_end_ms)) {
         is_missed = was_missed || !schedule->has_timetable;
     } else if (has_declined) {
         record_decline(schedule, firing, &newest->report);
+        is_missed |= model_ledger_skip_closes(schedule, firing);
     } else {
         firing->reason = reason_after(firing, newest);
     }

@@ -298,6 +298,7 @@ const char *model_host_of(const struct contract_schedule *member);
 bool model_has_constraints(const struct contract_schedule *schedule);
 bool model_has_timetabled_member(const struct contract_model *model, const char *job);
 bool model_is_idle_job(const struct contract_model *model, const char *id);
+bool model_ledger_skip_closes(const struct contract_schedule *schedule, const struct contract_firing *firing);
 bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule);
 /* That of its job, or else its own. `schedule` may be NULL. NULL: none. */
 const struct contract_policy *model_policy_of(const struct contract_model *model,

@@ -332,6 +332,9 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
     if (traces.is_mismatch) {
         tell_unplanned(&acquisition);
     }
+    if (traces.is_refusal && acquisition.obstacle == OBSTACLE_DECLINED) {
+        firing_follow_decline(table, &acquisition.key);
+    }
     if (acquisition.code == OUTCOME_DONE && !acquisition.repeated) {
         acquire_grant(&acquisition, outcome);
     } else {

@@ -63,12 +63,10 @@ struct ticking {
 /* Why nobody asked, where that is no fault. */
 static enum firing_reason reason_of_silence(const struct lock_table *table)
 {
-    const struct schedule_image *image = &table->draft.image;
-    if (image->rolling.membership != MEMBERSHIP_NONE &&
-        drains_find(table, member_host(image->id, schedule_job(image))) != NULL) {
+    if (job_member_is_drained(table)) {
         return FIRING_REASON_DRAINED;
     }
-    return job_runs_only_on_members(table, image->id) ? FIRING_REASON_SKIPPED : FIRING_REASON_NOBODY_ASKED;
+    return job_runs_only_on_members(table, table->draft.image.id) ? FIRING_REASON_SKIPPED : FIRING_REASON_NOBODY_ASKED;
 }
 
 static void close_record(struct ticking *ticking, size_t position)

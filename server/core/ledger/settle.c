@@ -122,8 +122,19 @@ static void settle_barred(struct lock_table *table, size_t position, const struc
     if (run != NULL || record->attempts == 0) {
         show_run(record, record->attempts > 0 ? run : &(struct run_image){0});
     }
-    record->reason = record->attempts > 0 ? FIRING_REASON_STOPPED : FIRING_REASON_CANCELLED;
+    if (record->attempts > 0) {
+        record->reason = FIRING_REASON_STOPPED;
+    } else if (record->reason != FIRING_REASON_SKIPPED) {
+        record->reason = job_member_is_drained(table) ? FIRING_REASON_DRAINED : FIRING_REASON_CANCELLED;
+    }
     firing_close(table, position);
+}
+
+/* No other host can run a member's trigger. Left open, it would count as pending and be offered to the agent again. */
+static bool is_skip_final(const struct lock_table *table, const struct firing_image *record)
+{
+    return record->reason == FIRING_REASON_SKIPPED && record->trigger != 0 &&
+           table->draft.image.rolling.membership != MEMBERSHIP_NONE;
 }
 
 /* Sets the reason of a record that has no attempt. */
@@ -186,7 +197,8 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     } else {
         record->reason = keeps_reasons(table) ? reason_of_abandonment(record, run) : FIRING_REASON_COULD_NOT_START;
     }
-    move(table, position, was_missed || window_is_over(table, record) ? FIRING_MISSED : FIRING_OPEN);
+    bool is_over = was_missed || window_is_over(table, record) || is_skip_final(table, record);
+    move(table, position, is_over ? FIRING_MISSED : FIRING_OPEN);
 }
 
 void firing_settle(struct lock_table *table, size_t position)
@@ -388,6 +400,14 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
         draft->image.timetable.idle_since_s = 0;
     }
     return has_changed;
+}
+
+void firing_follow_decline(struct lock_table *table, const struct occurrence_key *key)
+{
+    size_t position = key->is_instant ? LEDGER_NONE : ledger_find(&table->draft, key);
+    if (position != LEDGER_NONE && is_skip_final(table, &table->draft.firings[position])) {
+        firing_close(table, position);
+    }
 }
 
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request)

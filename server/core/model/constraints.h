@@ -59,7 +59,7 @@
  * dependency, skipped or frozen; and a decline as its reason. `skipped` replaces only nobody_asked, and from a parent also dependency;
  * `declined` and `hosts_busy` do not replace could_not_start. A grant that came in time and is abandoned with such a reason sets it,
  * except over could_not_start, or `skipped` over declined or service_down. For other abandoned grants, skipped counts as nobody_asked.
- * A refusal or such a release that sets a reason stores its message, if any, as
+ * A member's own `skipped` closes a trigger. A refusal or such a release that sets a reason stores its message, if any, as
  * the timetable's `note`, if there is room. A tick closes nobody_asked as drained for a member whose host is drained, and as skipped for
  * an *idle* JOB: one that has members with a timetable, and that no agent lists.
  *
@@ -77,7 +77,8 @@
  *  - A stop *bars* the occurrences of a schedule's live grants and revokes these. In one without grants, idle JOB aside, it bars the open records that
  *    are not ahead, oldest first, except planned ones whose reason is skipped, frozen or drained; one that is not remembered uses up a token, and
  *    needs room. Once its slot is free, a barred occurrence is ATTEMPTS_EXHAUSTED. Its record is failed as `stopped`, or without attempts
- *    missed as `cancelled`; one that was not due (unplanned or ahead) is removed then, as after an abandoned grant.
+ *    missed as `cancelled`, unless it was skipped or its member is drained.
+ *    One that was not due (unplanned or ahead) is removed then, as after an abandoned grant.
  *    Before that, each schedule bars the occurrence of the first live grant that has one, unless it runs or has succeeded there. That
  *    alone settles no record, and is not counted.
  *  - RESUME ends their halts. Both are NOT_FOUND if there is no such schedule. */

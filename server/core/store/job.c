@@ -80,6 +80,13 @@ bool job_runs_only_on_members(const struct lock_table *table, struct slice job)
     return job_lists_next(&lists) == NULL;
 }
 
+bool job_member_is_drained(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    return image->rolling.membership != MEMBERSHIP_NONE &&
+           drains_find(table, member_host(image->id, schedule_job(image))) != NULL;
+}
+
 /* ---- halts ---- */
 
 /* Every host that has failed may start, or two of them would block each other for good. */

@@ -18,6 +18,8 @@ uint32_t job_max_attempts(const struct lock_table *table);
 uint64_t job_count_grants(const struct lock_table *table, struct slice job); /* those of plain JOB included */
 /* Whether the schedule only carries the policy or timetable of a rolling job: it has members, and no agent lists it. */
 bool job_runs_only_on_members(const struct lock_table *table, struct slice job);
+/* Whether the open draft is a member whose host is drained. */
+bool job_member_is_drained(const struct lock_table *table);
 
 struct job_halt {
     enum obstacle obstacle; /* NONE, HALT or HOST_DOWN */
