@@ -103,6 +103,26 @@ def test_checks_time_out_and_repeat_after_30_s() -> None:
     check(not is_alive(int(pid.read_text())), "what the check started is gone")
 
 
+def test_a_halt_during_the_second_check_keeps_the_command_from_starting() -> None:
+    job, finish_a, fail_b, checking, checked = unique("roll"), new_path(), new_path(), new_path(), new_path()
+    options = [*EACH, "--parallel", "2"]
+    start(job, until_exists(finish_a), *options).wait_out("up")
+    failing = start(job, f"{until_exists(fail_b)}; exit 3", *options, holder="b").wait_out("up")
+    slow_check = f"if test -e {finish_a}; then touch {checking}; {until_exists(checked)}; fi"
+    late = start(job, "echo ran", *options, "--only-if", slow_check, holder="c")
+    wait_waiting(f"{job}@c")
+    finish_a.touch()
+    wait_for(checking.exists, "the second check runs")
+    fail_b.touch()
+    equal(failing.wait(), 3, failing.err)
+    checked.touch()
+    wait_for(lambda: runs_of(f"{job}@c") != [("c", "running")], "the grant ends")
+    equal((runs_of(f"{job}@c"), late.out), ([("c", "abandoned")], ""), "the third host")
+    wait_reason(f"{job}@c", "halted")
+    late.signal(signal.SIGTERM)
+    late.wait()
+
+
 def test_a_signal_ends_a_check() -> None:
     started = new_path()
     run = start(unique("check"), "echo ran", *YEARLY, "--only-if", f"touch {started}; sleep 1000")

@@ -211,7 +211,7 @@ static enum firing_event check_again(struct attempt *attempt)
     if (!run->firing.rules.has_checks || !run->firing.needs_recheck) {
         return FIRING_CHECK_PASSED;
     }
-    enum firing_event event = run_check_conditions(run);
+    enum firing_event event = run_recheck_conditions(run);
     if (event == FIRING_CHECK_PASSED && rest(attempt, 0)) {
         return event;
     }

@@ -43,3 +43,18 @@ enum firing_event run_check_conditions(struct run *run)
     run->decline = decline;
     return decline.reason == DECLINE_NONE ? FIRING_CHECK_PASSED : FIRING_DECLINED;
 }
+
+/* A halt from before the checks doesn't count: the service grants the lock in spite of it to a host that has failed. */
+enum firing_event run_recheck_conditions(struct run *run)
+{
+    json_t *before = run_get_halt(run);
+    enum firing_event event = run_check_conditions(run);
+    json_t *after = event == FIRING_CHECK_PASSED ? run_get_halt(run) : NULL;
+    if (json_is_object(after) && !json_equal(before, after)) {
+        run->decline = (struct decline){DECLINE_CONDITION, .message = "the job was halted during its checks"};
+        event = FIRING_DECLINED;
+    }
+    json_decref(before);
+    json_decref(after);
+    return event;
+}

@@ -19,14 +19,15 @@ enum {
     SPREAD_WITHIN_MS = 2000,  /* of the planned instant */
 };
 
-static enum baton_status get(struct run *run, const char *schedule, const char *rest, json_t **response)
+static enum baton_status get(struct run *run, const char *collection, const char *schedule, const char *rest,
+                             json_t **response)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
     *response = NULL;
     if (!name_is_schedule(schedule)) {
         return BATON_INVALID; /* the acquire says what is wrong with it */
     }
-    (void)snprintf(path, sizeof path, "/schedules/%s%s", schedule, rest);
+    (void)snprintf(path, sizeof path, "/%s/%s%s", collection, schedule, rest);
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
     if (run->grant.lock != NULL) {
@@ -43,7 +44,16 @@ static enum baton_status get(struct run *run, const char *schedule, const char *
 
 enum baton_status run_get(struct run *run, const char *rest, json_t **response)
 {
-    return get(run, run->options.schedule, rest, response);
+    return get(run, "schedules", run->options.schedule, rest, response);
+}
+
+json_t *run_get_halt(struct run *run)
+{
+    json_t *status;
+    (void)get(run, "status", run->options.schedule, "", &status);
+    json_t *halt = json_incref(json_object_get(status, "halt"));
+    json_decref(status);
+    return halt;
 }
 
 const struct run_policy *run_policy(struct run *run)
@@ -55,7 +65,7 @@ const struct run_policy *run_policy(struct run *run)
     json_t *response;
     *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
     const char *job = run->options.each_host ? run->target.job : run->options.schedule;
-    policy->is_loaded = get(run, job, "", &response) != BATON_UNAVAILABLE;
+    policy->is_loaded = get(run, "schedules", job, "", &response) != BATON_UNAVAILABLE;
     if (response != NULL) {
         (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
         (void)result_number(response, "safety_margin_ms", &policy->margin_ms);

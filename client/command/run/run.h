@@ -95,6 +95,8 @@ const struct run_policy *run_policy(struct run *run);
 
 /* prepare.c: GET /schedules/ID + `rest`, with a short timeout. `response` is to be decref'd, and NULL unless it is BATON_OK. */
 enum baton_status run_get(struct run *run, const char *rest, json_t **response);
+/* The `halt` of the job's status, to be decref'd. It is an object only if the job is known to be halted. */
+json_t *run_get_halt(struct run *run);
 
 /* The occurrence; NULL: there is none. */
 static inline const char *run_occurrence(const struct run *run)
@@ -125,6 +127,8 @@ void run_loop(struct run *run);
 
 /* conditions.c: runs the checks, and fills run->decline. FIRING_NOTHING: a stop has cut them short. */
 enum firing_event run_check_conditions(struct run *run);
+/* The same under a grant. It also declines if a halt has begun during the checks. */
+enum firing_event run_recheck_conditions(struct run *run);
 
 /* attempt.c: runs the command under run->grant, and releases the lock. Returns what follows for the firing. */
 enum firing_event run_attempt(struct run *run);
