@@ -44,7 +44,7 @@ static bool fall_back(const struct loader *loader, struct config_files *files)
     }
     file->error = config_arena_copy(&files->arena, loader->why);
     file->error_line = loader->failed.line;
-    file->summary = file->refusal != NULL ? file->refusal : "the file is invalid: see the agent's log";
+    file->summary = file->refusal != NULL ? file->refusal : "the file is invalid: see the agent's log, or --check";
     file->refusal = NULL;
     const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
     bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
