@@ -4383,7 +4383,8 @@ components:
             job:
               description: >-
                 Makes the schedule a member of this rolling job, which runs once on each host. The schedule id must be
-                `JOB@HOLDER`. If members declare different values, the most restrictive ones apply.
+                `JOB@HOLDER`. If members declare different values, the most restrictive ones apply. A member that names its own
+                `group` or `after` keeps it.
               type: [string, "null"]
               minLength: 1
               maxLength: 256
