@@ -96,6 +96,14 @@ static void a_preview_uses_the_agreed_time_of_the_last_entry(void **state)
     fixture_close(&f);
 }
 
+static void the_estimate_does_not_overflow(void **state)
+{
+    (void)state;
+    const struct table_image numbers = {
+        .rules_version = 5, .now_ms = INT64_MAX, .downtime = {.has_anchor = true, .anchor_wall_ms = 1}};
+    assert_int_equal(table_estimated_wall_ms(&numbers), 1 + LIMIT_NUMBER_MAX);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -104,6 +112,7 @@ int main(void)
         cmocka_unit_test(the_next_firing_of_a_rare_job_is_ahead),
         cmocka_unit_test(a_forgotten_firing_does_not_run_again),
         cmocka_unit_test(a_preview_uses_the_agreed_time_of_the_last_entry),
+        cmocka_unit_test(the_estimate_does_not_overflow),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
