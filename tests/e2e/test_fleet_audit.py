@@ -55,6 +55,19 @@ def test_a_missing_handover():
     attempts = [("host-0", 20, 21, "failed", 1), ("host-0", 22, 23, "failed", 1), ("host-1", 40, 41, "succeeded", 0)]
     rejects(problem("succeeded", *attempts), "healthy one was up")
     equal(problem("succeeded", *attempts, faults=away((1, 2, 3, 4), 10, 30)), None, "the others were cut off")
+    restart, outage = Fault("power_cut", "host-0", 21.1, 21.9), Fault("quorum", None, 22.1, 22.9)
+    equal(problem("succeeded", *attempts, faults=[restart, outage]), None, "a new agent could not read its earlier runs")
+    for fault in (restart, outage):
+        rejects(problem("succeeded", *attempts, faults=[fault]), "healthy one was up")
+
+
+def test_a_host_that_has_not_loaded_the_job_cannot_take_it():
+    grant = Grant(1, "host-0", "now", 2, 3, "failed", None, 1)
+    firing = Firing(Job("job", 0, 3, {}, 1), "now", 0, 120, None, [grant])
+    journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
+    journal.edits = [Edit("host-1", 1, -1, 0), Edit("host-2", 1, 3, 4)]
+    audit = Audit(long_plan(1), journal, (0, -5, -5, 0, 0))
+    equal([audit.could_take(host, firing, grant) for host in ("host-1", "host-2")], [True, False], "hosts whose clocks are behind")
 
 
 def test_a_second_completed_run():
