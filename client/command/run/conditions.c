@@ -49,8 +49,8 @@ enum firing_event run_recheck_conditions(struct run *run)
 {
     json_t *before = run_get_halt(run);
     enum firing_event event = run_check_conditions(run);
-    json_t *after = event == FIRING_CHECK_PASSED ? run_get_halt(run) : NULL;
-    if (json_is_object(after) && !json_equal(before, after)) {
+    json_t *after = event == FIRING_CHECK_PASSED && json_is_null(before) ? run_get_halt(run) : NULL;
+    if (json_is_object(after)) {
         run->decline = (struct decline){DECLINE_CONDITION, .message = "the job was halted during its checks"};
         event = FIRING_DECLINED;
     }

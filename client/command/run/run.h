@@ -95,7 +95,7 @@ const struct run_policy *run_policy(struct run *run);
 
 /* prepare.c: GET /schedules/ID + `rest`, with a short timeout. `response` is to be decref'd, and NULL unless it is BATON_OK. */
 enum baton_status run_get(struct run *run, const char *rest, json_t **response);
-/* The `halt` of the job's status, to be decref'd. It is an object only if the job is known to be halted. */
+/* The `halt` of the job's status, to be decref'd. JSON null: there is none. NULL: it could not be read. */
 json_t *run_get_halt(struct run *run);
 
 /* The occurrence; NULL: there is none. */
