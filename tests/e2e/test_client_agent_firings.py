@@ -250,6 +250,19 @@ def test_timetables_are_declared_and_withdrawn():
     equal(warnings(agent), [], "warnings")
 
 
+def test_a_reload_declares_new_and_changed_timetables_first():
+    kept, changed, added = fresh(), fresh(), fresh()
+    with Balancer([nodes()[0].http_port]) as proxy:
+        agent = Agent([yearly(kept), yearly(changed)], endpoints=[proxy.url])
+        wait_for(lambda: timetable(changed), "the last one is declared")
+        proxy.requests.clear()
+        reload(agent, [yearly(kept), yearly(changed, attempts=2), yearly(added)])
+        lines = [f"PUT /schedules/{schedule}/timetable".encode() for schedule in (changed, added, kept)]
+        wait_for(lambda: all(line in proxy.requests for line in lines), "all are declared")
+        stop(agent)
+    equal(sorted(lines, key=proxy.requests.index), lines, "the order of the declarations")
+
+
 def test_a_refused_declaration_warns_once_and_the_job_runs():
     schedule = fresh()
     answer = nodes()[0].request("PUT", f"/schedules/{schedule}/timetable", {"every_ms": 1000, "max_attempts": 2, "enforced": True})

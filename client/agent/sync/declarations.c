@@ -82,6 +82,23 @@ json_t *sync_saved_ids(const struct sync *sync)
     return ids;
 }
 
+/* Appends either the timetables that are new or differ from sync's own, or the others. */
+static void list_append(struct sync *sync, json_t *timetables, bool wants_changed)
+{
+    for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
+        const json_t *entry = json_object_iter_value(at);
+        const struct declaration declaration = {.schedule = json_object_iter_key(at),
+                                                .body = json_object_get(entry, "body"),
+                                                .details = json_object_get(entry, "details"),
+                                                .since_s = json_integer_value(json_object_get(entry, "since_s"))};
+        const json_t *previous = json_object_get(sync->timetables, declaration.schedule);
+        bool is_changed = !json_equal(declaration.body, json_object_get(previous, "body"));
+        if (is_changed == wants_changed) {
+            sync->declarations.list[sync->declarations.count++] = declaration;
+        }
+    }
+}
+
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables)
 {
     struct declarations *declarations = &sync->declarations;
@@ -99,14 +116,10 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     free(declarations->list);
     declarations->list = calloc(json_object_size(timetables) + 1, sizeof *declarations->list);
     declarations->count = 0;
-    for (void *at = json_object_iter(timetables); declarations->list != NULL && at != NULL;
-         at = json_object_iter_next(timetables, at)) {
-        const json_t *entry = json_object_iter_value(at);
-        declarations->list[declarations->count++] =
-            (struct declaration){.schedule = json_object_iter_key(at),
-                                 .body = json_object_get(entry, "body"),
-                                 .details = json_object_get(entry, "details"),
-                                 .since_s = json_integer_value(json_object_get(entry, "since_s"))};
+    if (declarations->list != NULL) {
+        /* Changes go first: a long list takes seconds, and the ledger misses a firing that precedes its declaration. */
+        list_append(sync, timetables, true);
+        list_append(sync, timetables, false);
     }
     declarations->paused_until_ms = 0;
     declarations->failures = 0;
