@@ -8,7 +8,6 @@
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
-#include "core/store/fleet.h"
 #include "core/store/job.h"
 #include "core/store/retention.h"
 

@@ -59,7 +59,7 @@
  * dependency, skipped or frozen; and a decline as its reason. `skipped` replaces only nobody_asked, and from a parent also dependency;
  * `declined` and `hosts_busy` do not replace could_not_start. A grant that came in time and is abandoned with such a reason sets it,
  * except over could_not_start, or `skipped` over declined or service_down. For other abandoned grants, skipped counts as nobody_asked.
- * A member's own `skipped` closes a trigger. A refusal or such a release that sets a reason stores its message, if any, as
+ * A member's trigger closes once its own skip sets that reason. A refusal or such a release that sets a reason stores its message, if any, as
  * the timetable's `note`, if there is room. A tick closes nobody_asked as drained for a member whose host is drained, and as skipped for
  * an *idle* JOB: one that has members with a timetable, and that no agent lists.
  *
