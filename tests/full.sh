@@ -71,7 +71,8 @@ steps() {
 
 # A whole run overlaps the steps that mostly wait with those that only compute. The others run in the order of the table.
 WAITING='fleet rounds'
-COMPUTING='tsan-build asan-build sim-coverage planted tidy-all valgrind model-fresh model-rolling asan-sim-fresh'
+COMPUTING='tsan-build asan-build sim-coverage tidy-all valgrind asan-sim-fresh'
+SINGLE_CPU='planted model-fresh model-rolling' # they also only compute, but would leave the other CPUs idle
 ALONE='full-state failover sim-fresh fuzz-fresh million benchmark' # they need the memory, run for a fixed time, or measure time
 
 # scaled COUNT: all of it from 60 minutes on, and never 0.
@@ -119,9 +120,9 @@ sources() {
     echo "$commit-${changes%% *}"
 }
 
-# Prints the steps that are in none of the three lists.
+# Prints the steps that are in none of these lists.
 print_if_ordinary() {
-    case " $WAITING $COMPUTING $ALONE " in
+    case " $WAITING $COMPUTING $SINGLE_CPU $ALONE " in
     *" $1 "*) ;;
     *) echo "$1" ;;
     esac
@@ -133,6 +134,7 @@ run_all() {
     run build
     start_background 0 $WAITING
     start_background 19 $COMPUTING
+    start_background 19 $SINGLE_CPU
     run $(with_step '' print_if_ordinary)
     finish_background
     run $ALONE
