@@ -147,9 +147,8 @@ static bool ask_all(struct node *node, const struct credentials *credentials, co
     return false;
 }
 
-/* ERROR_INVALID when there is no asking: `error` says why. */
-static enum error ask_until_answered(struct node *node, const struct replica_member *self, struct api_joined *joined,
-                                     struct error_text *error)
+static void ask_until_answered(struct node *node, const struct replica_member *self, struct credentials *credentials,
+                               struct api_joined *joined)
 {
     struct address_text raft;
     spec_address_print(self->host, self->raft_port, &raft);
@@ -160,27 +159,21 @@ static enum error ask_until_answered(struct node *node, const struct replica_mem
         .raft = raft.text,
     };
     const char *secret = node->options->join_token_file;
-    struct credentials credentials = {.authority = node->options->join_ca != NULL ? node->options->join_ca
-                                                                                  : node->options->tls_ca};
     struct buffer body;
     buffer_init(&body);
     api_render_join(&join, &body);
-    enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, error);
     unsigned pause_ms = JOIN_PAUSE_MS;
-    while (failed == ERROR_NONE && !ask_all(node, &credentials, &body, joined)) {
+    while (!ask_all(node, credentials, &body, joined)) {
         /* This may last, and a service manager would end a start that does. */
         notify_manager("READY=1\nSTATUS=has not joined yet: retrying %s", node->options->join);
         (void)usleep(pause_ms * 1000u);
         pause_ms = 2 * pause_ms < JOIN_PAUSE_MAX_MS ? 2 * pause_ms : JOIN_PAUSE_MAX_MS;
         struct error_text why;
-        if (secret != NULL &&
-            credentials_read(secret, &credentials, &why) != ERROR_NONE) { /* it may just be replaced */
+        if (secret != NULL && credentials_read(secret, credentials, &why) != ERROR_NONE) { /* it may just be replaced */
             log_warning(&node->log, "using the previous token", LOG_TEXT("reason", why.text));
         }
     }
-    explicit_bzero(credentials.authorization, sizeof credentials.authorization);
     buffer_close(&body);
-    return failed;
 }
 
 int node_join(struct node *node)
@@ -189,14 +182,20 @@ int node_join(struct node *node)
     struct api_joined joined;
     const struct replica_member *self = &node->spec.members[0];
     CHECK(node->spec.n_members == 1 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
-    enum error failed = replica_join_begin(node->storage, &node->loop, self, &error);
+    const char *secret = node->options->join_token_file;
+    struct credentials credentials = {.authority = node->options->join_ca != NULL ? node->options->join_ca
+                                                                                  : node->options->tls_ca};
+    /* The token comes first, so that a node without one leaves no identity in its data directory. */
+    enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, &error);
+    if (failed == ERROR_NONE) {
+        failed = replica_join_begin(node->storage, &node->loop, self, &error);
+    }
     if (failed == ERROR_NONE) {
         log_info(&node->log, "joining", LOG_TEXT("node", self->name), LOG_TEXT("asks", node->options->join));
-        failed = ask_until_answered(node, self, &joined, &error);
-        if (failed == ERROR_NONE) {
-            failed = replica_join_end(node->storage, joined.cluster_id, joined.id, &error);
-        }
+        ask_until_answered(node, self, &credentials, &joined);
+        failed = replica_join_end(node->storage, joined.cluster_id, joined.id, &error);
     }
+    explicit_bzero(credentials.authorization, sizeof credentials.authorization);
     curl_global_cleanup();
     if (failed != ERROR_NONE) {
         log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), NULL, 0);
