@@ -163,7 +163,8 @@ bool authority_init(struct authority *authority)
         authority->advice = "The directory already has this cluster; its CA and secrets are unchanged.";
         return json_equal(before, authority->state) ||
                authority_fail(authority, EXIT_REFUSED,
-                              "%s already has a cluster: change it with baton bundle, or choose another directory",
+                              "%s already has a cluster: change it with baton bundle. To start over, as after a "
+                              "mistyped address, choose another directory",
                               request->directory);
     }
     authority_create_secrets(authority);
@@ -200,7 +201,7 @@ bool authority_add_node(struct authority *authority)
     json_t *node = json_object_get(authority->nodes, name);
     state_set(node, "joins", json_true());
     authority->advice = authority_format(
-        authority, "%s joins with its own setup. The other setups only tell clients its address.", name);
+        authority, "%s joins with its own setup. The other setups tell clients and notifiers its address.", name);
     const json_t *first = json_object_iter_value(json_object_iter(authority->nodes));
     if (authority_is_grown_founder(authority, first)) {
         authority->advice =

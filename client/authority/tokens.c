@@ -26,12 +26,13 @@ void authority_create_secrets(struct authority *authority)
     state_set(authority->tokens, "admin", token_create("admin", "admin"));
     state_set(authority->tokens, "nodes", token_create("lock", NULL));
     state_set(authority->tokens, "join", token_create("admin", NULL));
+    /* A node uses a rotated secret before the others are set up, so they get its digest one rotation ahead. */
+    state_set(json_object_get(authority->tokens, "nodes"), "next", secret_create());
 }
 
-static const char *token_digest(struct authority *authority, const json_t *token)
+static const char *secret_digest(struct authority *authority, const char *secret)
 {
     char digest[CRYPTO_DIGEST_TEXT_BYTES];
-    const char *secret = state_text(token, "secret");
     crypto_sha256(secret, strlen(secret), digest);
     return authority_format(authority, "%s", digest);
 }
@@ -48,7 +49,10 @@ const char *authority_render_tokens(struct authority *authority)
         const char *holder = state_text(token, "holder");
         const char *rights = authority_format(authority, "%s *%s%s", state_text(token, "role"),
                                               holder != NULL ? " " : "", holder != NULL ? holder : "");
-        (void)fprintf(file, "%s %s %s\n", name, rights, token_digest(authority, token));
+        (void)fprintf(file, "%s %s %s\n", name, rights, secret_digest(authority, state_text(token, "secret")));
+        if (state_text(token, "next") != NULL) {
+            (void)fprintf(file, "%s~next %s %s\n", name, rights, secret_digest(authority, state_text(token, "next")));
+        }
         const char *digest;
         const json_t *end;
         json_object_foreach(json_object_get(token, "retired"), digest, end)
@@ -80,7 +84,7 @@ static bool tokens_prune(struct authority *authority)
                 state_set(retired, digest, NULL);
             }
         }
-        lines += 1 + json_object_size(retired);
+        lines += (state_text(token, "next") != NULL ? 2 : 1) + json_object_size(retired);
     }
     return lines <= TOKEN_LINES ||
            authority_fail(authority, EXIT_REFUSED, "a node accepts at most %d tokens: revoke one first", TOKEN_LINES);
@@ -156,8 +160,10 @@ bool authority_rotate(struct authority *authority)
             (void)json_integer_set(end, end_s);
         }
     }
-    state_set(retired, token_digest(authority, token), json_integer(end_s));
-    state_set(token, "secret", secret_create());
+    state_set(retired, secret_digest(authority, state_text(token, "secret")), json_integer(end_s));
+    json_t *next = json_incref(json_object_get(token, "next"));
+    state_set(token, "next", next != NULL ? secret_create() : NULL);
+    state_set(token, "secret", next != NULL ? next : secret_create());
     authority->advice =
         grace_s == 0 ? "Each node rejects the old secrets once it is set up."
                      : authority_format(authority, "The previous secret works until %s: finish the setups before then.",
