@@ -82,7 +82,13 @@ static enum file_state file_compare(struct setup *setup, struct setup_file *file
                                                                                                    : FILE_CONFLICT;
 }
 
-/* Whether the operator's version of the file keeps a token that an earlier bundle had and this one lacks. */
+bool install_token_expires(struct setup *setup, const char *tokens, const char *digest)
+{
+    const char *line = tokens != NULL ? strstr(tokens, digest) : NULL;
+    return line != NULL && strstr(setup_format(setup, "%.*s", (int)strcspn(line, "#\n"), line), "expires=") != NULL;
+}
+
+/* Whether the operator's version of the file keeps a token of an earlier bundle that this one drops or lets expire. */
 static bool tokens_keep_revoked(struct setup *setup, const struct setup_file *file)
 {
     enum { DIGEST_CHARACTERS = 64 };
@@ -94,7 +100,10 @@ static bool tokens_keep_revoked(struct setup *setup, const struct setup_file *fi
     }
     const char *kept = file->state == FILE_OUTDATED ? file->appended : setup_read(setup, setup_path(setup, file->name));
     for (void *at = json_object_iter(issued); kept != NULL && at != NULL; at = json_object_iter_next(issued, at)) {
-        if (strstr(file->text, json_object_iter_key(at)) == NULL && strstr(kept, json_object_iter_key(at)) != NULL) {
+        const char *digest = json_object_iter_key(at);
+        bool lacks_expiry =
+            install_token_expires(setup, file->text, digest) && !install_token_expires(setup, kept, digest);
+        if (strstr(kept, digest) != NULL && (strstr(file->text, digest) == NULL || lacks_expiry)) {
             return true;
         }
     }
@@ -126,6 +135,13 @@ bool install_changes(const struct setup *setup, const char *name)
 {
     const struct setup_file *file = install_find(setup, name);
     return file != NULL && (file->state == FILE_MISSING || file->state == FILE_OUTDATED);
+}
+
+bool install_needs_reload(struct setup *setup, const char *name)
+{
+    const struct setup_file *file = install_find(setup, name);
+    return install_changes(setup, name) ||
+           (file != NULL && file->state != FILE_CONFLICT && field_get(setup_section(setup, "offered"), name) != NULL);
 }
 
 static bool directory_is_empty(const char *path)
@@ -203,9 +219,6 @@ static bool file_install(struct setup *setup, const struct setup_file *file)
     const char *offer = setup_format(setup, "%s.new", path);
     const struct stat wanted = file_access(setup, file->group);
     json_t *offered = setup_section(setup, "offered");
-    if (file->state == FILE_EDITED) {
-        return true;
-    }
     if (file->state == FILE_CONFLICT) {
         field_set(offered, file->name, setup_digest(setup, file->text));
         return file_update(setup, offer, file->text, &wanted);
@@ -215,6 +228,9 @@ static bool file_install(struct setup *setup, const struct setup_file *file)
     }
     field_set(setup_section(setup, "files"), file->name, setup_digest(setup, file->text));
     field_set(setup_section(setup, "pending"), file->name, NULL);
+    if (file->state == FILE_EDITED) {
+        return true;
+    }
     return file->state == FILE_CURRENT
                ? file_repair(path, &wanted)
                : system_write(path, setup_format(setup, "%s%s", file->text, file->appended), &wanted);

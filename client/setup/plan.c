@@ -89,7 +89,7 @@ static void plan_node(struct setup *setup)
         plan_secret(setup, "join-token", bundle->join_token, "batond");
     }
     (void)install_add(setup, "node.env", node_env(setup), NULL); /* last: the unit can start once it exists */
-    if (install_changes(setup, "node.pem") || install_changes(setup, "tokens")) {
+    if (install_needs_reload(setup, "node.pem") || install_needs_reload(setup, "tokens")) {
         plan_action(setup, SETUP_NODE, "reload");
     }
     /* A node that waits to bootstrap reads BATON_JOIN only at its start. */
@@ -111,7 +111,7 @@ static void plan_client(struct setup *setup)
     const char *text = setup_format(setup, "# Written by setup. Flags and variables override it.\n%s",
                                     connection_lines(setup, token_file, holder));
     (void)install_add(setup, "client.env", text, NULL);
-    if (install_changes(setup, "client.env")) {
+    if (install_needs_reload(setup, "client.env")) {
         plan_action(setup, SETUP_AGENT, "reload");
     }
     struct stat status;
@@ -194,7 +194,7 @@ bool plan_make(struct setup *setup)
     }
     plan_client(setup);
     plan_notifier(setup);
-    if (install_changes(setup, "notify.env") || install_changes(setup, "client.env")) {
+    if (install_needs_reload(setup, "notify.env") || install_needs_reload(setup, "client.env")) {
         plan_action(setup, SETUP_NOTIFIER, "restart");
     }
     return true;

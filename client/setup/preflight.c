@@ -183,8 +183,7 @@ static const char *token_fault(struct setup *setup)
 static const char *rotation_fault(struct setup *setup)
 {
     const char *tokens = setup_read(setup, setup_path(setup, "tokens"));
-    const char *line = tokens != NULL ? strstr(tokens, setup_digest(setup, setup->bundle.token)) : NULL;
-    if (line == NULL || strstr(setup_format(setup, "%.*s", (int)strcspn(line, "\n"), line), " expires=") == NULL) {
+    if (!install_token_expires(setup, tokens, setup_digest(setup, setup->bundle.token))) {
         return NULL;
     }
     return "the bundle's token has been rotated: copy the current bundle from the CA's directory";
@@ -229,6 +228,23 @@ static const char *binding_fault(struct setup *setup)
         bound, own, own);
 }
 
+/* The token would be replaced, but not the holder that goes with it. */
+static const char *edited_holder_fault(struct setup *setup)
+{
+    const char *bound = setup->bundle.holder;
+    if (bound == NULL || install_find(setup, "client.env")->state < FILE_EDITED) {
+        return NULL;
+    }
+    const char *holder = field_get(env_file_read(setup, "client.env"), "BATON_HOLDER");
+    if (strcmp(holder != NULL ? holder : setup_holder(setup, NULL), bound) == 0) {
+        return NULL;
+    }
+    return setup_format(setup,
+                        "the bundle's token is bound to %s, but %s was edited: set BATON_HOLDER=%s there, or delete "
+                        "the file. Then repeat this command",
+                        bound, setup_path(setup, "client.env"), bound);
+}
+
 /* Running jobs would pick up a token that can't renew their locks. */
 static const char *holder_fault(struct setup *setup)
 {
@@ -261,8 +277,8 @@ bool preflight_check(struct setup *setup)
     typedef const char *fault_finder(struct setup *);
     static fault_finder *const of_node[] = {cluster_fault, configuration_fault, data_fault,
                                             serial_fault,  address_fault,       NULL};
-    static fault_finder *const of_client[] = {cluster_fault, serial_fault, rotation_fault, token_fault, binding_fault,
-                                              holder_fault,  NULL};
+    static fault_finder *const of_client[] = {cluster_fault, serial_fault, rotation_fault,      token_fault,
+                                              binding_fault, holder_fault, edited_holder_fault, NULL};
     for (fault_finder *const *find = setup->self != NULL ? of_node : of_client; *find != NULL; find++) {
         const char *fault = (*find)(setup);
         if (fault != NULL) {

@@ -92,7 +92,9 @@ static int setup_apply(struct setup *setup)
         printf("for baton commands: export %s",
                env_file_line(setup, "BATON_CLIENT_CONFIG", setup_path(setup, "client.env")));
     } else if (setup->is_per_user && setup->bundle.kind == BUNDLE_HOST) {
-        printf("installed for this user only; as root, setup serves the whole host and starts the agent\n");
+        printf("installed for this user only; as root, setup serves the whole host and starts the agent. "
+               "In that case, delete %s: it overrides the host's\n",
+               setup_path(setup, "client.env"));
     }
     if (setup->is_per_user && setup->root[0] == 0 && geteuid() == 0 && access("/etc/baton/client.env", F_OK) == 0) {
         command_complain("warning: root's cron lines now use the admin's token instead of this host's");

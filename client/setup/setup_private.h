@@ -115,6 +115,10 @@ const char *preflight_own_holder(struct setup *setup);
 struct setup_file *install_add(struct setup *setup, const char *name, const char *text, const char *group);
 const struct setup_file *install_find(const struct setup *setup, const char *name);
 bool install_changes(const struct setup *setup, const char *name);
+/* This setup changes the file, or the operator has settled a conflict in it since the last one. */
+bool install_needs_reload(struct setup *setup, const char *name);
+/* `tokens` is the text of a tokens file, or NULL. */
+bool install_token_expires(struct setup *setup, const char *tokens, const char *digest);
 /* Creates a directory and its parents. A system install gives an empty one, such as a new volume, to `user` if that exists. */
 bool install_directory(struct setup *setup, const char *path, mode_t mode, const char *user);
 bool install_files(struct setup *setup);

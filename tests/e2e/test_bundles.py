@@ -3,6 +3,7 @@
 import concurrent.futures
 import json
 import pathlib
+import re
 import socket
 import ssl
 import time
@@ -116,6 +117,44 @@ def test_a_bound_token_must_fit_the_agents_holder() -> None:
     host.client(ca / "hosts.bundle", "--wait", "0", code=125, says="replaced the one bound to web")
 
 
+def test_an_edited_tokens_file_must_let_a_rotated_token_expire() -> None:
+    ca, node = init(entry("n1")), Host()
+    node.node(ca / "n1.bundle")
+    node.write("tokens", "# mine\n" + (node.etc / "tokens").read_text())
+    baton("bundle", "rotate", ca, "hosts")
+    node.node(ca / "n1.bundle", code=1, says="tokens.new")
+    offered = (node.etc / "tokens.new").read_text()
+    for merged, code, says in ((re.sub(r" expires=\S+", "", offered), 1, "rotated tokens"), (offered, 0, "kept")):
+        node.write("tokens", "# mine\n" + merged)
+        (node.etc / "tokens.new").unlink()
+        node.node(ca / "n1.bundle", code=code, says=says)
+
+
+def test_a_bound_token_needs_its_holder_in_an_edited_client_file() -> None:
+    ca, host, holder = init(entry("n1")), Host(), unique("web")
+    baton("bundle", "add-host", ca, "web", "--holder", holder)
+    host.client(ca / "hosts.bundle", "--wait", "0", code=125)
+    host.write("client.env", "# mine\n" + (host.etc / "client.env").read_text())
+    before = host.files()
+    host.client(ca / "web.bundle", "--wait", "0", code=1, says=f"set BATON_HOLDER={holder}")
+    equal(host.files(), before, "the files after the refusal")
+    host.write("client.env", f"BATON_HOLDER={holder}\n", "a")
+    host.client(ca / "web.bundle", "--wait", "0", code=125, says="wrote client-token")
+
+
+@marks.takes(10)
+def test_a_node_accepts_the_rotated_token_of_another_before_its_own_setup() -> None:
+    ca = init(entry("n1"), entry("n2"))
+    with Host() as n1, Host() as n2:
+        n1.start_node(ca / "n1.bundle", says="waiting")
+        n2.start_node(ca / "n2.bundle")
+        for _ in range(2):
+            baton("bundle", "rotate", ca, "nodes")
+            n2.node(ca / "n2.bundle", "--wait", "60s", says="client-token")
+            n2.run(harness.BATON, "list")  # asks n1 first
+            n1.node(ca / "n1.bundle", "--wait", "60s")
+
+
 def test_a_node_refuses_a_rotated_host_bundle() -> None:
     ca = init(entry("n1"))
     old = (ca / "hosts.bundle").rename(ca / "old")
@@ -154,6 +193,7 @@ def test_certificates_and_tokens_change_while_a_lock_is_held() -> None:
         baton("bundle", "add-reader", ca, "viewer")
         baton("bundle", "set-receiver", ca, "--notify-command", "logger")
         baton("bundle", "rotate", ca, "hosts", "--grace", "0")
+        baton("bundle", "rotate", ca, "nodes")  # the node already knows this secret, but not the one after it
         change("rotate", "nodes")  # setup waits until the node accepts this token, and so has read the file
         check("logger" in (node.etc / "notify.env").read_text(), "the receiver is installed")
         web.run(harness.BATON, "list", code=77)

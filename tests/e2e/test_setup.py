@@ -137,6 +137,10 @@ def test_nodes_form_a_cluster_and_another_joins() -> None:
         n3.node(joiner, "--wait", "60s", says="unchanged")
         check("join-token" not in n3.files(), "the join token is deleted")
         n3.run(harness.BATON, "list")
+        n3.stop()
+        shutil.rmtree(n3.root / "var/lib/baton")
+        n3.run(harness.BATOND, "service", "--root", n3.root, code=64, says="join-token")
+        n3.node(joiner, says="wrote join-token")
 
 
 @marks.takes(10)
@@ -214,6 +218,26 @@ def test_repairs_and_edits() -> None:
         (node.etc / "tokens.new").unlink()
         node.node(issuer.bundle("n1"), says="kept")
         equal((node.etc / "tokens").read_text(), edited, "the edited file")
+
+
+def test_a_settled_edit_restarts_the_notifier_once() -> None:
+    bundle, host = Issuer("n1").bundle("hosts"), Host()
+
+    def action_after_setup(command: str) -> str | None:
+        """No unit carries the actions out here, so this takes them from the record."""
+        host.client(bundle, "--wait", "0", "--notify-command", command, code=125)
+        record = json.loads((host.etc / "setup.state").read_text())
+        actions = record.pop("actions", {})
+        host.write("setup.state", json.dumps(record))
+        return actions.get("baton-notify")
+
+    action_after_setup("first")
+    for command, own_lines in (("moved", ""), ("merged", "# mine\n")):
+        host.write("notify.env", "# mine\n" + (host.etc / "notify.env").read_text())
+        equal(action_after_setup(command), None, "during the conflict")
+        host.write("notify.env", own_lines + (host.etc / "notify.env.new").read_text())
+        (host.etc / "notify.env.new").unlink()
+        equal([action_after_setup(command) for _ in range(2)], ["restart", None], f"once the file is {command}")
 
 
 def test_interrupted_setup_is_no_edit() -> None:
