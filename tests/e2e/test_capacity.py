@@ -40,13 +40,18 @@ def state_bytes(node):
     return int(Scrape(node).get("baton_state_bytes"))
 
 
+def progress(node):
+    """The same number without parsing every series, which would take most of the test's time."""
+    return int(node.request("GET", "/metrics").body.split(b"\nbaton_state_bytes ", 1)[1].split(b"\n", 1)[0])
+
+
 def fill(node, crowd, until, begin):
     """Whole schedules until the state has so many bytes, or something is refused; returns how many there are now."""
     grants = [grant_bytes("@", number) for number in range(SLOTS)]
     revoke = post_bytes("/locks/@/revoke", REVOKE)
     policy = put_bytes("/schedules/@", POLICY)
     i = begin
-    while state_bytes(node) < until:
+    while progress(node) < until:
         names = [schedule_name(i + n).encode() for n in range(200)]
         statuses = [crowd.ask([policy.replace(b"@", name, 1) for name in names], depth=4),
                     crowd.ask((grant.replace(b"@", name, 1) for name in names for grant in grants), depth=8),
