@@ -303,7 +303,8 @@ bool install_report_edits(struct setup *setup)
                              "place, or merge and delete it. Then repeat this command",
                              path, is_pair ? "the certificate or its key" : "it", path);
             if (strcmp(setup->files[i].name, "tokens") == 0) {
-                command_complain("until then, this node still accepts revoked and rotated tokens");
+                command_complain(
+                    "until then, this node lacks new tokens, and still accepts revoked and rotated tokens");
             }
             is_complete = false;
         }

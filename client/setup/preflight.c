@@ -245,12 +245,19 @@ static const char *edited_holder_fault(struct setup *setup)
                         bound, setup_path(setup, "client.env"), bound);
 }
 
+const char *preflight_replaced_holder(struct setup *setup)
+{
+    const char *bound = setup->bundle.holder;
+    const char *holder = setup_holder(setup, setup->old_record);
+    return bound != NULL && strcmp(holder, bound) != 0 && replaced_token(setup) != NULL ? holder : NULL;
+}
+
 /* Running jobs would pick up a token that can't renew their locks. */
 static const char *holder_fault(struct setup *setup)
 {
     const char *old = replaced_token(setup);
-    const char *holder = setup_holder(setup, setup->old_record);
-    if (setup->bundle.holder == NULL || strcmp(holder, setup->bundle.holder) == 0 || old == NULL) {
+    const char *holder = preflight_replaced_holder(setup);
+    if (holder == NULL) {
         return NULL;
     }
     if (preflight_rejects_jobs(setup)) {

@@ -84,8 +84,18 @@ static int setup_prepare(struct setup *setup)
 
 static int setup_apply(struct setup *setup)
 {
+    /* A running agent would send the new token with its old holder. The check below starts it again. */
+    const char *old_holder = preflight_own_holder(setup) == NULL ? preflight_replaced_holder(setup) : NULL;
+    if (old_holder != NULL && !units_stop(setup, SETUP_AGENT)) {
+        return EXIT_REFUSED;
+    }
     if (!install_files(setup)) {
         return EXIT_OUTPUT;
+    }
+    if (old_holder != NULL) {
+        command_complain("warning: this host was %s and is now %s, a name that no other host may use. If baton hosts "
+                         "lists the old name, run as the admin: baton host rm %s",
+                         old_holder, setup->bundle.holder, old_holder);
     }
     int edits_code = install_report_edits(setup) ? EXIT_DONE : EXIT_REFUSED;
     if (setup->root[0] != 0) {

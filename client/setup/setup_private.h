@@ -104,6 +104,8 @@ const char *env_file_line(struct setup *setup, const char *name, const char *val
 
 bool plan_make(struct setup *setup);
 bool preflight_check(struct setup *setup);
+/* The holder that this host has used so far, if the new token is bound to another; else NULL. */
+const char *preflight_replaced_holder(struct setup *setup);
 const char *preflight_data_mark(struct setup *setup);
 bool preflight_has_data(struct setup *setup);
 /* Whether the agent rejects the existing agent.yaml. It prints why. */
@@ -135,6 +137,7 @@ int verify_notifier(struct setup *setup);
 const char *units_name(enum setup_service service);
 const char *units_property(struct setup *setup, enum setup_service service, const char *property);
 bool units_has(struct setup *setup, enum setup_service service);
+bool units_stop(struct setup *setup, enum setup_service service);
 /* Enables the unit, and starts it or applies its pending action. */
 bool units_start(struct setup *setup, enum setup_service service);
 bool units_check_active(struct setup *setup, enum setup_service service);

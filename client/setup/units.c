@@ -83,6 +83,15 @@ static bool systemctl(struct setup *setup, const char *verb, enum setup_service 
     return false;
 }
 
+bool units_stop(struct setup *setup, enum setup_service service)
+{
+    if (strcmp(units_property(setup, service, "ActiveState"), "active") != 0) {
+        return true;
+    }
+    printf("stopping %s\n", units_name(service));
+    return systemctl(setup, "stop", service);
+}
+
 bool units_start(struct setup *setup, enum setup_service service)
 {
     json_t *actions = setup_section(setup, "actions");

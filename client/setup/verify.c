@@ -223,6 +223,10 @@ static struct verdict cluster_look(struct setup *setup)
                                  setup_format(setup, "%s at %s: %s", node->name, setup_url(setup, node), probe.cause));
         }
     }
+    if (is_denied && install_find(setup, setup_token_name(setup))->state >= FILE_EDITED) {
+        return verdict_of(EXIT_DENIED,
+                          setup_format(setup, "%s. That token is from the edited file, not from the bundle", faults));
+    }
     if (is_denied) {
         return verdict_of(EXIT_DENIED, setup_format(setup,
                                                     "%s. Set up the nodes first; if they are current, this "

@@ -187,7 +187,7 @@ def test_renewal_and_rotation() -> None:
         host.run(harness.BATON, "acquire", "backup", "--ttl", "10m")
         host.client(issuer.bundle("db", holder=unique("db"), token=issuer.secrets["node"]), code=1, says="backup is running here")
         host.write("client-token", "edited\n")
-        host.client(issuer.bundle("hosts"), "--wait", "0", code=77, says="401")
+        host.client(issuer.bundle("hosts"), "--wait", "0", code=77, says="(401). That token is from the edited file")
 
 
 def test_check_notices_another_certificate() -> None:

@@ -216,6 +216,14 @@ no_job_suffered() {
         ! journals "$job_hosts" '-u baton-agent' | grep 'job ended' | grep -v -e schedule=broken -e outcome=succeeded
 }
 
+# Setup refuses while a job runs on the host.
+binds_host() {
+    on admin 'baton bundle add-host cluster web' && each "$nodes" set_up && copy n1 "$cluster/web.bundle" h2 &&
+        within 60 prints 'baton host rm h2' on h2 'baton setup web.bundle' &&
+        prints '^h2\s+stopped' on admin 'baton hosts' && on admin 'baton host rm h2' && prints '^web\s+up' on admin 'baton hosts' &&
+        ! journals h2 '-u baton-agent' | grep reason=denied
+}
+
 # ---- docs/operations/backup.md ----
 
 # The hosts have no curl, so the packaged script runs here, in their network.
@@ -255,6 +263,7 @@ step 'a token is rotated' rotates
 step 'a node is added' adds_node
 step 'no request failed, and no node or agent restarted' no_request_failed
 step 'no job was lost, killed or repeated' no_job_suffered
+step 'a running agent gets a bound token and a new name' binds_host
 step 'a backup is restored' restores
 [ "$failed" -eq 0 ] || journals "$nodes $job_hosts" '-n 15 -u "baton*"'
 halt_hosts
