@@ -161,9 +161,9 @@ bool authority_rotate(struct authority *authority)
         }
     }
     state_set(retired, secret_digest(authority, state_text(token, "secret")), json_integer(end_s));
-    json_t *next = json_incref(json_object_get(token, "next"));
+    json_t *next = json_object_get(token, "next"); /* unused after a leak, which may include it */
+    state_set(token, "secret", next != NULL && grace_s > 0 ? json_incref(next) : secret_create());
     state_set(token, "next", next != NULL ? secret_create() : NULL);
-    state_set(token, "secret", next != NULL ? next : secret_create());
     authority->advice =
         grace_s == 0 ? "Each node rejects the old secrets once it is set up."
                      : authority_format(authority, "The previous secret works until %s: finish the setups before then.",

@@ -82,10 +82,17 @@ static int setup_prepare(struct setup *setup)
     return preflight_check(setup) ? EXIT_DONE : EXIT_REFUSED;
 }
 
+/* Whether the operator has already given the agent the holder that the bundle's token is bound to. */
+static bool has_bound_holder(struct setup *setup)
+{
+    return text_is_same(preflight_own_holder(setup), setup->bundle.holder) ||
+           text_is_same(field_get(env_file_read(setup, "client.env"), "BATON_HOLDER"), setup->bundle.holder);
+}
+
 static int setup_apply(struct setup *setup)
 {
     /* A running agent would send the new token with its old holder. The check below starts it again. */
-    const char *old_holder = preflight_own_holder(setup) == NULL ? preflight_replaced_holder(setup) : NULL;
+    const char *old_holder = has_bound_holder(setup) ? NULL : preflight_replaced_holder(setup);
     if (old_holder != NULL && !units_stop(setup, SETUP_AGENT)) {
         return EXIT_REFUSED;
     }

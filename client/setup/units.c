@@ -88,7 +88,7 @@ bool units_stop(struct setup *setup, enum setup_service service)
     if (strcmp(units_property(setup, service, "ActiveState"), "active") != 0) {
         return true;
     }
-    printf("stopping %s\n", units_name(service));
+    printf("stopping %s until the bundle is installed\n", units_name(service));
     return systemctl(setup, "stop", service);
 }
 

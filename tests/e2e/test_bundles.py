@@ -139,7 +139,8 @@ def test_a_bound_token_needs_its_holder_in_an_edited_client_file() -> None:
     host.client(ca / "web.bundle", "--wait", "0", code=1, says=f"set BATON_HOLDER={holder}")
     equal(host.files(), before, "the files after the refusal")
     host.write("client.env", f"BATON_HOLDER={holder}\n", "a")
-    host.client(ca / "web.bundle", "--wait", "0", code=125, says="wrote client-token")
+    output = host.client(ca / "web.bundle", "--wait", "0", code=125, says="wrote client-token")
+    check("is now" not in output, f"the agent already has that name: {output}")
 
 
 @marks.takes(10)
@@ -193,8 +194,7 @@ def test_certificates_and_tokens_change_while_a_lock_is_held() -> None:
         baton("bundle", "add-reader", ca, "viewer")
         baton("bundle", "set-receiver", ca, "--notify-command", "logger")
         baton("bundle", "rotate", ca, "hosts", "--grace", "0")
-        baton("bundle", "rotate", ca, "nodes")  # the node already knows this secret, but not the one after it
-        change("rotate", "nodes")  # setup waits until the node accepts this token, and so has read the file
+        change("rotate", "nodes", "--grace", "0")  # setup waits until the node accepts this new token, and so has read the file
         check("logger" in (node.etc / "notify.env").read_text(), "the receiver is installed")
         web.run(harness.BATON, "list", code=77)
         host.run(harness.BATON, "list", code=77)
