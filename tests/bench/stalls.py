@@ -79,7 +79,7 @@ def expiry(rounds):
         def expired():
             return Scrape(leader).get("baton_lock_expirations_total")
 
-        first = time.monotonic() + 35 + 6 * rounds
+        first = time.monotonic() + 70 + 6 * rounds  # all must be granted 30 s before that, also on a slow machine
         ends = [first + 5 * number for number in range(rounds)]
         hold(leader, range(rounds * LOCKS), lambda i: int((ends[i // LOCKS] - time.monotonic()) * 1000) + i % 1000)
         for number, end in enumerate(ends):
