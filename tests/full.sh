@@ -23,8 +23,6 @@ steps() {
     step build unit - 'the release preset' build release
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
         tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings -test_1000_rounds
-    step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
-        tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step rounds e2e build '1,000 rounds of rolling jobs on five hosts under faults' tests/e2e/run.sh "$batond" test_1000_rounds
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step compat-all compat build "the last release's client, API and conformance tests" tests/compat/run.sh --all
@@ -40,6 +38,8 @@ steps() {
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
     step release release - 'deploy/release.sh, and each of its files in use' tests/release/downloads.sh
+    step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
+        tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
     step asan-build unit - 'the asan preset' build asan
     step tsan-unit unit tsan-build 'the fast unit tests of the modules that have threads, with ThreadSanitizer' \
@@ -70,7 +70,7 @@ steps() {
 }
 
 # A whole run overlaps the steps that mostly wait with those that only compute. The others run in the order of the table.
-WAITING='fleet rounds'
+WAITING='rounds' # not fleet: it needs a whole CPU, and misses firings beside another suite
 COMPUTING='tsan-build asan-build sim-coverage tidy-all valgrind asan-sim-fresh'
 SINGLE_CPU='planted model-fresh model-rolling' # they also only compute, but would leave the other CPUs idle
 ALONE='full-state failover sim-fresh fuzz-fresh million benchmark' # they need the memory, run for a fixed time, or measure time
