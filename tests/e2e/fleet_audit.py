@@ -87,6 +87,14 @@ class Audit:
             return -math.inf
         return edits[revision + 1].began if revision + 1 in edits else math.inf
 
+    def died_before_declaring(self, host, firing):
+        """The host added the job and was killed at once, so the service never planned this firing."""
+        edits = [edit for edit in self.journal.edits if (edit.host, edit.revision) == (host, firing.job.revision)]
+        return firing.record is None and any(
+            edit.began <= fault.began <= self.due(host, firing) and length(gaps(self.absences[host], edit.ended, firing.planned_s)) < REPORT_S
+            for edit in edits for fault in self.journal.faults if fault.host == host and fault.kind in KILLS
+        )  # fmt: skip
+
     def due(self, host, firing):
         return firing.planned_s - self.offsets[host]
 
@@ -227,6 +235,7 @@ class Audit:
         if firing.job.attempts == 1 and (record["reason"] == "previous_running" or firing.grants):
             return None  # with a single attempt, hosts wait neither for another firing nor for long for another host
         healthy = [host for host in HOSTS if host not in firing.job.failures]
-        if self.chance_s(firing, healthy or HOSTS) >= CHANCE_S:
+        hosts = [host for host in healthy or HOSTS if not self.died_before_declaring(host, firing)]
+        if self.chance_s(firing, hosts) >= CHANCE_S:
             return "it was lost although attempts remained and a host could run it"
         return None

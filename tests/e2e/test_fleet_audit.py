@@ -70,6 +70,18 @@ def test_a_host_that_has_not_loaded_the_job_cannot_take_it():
     equal([audit.could_take(host, firing, grant) for host in ("host-1", "host-2")], [True, False], "hosts whose clocks are behind")
 
 
+def test_the_first_firing_of_a_job_that_was_never_declared():
+    def verdict(loaded, kind):
+        journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
+        journal.edits = [Edit("host-0", 1, loaded - 1, loaded), *(Edit(f"host-{number}", 1, 10, 11) for number in range(1, 5))]
+        journal.faults = [Fault(kind, "host-0", -3, 60)]
+        return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(Job("job", 0, 1, {}, 1), "now", 0, 120, None, []))
+
+    equal(verdict(-3, "kill"), None, "its only host was killed as it loaded the job")
+    rejects(verdict(-10, "kill"), "attempts remained")
+    rejects(verdict(-3, "black_hole"), "attempts remained")
+
+
 def test_a_second_completed_run():
     attempts = [("host-1", 0, 60, "expired", 0), ("host-2", 60, 61, "succeeded", 0)]
     equal(problem("succeeded", *attempts, faults=away((1,), 0.2, 70)), None, "the holder was cut off")
