@@ -39,7 +39,8 @@ def take(node):
     for caller, body in re.findall(r"^fn=(.*)\n((?:.+\n)*)", text, re.MULTILINE):
         for callee, count in re.findall(r"^cfn=(.*)\ncalls=(\d+)", body, re.MULTILINE):
             calls[callee.split("@")[0]] += 0 if caller in ALLOCATORS else int(count)
-    instructions, system_calls = map(int, re.search(r"^totals: (\d+) (\d+)", text, re.MULTILINE).groups())
+    # Callgrind omits trailing zeros: the dump of an idle node has "totals: 0".
+    instructions, system_calls = map(int, re.search(r"^totals: (\d+)(?: (\d+))?", text, re.MULTILINE).groups("0"))
     system_calls -= sum(count for name, count in calls.items() if name.startswith(CLOCKS))
     return {"instructions": instructions, "system calls": system_calls, "allocations": sum(calls[name] for name in ALLOCATORS),
             "flushes": sum(calls[name] for name in FLUSHES), "ticks": calls["replica_tick"]}  # fmt: skip
