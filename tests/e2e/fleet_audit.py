@@ -98,9 +98,12 @@ class Audit:
     def due(self, host, firing):
         return firing.planned_s - self.offsets[host]
 
+    def yields_until(self, host, firing):
+        return self.due(host, firing) + min(YIELD_S, firing.window_s / 2)
+
     def chance_s(self, firing, hosts):
         """For how long one of `hosts` was up, reached the service and was within the window, while the lock was free. A grant that was
-        abandoned counts as free, unless a fault explains it."""
+        abandoned counts as free, unless a fault explains it. The time for which a failed host must yield does not count."""
         held = [
             (grant.began, grant.ended) for grant in firing.job_grants
             if grant.is_attempt or overlapping(self.absences[grant.holder], grant.began, grant.ended)
@@ -109,7 +112,9 @@ class Audit:
         for host in hosts:
             earlier, later = sorted((firing.planned_s, self.due(host, firing)))
             until = min(earlier + firing.window_s, self.has_job_until(host, firing))
-            chances += gaps(self.absences[host] + held, later, until)
+            failed = [grant for grant in firing.attempts if grant.holder == host and self.has_failed(firing, grant)]
+            yielding = [(grant.ended, self.yields_until(host, firing)) for grant in failed]
+            chances += gaps(self.absences[host] + held + yielding, later, until)
         return length(chances)
 
     # ---- the checks ----
@@ -163,7 +168,7 @@ class Audit:
     def missing_handover(self, firing):
         attempts = firing.attempts
         for number, grant in enumerate(attempts):
-            is_early = grant.began < self.due(grant.holder, firing) + min(YIELD_S, firing.window_s / 2) - 1
+            is_early = grant.began < self.yields_until(grant.holder, firing) - 1
             before = attempts[:number] if is_early else attempts[:number][-1:]
             if not any(one.holder == grant.holder and one.outcome == "failed" and self.has_failed(firing, one) for one in before):
                 continue
