@@ -82,6 +82,20 @@ def test_the_first_firing_of_a_job_that_was_never_declared():
     rejects(verdict(-3, "black_hole"), "attempts remained")
 
 
+def test_a_job_that_is_removed_while_its_failed_host_yields():
+    def verdict(removed):
+        journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
+        journal.edits, journal.faults = [Edit("host-0", 1, removed, removed + 1)], away((1, 2, 3, 4), -1, 130)
+        journal.runs["job", "now"][1] = Run("host-0", 0, 0, 0, 0.5, 1)
+        job = Job("job", 0, 3, {f"host-{number}": "false" for number in range(5)}, 0)
+        record = {"state": "failed", "reason": "exit_code", "attempts": 1, "token": 1, "holder": "host-0", "exit_code": 1}
+        grant = Grant(1, "host-0", "now", 0, 1, "failed", None, 1)
+        return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(job, "now", 0, 120, record, [grant]))
+
+    equal(verdict(7), None, "the host was still waiting for the others")
+    rejects(verdict(21), "attempts remained")
+
+
 def test_a_second_completed_run():
     attempts = [("host-1", 0, 60, "expired", 0), ("host-2", 60, 61, "succeeded", 0)]
     equal(problem("succeeded", *attempts, faults=away((1,), 0.2, 70)), None, "the holder was cut off")
