@@ -8,7 +8,8 @@ KILLS = ("kill", "power_cut")
 RECOVERY_S = 2.5  # a fault counts for this much longer, since a client backs off for about 2 s
 REPORT_S = 3  # a holder that reaches the service for so long has reported
 CHANCE_S = 5  # a host that could take a firing for so long in all has taken it
-YIELD_S = 15  # after the planned instant, or half of the window: until then a host whose attempt failed leaves the firing to others
+YIELD_S = 15  # a host whose attempt failed leaves the firing to others for so long, or for half of the remaining window
+YIELD_AGAIN_S = 2  # from its second failure on
 
 
 def merged(spans):
@@ -98,8 +99,15 @@ class Audit:
     def due(self, host, firing):
         return firing.planned_s - self.offsets[host]
 
-    def yields_until(self, host, firing):
-        return self.due(host, firing) + min(YIELD_S, firing.window_s / 2)
+    def yield_spans(self, host, firing):
+        """When the host may wait for others after its failed attempts, as docs/internals/client.md specifies."""
+        due = self.due(host, firing)
+        failures = [grant.ended for grant in firing.attempts if grant.holder == host and self.has_failed(firing, grant)]
+        spans = []
+        for failed in failures:
+            until = max(failed + (YIELD_AGAIN_S if spans else YIELD_S), due + YIELD_S)
+            spans.append((failed, min(until, (failed + due + firing.window_s) / 2)))
+        return spans
 
     def chance_s(self, firing, hosts):
         """For how long one of `hosts` was up, reached the service and was within the window, while the lock was free. A grant that was
@@ -112,9 +120,7 @@ class Audit:
         for host in hosts:
             earlier, later = sorted((firing.planned_s, self.due(host, firing)))
             until = min(earlier + firing.window_s, self.has_job_until(host, firing))
-            failed = [grant for grant in firing.attempts if grant.holder == host and self.has_failed(firing, grant)]
-            yielding = [(grant.ended, self.yields_until(host, firing)) for grant in failed]
-            chances += gaps(self.absences[host] + held + yielding, later, until)
+            chances += gaps(self.absences[host] + held + self.yield_spans(host, firing), later, until)
         return length(chances)
 
     # ---- the checks ----
@@ -168,7 +174,7 @@ class Audit:
     def missing_handover(self, firing):
         attempts = firing.attempts
         for number, grant in enumerate(attempts):
-            is_early = grant.began < self.yields_until(grant.holder, firing) - 1
+            is_early = grant.began < self.due(grant.holder, firing) + min(YIELD_S, firing.window_s / 2) - 1
             before = attempts[:number] if is_early else attempts[:number][-1:]
             if not any(one.holder == grant.holder and one.outcome == "failed" and self.has_failed(firing, one) for one in before):
                 continue

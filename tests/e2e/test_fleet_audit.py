@@ -4,7 +4,7 @@ import pathlib
 
 import harness
 import marks
-from fleet_audit import Audit
+from fleet_audit import CHANCE_S, RECOVERY_S, Audit
 from fleet_journal import Edit, Fault, Journal, Run
 from fleet_ledger import Firing, Grant
 from fleet_plan import Job, long_plan
@@ -15,10 +15,15 @@ MARKS = (marks.unsanitized,)
 JOB = Job("job", 0, 3, {"host-0": "false"}, None)
 
 
-def problem(result, *attempts, faults=(), edits=(), blocked_until=None):
-    """Of a firing at second 0 with a window of 120 s. An attempt is (host, from, until, outcome, the job's exit code)."""
+def journal_of(faults, edits):
     journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
     journal.faults, journal.edits = list(faults), list(edits)
+    return journal
+
+
+def problem(result, *attempts, job=JOB, faults=(), edits=(), blocked_until=None):
+    """Of a firing at second 0 with a window of 120 s. An attempt is (host, from, until, outcome, the job's exit code)."""
+    journal = journal_of(faults, edits)
     grants = [Grant(0, "host-4", "earlier", -1, blocked_until, "expired", None, None)] if blocked_until else []
     record = {"state": "missed", "reason": result, "attempts": 0}
     for token, (host, began, ended, outcome, code) in enumerate(attempts, 1):
@@ -28,7 +33,7 @@ def problem(result, *attempts, faults=(), edits=(), blocked_until=None):
             record |= {"state": "failed", "attempts": record["attempts"] + 1, "token": token, "holder": host, "exit_code": code}
     if result == "succeeded":
         record |= {"state": result, "reason": None}
-    return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(JOB, "now", 0, 120, record, grants))
+    return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(job, "now", 0, 120, record, grants))
 
 
 def rejects(found, words):
@@ -64,17 +69,15 @@ def test_a_missing_handover():
 def test_a_host_that_has_not_loaded_the_job_cannot_take_it():
     grant = Grant(1, "host-0", "now", 2, 3, "failed", None, 1)
     firing = Firing(Job("job", 0, 3, {}, 1), "now", 0, 120, None, [grant])
-    journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
-    journal.edits = [Edit("host-1", 1, -1, 0), Edit("host-2", 1, 3, 4)]
+    journal = journal_of([], [Edit("host-1", 1, -1, 0), Edit("host-2", 1, 3, 4)])
     audit = Audit(long_plan(1), journal, (0, -5, -5, 0, 0))
     equal([audit.could_take(host, firing, grant) for host in ("host-1", "host-2")], [True, False], "hosts whose clocks are behind")
 
 
 def test_the_first_firing_of_a_job_that_was_never_declared():
     def verdict(loaded, kind):
-        journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
-        journal.edits = [Edit("host-0", 1, loaded - 1, loaded), *(Edit(f"host-{number}", 1, 10, 11) for number in range(1, 5))]
-        journal.faults = [Fault(kind, "host-0", -3, 60)]
+        edits = [Edit("host-0", 1, loaded - 1, loaded), *(Edit(f"host-{number}", 1, 10, 11) for number in range(1, 5))]
+        journal = journal_of([Fault(kind, "host-0", -3, 60)], edits)
         return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(Job("job", 0, 1, {}, 1), "now", 0, 120, None, []))
 
     equal(verdict(-3, "kill"), None, "its only host was killed as it loaded the job")
@@ -83,17 +86,16 @@ def test_the_first_firing_of_a_job_that_was_never_declared():
 
 
 def test_a_job_that_is_removed_while_its_failed_host_yields():
-    def verdict(removed):
-        journal = Journal(pathlib.Path(harness.ROOT, unique("journal")))
-        journal.edits, journal.faults = [Edit("host-0", 1, removed, removed + 1)], away((1, 2, 3, 4), -1, 130)
-        journal.runs["job", "now"][1] = Run("host-0", 0, 0, 0, 0.5, 1)
-        job = Job("job", 0, 3, {f"host-{number}": "false" for number in range(5)}, 0)
-        record = {"state": "failed", "reason": "exit_code", "attempts": 1, "token": 1, "holder": "host-0", "exit_code": 1}
-        grant = Grant(1, "host-0", "now", 0, 1, "failed", None, 1)
-        return Audit(long_plan(1), journal, (0, 0, 0, 0, 0)).problem(Firing(job, "now", 0, 120, record, [grant]))
+    job = Job("job", 0, 3, {f"host-{number}": "false" for number in range(5)}, 0)
 
-    equal(verdict(7), None, "the host was still waiting for the others")
-    rejects(verdict(21), "attempts remained")
+    def verdict(failures, removed):
+        attempts = [("host-0", ended - 1, ended, "failed", 1) for ended in failures]
+        faults = away((1, 2, 3, 4), -1, 130) + away((0,), -5, failures[0] - 1 - RECOVERY_S)
+        return problem("exit_code", *attempts, job=job, faults=faults, edits=[Edit("host-0", 1, removed, removed + 1)])
+
+    for failures, may_retry in (([1], 16), ([40], 55), ([1, 17], 19), ([100], 110)):
+        equal(verdict(failures, may_retry + CHANCE_S - 1), None, f"failures at {failures}")
+        rejects(verdict(failures, may_retry + CHANCE_S), "attempts remained")
 
 
 def test_a_second_completed_run():
