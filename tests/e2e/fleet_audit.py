@@ -100,7 +100,8 @@ class Audit:
         return firing.planned_s - self.offsets[host]
 
     def yield_spans(self, host, firing):
-        """When the host may wait for others after its failed attempts, as docs/internals/client.md specifies."""
+        """When the host may wait for others after its failed attempts, as docs/internals/client.md specifies. This is an upper bound:
+        the wait ends early if every declarer has tried the firing, but the journal does not record declarers."""
         due = self.due(host, firing)
         failures = [grant.ended for grant in firing.attempts if grant.holder == host and self.has_failed(firing, grant)]
         spans = []
@@ -111,7 +112,7 @@ class Audit:
 
     def chance_s(self, firing, hosts):
         """For how long one of `hosts` was up, reached the service and was within the window, while the lock was free. A grant that was
-        abandoned counts as free, unless a fault explains it. The time for which a failed host must yield does not count."""
+        abandoned counts as free, unless a fault explains it. The time for which a failed host may yield does not count."""
         held = [
             (grant.began, grant.ended) for grant in firing.job_grants
             if grant.is_attempt or overlapping(self.absences[grant.holder], grant.began, grant.ended)

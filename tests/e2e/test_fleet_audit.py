@@ -49,6 +49,7 @@ def test_a_lost_firing():
     rejects(problem("exit_code", failure), "attempts remained")
     rejects(problem("exit_code", failure, faults=away((1, 2, 3), 0, 120)), "attempts remained")
     equal(problem("exit_code", failure, faults=away((1, 2, 3, 4), 0, 120)), None, "without a healthy host")
+    rejects(problem("exit_code", failure, faults=away((1, 2, 3, 4), 7, 120)), "attempts remained")  # only host-0 yields
     rejects(problem("previous_running", blocked_until=59), "attempts remained")
     deaths = [("host-1", 0, 60, "expired", None), ("host-2", 60, 120, "expired", None)]
     kills = [Fault("kill", "host-1", 0.1, 70), Fault("kill", "host-2", 60.1, 130)]
