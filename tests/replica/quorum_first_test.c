@@ -136,15 +136,25 @@ static void a_follower_that_stalls_delays_one_write_briefly(void **state)
     assert_in_range(n_late, 0, 2); /* the simulator delays some timers and messages */
 }
 
+/* The slow follower still answers within the deferral, so it depends on timing how soon the other one overtakes it. */
 static void the_faster_follower_takes_over(void **state)
 {
     (void)state;
-    struct scene scene;
-    scene_open(&scene, 3, 1);
-    (void)renew(&scene, RENEWALS, 0);
-    sim_disk_set_write_ns(busiest_follower(&scene)->sim->disk, (LIMIT_PEER_DEFER_MS - 1) * SIM_MS);
-    assert_in_range(renew(&scene, RENEWALS, 0), 0, 2 * STRAGGLERS);
-    cluster_close(&scene.cluster);
+    enum { SEEDS = 32 };
+    unsigned n_prompt = 0;
+    unsigned all_slow = 0;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct scene scene;
+        scene_open(&scene, 3, seed);
+        (void)renew(&scene, RENEWALS, 0);
+        sim_disk_set_write_ns(busiest_follower(&scene)->sim->disk, (LIMIT_PEER_DEFER_MS - 1) * SIM_MS);
+        unsigned n_slow = renew(&scene, RENEWALS, 0);
+        n_prompt += n_slow <= 2 * STRAGGLERS;
+        all_slow += n_slow;
+        cluster_close(&scene.cluster);
+    }
+    assert_in_range(n_prompt, SEEDS / 4, SEEDS);
+    assert_in_range(all_slow, 0, SEEDS * RENEWALS / 4);
 }
 
 static void both_followers_stand_in_for_a_slow_leader(void **state)
