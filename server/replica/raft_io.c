@@ -396,8 +396,10 @@ static void frame_of_small(const struct raft_message *message, struct frame *fra
     }
 }
 
-static void send_message(struct replica *replica, struct raft_message *message)
+static void send_message(struct replica *replica, const struct raft_message *original)
 {
+    struct raft_message copy = *original;
+    struct raft_message *message = &copy;
     struct member *member = member_by_id(replica, message->server_id);
     if (member == NULL || member->peer == NULL || !guards_send(&replica->guards, message)) {
         return;
@@ -427,10 +429,11 @@ static void send_message(struct replica *replica, struct raft_message *message)
         break;
     }
     campaign_sent(replica, member, message);
+    /* Only the original shows that a member lags: guard 18 cuts the entries that are in flight. */
     bool is_deferred =
-        message->type == RAFT_APPEND_ENTRIES && quorum_first_defers(replica, member, &message->append_entries);
+        message->type == RAFT_APPEND_ENTRIES && quorum_first_defers(replica, member, &original->append_entries);
     if (!(is_deferred ? peer_send_deferred(member->peer, &frame) : peer_send(member->peer, &frame))) {
-        return; /* no stream, or its queue is full: libraft sends it again */
+        guards_allow_resend(&replica->guards, member->id); /* no stream, or its queue is full */
     }
 }
 
@@ -442,8 +445,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *req, const struct ra
     }
     callback_add(replica, &(struct io_callback){.send = req, .send_done = cb});
     if (!replica->dead) {
-        struct raft_message copy = *message;
-        send_message(replica, &copy);
+        send_message(replica, message);
     }
     return 0;
 }

@@ -1,4 +1,4 @@
-/* The guards of a leader that sends snapshots: 8, 9 and 12. */
+/* The guards of a leader that sends snapshots and entries: 8, 9, 12 and 18. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -273,6 +273,58 @@ static void guard_12_snapshot_does_not_wait_in_vain(void **state)
     rig_close(&rig);
 }
 
+/* ---- 18 ---- */
+
+/* Commits five entries, one per heartbeat, while follower 2 is silent. Returns how many entries were sent to it. */
+static unsigned send_to_silent_follower(struct rig *leader, unsigned off)
+{
+    rig_open(leader, 1, off);
+    rig_found(leader, "vvv");
+    rig_start(leader);
+    rig_elect(leader);
+    for (unsigned i = 0; i < 5; i++) {
+        commit_one(leader);
+        rig_tick(leader, 60);
+    }
+    unsigned sent = 0;
+    for (unsigned i = 0; i < leader->n_letters; i++) {
+        const struct rig_letter *letter = &leader->letters[i];
+        if (letter->to == 2 && letter->message.type == RAFT_APPEND_ENTRIES) {
+            sent += letter->message.append_entries.n_entries;
+        }
+    }
+    return sent;
+}
+
+static void guard_18_each_entry_is_sent_once(void **state)
+{
+    (void)state;
+    struct rig leader;
+    assert_int_equal(send_to_silent_follower(&leader, 0), 5);
+    rig_close(&leader);
+    assert_true(send_to_silent_follower(&leader, RIG_OFF(18)) >= 1 + 2 + 3 + 4 + 5);
+    rig_close(&leader);
+}
+
+static void guard_18_lost_entries_are_sent_again(void **state)
+{
+    (void)state;
+    struct rig leader;
+    struct rig follower;
+    (void)send_to_silent_follower(&leader, 0);
+    rig_drop(&leader, 2);
+    rig_open(&follower, 2, 0);
+    rig_found(&follower, "vvv");
+    rig_start(&follower);
+    for (unsigned heartbeat = 0; heartbeat < 2; heartbeat++) {
+        rig_tick(&leader, 60);
+        rig_converse(&leader, &follower);
+    }
+    assert_int_equal(follower.raft.last_applied, raft_last_index(&leader.raft));
+    rig_close(&leader);
+    rig_close(&follower);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -284,6 +336,8 @@ int main(void)
         cmocka_unit_test(guard_12_snapshot_waits_for_a_transfer),
         cmocka_unit_test(guard_12_snapshot_waits_for_a_member_that_needs_the_entries),
         cmocka_unit_test(guard_12_snapshot_does_not_wait_in_vain),
+        cmocka_unit_test(guard_18_each_entry_is_sent_once),
+        cmocka_unit_test(guard_18_lost_entries_are_sent_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -191,7 +191,7 @@ static void guard_02_another_term_at_the_snapshot_ends_the_process(void **state)
 /* Leader 1 and follower 2, which together are a quorum; voter 3 hears nothing. */
 static void open_pair(struct rig *leader, struct rig *follower, unsigned off)
 {
-    rig_open(leader, 1, 0);
+    rig_open(leader, 1, RIG_OFF(18)); /* so that a heartbeat repeats lost entries in one message */
     rig_found(leader, "vvv");
     rig_start(leader);
     rig_open(follower, 2, off);

@@ -507,6 +507,9 @@ static void receive_by_type(struct guards *guards, struct raft_message *message)
         }
         break;
     case RAFT_APPEND_ENTRIES_RESULT:
+        if (message->append_entries_result.rejected > 0) {
+            guards_allow_resend(guards, message->server_id);
+        }
         guard_08_storm(guards, message->server_id, &message->append_entries_result);
         break;
     case RAFT_TIMEOUT_NOW:
@@ -556,9 +559,46 @@ static void guard_10_pre_vote_term(const struct guards *guards, struct raft_requ
     }
 }
 
+/* libraft probes a peer that was silent for one tick, and each probe repeats the unacknowledged entries. Without those that
+ * were already sent, the message is what pipelining would send: a peer that lacks them rejects it. */
+static void guard_18_resend(struct guards *guards, raft_id id, struct raft_append_entries *append)
+{
+    const struct raft_server *server = guards_server(guards->raft, id);
+    if (!guard_on(guards, 18) || server == NULL) {
+        return;
+    }
+    size_t position = (size_t)(server - guards->raft->configuration.servers);
+    CHECK(position < LIMIT_MEMBERS);
+    struct guards_sent *sent = &guards->sent[position];
+    if (sent->id != id || sent->term != append->term) {
+        *sent = (struct guards_sent){.id = id, .term = append->term};
+    }
+    while (append->n_entries > 0 && append->prev_log_index < sent->index) {
+        append->prev_log_index++;
+        append->prev_log_term = append->entries->term;
+        append->entries++;
+        append->n_entries--;
+    }
+    if (append->n_entries > 0) {
+        sent->index = append->prev_log_index + append->n_entries;
+    }
+}
+
+void guards_allow_resend(struct guards *guards, raft_id id)
+{
+    for (unsigned i = 0; i < LIMIT_MEMBERS; i++) {
+        if (guards->sent[i].id == id) {
+            guards->sent[i].index = 0;
+        }
+    }
+}
+
 bool guards_send(struct guards *guards, struct raft_message *message)
 {
     switch (message->type) {
+    case RAFT_APPEND_ENTRIES:
+        guard_18_resend(guards, message->server_id, &message->append_entries);
+        return true;
     case RAFT_INSTALL_SNAPSHOT:
         return guard_09_snapshot_term(guards, message);
     case RAFT_REQUEST_VOTE_RESULT:

@@ -14,6 +14,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/limits.h"
+
 struct guards_world {
     /* Hands a message to libraft (its recv callback), which takes the payload. */
     void (*deliver)(void *arg, struct raft_message *message);
@@ -28,6 +30,13 @@ struct guards_world {
 
 #define GUARD_AFTER_TRANSFER_MS 1000u
 #define GUARD_LOG_BYTES         (256ull * 1024u * 1024u) /* past it guard 12 lets a snapshot be taken all the same */
+
+/* Guard 18: the last entry that was sent to a member in this term; 0 after guards_allow_resend. */
+struct guards_sent {
+    raft_id id;
+    raft_term term;
+    raft_index index;
+};
 
 struct guards {
     struct raft *raft;
@@ -45,6 +54,7 @@ struct guards {
     raft_index leader_commit;  /* of the last AppendEntries of a current term */
     raft_index snapshot_index; /* guard 9: of the last snapshot that snapshot_get gave */
     raft_term snapshot_term;
+    struct guards_sent sent[LIMIT_MEMBERS]; /* by position in the configuration */
 };
 
 void guards_init(struct guards *guards, struct raft *raft, const struct guards_world *world, void *arg);
@@ -61,6 +71,8 @@ bool guards_stream_ended(struct guards *guards, raft_id id);
 
 /* ---- sending ---- may change `message` (a copy of libraft's). False: drop it. */
 bool guards_send(struct guards *guards, struct raft_message *message);
+/* Guard 18: a message to `id` was lost or rejected, so its unacknowledged entries may be sent again. */
+void guards_allow_resend(struct guards *guards, raft_id id);
 
 /* ---- around the state machine ---- */
 /* Guards 11 and 12: NULL when a snapshot may be taken now, else the reason why not. */
