@@ -285,6 +285,23 @@ def test_memory_is_flat_under_floods_of_long_entries():
     return flood_with_long_entries(5)
 
 
+def send_wave(cluster, crowd, requests):
+    """Has all requests in flight at once, waits until every node has applied them, and counts the statuses. Peak memory depends on the
+    requests in flight and on the followers' backlog, so rounds are comparable only if the scheduler decides neither."""
+    leader, followers = cluster.leader(), cluster.followers()
+    before = crowd.statuses.copy()
+    for node in followers:
+        node.signal(signal.SIGSTOP)
+    crowd.send(requests)
+    wait_proposed(leader, len(requests))
+    for node in followers:
+        node.signal(signal.SIGCONT)
+    crowd.read_until(lambda: crowd.answers() == before.total() + len(requests), "each is answered")
+    applied = leader.health()["applied_index"]
+    wait_for(lambda: all(node.health()["applied_index"] >= applied for node in followers), "the followers have caught up", nodes=followers)
+    return dict(crowd.statuses - before)
+
+
 def flood_with_long_entries(rounds):
     """The longest operations, thousands at once: what goes to a follower is in entries of at most 512 KiB. Behind each
     flood small entries push its own out of the log, which is in memory, too."""
@@ -312,7 +329,8 @@ def flood_with_long_entries(rounds):
                 equal(crowd.ask(requests), {201: size}, "the first time")
                 flat = Flat(leader, 8 * MIB)
                 for number in range(rounds):
-                    equal(crowd.ask(requests * 10), {201: 10 * size}, "repeats, which unlike refusals go through the log")
+                    for _ in range(10):
+                        equal(send_wave(cluster, crowd, requests), {201: size}, "repeats, which unlike refusals go through the log")
                     small = LIMIT["SNAPSHOT_TRAILING"] + 100
                     if rounds > 1:
                         with Crowd(leader.http_port, 1) as single:
