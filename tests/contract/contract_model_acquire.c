@@ -379,14 +379,16 @@ static void note_occurrence(struct contract_model *model, const struct contract_
     }
 }
 
-static void take_from_range(struct contract_schedule *schedule, struct contract_firing *range,
-                            const struct contract_facts *facts)
+static void take_from_range(const struct contract_model *model, struct contract_schedule *schedule,
+                            struct contract_firing *range, const struct contract_facts *facts)
 {
     struct contract_firing rest = *range;
     model_ledger_remove(schedule, range);
-    if (facts->instant_s == rest.planned_s && facts->previous_s >= rest.first_s) {
+    bool may_shrink = model->rules < 5 || !schedule->timetable.has_changed ||
+                      rest.first_s * 1000 > schedule->timetable.changed_wall_ms;
+    if (may_shrink && facts->instant_s == rest.planned_s && facts->previous_s >= rest.first_s) {
         rest.planned_s = facts->previous_s;
-    } else if (facts->instant_s == rest.first_s && facts->next_s <= rest.planned_s) {
+    } else if (may_shrink && facts->instant_s == rest.first_s && facts->next_s <= rest.planned_s) {
         rest.first_s = facts->next_s;
     }
     bool is_range = model_firing_is_range(&rest);
@@ -412,7 +414,7 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
         if (range != NULL) {
             firing.state = "missed";
             firing.reason = range->reason;
-            take_from_range(schedule, range, facts);
+            take_from_range(model, schedule, range, facts);
         } else if (twin != NULL && !model_firing_is_granted(twin)) {
             firing.state = twin->state;
             firing.reason = twin->reason;

@@ -38,7 +38,7 @@ static void a_range_shrinks_to_a_single_miss(void **state)
     fixture_close(&f);
 }
 
-/* The neighbors of an instant are then those of the new timetable, and may lie outside the range. */
+/* The neighbors of an instant are then those of the new timetable, and may lie outside the range or skip a miss in it. */
 static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
 {
     (void)state;
@@ -54,6 +54,12 @@ static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
     declare(&f, (struct timetable_definition){.every_ms = HOUR_MS});
     firings_run(&f, 0, RUN_SUCCEEDED);
     expect_ledger(&f, "0..120 missed nobody_asked x2, 0 succeeded");
+    fixture_close(&f);
+
+    open_with_range(&f, 120);
+    declare(&f, (struct timetable_definition){.every_ms = 2 * MINUTE_MS});
+    firings_run(&f, 120, RUN_SUCCEEDED);
+    expect_ledger(&f, "120 succeeded, 0..120 missed nobody_asked x2");
     fixture_close(&f);
 }
 

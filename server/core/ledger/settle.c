@@ -324,14 +324,15 @@ static bool record_of(const struct lock_table *table, const struct firing_reques
 }
 
 /* A new record continues the range or the twin that has stood for its firing so far. */
-static void take_over(struct schedule_draft *draft, const struct firing_request *request, struct firing_image *record)
+static void take_over(struct lock_table *table, const struct firing_request *request, struct firing_image *record)
 {
+    struct schedule_draft *draft = &table->draft;
     size_t range = ledger_find_range(draft, record->planned_s);
     size_t twin = find_twin(draft, request->key, request->facts);
     if (range != LEDGER_NONE) {
         record->state = FIRING_MISSED;
         record->reason = draft->firings[range].reason;
-        ledger_split(draft, range, request->facts);
+        ledger_split(draft, range, request->facts, table->numbers.rules_version);
     } else if (twin != LEDGER_NONE) { /* a granted one would have been asked for instead */
         record->state = draft->firings[twin].state;
         record->reason = draft->firings[twin].reason;
@@ -350,7 +351,7 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
     struct firing_image record;
     if (position == LEDGER_NONE && record_of(table, request, &record)) {
         if (!record.is_unplanned) {
-            take_over(draft, request, &record);
+            take_over(table, request, &record);
         }
         position = ledger_insert(draft, &record);
     }

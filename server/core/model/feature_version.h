@@ -40,6 +40,8 @@
 #define RULES_VERSION_OVERLAP            5u
 /* … and since when future instants are judged by the last agreed time. */
 #define RULES_VERSION_ESTIMATED_WALL     5u
+/* A range of misses that began under an earlier timetable keeps its ends when one of its firings runs. */
+#define RULES_VERSION_KEPT_RANGES        5u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "core/model/feature_version.h"
+
 int64_t ledger_due_s(const struct schedule_image *image)
 {
     int64_t due_s = image->timetable.next_s;
@@ -154,16 +156,20 @@ void ledger_collapse(struct schedule_draft *draft, size_t position)
     }
 }
 
-void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts)
+void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts, uint32_t rules)
 {
     struct firing_image range = draft->firings[position];
     ledger_remove(draft, position);
     if (--range.count == 0) {
         return;
     }
-    if (facts->instant_s == range.planned_s && facts->previous_s >= range.first_s) {
+    /* The neighbors in `facts` are those of the current timetable, and could skip misses of an earlier one. */
+    const struct timetable_image *timetable = &draft->image.timetable;
+    bool keeps_ends = rules >= RULES_VERSION_KEPT_RANGES && timetable->has_changed &&
+                      range.first_s * 1000 <= timetable->changed_wall_ms;
+    if (!keeps_ends && facts->instant_s == range.planned_s && facts->previous_s >= range.first_s) {
         range.planned_s = facts->previous_s;
-    } else if (facts->instant_s == range.first_s && facts->next_s <= range.planned_s) {
+    } else if (!keeps_ends && facts->instant_s == range.first_s && facts->next_s <= range.planned_s) {
         range.first_s = facts->next_s;
     }
     range.count = firing_is_range(&range) ? range.count : 1;

@@ -71,7 +71,7 @@ void ledger_remove(struct schedule_draft *draft, size_t position);
 /* Merges the row of equal misses around a record, if it is too long. Misses from the cursor on are left alone. */
 void ledger_collapse(struct schedule_draft *draft, size_t position);
 /* Takes the instant of `facts` out of the range at `position`. */
-void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts);
+void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts, uint32_t rules);
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft);
 void ledger_trim(struct schedule_draft *draft, struct ledger_size most);
