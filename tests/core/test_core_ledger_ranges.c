@@ -14,10 +14,9 @@ static void declare(struct fixture *f, struct timetable_definition given)
 }
 
 /* The leader reports the firings from 0 to `last_s` as a gap. */
-static void open_with_range(struct fixture *f, int64_t last_s)
+static void miss_until(struct fixture *f, int64_t last_s)
 {
     int64_t instants_s[LIMIT_TICK_INSTANTS];
-    firings_open_with(f, MINUTELY);
     firings_at(f, last_s + 50);
     struct command command = firings_tick_command(f, instants_s);
     command.tick.n_instants = 0;
@@ -31,7 +30,9 @@ static void a_range_shrinks_to_a_single_miss(void **state)
 {
     (void)state;
     struct fixture f;
-    open_with_range(&f, 60);
+    firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS});
+    declare(&f, MINUTELY); /* a change before the range does not matter */
+    miss_until(&f, 60);
     expect_ledger(&f, "0..60 missed nobody_asked x2");
     firings_run(&f, 0, RUN_SUCCEEDED);
     expect_ledger(&f, "60 missed nobody_asked, 0 succeeded");
@@ -42,24 +43,33 @@ static void a_range_shrinks_to_a_single_miss(void **state)
 static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
 {
     (void)state;
+    static const struct {
+        uint32_t rules;
+        uint64_t every_minutes;
+        int64_t run_s;
+        const char *ledger;
+    } cases[] = {
+        {5, 2, 240, "240 succeeded, 0..240 missed nobody_asked x4"},
+        {5, 2, 0, "0..240 missed nobody_asked x4, 0 succeeded"},
+        {4, 60, 0, "0..240 missed nobody_asked x4, 0 succeeded"},
+        {4, 2, 240, "240 succeeded, 0..120 missed nobody_asked x4"}, /* wrong, but old logs must replay unchanged */
+    };
     struct fixture f;
-    open_with_range(&f, 240);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        firings_open_under(&f, cases[i].rules, MINUTELY);
+        miss_until(&f, 240);
+        declare(&f, (struct timetable_definition){.every_ms = cases[i].every_minutes * MINUTE_MS});
+        firings_run(&f, cases[i].run_s, RUN_SUCCEEDED);
+        expect_ledger(&f, cases[i].ledger);
+        fixture_close(&f);
+    }
+
+    firings_open_under(&f, 4, MINUTELY);
+    miss_until(&f, 240);
     firings_run(&f, 0, RUN_SUCCEEDED);
     declare(&f, (struct timetable_definition){.every_ms = 4 * MINUTE_MS});
     firings_run(&f, 240, RUN_SUCCEEDED);
     expect_ledger(&f, "240 succeeded, 60..240 missed nobody_asked x3, 0 succeeded");
-    fixture_close(&f);
-
-    open_with_range(&f, 120);
-    declare(&f, (struct timetable_definition){.every_ms = HOUR_MS});
-    firings_run(&f, 0, RUN_SUCCEEDED);
-    expect_ledger(&f, "0..120 missed nobody_asked x2, 0 succeeded");
-    fixture_close(&f);
-
-    open_with_range(&f, 120);
-    declare(&f, (struct timetable_definition){.every_ms = 2 * MINUTE_MS});
-    firings_run(&f, 120, RUN_SUCCEEDED);
-    expect_ledger(&f, "120 succeeded, 0..120 missed nobody_asked x2");
     fixture_close(&f);
 }
 
