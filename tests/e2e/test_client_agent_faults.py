@@ -31,7 +31,7 @@ def declare(schedule, holder):
 # ---- a broken host ----
 
 
-def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_after_a_restart():
+def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_after_a_restart_and_a_reload():
     schedule = fresh()
     declare(schedule, "node-b")
     jobs = [nightly(schedule, ONLY_ON_B, attempts=3)]
@@ -40,12 +40,14 @@ def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_
         wait_for(lambda: len(timetable(schedule)["declarers"]) == 2, "both have declared")
         name = nodes()[0].request("POST", f"/schedules/{schedule}/trigger", {}).json["occurrence"]
         broken.wait_log("exit_code=127")
-        for restarts in (False, True):
-            if restarts:
+        for event in ("failure", "restart", "reload"):
+            if event == "restart":
                 stop(broken)
                 broken.start()
+            elif event == "reload":
+                reload(broken, [*jobs, nightly(fresh(), "true")])
             asked = proxy.requests.count(b"/runs ")
-            wait_for(lambda asked=asked: proxy.requests.count(b"/runs ") >= asked + 3, "it waits for its peer")
+            wait_for(lambda asked=asked: proxy.requests.count(b"/runs ") >= asked + 3, f"it waits for its peer after the {event}")
         healthy = Agent(jobs, holder="node-b", at=f"{YEAR}-03-01 02:00:00")
         wait_state(schedule, "succeeded", name)
         stop(broken, healthy)
