@@ -29,7 +29,7 @@ def problem(result, *attempts, job=JOB, faults=(), edits=(), blocked_until=None)
     for token, (host, began, ended, outcome, code) in enumerate(attempts, 1):
         grants.append(Grant(token, host, "now", began, ended, outcome, None, None if outcome == "expired" else code))
         if outcome != "abandoned":
-            journal.runs["job", "now"][token] = Run(host, began, 0, 0, None if code is None else began + 0.5, code)
+            journal.runs["job", "now"][token] = Run(host, began + 0.2, 0, 0, None if code is None else began + 0.5, code)
             record |= {"state": "failed", "attempts": record["attempts"] + 1, "token": token, "holder": host, "exit_code": code}
     if result == "succeeded":
         record |= {"state": result, "reason": None}
@@ -63,8 +63,9 @@ def test_a_missing_handover():
     equal(problem("succeeded", *attempts, faults=away((1, 2, 3, 4), 10, 30)), None, "the others were cut off")
     restart, outage = Fault("power_cut", "host-0", 21.1, 21.9), Fault("quorum", None, 22.1, 22.9)
     equal(problem("succeeded", *attempts, faults=[restart, outage]), None, "a new agent could not read its earlier runs")
-    for fault in (restart, outage):
-        rejects(problem("succeeded", *attempts, faults=[fault]), "healthy one was up")
+    after_the_start = Fault("quorum", None, 22.3, 22.9)
+    for faults in ([restart], [outage], [restart, after_the_start]):
+        rejects(problem("succeeded", *attempts, faults=faults), "healthy one was up")
 
 
 def test_a_host_that_has_not_loaded_the_job_cannot_take_it():
