@@ -2,13 +2,13 @@
 
 import os
 import random
-import subprocess
 import time
 
 import marks
 import test_partitions
 from harness import check
 from nemesis import Nemesis
+from test_bounds import bytes_on_disk
 from test_metrics import Scrape
 from test_partitions import Switched
 from test_scenarios import SEED
@@ -24,7 +24,7 @@ SLACK = {"memory": 16 * MIB, "descriptors": 16, "disk": 64 * MIB}
 def needs(node):
     """Of a node that was never started again."""
     scrape = Scrape(node)
-    disk = subprocess.run(["du", "-sB1", node.directory], capture_output=True, text=True, check=True).stdout.split()[0]
+    disk, _ = bytes_on_disk(node.directory)
     named = {"memory": scrape.get("process_resident_memory_bytes"), "descriptors": scrape.get("process_open_fds"), "disk": disk}
     return {name: int(value) for name, value in named.items()}
 

@@ -40,13 +40,13 @@ def test_the_log_behind_a_snapshot_is_bounded_in_bytes():
             big_entries(node, 75)
             wait_for(lambda: snapshots_taken(node) > taken, "a snapshot", nodes=[node])  # noqa: B023
         segment, trailing = LIMIT["SEGMENT_BYTES"], LIMIT["SNAPSHOT_TRAILING_BYTES"]
-        on_disk = sum(entry.stat().st_size for entry in os.scandir(os.path.join(node.directory, "log")))
         in_memory = resident(node) - idle
+        equal(node.stop(), 0, "exit code")
+        on_disk = sum(entry.stat().st_size for entry in os.scandir(os.path.join(node.directory, "log")))
         note = f"{on_disk // MIB} MiB of log on disk, {in_memory // MIB} MiB more in memory"
         # Besides the trailing log: the entries of up to two rounds, partly used segments at both ends, and the next one.
         check(on_disk <= trailing + 6 * segment, note)
         check(in_memory <= trailing + 4 * segment, note)
-        equal(node.stop(), 0, "exit code")
         return note
     finally:
         node.kill()

@@ -48,10 +48,10 @@ def test_a_wiped_directory_is_noticed_while_the_others_run():
 def test_a_directory_of_another_node_is_refused():
     with Cluster() as cluster:
         cluster.start()
-        n2 = cluster["n2"]
-        equal(n2.stop(), 0, "n2 stops")
+        n1, n2 = cluster["n1"], cluster["n2"]
+        equal((n1.stop(), n2.stop()), (0, 0), "exit codes")
         shutil.rmtree(n2.directory)
-        shutil.copytree(cluster["n1"].directory, n2.directory)
+        shutil.copytree(n1.directory, n2.directory)
         before = sorted(os.listdir(n2.directory))
         n2.start()
         equal(n2.wait_exit(), 65, "exit code")
