@@ -7,6 +7,8 @@ from fleet_plan import HOSTS
 KILLS = ("kill", "power_cut")
 RECOVERY_S = 2.5  # a fault counts for this much longer, since a client backs off for about 2 s
 REPORT_S = 3  # a holder that reaches the service for so long has reported
+EXIT_S = 0.02  # from a job's last line to its exit, including the journal's 10 ms resolution
+STOP_S = 1  # from an agent's SIGTERM to its jobs' stop signal
 CHANCE_S = 5  # a host that could take a firing for so long in all has taken it
 YIELD_S = 15  # a host whose attempt failed leaves the firing to others for so long, or for half of the remaining window
 YIELD_AGAIN_S = 2  # from its second failure on
@@ -71,10 +73,15 @@ class Audit:
         absences = overlapping(self.absences[grant.holder], grant.began, grant.ended)
         return bool(self.faults_during(grant, KILLS)) or any(ended - began >= self.plan.ttl_s / 3 for began, ended in absences)
 
+    def was_stopped_while_exiting(self, grant, run):
+        """The stop coincided with the job's last line. The exit code is 0 if the job exited between the guard's check and its signal."""
+        restarts = self.faults_during(grant, ("restart",))
+        return grant.outcome == "failed" and any(grant.exit_code != 0 or -EXIT_S < run.ended - fault.began < STOP_S for fault in restarts)
+
     def could_not_report(self, grant, run, until):
         """Between the end of its job and `until`, the holder was dead, paused or cut off."""
-        if grant.outcome == "failed" and grant.exit_code != 0 and self.faults_during(grant, ("restart",)):
-            return True  # the stop came between the job's last line and its exit
+        if self.was_stopped_while_exiting(grant, run):
+            return True
         until = min([until, *(fault.began for fault in self.faults_during(grant, KILLS))])
         return self.was_lost(grant) and length(gaps(self.absences[grant.holder], run.ended, until)) < REPORT_S
 

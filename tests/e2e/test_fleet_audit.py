@@ -108,6 +108,20 @@ def test_a_second_completed_run():
     rejects(problem("succeeded", *attempts, faults=[Fault("kill", "host-1", 10, 12)]), "could report")
 
 
+def test_a_run_that_completes_as_its_agent_stops():
+    def verdicts(stop_began):
+        stopped, faults = ("host-1", 0, 1, "failed", 0), [Fault("restart", "host-1", stop_began, 2)]
+        return [
+            problem("interrupted", stopped, job=Job("job", 0, 1, {}, None), faults=faults),
+            problem("succeeded", stopped, ("host-2", 1, 2, "succeeded", 0), faults=faults),
+        ]
+
+    equal(verdicts(0.46), [None, None], "the stop began 40 ms before the job's last line")
+    after_the_exit, ignored_stop = verdicts(0.53), verdicts(-0.6)
+    for found in after_the_exit + ignored_stop:
+        rejects(found, "could report")
+
+
 def test_an_untrue_record():
     outage = [Fault("quorum", None, -1, 130)]
     equal(problem("service_down", faults=outage), None, "an outage")
