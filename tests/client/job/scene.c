@@ -124,10 +124,11 @@ static int state_of(pid_t pid)
     return end == NULL ? 'X' : end[2];
 }
 
+/* With all its threads. ThreadSanitizer adds one, which can keep the files of a zombie open. */
 void scene_wait_dead(pid_t pid)
 {
     uint64_t until = scene_now_ms() + PATIENCE_MS;
-    while (strchr("ZX", state_of(pid)) == NULL) {
+    while (tree_group_of(pid) != 0) {
         assert_true(scene_now_ms() < until);
     }
 }
