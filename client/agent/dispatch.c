@@ -23,7 +23,10 @@ static void handle_reply(struct agent *agent, struct pending *pending)
     const struct decline decline = pending->firing.decline;
     const struct firing_response response = request_read(pending);
     const struct firing_decision decision = firing_decide(&pending->firing, &response, &agent->now);
-    if (response.event == FIRING_GRANTED && !slots_admit(agent, pending)) {
+    if (response.event == FIRING_GRANTED && job_state_would_overtake(pending, &agent->now)) {
+        record_event(agent, pending, FIRING_OUT_OF_TURN);
+        pending->is_outdated = true;
+    } else if (response.event == FIRING_GRANTED && !slots_admit(agent, pending)) {
         pending->is_outdated = true;
     }
     if (response.event == FIRING_GRANTED && !child_start(agent, pending)) {

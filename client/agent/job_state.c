@@ -299,6 +299,27 @@ static bool has_own_obstacle(const struct pending *pending)
     return pending->was_refused && pending->refusal.is_conditional;
 }
 
+static bool is_in_backlog(const struct pending *pending)
+{
+    return pending->firing.rules.has_window && !pending->is_trigger && is_waiting(pending) &&
+           !has_own_obstacle(pending);
+}
+
+static bool holds_up_newer(const struct pending *pending, const struct moment *now)
+{
+    return is_in_backlog(pending) && pending->firing.is_blocked && firing_left_ms(&pending->firing, now->wall_ms) > 0;
+}
+
+bool job_state_would_overtake(const struct pending *pending, const struct moment *now)
+{
+    for (const struct pending *older = pending->job_state->pendings; older != pending; older = older->next) {
+        if (holds_up_newer(older, now)) {
+            return is_in_backlog(pending);
+        }
+    }
+    return false;
+}
+
 /* A newer firing still asks once, so that the ledger has its reason. The oldest then asks with it, and before it. */
 void job_state_order(struct job_state *job_state, const struct moment *now)
 {
@@ -306,13 +327,12 @@ void job_state_order(struct job_state *job_state, const struct moment *now)
     struct firing *oldest = NULL;
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         struct firing *firing = &pending->firing;
-        bool is_backlog =
-            firing->rules.has_window && !pending->is_trigger && is_waiting(pending) && !has_own_obstacle(pending);
+        bool is_backlog = is_in_backlog(pending);
         firing->is_held = pending->is_catch_up || (is_backlog && oldest != NULL && firing->is_blocked);
         if (is_backlog && oldest != NULL && !firing->has_asked && !firing->is_held && firing->ask_ms <= now->boot_ms) {
             oldest->ask_ms = 0;
         }
-        if (is_backlog && oldest == NULL && firing->is_blocked && firing_left_ms(firing, now->wall_ms) > 0) {
+        if (oldest == NULL && holds_up_newer(pending, now)) {
             oldest = firing;
         }
     }

@@ -85,6 +85,9 @@ bool job_state_advance(struct job_state *job_state, const struct moment *now, st
 /* Sets which pending firings are cancelled or held. Of several that are blocked, as by a freeze, only the oldest asks again. */
 void job_state_order(struct job_state *job_state, const struct moment *now);
 
+/* An older firing is still blocked. A newer one's first request does not queue, so it can find the lock free between two runs. */
+bool job_state_would_overtake(const struct pending *pending, const struct moment *now);
+
 /* How long the pending firings may still keep their edited line in force; 0: no longer. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 

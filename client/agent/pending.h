@@ -66,7 +66,7 @@ struct pending {
     struct config *config; /* retained; NULL: there is no key */
     const struct config_job *job;
     struct ttl ttl;
-    bool is_outdated; /* an edit has changed that request or its check, or its limit has filled up */
+    bool is_outdated; /* an edit has changed that request or its check, its limit has filled up, or it is out of turn */
     bool is_asking;   /* the link has `request` */
     struct link_request request;
 

@@ -415,6 +415,9 @@ static void handle_event(struct step *step, const struct firing_response *respon
     case FIRING_DECLINED:
         handle_check(step, response);
         return;
+    case FIRING_OUT_OF_TURN:
+        firing->is_blocked = true;
+        return;
     case FIRING_HANDED_BACK:
         reset_standby(firing);
         firing->is_settled = !step->rules->stands_by;

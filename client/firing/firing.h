@@ -104,6 +104,7 @@ enum firing_event {
     FIRING_NO_PEER,
     FIRING_CHECK_PASSED,
     FIRING_DECLINED,    /* `decline`; any grant was given back */
+    FIRING_OUT_OF_TURN, /* an older firing goes first, so the grant will be given back */
     FIRING_HANDED_BACK, /* the lock is given back, and this host may ask again at once */
     FIRING_ERROR,       /* on this host, such as a process that was killed or could not be started */
     FIRING_FINISHED,    /* this host has nothing more to do */

@@ -72,6 +72,8 @@ class Balancer:
         self.url = f"http://{host}:{self.port}"
         self.connections = 0
         self.requests = bytearray()  # everything that clients sent
+        self.delayed: bytes | None = None  # data that contains this waits for `delay_ended`
+        self.delay_ended = threading.Event()
         self.route(ports)
         threading.Thread(target=self._accept, daemon=True).start()
 
@@ -79,6 +81,7 @@ class Balancer:
         return self
 
     def __exit__(self, *_: object) -> None:
+        self.delay_ended.set()
         self.listener.shutdown(socket.SHUT_RDWR)
         self.listener.close()
 
@@ -100,11 +103,12 @@ class Balancer:
             self._copy(client, node, self.requests)
             back.join()
 
-    @staticmethod
-    def _copy(source: socket.socket, sink: socket.socket, record: bytearray) -> None:
+    def _copy(self, source: socket.socket, sink: socket.socket, record: bytearray) -> None:
         with contextlib.suppress(OSError):
             while part := source.recv(65536):
                 record += part
+                if self.delayed is not None and self.delayed in part:
+                    self.delay_ended.wait()
                 sink.sendall(part)
         for end in (source, sink):
             with contextlib.suppress(OSError):

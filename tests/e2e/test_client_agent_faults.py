@@ -148,6 +148,23 @@ def test_a_backlog_runs_oldest_first_after_a_restart():
     check_backlog_order(restarts=True)
 
 
+@marks.takes(5)
+def test_a_new_firing_that_finds_the_lock_free_does_not_overtake_the_backlog():
+    schedule = fresh()
+    token = nodes()[0].acquire(schedule).json["token"]
+    with Balancer([nodes()[0].http_port]) as proxy:
+        proxy.delayed = b'"wait_ms"'
+        agent = Agent([job(schedule, every="1s", window="10m", ttl="30s")], endpoints=[proxy.url])
+        wait_for(lambda: proxy.delayed in proxy.requests, "the oldest firing tries to queue")
+        equal(nodes()[0].release(schedule, token).status, 200, "the release")
+        wait_for(lambda: len(nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"]) > 1, "a newer firing gets the lock")
+        proxy.delay_ended.set()
+        wait_for(lambda: len(runs_of(schedule)) > 4, "the backlog runs", 60)
+        order = [datetime.datetime.fromisoformat(run["occurrence"]).timestamp() for run in runs_of(schedule) if run["occurrence"]]
+        stop(agent)
+    equal([planned - order[0] for planned in order], list(range(len(order))), "the planned seconds of the runs")
+
+
 @marks.takes(10)
 def test_nothing_is_requested_after_its_window():
     """One call would otherwise go on for its whole timeout."""
