@@ -430,6 +430,30 @@ static void a_stop_keeps_the_holder_of_an_attempt_whose_run_is_forgotten(void **
     fixture_close(&f);
 }
 
+static void the_late_success_of_a_forgotten_run_counts_for_its_job(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct policy_view view;
+    firings_open(&f);
+    expect_code(fixture_put(&f, "compact", policy_default()), OUTCOME_DONE);
+    struct command command = member_ask("h1");
+    command.acquire.occurrence = slice_of("first");
+    expect_code(apply(&f, command), OUTCOME_DONE);
+    uint64_t token = f.outcome.grant.token;
+    for (unsigned i = 0; i <= LIMIT_RUNS_PER_SCHEDULE; i++) {
+        f.now_ms += MINUTE_MS;
+        expect_code(apply(&f, member_ask("h1")), OUTCOME_DONE);
+    }
+    static struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS];
+    size_t n_runs = lock_table_runs(f.table, slice_of("compact@h1"), sizeof runs / sizeof runs[0], runs);
+    assert_true(n_runs > 0 && runs[n_runs - 1].token > token);
+    expect_code(fixture_release(&f, "compact@h1", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
+    assert_true(lock_table_policy(f.table, slice_of("compact"), &view));
+    assert_int_equal(view.last_success_wall_ms, f.context.wall_ms);
+    fixture_close(&f);
+}
+
 static void a_refusal_after_the_window_or_far_ahead_makes_no_record(void **state)
 {
     (void)state;
@@ -479,6 +503,7 @@ int main(void)
         cmocka_unit_test(the_first_excused_parent_gives_the_reason),
         cmocka_unit_test(a_decline_is_recorded_after_the_timetable_is_deleted),
         cmocka_unit_test(a_stop_keeps_the_holder_of_an_attempt_whose_run_is_forgotten),
+        cmocka_unit_test(the_late_success_of_a_forgotten_run_counts_for_its_job),
         cmocka_unit_test(a_refusal_after_the_window_or_far_ahead_makes_no_record),
         cmocka_unit_test(refusals_open_a_bounded_number_of_records),
     };

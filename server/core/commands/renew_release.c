@@ -223,6 +223,7 @@ static void record_forgotten_success(struct lock_table *table, struct table_node
     }
     firing_follow(table, occurrence->name);
     table_keep(table, node, draft);
+    halt_share_success(table, command->schedule_id, command->token, command->outcome);
 }
 
 /* `run` NULL: it isn't kept. */
@@ -232,7 +233,7 @@ static void release_late(struct lock_table *table, struct table_node *node, stru
     if (run != NULL && takes_late_outcome(table, run, reported_by(command))) {
         record_late_outcome(table, run, command);
         table_keep(table, node, &table->draft);
-        halt_share_success(table, command->schedule_id, command->token);
+        halt_share_success(table, command->schedule_id, command->token, reported_by(command));
     } else if (run == NULL && command->has_outcome && outcome_closes(command->outcome) &&
                table->numbers.rules_version >= RULES_VERSION_GROUPS) {
         record_forgotten_success(table, node, command);
@@ -253,7 +254,7 @@ static void release_endless(struct lock_table *table, const struct release_comma
     release_grant(table, grant, RUN_SUCCEEDED);
     draft_trim(draft, token, &table->numbers);
     table_keep(table, node, draft);
-    halt_share_success(table, command->schedule_id, token);
+    halt_share_success(table, command->schedule_id, token, RUN_SUCCEEDED);
     outcome_set_run(outcome, draft, draft_find_run(draft, token));
 }
 
@@ -282,7 +283,7 @@ void apply_release(struct lock_table *table, const struct release_command *comma
         release_grant(table, grant, reported);
         draft_trim(draft, command->token, &table->numbers);
         table_keep(table, node, draft);
-        halt_share_success(table, command->schedule_id, command->token);
+        halt_share_success(table, command->schedule_id, command->token, reported);
         outcome_set_run(outcome, draft, draft_find_run(draft, command->token));
     } else if (run != NULL && is_repeated_release(run, reported)) {
         outcome->repeated = true;

@@ -72,7 +72,7 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
 }
 
 /* A host moves between JOB and JOB@HOST when its file gains or loses `hosts: each`. */
-void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token)
+void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;
     if (pools_are_empty(table) ||
@@ -80,19 +80,19 @@ void halt_share_success(struct lock_table *table, struct slice schedule_id, uint
         return;
     }
     (void)table_open_draft(table, schedule_id); /* so that the slices below outlive the next change */
-    const struct run_image run = *draft_find_run(draft, token);
+    const struct run_image *retained = draft_find_run(draft, token);
+    const struct run_image run = retained != NULL ? *retained : (struct run_image){.holder = slice_of("")};
     const struct slice job = schedule_job(&draft->image);
     bool is_plain = slice_equal(job, schedule_id);
     char member[2 * LIMIT_NAME_BYTES + 2];
     (void)snprintf(member, sizeof member, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(run.holder));
     struct table_node *node = table_open_draft(table, is_plain ? slice_of(member) : job);
     if (node != NULL && slice_equal(schedule_job(&draft->image), job)) {
-        bool dates =
-            !is_plain && draft->image.has_policy && (run.outcome == RUN_SUCCEEDED || run.late_outcome == RUN_SUCCEEDED);
+        bool dates = !is_plain && draft->image.has_policy && reported == RUN_SUCCEEDED;
         if (dates) {
             table_date_success(table, draft);
         }
-        if (halt_end_by_run(table, &run) || dates) {
+        if ((retained != NULL && halt_end_by_run(table, &run)) || dates) {
             table_keep(table, node, draft);
         }
     }

@@ -12,7 +12,8 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant);
 bool halt_end_by_run(struct lock_table *table, const struct run_image *run);
 void halt_end(struct lock_table *table); /* there is one */
 
-/* After the outcome of this run was kept: applies a success to the holder's other schedule of the job. The draft is opened anew. */
-void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token);
+/* After the outcome of this run was kept: applies a success to the holder's other schedule of the job. The draft is opened anew.
+ * A run that is no longer retained ends no halt. */
+void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported);
 
 #endif
