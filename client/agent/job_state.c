@@ -307,17 +307,26 @@ static bool is_in_backlog(const struct pending *pending)
 
 static bool holds_up_newer(const struct pending *pending, const struct moment *now)
 {
-    return is_in_backlog(pending) && pending->firing.is_blocked && firing_left_ms(&pending->firing, now->wall_ms) > 0;
+    bool has_priority = pending->priority_until_ms == 0 || now->boot_ms < pending->priority_until_ms;
+    return has_priority && is_in_backlog(pending) && pending->firing.is_blocked &&
+           firing_left_ms(&pending->firing, now->wall_ms) > 0;
 }
 
-bool job_state_would_overtake(const struct pending *pending, const struct moment *now)
+/* A queued request is not told when its obstacle changes, as to a retry delay. So its priority ends if it leaves the lock unused. */
+bool job_state_yield_grant(const struct pending *pending, const struct moment *now)
 {
-    for (const struct pending *older = pending->job_state->pendings; older != pending; older = older->next) {
-        if (holds_up_newer(older, now)) {
-            return is_in_backlog(pending);
-        }
+    struct pending *older = pending->job_state->pendings;
+    while (older != pending && !holds_up_newer(older, now)) {
+        older = older->next;
     }
-    return false;
+    if (older == pending || !is_in_backlog(pending)) {
+        return false;
+    }
+    older->firing.ask_ms = 0;
+    if (older->priority_until_ms == 0) {
+        older->priority_until_ms = now->boot_ms + PENDING_PRIORITY_MS;
+    }
+    return true;
 }
 
 /* A newer firing still asks once, so that the ledger has its reason. The oldest then asks with it, and before it. */
@@ -351,12 +360,18 @@ uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct
 
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now)
 {
+    uint64_t wake_ms = UINT64_MAX;
     if (job_state->former != NULL) {
-        return job_state_retirement_ms(job_state, now);
+        wake_ms = job_state_retirement_ms(job_state, now);
+    } else if (job_state->job != NULL && job_state->has_next) {
+        wake_ms = (uint64_t)MAX(job_state->next_s * SECOND_MS - now->wall_ms, 0);
     }
-    return job_state->job != NULL && job_state->has_next
-               ? (uint64_t)MAX(job_state->next_s * SECOND_MS - now->wall_ms, 0)
-               : UINT64_MAX;
+    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (pending->priority_until_ms > now->boot_ms) {
+            wake_ms = MIN(wake_ms, pending->priority_until_ms - now->boot_ms);
+        }
+    }
+    return wake_ms;
 }
 
 /* ---- what the service says ---- */

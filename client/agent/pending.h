@@ -12,6 +12,7 @@
 #include "firing/firing.h"
 
 enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's window for a trigger, unless the job has its own */
+enum { PENDING_PRIORITY_MS = 5000 };
 
 /* For monitoring, in the order of precedence. */
 enum pending_phase {
@@ -60,7 +61,8 @@ struct pending {
     bool has_run;             /* an attempt was made on this host */
     bool has_moved;           /* to another schedule of its job, so it was not dropped */
     bool was_refused;
-    struct outcome refusal; /* the last one */
+    struct outcome refusal;     /* the last one */
+    uint64_t priority_until_ms; /* CLOCK_BOOTTIME; 0: no newer firing has yielded to it since its last response */
 
     /* The job as it was when request.item.key was drawn. The service requires the same request under one key. */
     struct config *config; /* retained; NULL: there is no key */

@@ -3,6 +3,7 @@
 import datetime
 import os
 import pathlib
+import re
 import signal
 import struct
 import time
@@ -160,9 +161,10 @@ def test_a_new_firing_that_finds_the_lock_free_does_not_overtake_the_backlog():
         wait_for(lambda: len(nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"]) > 1, "a newer firing gets the lock")
         proxy.delay_ended.set()
         wait_for(lambda: len(runs_of(schedule)) > 4, "the backlog runs", 60)
-        order = [datetime.datetime.fromisoformat(run["occurrence"]).timestamp() for run in runs_of(schedule) if run["occurrence"]]
+        order = [run["occurrence"] for run in runs_of(schedule) if run["occurrence"]]
         stop(agent)
-    equal([planned - order[0] for planned in order], list(range(len(order))), "the planned seconds of the runs")
+    requested = sorted(set(re.findall(r'"occurrence": ?"([^"]+)"', proxy.requests.decode())))
+    equal(order, requested[: len(order)], "the order of the runs")
 
 
 @marks.takes(10)

@@ -771,10 +771,40 @@ static void test_a_firing_whose_parent_failed_holds_up_no_other(void **state)
     scene_end(&scene);
 }
 
+static void test_a_queued_firing_that_leaves_the_lock_unused_loses_its_priority(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_make(&scene);
+    scene.job.window_ms = 48 * 3600000;
+    scene_begin(&scene);
+    for (int day = 0; day < 2; day++) {
+        pass(&scene, day == 0 ? 3 * HOUR_S : DAY_S, 0);
+        expect(&scene, "start", 24 * day + 3);
+        if (scene.firing == NULL) {
+            fail();
+            return;
+        }
+        assert_int_equal(job_state_yield_grant(scene.firing, &scene.now), day == 1);
+        scene.firing->firing.is_blocked = true;
+    }
+    pass_ms(&scene, PENDING_PRIORITY_MS - 1);
+    job_state_order(&scene.job_state, &scene.now);
+    assert_true(scene.firing->firing.is_held);
+    assert_true(job_state_yield_grant(scene.firing, &scene.now));
+    assert_int_equal(job_state_wake_ms(&scene.job_state, &scene.now), 1);
+    pass_ms(&scene, 1);
+    job_state_order(&scene.job_state, &scene.now);
+    assert_false(scene.firing->firing.is_held);
+    assert_false(job_state_yield_grant(scene.firing, &scene.now));
+    scene_end(&scene);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_firing_whose_parent_failed_holds_up_no_other),
+        cmocka_unit_test(test_a_queued_firing_that_leaves_the_lock_unused_loses_its_priority),
         cmocka_unit_test(test_a_host_that_finished_the_last_round_asks_later),
         cmocka_unit_test(test_it_starts_on_time_with_the_whole_window),
         cmocka_unit_test(test_a_shorter_ttl_and_what_is_left_of_the_window),
