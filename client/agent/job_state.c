@@ -312,7 +312,7 @@ static bool holds_up_newer(const struct pending *pending, const struct moment *n
            firing_left_ms(&pending->firing, now->wall_ms) > 0;
 }
 
-/* A queued request is not told when its obstacle changes, as to a retry delay. So its priority ends if it leaves the lock unused. */
+/* A queued request is not told when its obstacle changes, as to a retry delay. So its priority has a time limit. */
 bool job_state_yield_grant(const struct pending *pending, const struct moment *now)
 {
     struct pending *older = pending->job_state->pendings;
