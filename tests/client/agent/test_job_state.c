@@ -748,23 +748,32 @@ static void test_a_host_that_finished_the_last_round_asks_later(void **state)
     scene_end(&scene);
 }
 
+/* Two firings within their windows, both blocked. scene->firing is the newer one. */
+static void scene_begin_with_backlog(struct scene *scene)
+{
+    scene_make(scene);
+    scene->job.window_ms = 48 * 3600000;
+    scene_begin(scene);
+    for (int day = 0; day < 2; day++) {
+        pass(scene, day == 0 ? 3 * HOUR_S : DAY_S, 0);
+        expect(scene, "start", 24 * day + 3);
+        if (scene->firing == NULL) {
+            fail();
+            abort(); /* the static analyzer does not know that fail() never returns */
+        }
+        scene->firing->firing.is_blocked = true;
+    }
+}
+
 static void test_a_firing_whose_parent_failed_holds_up_no_other(void **state)
 {
     (void)state;
     struct scene scene;
-    scene_make(&scene);
-    scene.job.window_ms = 48 * 3600000;
-    scene_begin(&scene);
-    for (int day = 0; day < 2; day++) {
-        pass(&scene, day == 0 ? 3 * HOUR_S : DAY_S, 0);
-        expect(&scene, "start", 24 * day + 3);
-        if (scene.firing == NULL) {
-            fail();
-            return;
-        }
+    scene_begin_with_backlog(&scene);
+    for (struct pending *pending = scene.job_state.pendings; pending != NULL; pending = pending->next) {
         outcome_of_result(&(struct baton_result){.status = BATON_REFUSED, .code = "frozen", .blocked_by = "dependency"},
-                          &scene.firing->refusal);
-        scene.firing->was_refused = scene.firing->firing.is_blocked = true;
+                          &pending->refusal);
+        pending->was_refused = true;
     }
     job_state_order(&scene.job_state, &scene.now);
     assert_false(scene.firing->firing.is_held);
@@ -775,19 +784,9 @@ static void test_a_queued_firing_that_leaves_the_lock_unused_loses_its_priority(
 {
     (void)state;
     struct scene scene;
-    scene_make(&scene);
-    scene.job.window_ms = 48 * 3600000;
-    scene_begin(&scene);
-    for (int day = 0; day < 2; day++) {
-        pass(&scene, day == 0 ? 3 * HOUR_S : DAY_S, 0);
-        expect(&scene, "start", 24 * day + 3);
-        if (scene.firing == NULL) {
-            fail();
-            return;
-        }
-        assert_int_equal(job_state_yield_grant(scene.firing, &scene.now), day == 1);
-        scene.firing->firing.is_blocked = true;
-    }
+    scene_begin_with_backlog(&scene);
+    assert_false(job_state_yield_grant(scene.job_state.pendings, &scene.now));
+    assert_true(job_state_yield_grant(scene.firing, &scene.now));
     pass_ms(&scene, PENDING_PRIORITY_MS - 1);
     job_state_order(&scene.job_state, &scene.now);
     assert_true(scene.firing->firing.is_held);
