@@ -24,6 +24,9 @@ static void handle_reply(struct agent *agent, struct pending *pending)
     const struct firing_response response = request_read(pending);
     const struct firing_decision decision = firing_decide(&pending->firing, &response, &agent->now);
     pending->priority_until_ms = 0;
+    if (response.event != FIRING_REFUSED || response.result->status != BATON_UNAVAILABLE) {
+        pending->asks_again_ms = 0;
+    }
     if (response.event == FIRING_GRANTED && job_state_yield_grant(pending, &agent->now)) {
         record_event(agent, pending, FIRING_OUT_OF_TURN);
         pending->is_outdated = true;

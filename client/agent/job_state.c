@@ -313,7 +313,7 @@ static bool holds_up_newer(const struct pending *pending, const struct moment *n
 }
 
 /* A queued request is not told when its obstacle changes, as to a retry delay. So its priority has a time limit. */
-bool job_state_yield_grant(const struct pending *pending, const struct moment *now)
+bool job_state_yield_grant(struct pending *pending, const struct moment *now)
 {
     struct pending *older = pending->job_state->pendings;
     while (older != pending && !holds_up_newer(older, now)) {
@@ -326,7 +326,14 @@ bool job_state_yield_grant(const struct pending *pending, const struct moment *n
     if (older->priority_until_ms == 0) {
         older->priority_until_ms = now->boot_ms + PENDING_PRIORITY_MS;
     }
+    pending->asks_again_ms = now->boot_ms + PENDING_PRIORITY_MS;
     return true;
+}
+
+/* The ledger records a returned grant as could_not_start, until a refusal replaces that reason. */
+static bool needs_refusal(const struct pending *pending, const struct moment *now)
+{
+    return pending->asks_again_ms != 0 && pending->asks_again_ms <= now->boot_ms;
 }
 
 /* A newer firing still asks once, so that the ledger has its reason. The oldest then asks with it, and before it. */
@@ -337,7 +344,8 @@ void job_state_order(struct job_state *job_state, const struct moment *now)
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         struct firing *firing = &pending->firing;
         bool is_backlog = is_in_backlog(pending);
-        firing->is_held = pending->is_catch_up || (is_backlog && oldest != NULL && firing->is_blocked);
+        firing->is_held = pending->is_catch_up ||
+                          (is_backlog && oldest != NULL && firing->is_blocked && !needs_refusal(pending, now));
         if (is_backlog && oldest != NULL && !firing->has_asked && !firing->is_held && firing->ask_ms <= now->boot_ms) {
             oldest->ask_ms = 0;
         }
@@ -369,6 +377,9 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
     for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (pending->priority_until_ms > now->boot_ms) {
             wake_ms = MIN(wake_ms, pending->priority_until_ms - now->boot_ms);
+        }
+        if (pending->asks_again_ms > now->boot_ms) {
+            wake_ms = MIN(wake_ms, pending->asks_again_ms - now->boot_ms);
         }
     }
     return wake_ms;

@@ -87,12 +87,12 @@ void job_state_order(struct job_state *job_state, const struct moment *now);
 
 /* A first request does not queue, so it can get the lock between two runs of a backlog. True: this grant is to be given back,
  * and an older firing has PENDING_PRIORITY_MS to take the lock. */
-bool job_state_yield_grant(const struct pending *pending, const struct moment *now);
+bool job_state_yield_grant(struct pending *pending, const struct moment *now);
 
 /* How long the pending firings may still keep their edited line in force; 0: no longer. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 
-/* Until its next firing, the end of its retirement, or the end of a firing's priority. */
+/* Until its next firing, the end of its retirement, the end of a firing's priority, or the next request of one that yielded. */
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now);
 
 /* ---- what the service says ---- */

@@ -14,7 +14,7 @@ from fleet import process_tree, send
 from harness import equal, free_port, wait_for
 from runs import Run, is_alive
 from test_client_agent import FIRED, YEAR, Agent, clock, fresh, job, known, nodes
-from test_client_agent_firings import ON_TIME, THREE, children, new_path, nightly, record, reload, stop, timetable, wait_state
+from test_client_agent_firings import ON_TIME, THREE, children, gated, new_path, nightly, record, reload, stop, timetable, wait_state
 
 ONLY_ON_B = f'{FIRED}; [ "$BATON_HOLDER" = node-b ] || no-such-program'
 
@@ -149,22 +149,32 @@ def test_a_backlog_runs_oldest_first_after_a_restart():
     check_backlog_order(restarts=True)
 
 
-@marks.takes(5)
+@marks.takes(15)
 def test_a_new_firing_that_finds_the_lock_free_does_not_overtake_the_backlog():
-    schedule = fresh()
+    schedule, gate = fresh(), new_path("gate")
     token = nodes()[0].acquire(schedule).json["token"]
+
+    def requested():
+        return sorted(set(re.findall(r'"occurrence": ?"([^"]+)"', proxy.requests.decode())))
+
+    def given_back():
+        runs = nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"]
+        return [run["occurrence"] for run in runs if run["outcome"] == "abandoned"]
+
     with Balancer([nodes()[0].http_port]) as proxy:
         proxy.delayed = b'"wait_ms"'
-        agent = Agent([job(schedule, every="1s", window="10m", ttl="30s")], endpoints=[proxy.url])
-        wait_for(lambda: proxy.delayed in proxy.requests, "the oldest firing tries to queue")
+        agent = Agent([job(schedule, gated(gate), every="2s", window="10m", ttl="30s")], endpoints=[proxy.url])
+        wait_for(lambda: proxy.delayed in proxy.requests and len(requested()) > 2, "the oldest firing of a backlog tries to queue")
         equal(nodes()[0].release(schedule, token).status, 200, "the release")
-        wait_for(lambda: len(nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"]) > 1, "a newer firing gets the lock")
+        wait_for(given_back, "a newer firing gets the lock and gives it back")
         proxy.delay_ended.set()
-        wait_for(lambda: len(runs_of(schedule)) > 4, "the backlog runs", 60)
+        # Without a refusal, its reason in the ledger would stay could_not_start.
+        agent.wait_log(f"occurrence={given_back()[-1]} reason=lock_held")
+        gate.touch()
+        wait_for(lambda: len(runs_of(schedule)) > 5, "the backlog runs", 60)
         order = [run["occurrence"] for run in runs_of(schedule) if run["occurrence"]]
         stop(agent)
-    requested = sorted(set(re.findall(r'"occurrence": ?"([^"]+)"', proxy.requests.decode())))
-    equal(order, requested[: len(order)], "the order of the runs")
+    equal(order, requested()[: len(order)], "the order of the runs")
 
 
 @marks.takes(10)
