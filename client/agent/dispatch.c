@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "agent/agent.h"
+#include "firing/refusal.h"
 
 /* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
@@ -18,13 +19,20 @@ static void record_event(const struct agent *agent, struct pending *pending, enu
 
 /* ---- responses ---- */
 
+/* As opposed to an outage, or a response that only calls for another request. */
+static bool is_grant_or_refusal(const struct firing_response *response, const struct firing_decision *decision)
+{
+    return response->event == FIRING_GRANTED || (response->event == FIRING_REFUSED && !decision->is_silent &&
+                                                 refusal_kind_of(response->result) != REFUSAL_UNAVAILABLE);
+}
+
 static void handle_reply(struct agent *agent, struct pending *pending)
 {
     const struct decline decline = pending->firing.decline;
     const struct firing_response response = request_read(pending);
     const struct firing_decision decision = firing_decide(&pending->firing, &response, &agent->now);
     pending->priority_until_ms = 0;
-    if (response.event != FIRING_REFUSED || response.result->status != BATON_UNAVAILABLE) {
+    if (is_grant_or_refusal(&response, &decision)) {
         pending->asks_again_ms = 0;
     }
     if (response.event == FIRING_GRANTED && job_state_yield_grant(pending, &agent->now)) {

@@ -163,7 +163,7 @@ def test_a_new_firing_that_finds_the_lock_free_does_not_overtake_the_backlog():
 
     with Balancer([nodes()[0].http_port]) as proxy:
         proxy.delayed = b'"wait_ms"'
-        agent = Agent([job(schedule, gated(gate), every="2s", window="10m", ttl="30s")], endpoints=[proxy.url])
+        agent = Agent([job(schedule, gated(gate), every="2s", window="10m", attempts=2)], endpoints=[proxy.url])
         wait_for(lambda: proxy.delayed in proxy.requests and len(requested()) > 2, "the oldest firing of a backlog tries to queue")
         equal(nodes()[0].release(schedule, token).status, 200, "the release")
         wait_for(given_back, "a newer firing gets the lock and gives it back")
