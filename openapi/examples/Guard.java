@@ -152,7 +152,7 @@ public final class Guard {
             this.path = path;
             this.token = lock.token;
             count(lock, firstSent, sent);
-            Thread keeper = new Thread(this::keep);
+            Thread keeper = new Thread(() -> keep(firstSent));
             keeper.setDaemon(true);
             keeper.start();
         }
@@ -162,11 +162,12 @@ public final class Guard {
             stopAt = Math.min(firstSent + lock.ttl_ms * 999 / 1000, sent + lock.remaining_ms * 999 / 1000) - GRACE_MS;
         }
 
-        void keep() {
+        /** Renews a third of the TTL after the last request began, since stopAt counts from there too. */
+        void keep(long firstSent) {
             while (true) {
                 try {
-                    Thread.sleep(TTL_MS / 3);
-                    long firstSent = nowMs();
+                    Thread.sleep(Math.max(0, firstSent + TTL_MS / 3 - nowMs()));
+                    firstSent = nowMs();
                     Answer answer = ask("POST", path + "/renew", null, "{\"token\": " + token + "}", TTL_MS);
                     if (answer.status == 200) {
                         count(Lock.parse(answer.body), firstSent, answer.sent);
@@ -225,10 +226,11 @@ public final class Guard {
         String holder = setting("BATON_HOLDER", Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
         String wanted = "{\"holder\": \"%s\", \"ttl_ms\": %d, \"occurrence\": \"%s\"}".formatted(holder, TTL_MS, occurrence);
         String path = "/locks/" + schedule;
-        long firstSent = nowMs();
+        long firstSent;
         Answer answer;
         try {
             client = connect(setting("BATON_CA_FILE", null));
+            firstSent = nowMs();
             answer = ask("POST", path, UUID.randomUUID().toString(), wanted, PATIENCE_MS);
             if (answer.status != 201 && answer.status != 409) {
                 throw new IOException(answer.body);

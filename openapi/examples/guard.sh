@@ -68,7 +68,7 @@ count() {
     by_first=$((first_sent + $(number ttl_ms) * 999 / 1000))
     by_last=$((sent + $(number remaining_ms) * 999 / 1000))
     stop_at=$(((by_first < by_last ? by_first : by_last) - grace_ms))
-    renew_at=$((sent + ttl_ms / 3))
+    renew_at=$((first_sent + ttl_ms / 3))
     first_sent=
 }
 

@@ -8,6 +8,7 @@ import re
 import shutil
 import signal
 import subprocess
+import time
 
 import harness
 import marks
@@ -162,8 +163,8 @@ class Scene:
 
     def survives_a_node(self, guard):
         """It is renewed after the node that it asked first has gone."""
-        first = self.expiry(guard)
-        wait_for(lambda: self.expiry(guard) > first, f"{guard.language} renews its lock")
+        later = datetime.datetime.fromisoformat(self.expiry(guard)) + datetime.timedelta(seconds=1)  # two reads can differ by milliseconds
+        wait_for(lambda: datetime.datetime.fromisoformat(self.expiry(guard)) > later, f"{guard.language} renews its lock")
         guard.let_go()
         guard.end(0)
         equal(last_run(self.node, guard)["outcome"], "succeeded", guard.language)
@@ -233,9 +234,30 @@ def test_the_sh_example_guards_a_command():
 
 
 @marks.long
+@marks.alone
 def test_the_java_example_guards_a_command():
-    """Its ten starts take more CPU time than the default tier can spare."""
+    """Its ten starts take more CPU time than the default tier can spare. Beside other tests, they can outlast its timeouts."""
     guard_commands(["java"])
+
+
+@marks.long
+@marks.alone
+def test_the_java_example_keeps_its_lock_after_a_slow_start():
+    build(["java"])
+    tokens, authority = TokenFile(), Authority()
+    secret = tokens.add("jobs", "lock", "example-*")
+    with Guarded(tokens) as cluster:
+        authority.guard(cluster)
+        scene = Scene(cluster.start(), secret, authority, ["java"])
+        (guard,) = scene.guards(WAIT)
+        guard.environment["BATON_CA_FILE"] = slow_file = guard.path("ca.pem")
+        os.mkfifo(slow_file)
+        guard.start()
+        with open(slow_file, "wb") as pipe, open(authority.file("ca.pem"), "rb") as certificate:
+            time.sleep(TTL_MS / 2000)
+            pipe.write(certificate.read())
+        wait_for(lambda: guard.read("ran"), "java runs it")
+        scene.survives_a_node(guard)
 
 
 def guard_commands(languages):
