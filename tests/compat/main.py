@@ -83,7 +83,7 @@ def main() -> int:
 
     changes = expectations.changes_since((tree.REPOSITORY / "CHANGELOG.md").read_text(), version)
     problems = [f"expected_failures.toml: {problem}" for problem in expectations.problems(entries, known, changes)]
-    patterns = [*selection["all"], *selection["ci"]]
+    patterns = [*selection["all"], *selection["alone"], *selection["ci"]]
     problems += [f"selection.toml: no test matches {name}" for name in patterns if not matching(every, [name.removeprefix("-")])]
     for problem in problems:
         print(f"FAILED {problem}")
@@ -93,8 +93,10 @@ def main() -> int:
     if not chosen:
         sys.exit(f"no test matches {' '.join(names)}")
     for runner, tests in suites.items():
-        if own := [test for test in tests if test in chosen]:
-            counts.update(run(runner, own, ["--jobs", options.jobs] if options.jobs else [], expectations.listed(entries)))
+        own = [test for test in tests if test in chosen]
+        alone = matching(own, selection["alone"])
+        for part in filter(None, [[test for test in own if test not in alone], *([test] for test in alone)]):
+            counts.update(run(runner, part, ["--jobs", options.jobs] if options.jobs else [], expectations.listed(entries)))
     print(f"{counts['ok']} passed, {counts['FAILED']} failed" + (f", {counts['skip']} skipped" if counts["skip"] else ""))
     return 1 if counts["FAILED"] else 0
 
