@@ -103,21 +103,34 @@ node_is_ok() {
     curl -s -m 5 "$(url_of "$1")/health" | grep -q '"status": *"ok"' && podman healthcheck run "$(container "$1")"
 }
 
+# diagnose URL: shows the state of this node and of the route to it, and fails.
+diagnose() {
+    name=n$((${1##*742} + 1))
+    podman logs --tail 30 "$(container "$name")"
+    curl -sS -m 5 "$1/health"
+    inspect "$name" '{{.State.Status}}, {{.RestartCount}} restarts, at {{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}'
+    iptables -t nat -S | grep -e "--dport ${1##*:} -j DNAT"
+    ip neighbour
+    return 1
+}
+
 # Each is healthy by its own health check, and misses nobody.
 all_are_ok() {
     for node in $nodes; do
-        poll node_is_ok "$node" || {
-            podman ps --all
-            curl -s -m 5 "$(url_of "$node")/health"
-            podman logs --tail 30 "$(container "$node")"
-            return 1
-        }
+        poll node_is_ok "$node" || diagnose "$(url_of "$node")" || return 1
     done
+}
+
+# A restarted container gets a new address. For 120 s by default, conntrack keeps the old one for a connection attempt that got no
+# reply, and a later connection from the same source port fails with "No route to host". The setting is per network namespace.
+forget_unanswered_connections() {
+    echo 1 >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent
 }
 
 cluster_comes_up() {
     head -c 32 /dev/urandom | install -m 400 -o 7420 /dev/stdin "${CLUSTER_KEY_FILE:-deploy/cluster-key}" || return 1
     docker compose -f deploy/compose.yaml up -d || return 1
+    forget_unanswered_connections || return 1
     all_are_ok && curl -s http://127.0.0.1:7420/health
 }
 
@@ -253,7 +266,7 @@ state_of() {
 # Every node tells what it was before; a lock that is held stays refused and repeated; new tokens are larger than all before.
 nothing_is_lost() {
     for url in $urls; do
-        state_of "$url" >"$mine/after" && diff "$mine/before" "$mine/after" || return 1
+        state_of "$url" >"$mine/after" && diff "$mine/before" "$mine/after" || diagnose "$url" || return 1
     done
     refused=$(curl -s -m 10 -o /dev/null -w '%{http_code}' -d '{"holder": "other", "ttl_ms": 60000}' "$url/locks/held-1")
     echo "held-1 for another: $refused"
