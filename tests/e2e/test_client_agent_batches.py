@@ -43,6 +43,8 @@ def test_jobs_that_start_together_each_run_once():
     """More than the agent starts at a time."""
     schedules = [fresh() for _ in range(2 * JOBS)]
     agent = Agent([nightly(schedule) for schedule in schedules], at=ON_TIME)
+    for count in range(len(schedules)):  # on a busy machine grants lapse, so any job may be the last: the timeout is for progress
+        agent.wait_lines(count + 1)
     for schedule in schedules:
         wait_state(schedule, "succeeded")
     equal(sorted(agent.lines), sorted(f"{schedule} {THREE} node-a" for schedule in schedules), "the runs")
