@@ -22,8 +22,11 @@ static void record_event(const struct agent *agent, struct pending *pending, enu
 /* As opposed to an outage, or a response that only calls for another request. */
 static bool is_grant_or_refusal(const struct firing_response *response, const struct firing_decision *decision)
 {
-    return response->event == FIRING_GRANTED || (response->event == FIRING_REFUSED && !decision->is_silent &&
-                                                 refusal_kind_of(response->result) != REFUSAL_UNAVAILABLE);
+    if (response->event != FIRING_REFUSED) {
+        return response->event == FIRING_GRANTED;
+    }
+    return !decision->is_silent && response->result->status != BATON_UNAVAILABLE &&
+           refusal_kind_of(response->result) != REFUSAL_UNAVAILABLE;
 }
 
 static void handle_reply(struct agent *agent, struct pending *pending)

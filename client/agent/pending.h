@@ -63,7 +63,7 @@ struct pending {
     bool was_refused;
     struct outcome refusal;     /* the last one */
     uint64_t priority_until_ms; /* CLOCK_BOOTTIME; 0: no newer firing has yielded to it since its last response */
-    uint64_t asks_again_ms;     /* CLOCK_BOOTTIME; 0: it has yielded no grant since its last grant or refusal */
+    uint64_t asks_again_ms;     /* CLOCK_BOOTTIME; set when it yields a grant; 0 after the next grant or refusal */
 
     /* The job as it was when request.item.key was drawn. The service requires the same request under one key. */
     struct config *config; /* retained; NULL: there is no key */
