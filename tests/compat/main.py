@@ -94,7 +94,7 @@ def main() -> int:
         sys.exit(f"no test matches {' '.join(names)}")
     for runner, tests in suites.items():
         own = [test for test in tests if test in chosen]
-        alone = matching(own, selection["alone"])
+        alone = [test for test in own if any(name in test for name in selection["alone"])]
         for part in filter(None, [[test for test in own if test not in alone], *([test] for test in alone)]):
             counts.update(run(runner, part, ["--jobs", options.jobs] if options.jobs else [], expectations.listed(entries)))
     print(f"{counts['ok']} passed, {counts['FAILED']} failed" + (f", {counts['skip']} skipped" if counts["skip"] else ""))

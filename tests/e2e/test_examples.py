@@ -3,6 +3,7 @@ time is waiting."""
 
 import concurrent.futures
 import datetime
+import errno
 import os
 import re
 import shutil
@@ -229,6 +230,16 @@ def at_once(*steps):
             future.result()
 
 
+def open_if_read(fifo):
+    """For writing; None while it has no reader."""
+    try:
+        return os.fdopen(os.open(fifo, os.O_WRONLY | os.O_NONBLOCK), "wb")
+    except OSError as error:
+        if error.errno != errno.ENXIO:
+            raise
+        return None
+
+
 def test_the_sh_example_guards_a_command():
     guard_commands(["sh"])
 
@@ -253,7 +264,7 @@ def test_the_java_example_keeps_its_lock_after_a_slow_start():
         guard.environment["BATON_CA_FILE"] = slow_file = guard.path("ca.pem")
         os.mkfifo(slow_file)
         guard.start()
-        with open(slow_file, "wb") as pipe, open(authority.file("ca.pem"), "rb") as certificate:
+        with wait_for(lambda: open_if_read(slow_file), "java opens its CA file") as pipe, open(authority.file("ca.pem"), "rb") as certificate:
             time.sleep(TTL_MS / 2000)
             pipe.write(certificate.read())
         wait_for(lambda: guard.read("ran"), "java runs it")
