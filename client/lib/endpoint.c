@@ -203,6 +203,9 @@ enum probe endpoint_speaks_tls(const struct endpoint *endpoint, uint64_t timeout
     (void)curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+    /* With GnuTLS, libcurl would still parse the system's CA store, and the timeout does not interrupt that. */
+    (void)curl_easy_setopt(easy, CURLOPT_CAINFO, (char *)NULL);
+    (void)curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)timeout_ms);

@@ -2,7 +2,9 @@
 
 import concurrent.futures
 import contextlib
+import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -66,6 +68,20 @@ def test_thirty_runs_behind_a_balancer_with_a_paused_or_dead_follower():
 @marks.takes(15)
 def test_thirty_runs_with_a_recent_libcurl():
     thirty_runs(**recent_libcurl())
+
+
+def test_dropped_connections_load_no_ca_store():
+    """They start a probe for TLS, which verifies nothing. Parsing the store would take CPU time out of the call's timeout."""
+    trace = pathlib.Path(ROOT, unique("trace"))
+    with Balancer([free_port()]) as balancer:
+        client = Client(BATON_ENDPOINT=balancer.url, BATON_TIMEOUT="1h")
+        command = ["strace", "-f", "-x", "-o", trace, "-e", "trace=openat,write,sendto,sendmsg", harness.BATON, "list"]
+        process = subprocess.Popen(command, env=client.environment, start_new_session=True)
+        harness.PROCESSES.append(process)
+        wait_for(lambda: trace.exists() and '"\\x16\\x03' in trace.read_text(encoding="ascii"), "it sends a ClientHello")
+        os.killpg(process.pid, signal.SIGKILL)
+        process.wait()
+    equal(re.findall(r'"(/etc/ssl/certs[^"]*)', trace.read_text(encoding="ascii"))[:3], [], "the CA files that it opened")
 
 
 def test_a_node_without_a_leader_is_left():
