@@ -121,7 +121,10 @@ class Agent:
 
     def stop(self, seconds=20):
         self.signal(signal.SIGTERM)
-        return self.process.wait(seconds)
+        code = self.process.wait(seconds)
+        _, sanitizer, report = self.log.partition("Sanitizer: ")
+        check(code == 0 or not sanitizer, f"the agent exited with {code} after a sanitizer's report: {report[:5000]}")
+        return code
 
 
 def job(schedule, script=FIRED, **fields):
