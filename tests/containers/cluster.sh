@@ -121,8 +121,8 @@ all_are_ok() {
     done
 }
 
-# A restarted container gets a new address. For 120 s by default, conntrack keeps the old one for a connection attempt that got no
-# reply, and a later connection from the same source port fails with "No route to host". The setting is per network namespace.
+# A container gets a new address after a stop or a reconnect. For 120 s by default, conntrack keeps the old one for a connection attempt
+# that got no reply, and a later connection from the same source port fails with "No route to host". The setting is per network namespace.
 forget_unanswered_connections() {
     echo 1 >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent
 }
