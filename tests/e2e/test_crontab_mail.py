@@ -13,12 +13,13 @@ from harness import Cluster, check, equal, wait_for
 from runs import children
 from test_crontab import baton, lines_of, open_directory, write_crontab
 
-CRONTAB = """@every 1s echo unaddressed
+# A job must start before its next firing. With a sanitizer on a busy machine, starting four of them takes more than a second.
+CRONTAB = """@every 5s echo unaddressed
 MAILTO=ops
 MAILFROM=cron
-@every 1s true
-@every 1s -n echo fine
-* * * * * * * -n echo "5% $SHOP ${BATON_ENDPOINT-unset}"; false
+@every 5s true
+@every 5s -n echo fine
+*/5 * * * * * * -n echo "5% $SHOP ${BATON_ENDPOINT-unset}"; false
 """
 
 
@@ -39,6 +40,7 @@ def bodies(out: Path) -> list[str]:
     return [path.read_text().partition("\n\n")[2] for path in out.glob("*.mail")]
 
 
+@marks.takes(10)
 def test_only_wanted_output_is_mailed() -> None:
     with Cluster() as cluster, open_directory() as out:
         cluster.start()
