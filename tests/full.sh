@@ -44,8 +44,9 @@ steps() {
     step asan-build unit - 'the asan preset' build asan
     step tsan-unit unit tsan-build 'the fast unit tests of the modules that have threads, with ThreadSanitizer' \
         with_tsan run_ctest tsan -LE '^(codec|contract|cron|fuzz|planted|replica|sim|slow)$'
+    # The default of three workers per CPU is for tests that mostly wait. With ThreadSanitizer they mostly compute.
     step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
-        with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized
+        with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized --jobs "$((jobs < 16 ? jobs + 1 : 16))"
     step asan-slow unit asan-build 'the unit and model tests that CI runs only without sanitizers' \
         run_ctest asan -L '^(slow|contract|core|replica)$'
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
