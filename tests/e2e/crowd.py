@@ -48,8 +48,12 @@ class Crowd:
         self.closed = 0  # connections that the node has ended
         self.selector = selectors.DefaultSelector()
         self.clients = []
-        for _ in range(size):
-            client = _Client(port, source, tls)
+        self.port, self.source, self.tls = port, source, tls
+        self.grow(size, first)
+
+    def grow(self, count, first=None):
+        for _ in range(count):
+            client = _Client(self.port, self.source, self.tls)
             self.clients.append(client)
             self.selector.register(client.socket, selectors.EVENT_READ, client)
             if first:
