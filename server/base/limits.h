@@ -66,6 +66,9 @@
 #define LIMIT_HTTP_SILENT          256u
 /* Rounds of work that the HTTP library gets in one turn of the loop. Past it: the rest is done in the next turn. */
 #define LIMIT_HTTP_ROUNDS          4u
+/* Newly read requests that are executed in one turn of the loop, and as many deferred ones. Past it: they are deferred to the next
+ * turns, FIFO. */
+#define LIMIT_HTTP_REQUESTS        512u
 /* Requests that wait for their answers without being suspended in the HTTP library. Past it: they are suspended, which costs four
  * system calls each. */
 #define LIMIT_HTTP_HELD            512u

@@ -34,6 +34,7 @@ static uint64_t place_time_ms(const struct http_server *server, enum connection_
     case CONNECTION_PATIENT:
         return PATIENCE_MS;
     case CONNECTION_RETURNING:
+    case CONNECTION_DEFERRED:
         return 0;
     default:
         return server->options.request_timeout_ms;

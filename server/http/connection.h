@@ -16,6 +16,8 @@
  * moment of `resting` behind the answer: a client that keeps asking has its next request here before, and saves a system call.
  * When many are `waiting` already it is `idle` in place of that, away from MHD, until its first bytes.
  *
+ * In a burst, a whole request can be `deferred` to a later turn before it is `busy` (deferred.c).
+ *
  * With TLS there is `greeting` in front of `reading`, until the first request line: a handshake costs more than most requests,
  * and all of a turn's are computed in it, so that few are begun in one (accept_uv.c), and few are continued (hangup_uv.c).
  *
@@ -50,6 +52,7 @@ enum connection_place {
     CONNECTION_HELD,
     CONNECTION_PATIENT,
     CONNECTION_RETURNING,
+    CONNECTION_DEFERRED,
     CONNECTION_SENDING, /* MHD writes a response, under its own time-out */
     CONNECTION_EVICTED, /* shut down to make room (reserve.c), and about to be closed */
     CONNECTION_BUSY,

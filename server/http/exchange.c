@@ -227,6 +227,9 @@ static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
 static enum MHD_Result exchange_ask(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;
+    if (exchange->connection->place != CONNECTION_EVICTED && exchange_defer_if_over_limit(exchange)) {
+        return MHD_YES;
+    }
     if (!exchange_leaves_room(exchange)) { /* now that its trailers are here, too */
         return exchange_refuse_headers(exchange);
     }

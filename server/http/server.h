@@ -49,6 +49,7 @@ struct http_server {
     size_t n_open;                      /* of these, streams that may be written to */
     size_t n_quiet;                     /* of these, the ones with nothing to send */
     size_t n_long;                      /* exchanges admitted to wait or stream */
+    size_t n_new_requests;              /* completely read in this turn */
     uint64_t n_evictions;
     TAILQ_HEAD(, exchange) calls;
     struct connection_queue queues[CONNECTION_QUEUES];
@@ -95,6 +96,11 @@ void server_end_holds(struct http_server *server, uint64_t now_ms); /* those tha
 bool server_is_transferring(const struct http_server *server);      /* a request or a response is partly read or sent */
 /* MHD wants to run at once: false when that is only for those that are held. */
 bool server_may_have_work(const struct http_server *server);
+
+/* ---- deferred.c ---- */
+
+bool exchange_defer_if_over_limit(struct exchange *exchange); /* from MHD's handler, which is called again if true */
+void server_admit_deferred(struct http_server *server);       /* once per turn; MHD must run next */
 
 /* ---- detached.c ---- */
 

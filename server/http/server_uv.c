@@ -86,11 +86,11 @@ static void server_schedule(struct http_server *server)
 }
 
 /* Until a TLS handshake that waits for its client is suspended, MHD asks to run at once, and each run retries it. It then gets
- * its next run in the next turn, after the members' messages, unless the server closes. */
+ * its next run in the next turn, after the members' messages, unless the server closes. The same holds for deferred requests. */
 static bool server_wants_another_round(const struct http_server *server)
 {
     MHD_UNSIGNED_LONG_LONG left_ms;
-    if (server->n_queued[CONNECTION_GREETING] > 0 && server->closed == NULL) {
+    if (server->n_queued[CONNECTION_GREETING] + server->n_queued[CONNECTION_DEFERRED] > 0 && server->closed == NULL) {
         return false;
     }
     return server->wanted ||
@@ -124,6 +124,7 @@ static void server_turn(uv_prepare_t *prepare)
     drain_expire(server, now_ms);
     server_accept(server);
     server_return(server);
+    server_admit_deferred(server);
     server_run(server);
     handshakes_suspend(server);
     server_watch_listening(server);
@@ -247,7 +248,8 @@ uint16_t http_port(const struct http_server *server)
 
 bool http_is_busy(const struct http_server *server)
 {
-    return server->n_pending > 0 || !TAILQ_EMPTY(&server->given) || socket_is_readable(server->watch_fd) ||
+    return server->n_pending > 0 || server->n_queued[CONNECTION_DEFERRED] > 0 || !TAILQ_EMPTY(&server->given) ||
+           socket_is_readable(server->watch_fd) ||
            socket_is_readable(MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
 }
 

@@ -1,0 +1,38 @@
+/* deferred: spreads a burst of requests over several turns of the loop.
+ *
+ * MHD serves all ready connections in one run. Thousands of kept TLS connections can send at the same moment, and executing and
+ * answering all of them could outlast the election timeout. So a complete request beyond LIMIT_HTTP_REQUESTS is queued before its
+ * owner sees it. Reading the requests is not bounded: MHD has no call for that.
+ *
+ * As with a held request (inline_wait.c), the handler returns without a response and is called again in each run. Suspending
+ * would lose requests: MHD reads first after a resume, and closes the connection if the client has closed its sending half.
+ *
+ * New requests and deferred ones each have their own share of a turn, so neither kind starves the other. */
+#include "base/limits.h"
+#include "http/server.h"
+
+/* The same restrictions as in exchange_expect_soon. */
+static bool exchange_can_be_deferred(const struct exchange *exchange)
+{
+    return !exchange->server->is_compat &&
+           !slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, NULL));
+}
+
+bool exchange_defer_if_over_limit(struct exchange *exchange)
+{
+    if (!exchange->was_deferred && exchange->server->n_new_requests++ >= LIMIT_HTTP_REQUESTS &&
+        exchange_can_be_deferred(exchange)) {
+        exchange->was_deferred = true;
+        connection_move(exchange->connection, CONNECTION_DEFERRED);
+    }
+    return exchange->connection->place == CONNECTION_DEFERRED;
+}
+
+void server_admit_deferred(struct http_server *server)
+{
+    struct connection_queue *queue = &server->queues[CONNECTION_DEFERRED];
+    for (unsigned i = 0; i < LIMIT_HTTP_REQUESTS && !TAILQ_EMPTY(queue); i++) {
+        connection_move(TAILQ_FIRST(queue), CONNECTION_BUSY);
+    }
+    server->n_new_requests = 0;
+}
