@@ -30,6 +30,8 @@ SCHEDULES = 10
 RENEWERS = 4  # connections to each node
 RENEWALS_PER_S = 5  # on each: seldom enough that a renewal within the goal does not delay the next
 TTL_MS = 3600000
+# nginx's default. On a slow machine, the load generator leaves 10,000 handshakes pending for longer than baton's default of 10 s.
+HANDSHAKE_TIMEOUT = ["--request-timeout", "60000"]
 REFUSAL = json.dumps({"status": 409, "code": "lock_held", "detail": "x" * 560})  # as long as baton's
 
 Figures = dict[str, float]
@@ -100,7 +102,7 @@ def renew_until(node: Node, ready: threading.Barrier, done: threading.Event) -> 
 
 class Baton(Target):
     def __init__(self, authority: Authority | None, program: str | None = None) -> None:
-        self.cluster = Cluster(default_timing=True)
+        self.cluster = Cluster(default_timing=True, flags=[] if authority is None else HANDSHAKE_TIMEOUT)
         for node in self.cluster.nodes:
             node.binary = program
         if authority is not None:
