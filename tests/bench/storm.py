@@ -101,8 +101,8 @@ def renew_until(node: Node, ready: threading.Barrier, done: threading.Event) -> 
 
 
 class Baton(Target):
-    def __init__(self, authority: Authority | None, program: str | None = None) -> None:
-        self.cluster = Cluster(default_timing=True, flags=[] if authority is None else HANDSHAKE_TIMEOUT)
+    def __init__(self, authority: Authority | None, flags: list[str], program: str | None = None) -> None:
+        self.cluster = Cluster(default_timing=True, flags=flags)
         for node in self.cluster.nodes:
             node.binary = program
         if authority is not None:
@@ -202,9 +202,10 @@ def measure(scene: str, rounds: int, with_peers: bool, against: str | None) -> d
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     check(most_files >= 16384, "a storm needs 16,384 open files: raise ulimit -Hn")
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    targets: dict[str, Target] = {"baton": Baton(Authority() if is_tls else None)}
+    flags = HANDSHAKE_TIMEOUT if scene == "tls-storm-10x" else []
+    targets: dict[str, Target] = {"baton": Baton(Authority() if is_tls else None, flags)}
     if against is not None:
-        targets["baton before"] = Baton(Authority() if is_tls else None, against)
+        targets["baton before"] = Baton(Authority() if is_tls else None, flags, against)
     if with_peers:
         targets |= start_peers(Authority() if is_tls else None)
     measured: dict[str, dict[str, list[float]]] = {name: {} for name in targets}
