@@ -20,12 +20,17 @@ static bool exchange_can_be_deferred(const struct exchange *exchange)
 
 bool exchange_defer_if_over_limit(struct exchange *exchange)
 {
-    if (!exchange->was_deferred && exchange->server->n_new_requests++ >= LIMIT_HTTP_REQUESTS &&
+    if (exchange->deferred_at_ms == 0 && exchange->server->n_new_requests++ >= LIMIT_HTTP_REQUESTS &&
         exchange_can_be_deferred(exchange)) {
-        exchange->was_deferred = true;
+        exchange->deferred_at_ms = server_now_ms(exchange->server);
         connection_move(exchange->connection, CONNECTION_DEFERRED);
     }
     return exchange->connection->place == CONNECTION_DEFERRED;
+}
+
+uint64_t exchange_deferred_ms(const struct exchange *exchange)
+{
+    return exchange->deferred_at_ms == 0 ? 0 : server_now_ms(exchange->server) - exchange->deferred_at_ms;
 }
 
 void server_admit_deferred(struct http_server *server)

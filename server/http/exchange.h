@@ -56,9 +56,9 @@ struct exchange {
     struct stream *stream;         /* owned; NULL but for a stream */
     void (*gone)(void *arg);       /* NULL: nobody asked, or the answer is there */
     void *gone_arg;
-    bool was_deferred; /* to a later turn (deferred.c) */
-    bool is_long;      /* counted in the server's n_long */
-    bool is_watched;   /* its socket is among those that are watched for hang-ups */
+    uint64_t deferred_at_ms; /* in the loop's time; 0: never deferred (deferred.c) */
+    bool is_long;            /* counted in the server's n_long */
+    bool is_watched;         /* its socket is among those that are watched for hang-ups */
     enum exchange_call call;
     TAILQ_ENTRY(exchange) call_entry; /* in the server's `calls` while there is one */
     char target[];                    /* as sent */

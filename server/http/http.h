@@ -99,6 +99,8 @@ bool exchange_is_gone(const struct exchange *exchange);
 /* Milliseconds since the request arrived, including its time in the kernel's buffer (asks the socket now); UINT64_MAX when
  * the connection is closed. */
 uint64_t exchange_age_ms(const struct exchange *exchange);
+/* Milliseconds since the request was deferred in a burst; 0 if it was not. No system call. */
+uint64_t exchange_deferred_ms(const struct exchange *exchange);
 
 /* To be called once before an exchange waits or streams; it then counts against the connections outside the reserve until it ends.
  * False: these are all in use, and the exchange must be answered soon. */

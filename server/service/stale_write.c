@@ -58,12 +58,13 @@ bool stale_write_on_arrival(const struct loop_pauses *pauses, uint64_t now_ms, c
     bool is_keyed_acquire = command->kind == COMMAND_ACQUIRE && slice_is_present(command->acquire.idempotency_key);
     bool can_undo = stale_write_can_undo(command);
     uint64_t since_ms = since_pause_ms(pauses, now_ms);
-    if (since_ms >= BACKLOG_MS || !(can_undo || is_keyed_acquire)) {
+    bool was_deferred = exchange_deferred_ms(exchange) >= WAITED_MS;
+    if ((since_ms >= BACKLOG_MS && !was_deferred) || !(can_undo || is_keyed_acquire)) {
         return false;
     }
     /* The kernel's age counts from the last bytes, and TLS sends some when it closes. So right after a pause the age is not
      * trusted to be small. */
     uint64_t age_ms = exchange_age_ms(exchange);
-    bool has_waited = age_ms >= WAITED_MS || since_ms < WAITED_MS;
+    bool has_waited = age_ms >= WAITED_MS || since_ms < WAITED_MS || was_deferred;
     return (has_waited && exchange_is_gone(exchange)) || (can_undo && age_ms >= OVERDUE_MS);
 }

@@ -1,7 +1,7 @@
 /* stale_write: recognizes a write that was delayed in this node and abandoned by its client.
  *
- * A request can wait in the socket buffer of a paused node, or in the queue of a node that has no leader, while its client
- * retries elsewhere and goes on to later requests. Started afterwards, it would undo them: restore an old policy, lift a
+ * A request can wait in the socket buffer of a paused node, behind a burst, or in the queue of a node that has no leader, while its
+ * client retries elsewhere and goes on to later requests. Started afterwards, it would undo them: restore an old policy, lift a
  * newer freeze, or free the slot of a later holder. Renewals, releases and revocations that name a fencing token are
  * harmless in any order, and are never stale. */
 #ifndef BATON_SERVICE_STALE_WRITE_H
@@ -23,7 +23,7 @@ void loop_pauses_note_turn(struct loop_pauses *pauses, uint64_t now_ms);
 
 /* Whether the command would undo its successors if it were applied after them. */
 bool stale_write_can_undo(const struct command *command);
-/* Whether a request that was just read is to be dropped. Makes system calls only after a pause. */
+/* Whether a request that was just read is to be dropped. Makes system calls only after a pause or a long deferral. */
 bool stale_write_on_arrival(const struct loop_pauses *pauses, uint64_t now_ms, const struct command *command,
                             const struct exchange *exchange);
 /* Whether the request has waited here and its client has closed the connection. One or two system calls. */

@@ -109,6 +109,26 @@ static void a_deferred_request_can_be_answered_later(void **state)
     }
 }
 
+static void take_and_note_deferral(struct harness *of, struct exchange *exchange)
+{
+    *(uint64_t *)of->take_arg = exchange_deferred_ms(exchange);
+    exchange_answer(exchange, 200, NULL, 0, slice_of("done"));
+}
+
+static void the_owner_learns_how_long_a_request_was_deferred(void **state)
+{
+    (void)state;
+    uint64_t deferred_ms = 0;
+    harness.take = take_and_note_deferral;
+    harness.take_arg = &deferred_ms;
+    uv_sleep(30);
+    WAIT_FOR(&harness, harness.requests == BURST);
+    assert_true(harness_is_compat(&harness) || deferred_ms >= 20);
+    client_send(&late, "dy");
+    WAIT_FOR(&harness, client_answers(&late) == 1);
+    assert_int_equal(deferred_ms, 0);
+}
+
 static void a_server_that_quiesces_serves_the_deferred_requests(void **state)
 {
     (void)state;
@@ -151,6 +171,7 @@ int main(void)
         TEST(new_and_deferred_requests_each_have_a_share),
         TEST(clients_that_half_close_get_their_responses),
         TEST(a_deferred_request_can_be_answered_later),
+        TEST(the_owner_learns_how_long_a_request_was_deferred),
         TEST(a_server_that_quiesces_serves_the_deferred_requests),
         TEST(a_server_that_closes_does_not_execute_them),
         cmocka_unit_test_setup(deferred_connections_that_are_reset_are_freed, begin_burst),

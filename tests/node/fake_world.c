@@ -99,6 +99,11 @@ uint64_t exchange_age_ms(const struct exchange *exchange)
     return exchange->age_ms;
 }
 
+uint64_t exchange_deferred_ms(const struct exchange *exchange)
+{
+    return exchange->deferred_ms;
+}
+
 void exchange_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                      struct slice body)
 {

@@ -29,6 +29,7 @@ struct exchange {
     bool is_gone;
     bool finds_no_connection; /* exchange_admit_long says no */
     uint64_t age_ms;
+    uint64_t deferred_ms;
     void (*gone)(void *arg); /* set by exchange_watch */
     void *gone_arg;
     /* what was answered */

@@ -46,6 +46,14 @@ static void a_client_may_close_its_sending_half(void **state)
     assert_false(is_dropped(5000, &policy, &(struct exchange){.is_gone = true, .age_ms = 900}));
 }
 
+static void a_long_deferral_counts_as_a_pause(void **state)
+{
+    (void)state;
+    assert_true(is_dropped(5000, &policy, &(struct exchange){.is_gone = true, .age_ms = 1, .deferred_ms = 100}));
+    assert_false(is_dropped(5000, &policy, &(struct exchange){.is_gone = true, .age_ms = 99, .deferred_ms = 99}));
+    assert_false(is_dropped(5000, &policy, &(struct exchange){.age_ms = 900, .deferred_ms = 900}));
+}
+
 static void an_old_write_is_dropped_even_if_no_close_arrived(void **state)
 {
     (void)state;
@@ -75,6 +83,7 @@ int main(void)
         cmocka_unit_test(a_write_is_dropped_if_it_waited_and_its_client_is_gone),
         cmocka_unit_test(closing_a_tls_connection_does_not_make_a_write_new),
         cmocka_unit_test(a_client_may_close_its_sending_half),
+        cmocka_unit_test(a_long_deferral_counts_as_a_pause),
         cmocka_unit_test(an_old_write_is_dropped_even_if_no_close_arrived),
         cmocka_unit_test(requests_with_a_fencing_token_are_never_dropped),
     };
