@@ -11,7 +11,7 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* The same restrictions as in exchange_expect_soon. */
+/* Deferral relies on MHD calling the handler in each run. exchange_expect_soon explains why chunked requests are excluded. */
 static bool exchange_can_be_deferred(const struct exchange *exchange)
 {
     return !exchange->server->is_compat &&
