@@ -3,6 +3,7 @@
 One process sends what docs/internals/client.md lists for an idle agent. Each agent has its own connection, and a random phase."""
 
 import contextlib
+import itertools
 import json
 import random
 import ssl
@@ -22,6 +23,7 @@ HEARTBEAT_S = 10
 STREAM_RETRY_S = 600
 STREAM = "GET /events?types=missed,failed,triggered,leader&background=true"
 ROUND_S = 20
+KEEP_ALIVE_EVERY = 2000  # handshakes
 
 Figures = dict[str, float]
 
@@ -30,10 +32,11 @@ class Fleet:
     def __init__(self, nodes: list[Node], secret: str) -> None:
         self.nodes, self.secret = nodes, secret
         self.revision = ""
-        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # verifying 13,000 certificates would outlast the first connections
+        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # without verification, which would slow down 13,000 handshakes
         self.tls.check_hostname, self.tls.verify_mode = False, ssl.CERT_NONE
         self.streams = [self.open_streams(node) for node in nodes]
-        self.crowds = [self.connect(node, len(range(first, AGENTS, len(nodes)))) for first, node in enumerate(nodes)]
+        self.crowds = [Crowd(node.http_port, 0, tls=self.tls) for node in nodes]
+        self.connect()
         self.phases = sorted((random.uniform(0, HEARTBEAT_S), agent) for agent in range(AGENTS))
 
     def request(self, line: str, body: object = None) -> bytes:
@@ -41,11 +44,17 @@ class Fleet:
         headers = f"Host: localhost\r\nAccept: */*\r\nAuthorization: Bearer {self.secret}\r\nContent-Type: application/json\r\n"
         return f"{line} HTTP/1.1\r\n{headers}Content-Length: {len(text)}\r\n\r\n{text}".encode()
 
-    def connect(self, node: Node, size: int) -> Crowd:
-        """Each with a request, since a node soon closes a connection that has made none."""
-        crowd = Crowd(node.http_port, size, tls=self.tls, first=self.request("GET /health"))
-        crowd.read_until(lambda: crowd.answers() == size, "each connection has a response")
-        return crowd
+    def connect(self) -> None:
+        """A node soon closes a connection that has made no request. The handshakes can also outlast its idle timeout, so the open
+        connections repeat their request."""
+        health = self.request("GET /health")
+        for agent in range(AGENTS):
+            self.crowds[agent % len(self.crowds)].grow(1, health)
+            if agent % KEEP_ALIVE_EVERY == 0:
+                self.await_responses()
+                for crowd in self.crowds:
+                    crowd.send(itertools.repeat(health))
+        self.await_responses()
 
     def open_streams(self, node: Node) -> list[Crowd]:
         """As many as the node admits."""
@@ -63,12 +72,13 @@ class Fleet:
     def register(self) -> None:
         report = {"agent": "agent", "version": "1", "forget_after_ms": 604800000, "jobs": JOBS}
         self.revision = self.nodes[0].request("POST", "/heartbeats", {"host": "host-00000", **report}).json["revision"]
+        before = self.count(200)
         for first, crowd in enumerate(self.crowds):
             hosts = range(first, AGENTS, len(self.nodes))
             requests = (self.request("POST /heartbeats", {"host": f"host-{agent:05}", **report}) for agent in hosts)
             crowd.send(requests)
         self.await_responses()
-        equal(self.count(200), 2 * AGENTS, "accepted requests")
+        equal(self.count(200) - before, AGENTS, "accepted registrations")
         for name in JOBS:
             timetable = {"cron": "0 3 29 2 *", "window_ms": 60000, "holder": "host-00000"}
             equal(self.nodes[0].request("PUT", f"/schedules/{name}/timetable", timetable).status // 100, 2, "a declaration")
@@ -88,7 +98,7 @@ class Fleet:
 
     def await_responses(self) -> None:
         for crowd in self.crowds:
-            crowd.read_until(lambda crowd=crowd: not any(client.waits for client in crowd.clients), "each heartbeat has a response")
+            crowd.read_until(lambda crowd=crowd: not any(client.waits for client in crowd.clients), "each request has a response")
 
     def count(self, status: int) -> int:
         return sum(crowd.statuses[status] for crowd in self.crowds)
