@@ -15,6 +15,7 @@ import time
 import cpu
 import harness
 import marks
+from client_setups import fault_library
 from crowd import Crowd, allow_files
 from harness import Cluster, check, equal, free_port, post_bytes, raw_exchange, shared_cluster, unique, wait_for, wait_proposed
 from peerwire import (
@@ -467,7 +468,7 @@ def test_a_follower_stopped_for_a_minute():
 def stop_a_follower(pauses):
     """For at least so many seconds each: what waits for it is bounded. Afterwards it catches up."""
     with Cluster(flags=["--election-timeout", "1500", "--heartbeat", "100"]) as cluster:
-        cluster.start()
+        cluster.start(env=fault_library("small_buffers"))  # a large receive buffer could hold all the entries in flight, and nothing would stall
         leader, follower = cluster.leader(), cluster.followers()[0]
         load = Busy(leader)
         load.start()

@@ -12,3 +12,8 @@ target_link_options(random_faults PRIVATE -fno-sanitize=all)
 add_library(open_faults MODULE open_faults.c)
 target_compile_options(open_faults PRIVATE -fno-sanitize=all)
 target_link_options(open_faults PRIVATE -fno-sanitize=all)
+
+# Preloaded into a real batond by tests/e2e/test_bounds.py.
+add_library(small_buffers MODULE small_buffers.c)
+target_compile_options(small_buffers PRIVATE -fno-sanitize=all)
+target_link_options(small_buffers PRIVATE -fno-sanitize=all)
