@@ -14,8 +14,8 @@
 /* Deferral relies on MHD calling the handler in each run. exchange_expect_soon explains why chunked requests are excluded. */
 static bool exchange_can_be_deferred(const struct exchange *exchange)
 {
-    return !exchange->server->is_compat &&
-           !slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, NULL));
+    return !exchange->server->is_compat && exchange->connection->place != CONNECTION_EVICTED &&
+           !exchange_is_chunked(exchange);
 }
 
 bool exchange_defer_if_over_limit(struct exchange *exchange)

@@ -195,7 +195,7 @@ static void exchange_count(const struct exchange *exchange)
         connection->taken = socket_received_bytes(connection->fd);
         return;
     }
-    if (head == NULL || slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, NULL))) {
+    if (head == NULL || exchange_is_chunked(exchange)) {
         connection->is_uncounted = true;
         return;
     }
@@ -227,7 +227,7 @@ static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
 static enum MHD_Result exchange_ask(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;
-    if (exchange->connection->place != CONNECTION_EVICTED && exchange_defer_if_over_limit(exchange)) {
+    if (exchange_defer_if_over_limit(exchange)) {
         return MHD_YES;
     }
     if (!exchange_leaves_room(exchange)) { /* now that its trailers are here, too */

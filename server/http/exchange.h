@@ -109,6 +109,7 @@ void exchange_read_headers(struct exchange *exchange); /* so that asking for one
 void exchange_read_query(struct exchange *exchange);
 /* True when MHD saw the request line as it was sent. */
 bool exchange_line_is_whole(const struct exchange *exchange, const char *url, const char *version);
+bool exchange_is_chunked(const struct exchange *exchange);
 /* Reads how long the body says it is; 0 for a chunked one, which says nothing. False when that can be read in two ways. */
 bool exchange_read_length(const struct exchange *exchange, uint64_t *length);
 /* What its client and its version of HTTP ask for. */

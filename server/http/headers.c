@@ -190,6 +190,12 @@ bool exchange_line_is_whole(const struct exchange *exchange, const char *url, co
     return !exchange->server->cuts_target_at_zero || to <= from || to - from == strlen(exchange->target) + 1;
 }
 
+/* exchange_read_length refuses every other transfer encoding. */
+bool exchange_is_chunked(const struct exchange *exchange)
+{
+    return slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, NULL));
+}
+
 bool exchange_read_length(const struct exchange *exchange, uint64_t *length)
 {
     size_t n_lengths;
