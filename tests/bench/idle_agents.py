@@ -3,7 +3,6 @@
 One process sends what docs/internals/client.md lists for an idle agent. Each agent has its own connection, and a random phase."""
 
 import contextlib
-import itertools
 import json
 import random
 import ssl
@@ -12,7 +11,7 @@ import time
 from collections.abc import Iterator
 
 import cpu
-from crowd import Crowd, allow_files
+from crowd import Crowd, allow_files, connect_and_use
 from harness import STARTED, Node, check, equal
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
@@ -23,7 +22,6 @@ HEARTBEAT_S = 10
 STREAM_RETRY_S = 600
 STREAM = "GET /events?types=missed,failed,triggered,leader&background=true"
 ROUND_S = 20
-KEEP_ALIVE_EVERY = 2000  # handshakes
 
 Figures = dict[str, float]
 
@@ -36,25 +34,14 @@ class Fleet:
         self.tls.check_hostname, self.tls.verify_mode = False, ssl.CERT_NONE
         self.streams = [self.open_streams(node) for node in nodes]
         self.crowds = [Crowd(node.http_port, 0, tls=self.tls) for node in nodes]
-        self.connect()
+        connect_and_use(self.crowds, AGENTS, self.request("GET /health"))  # a node soon closes a connection that has made no request
+        equal({status for crowd in self.crowds for status in crowd.statuses}, {200}, "statuses of the health checks")
         self.phases = sorted((random.uniform(0, HEARTBEAT_S), agent) for agent in range(AGENTS))
 
     def request(self, line: str, body: object = None) -> bytes:
         text = "" if body is None else json.dumps(body)
         headers = f"Host: localhost\r\nAccept: */*\r\nAuthorization: Bearer {self.secret}\r\nContent-Type: application/json\r\n"
         return f"{line} HTTP/1.1\r\n{headers}Content-Length: {len(text)}\r\n\r\n{text}".encode()
-
-    def connect(self) -> None:
-        """A node soon closes a connection that has made no request. The handshakes can also outlast its idle timeout, so the open
-        connections repeat their request."""
-        health = self.request("GET /health")
-        for agent in range(AGENTS):
-            self.crowds[agent % len(self.crowds)].grow(1, health)
-            if agent % KEEP_ALIVE_EVERY == 0:
-                self.await_responses()
-                for crowd in self.crowds:
-                    crowd.send(itertools.repeat(health))
-        self.await_responses()
 
     def open_streams(self, node: Node) -> list[Crowd]:
         """As many as the node admits."""
@@ -98,7 +85,7 @@ class Fleet:
 
     def await_responses(self) -> None:
         for crowd in self.crowds:
-            crowd.read_until(lambda crowd=crowd: not any(client.waits for client in crowd.clients), "each request has a response")
+            crowd.await_responses()
 
     def count(self, status: int) -> int:
         return sum(crowd.statuses[status] for crowd in self.crowds)

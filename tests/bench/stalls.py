@@ -11,7 +11,7 @@ import threading
 import time
 
 import systems
-from crowd import Crowd, allow_files
+from crowd import Crowd, allow_files, connect_and_use
 from growth import HOUR_MS, hold
 from harness import STARTED, Cluster, check, equal, post_bytes, wait_for
 from test_bounds import resident
@@ -92,17 +92,6 @@ def expiry(rounds):
             yield {"ended_in_s": time.monotonic() - began} | turns.end()
 
 
-def connect_and_use(crowd, request):
-    """All handshakes together can take longer than a connection may be idle, so each one is followed by requests on a few earlier ones."""
-    stride = WAITERS // 4
-    for index in range(WAITERS):
-        crowd.grow(1, request)
-        for earlier in range(index % stride, index, stride):
-            crowd.send_on(earlier, request)
-    crowd.read_until(lambda: not any(client.waits for client in crowd.clients), "each request is answered")
-    equal(crowd.closed, 0, "connections that the node has closed")
-
-
 def waiters(rounds, first=None, tls=False):
     """They come, the lock goes from hand to hand a hundred times, and the rest hangs up."""
     allow_files(WAITERS + 2000)
@@ -120,7 +109,7 @@ def waiters(rounds, first=None, tls=False):
             turns = None if first else Turns(leader)
             with Crowd(leader.http_port, 0 if first else WAITERS, f"127.0.1.{next(SOURCES)}", leader.tls) as crowd:
                 if first:
-                    connect_and_use(crowd, first)
+                    connect_and_use([crowd], WAITERS, first)
                     turns = Turns(leader)
                 crowd.send(post_bytes(f"/locks/{name}", {"holder": f"h{i}", "ttl_ms": HOUR_MS, "wait_ms": HOUR_MS}) for i in range(WAITERS))
                 until_waiting(WAITERS)

@@ -9,7 +9,7 @@ import socket
 import time
 
 import marks
-from harness import Failure, check
+from harness import Failure, check, equal
 
 IP_BIND_ADDRESS_NO_PORT = 24
 _STATUS_LINE = re.compile(rb"HTTP/1\.1 (\d\d\d) ")
@@ -123,6 +123,9 @@ class Crowd:
             if time.monotonic() > deadline:
                 raise Failure(f"after {seconds} s still not so: {what}; {dict(self.statuses)}, {self.closed} closed")
 
+    def await_responses(self):
+        self.read_until(lambda: not any(client.waits for client in self.clients), "each request has a response")
+
     def answers(self):
         return sum(self.statuses.values())
 
@@ -147,3 +150,16 @@ class Crowd:
                     busy -= not feed(key.data)
             check(self.closed == 0, "a connection was closed in the middle")
         return dict(self.statuses - before)
+
+
+def connect_and_use(crowds, total, request):
+    """Opens `total` connections, round robin over the empty `crowds`, and sends `request` on each. All handshakes together can take
+    longer than a connection may be idle, so each one is followed by requests on a few earlier connections."""
+    stride = total // 4
+    for index in range(total):
+        crowds[index % len(crowds)].grow(1, request)
+        for earlier in range(index % stride, index, stride):
+            crowds[earlier % len(crowds)].send_on(earlier // len(crowds), request)
+    for crowd in crowds:
+        crowd.await_responses()
+        equal(crowd.closed, 0, "connections that the node has closed")
