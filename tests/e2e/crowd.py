@@ -155,7 +155,7 @@ class Crowd:
 def connect_and_use(crowds, total, request):
     """Opens `total` connections, round robin over the empty `crowds`, and sends `request` on each. All handshakes together can take
     longer than a connection may be idle, so each one is followed by requests on a few earlier connections."""
-    stride = total // 4
+    stride = max(1, total // 4)
     for index in range(total):
         crowds[index % len(crowds)].grow(1, request)
         for earlier in range(index % stride, index, stride):
