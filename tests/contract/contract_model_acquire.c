@@ -384,8 +384,7 @@ static void take_from_range(const struct contract_model *model, struct contract_
 {
     struct contract_firing rest = *range;
     model_ledger_remove(schedule, range);
-    bool may_shrink = model->rules < 5 || !schedule->timetable.has_changed ||
-                      rest.first_s * 1000 > schedule->timetable.changed_wall_ms;
+    bool may_shrink = model->rules < 5 || rest.first_s * 1000 > schedule->timetable.changed_wall_ms;
     if (may_shrink && facts->instant_s == rest.planned_s && facts->previous_s >= rest.first_s) {
         rest.planned_s = facts->previous_s;
     } else if (may_shrink && facts->instant_s == rest.first_s && facts->next_s <= rest.planned_s) {

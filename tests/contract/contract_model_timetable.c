@@ -109,6 +109,7 @@ static void install(struct contract_model *model, struct contract_schedule *sche
     }
     if (!schedule->has_timetable) {
         memset(timetable, 0, sizeof *timetable);
+        timetable->changed_wall_ms = model->rules >= 5 && schedule->n_firings > 0 ? model->wall_ms : 0;
     } else if (is_same_but_marker(&timetable->definition, wanted)) {
         timetable->next_s = 0;
     } else if (moves_cursor) {

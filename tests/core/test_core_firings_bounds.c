@@ -76,7 +76,8 @@ static int fill_ledger(struct schedule_image *image, size_t n_ahead, size_t n_ot
     X(declarer_too_long, declarers[0].name = long_slice(LIMIT_NAME_BYTES + 1))                                         \
     X(declarer_seen_never, declarers[0].seen_wall_ms = INT64_MAX)                                                      \
     X(time_of_no_change, TIMETABLE.changed_ms = 1)                                                                     \
-    X(wall_time_of_no_change, TIMETABLE.changed_wall_ms = 1)                                                           \
+    X(wall_time_of_no_change, (specimen->numbers.rules_version = 4, TIMETABLE.changed_wall_ms = 1))                    \
+    X(inherited_never, TIMETABLE.changed_wall_ms = INT64_MAX)                                                          \
     X(changed_in_the_future, (TIMETABLE.has_changed = true, TIMETABLE.changed_ms = NOW_MS + 1))                        \
     X(changed_never, (TIMETABLE.has_changed = true, TIMETABLE.changed_wall_ms = INT64_MAX))                            \
     X(unplanned_holder_alone, UNPLANNED(NOTHING, TEXT("h")))                                                           \

@@ -73,6 +73,24 @@ static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
     fixture_close(&f);
 }
 
+static void a_range_of_a_deleted_timetable_keeps_its_ends(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (uint32_t rules = 4; rules <= 5; rules++) {
+        firings_open_under(&f, rules, MINUTELY);
+        miss_until(&f, 120);
+        assert_true(firings_delete(&f, "h1", false)->is_timetable_gone);
+        declare(&f, (struct timetable_definition){.every_ms = 2 * MINUTE_MS});
+        assert_false(f.outcome.timetable->has_changed);
+        firings_run(&f, 120, RUN_SUCCEEDED);
+        /* Version 4 loses the miss at 60, and its logs must replay unchanged. */
+        expect_ledger(&f, rules == 5 ? "120 succeeded, 0..120 missed nobody_asked x2"
+                                     : "120 succeeded, 0 missed nobody_asked");
+        fixture_close(&f);
+    }
+}
+
 /* Otherwise the range would reach the new cursor, and be dropped as a whole. */
 static void an_early_miss_stays_single_when_a_timetable_is_deleted_and_declared_again(void **state)
 {
@@ -156,6 +174,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_range_shrinks_to_a_single_miss),
         cmocka_unit_test(after_a_change_of_timetable_a_range_keeps_its_ends),
+        cmocka_unit_test(a_range_of_a_deleted_timetable_keeps_its_ends),
         cmocka_unit_test(an_early_miss_stays_single_when_a_timetable_is_deleted_and_declared_again),
         cmocka_unit_test(a_range_never_covers_an_instant_that_no_tick_has_opened),
         cmocka_unit_test(below_the_floor_a_tick_records_only_what_is_remembered),

@@ -5,6 +5,7 @@
 #include "core/ledger/local_time.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -181,6 +182,9 @@ bool timetable_install(struct lock_table *table, const struct table_node *node, 
     image->timetable.definition = definition;
     if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) || !table_draft_fits(table, node, no_growth)) {
         return false;
+    }
+    if (is_first && ledger_exists(&table->draft) && table->numbers.rules_version >= RULES_VERSION_KEPT_RANGES) {
+        image->timetable.changed_wall_ms = table->numbers.wall_ms;
     }
     if (has_other_instants && command->facts.declared_next_s != 0) {
         cursor_place(table, command->facts.declared_next_s);

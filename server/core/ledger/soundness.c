@@ -38,10 +38,9 @@ static bool declarers_are_sound(const struct timetable_image *timetable)
 
 static bool change_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
-    if (!timetable->has_changed) {
-        return timetable->changed_ms == 0 && timetable->changed_wall_ms == 0;
-    }
-    return timetable->changed_ms <= numbers->now_ms && table_wall_is_sound(timetable->changed_wall_ms);
+    bool may_have_wall = timetable->has_changed || numbers->rules_version >= RULES_VERSION_KEPT_RANGES;
+    return timetable->changed_ms <= (timetable->has_changed ? numbers->now_ms : 0) &&
+           (may_have_wall ? table_wall_is_sound(timetable->changed_wall_ms) : timetable->changed_wall_ms == 0);
 }
 
 static bool unplanned_is_sound(const struct timetable_image *timetable)

@@ -164,9 +164,8 @@ void ledger_split(struct schedule_draft *draft, size_t position, const struct fi
         return;
     }
     /* The neighbors in `facts` are those of the current timetable, and could skip misses of an earlier one. */
-    const struct timetable_image *timetable = &draft->image.timetable;
-    bool keeps_ends = rules >= RULES_VERSION_KEPT_RANGES && timetable->has_changed &&
-                      range.first_s * 1000 <= timetable->changed_wall_ms;
+    bool keeps_ends =
+        rules >= RULES_VERSION_KEPT_RANGES && range.first_s * 1000 <= draft->image.timetable.changed_wall_ms;
     if (!keeps_ends && facts->instant_s == range.planned_s && facts->previous_s >= range.first_s) {
         range.planned_s = facts->previous_s;
     } else if (!keeps_ends && facts->instant_s == range.first_s && facts->next_s <= range.planned_s) {

@@ -209,8 +209,10 @@ struct refusal_note {
 struct timetable_image {
     struct timetable_definition definition;
     int64_t next_s;
-    bool has_changed; /* false: both times are 0 */
+    bool has_changed; /* false: changed_ms is 0 */
     uint64_t changed_ms;
+    /* Records up to this time may be of an earlier timetable; 0: none is known. Since rules 5 it is also set, without
+     * has_changed, when a timetable inherits the ledger of a deleted one. */
     int64_t changed_wall_ms;
     int64_t last_closed_s; /* the newest closed planned firing that isn't ahead; 0: none */
     int64_t idle_since_s;  /* 0: not idle */
