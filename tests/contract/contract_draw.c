@@ -52,6 +52,8 @@ void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contra
     draw->busy = (int)below(draw, CONTRACT_DRAW_SCHEDULES);
     draw->wall_offset_ms = (FIRST_HOUR_S + 30 * 86400) * (int64_t)1000;
     draw->has_timetables = rules >= 4 && seed % 2 == 0;
+    /* Runs with timetables rarely raise the floor, so the others make up for them. */
+    draw->fills_memory = !profile.is_rolling && seed % 2 == 1;
     if (profile.is_rolling) {
         draw->is_rolling = true;
         draw->is_crowded = false;
@@ -204,15 +206,17 @@ static void draw_occurrence(struct contract_draw *draw, int schedule, char text[
         text[0] = '\0';
         return;
     }
-    if (percent(draw, schedule % 3 == 0 ? 85 : 20)) {
+    unsigned strings_percent = draw->fills_memory ? 5 : 20;
+    if (percent(draw, schedule % 3 == 0 ? 85 : strings_percent)) {
         write_text(text, "run-", below(draw, percent(draw, 50) ? 150 : 1500));
         return;
     }
-    draw->hour[schedule] += percent(draw, 30) ? 1 : 0;
+    draw->hour[schedule] += percent(draw, draw->fills_memory ? 70 : 30) ? 1 : 0;
     int64_t hour = draw->hour[schedule] - (int64_t)below(draw, percent(draw, 10) ? 120 : 3);
     if (percent(draw, schedule % 4 == 1 ? 40 : 2)) { /* a clock that is far ahead */
         hour += 2 * 365 * 24;
-    } else if (percent(draw, 15)) { /* a backfill, which fills the memory and then hits the floor */
+    } else if (percent(draw, draw->fills_memory ? 45 : 15)) {
+        /* a backfill, which fills the memory and then hits the floor */
         hour -= 100 + (int64_t)below(draw, 400);
     }
     write_instant(draw, FIRST_HOUR_S + hour * 3600, text);

@@ -29,6 +29,7 @@ struct contract_draw {
     struct contract_entry time; /* of the entry */
     unsigned holders;           /* 6, in some runs 12 or 24 */
     bool is_crowded;            /* with 24: time passes slowly, and most policies have many slots */
+    bool fills_memory;          /* more occurrences are new instants, which raise the floor */
     int64_t zone_shift_s;       /* by which the leader's tzdata moves the instants of a zone */
     unsigned keys;
     int busy; /* the schedule that is asked for most */
