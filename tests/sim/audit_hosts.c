@@ -6,6 +6,7 @@
 
 #define TIMEOUT_NS (30 * SIM_S)
 #define LATE_NS    (4 * SIM_S) /* the leader looks once a second, and a slow disk takes 1.2 s for a write now and then */
+#define RESCAN_NS  (5 * SIM_S) /* between the leader's passes while no agent is due by its own clock */
 #define DECIDED_NS (6 * SIM_S) /* by then a command is applied or lost */
 
 static struct followed_agent *agent_named(struct audit *audit, const char *host, const char *name)
@@ -187,7 +188,7 @@ void audit_watch_hosts(struct audit *audit, uint64_t healthy_ns)
     const struct contract_agent *agents;
     size_t n = contract_model_agents(audit->model, &agents);
     uint64_t now_ns = audit->world->now_ns;
-    bool knows_time = audit->clocks_are_sound && contract_model_time(audit->model).wall_is_agreed;
+    bool knows_time = audit->clocks_are_sound && now_ns > audit->disagreed_ns + RESCAN_NS + LATE_NS;
     for (const struct contract_agent *agent = agents; agent < agents + n; agent++) {
         uint64_t sent_ns = agent_named(audit, agent->host, agent->name)->sent_ns;
         uint64_t silent_ns = now_ns - (sent_ns > healthy_ns ? sent_ns : healthy_ns);

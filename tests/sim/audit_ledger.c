@@ -175,6 +175,16 @@ static void excuse_dropped(struct audit *audit, struct followed_job *job, const 
     }
 }
 
+/* A range does not store its timetable, so a late run lowers its count even if only a later timetable plans that instant.
+ * docs/reference/guarantees.md states this limit. */
+static void add_requested(struct followed_job *job, const struct ledger *ledger, int64_t planned_s)
+{
+    if (!is_due(job, planned_s) && accounts_of(ledger, planned_s).n_ranges > 0) {
+        job->n_uncounted++;
+    }
+    add_due(job, planned_s);
+}
+
 void audit_follow_ledgers(struct audit *audit, struct lock_table *table)
 {
     for (struct followed_job *job = audit->jobs; job < audit->jobs + JOBS && audit->clocks_are_sound; job++) {
@@ -186,7 +196,7 @@ void audit_follow_ledgers(struct audit *audit, struct lock_table *table)
             const struct firing_image *record = &ledger->views[i].record;
             if (is_planned(record) && is_single(record) &&
                 ((job->may_drop && !record->is_ahead) || record->planned_s < job->next_s)) {
-                add_due(job, record->planned_s);
+                add_requested(job, ledger, record->planned_s);
             }
         }
         job->is_trimmed = job->is_trimmed || (ledger != NULL && ledger->n >= LIMIT_FIRINGS);
@@ -235,7 +245,7 @@ static void check_record(struct audit *audit, const struct followed_job *job, co
 /* Each instant that is due has one account, a record of its own if it was started, and there are no others behind the cursor. */
 static void check_accounts(struct audit *audit, const struct followed_job *job, const struct ledger *ledger)
 {
-    uint64_t accounted = 0;
+    uint64_t accounted = job->n_uncounted;
     for (size_t i = 0; i < ledger->n; i++) {
         const struct firing_image *record = &ledger->views[i].record;
         if (is_planned(record) && (record->planned_s < job->next_s || is_due(job, record->planned_s))) {

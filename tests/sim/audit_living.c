@@ -17,6 +17,9 @@
 void audit_watch(struct audit *audit, bool is_undisturbed)
 {
     uint64_t now_ns = audit->world->now_ns;
+    if (!contract_model_time(audit->model).wall_is_agreed) {
+        audit->disagreed_ns = now_ns;
+    }
     if (!is_undisturbed || audit->lives_ns == 0) {
         audit->lives_ns = is_undisturbed ? now_ns : 0;
         return;

@@ -58,9 +58,10 @@ struct followed_job {
     struct due *due;
     size_t n_due;
     size_t due_capacity;
-    bool may_add;    /* the current entry may have made a record that no tick will open */
-    bool may_drop;   /* … or has changed the expression */
-    bool is_trimmed; /* its ledger has been full */
+    size_t n_uncounted; /* misses that a range spans but no longer counts */
+    bool may_add;       /* the current entry may have made a record that no tick will open */
+    bool may_drop;      /* … or has changed the expression */
+    bool is_trimmed;    /* its ledger has been full */
 };
 
 /* What happened to one firing, over all its grants. */
@@ -172,6 +173,7 @@ struct audit {
     struct followed_agent agents[PROCESSES];
     struct followed_drain drains[CONTRACT_DRAINS];
     uint64_t host_written_ns; /* when a command about any agent was last applied */
+    uint64_t disagreed_ns;    /* when the cluster last had no agreed time */
     uint64_t leader_index;    /* of the first entry of the newest leader */
     uint64_t leader_ms;       /* … and its cluster time */
     bool clocks_are_sound;
