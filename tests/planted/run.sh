@@ -14,22 +14,27 @@ rounds=${BATON_PLANTED_ROUNDS:-1}
 jobs=${BATON_PLANTED_JOBS:-$(nproc)}
 home=$PWD/build/planted
 
-# Limits the CPU time, which other load does not change.
-limited() {
-    prlimit --cpu=600 "$@"
+# passes FOLDER PROGRAM ARGUMENT...: prints PROGRAM if it fails. Limits the CPU time, which other load does not change.
+passes() {
+    folder=$1 program=$2
+    shift 2
+    [ "$program" = "$unaffected" ] || prlimit --cpu=600 "$folder/$program" "$@" >/dev/null 2>&1 || { echo "$program" && return 1; }
 }
 
-# seed FOLDER SEED: by both programs; says which one failed. Given several seeds, they would also fail if an event is too rare.
+# seed FOLDER SEED: runs both programs, except $unaffected, and prints the one that failed. Given several seeds, they would also fail if
+# an event is too rare.
 seed() {
-    limited "$1/contract" --seed "$2" --seeds 1 >/dev/null 2>&1 || { echo contract && return 1; }
-    limited "$1/sim" --no-shrink --from "$2" --seeds 1 >/dev/null 2>&1 || { echo sim && return 1; }
-    limited "$1/contract" --rolling --seed "$2" --steps 5000 >/dev/null 2>&1 || { echo contract && return 1; }
-    limited "$1/sim" --rolling --no-shrink --from "$2" --seeds 1 --steps 50000 >/dev/null 2>&1 || { echo sim && return 1; }
+    passes "$1" contract --seed "$2" --seeds 1 &&
+        passes "$1" sim --no-shrink --from "$2" --seeds 1 &&
+        passes "$1" contract --rolling --seed "$2" --steps 5000 &&
+        passes "$1" sim --rolling --no-shrink --from "$2" --seeds 1 --steps 50000
 }
 
 # One search: how many seeds it took, who found it, and the first seed.
 if [ "${1:-}" = --round ]; then
     first=$(od -An -N5 -tu8 /dev/urandom | tr -d ' ')
+    # The contract test links only the core, so it cannot find a bug in another module.
+    unaffected=$(cmp -s "$home/clean/contract" "$home/mistaken/contract" && echo contract)
     n=0
     finder=
     while [ -z "$finder" ] && [ "$n" -lt "$most" ]; do
@@ -61,7 +66,12 @@ look_for() {
     printf '%-7s %s: seeds to the catch: median %s, worst %s, of %s; by the simulator %s, by the contract test %s\n' \
         "$verdict" "$1" "$(sed -n "$(((rounds + 1) / 2))s/ .*//p" "$found")" "$(sed -n '$s/ .*//p' "$found")" "$rounds" \
         "$(grep -c ' sim ' "$found")" "$(grep -c ' contract ' "$found")"
-    grep -E 'NOBODY|UNCLEAN' "$found" | sed 's/^/        | seeds, who found it, the first seed: /'
+    while read -r n finder first; do
+        case $finder in
+        NOBODY) echo "        | not found in $n seeds from $first" ;;
+        UNCLEAN:*) echo "        | ${finder#*:} also fails without the planted bug, at seed $((first + n - 1))" ;;
+        esac
+    done <"$found"
     [ "$verdict" = ok ]
 }
 
