@@ -94,6 +94,8 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
         firing_log_warning(agent, pending, result_string(event, "code"), outcome.text);
     } else if (strcmp(kind, "refused") == 0) {
         firing_record_refusal(agent, pending, &outcome);
+    } else if (strcmp(kind, "settled") == 0) {
+        pending->child.is_settled = true;
     } else if (strcmp(kind, "started") == 0) {
         handle_start(agent, pending, &outcome);
     } else if (strcmp(kind, "ended") == 0 && outcome.has_run) {

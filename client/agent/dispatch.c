@@ -9,6 +9,8 @@
 
 /* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
+/* While so many confirmations are slow, the host is overloaded and starts one process at a time. */
+enum { SLOW_MOST = 8, SLOW_MS = START_MS / 2 };
 enum { RESERVED_MS = 50 }; /* until the next look at a slot that is reserved */
 
 /* For a response whose consequences the next pass carries out. */
@@ -207,14 +209,19 @@ void dispatch_plan(struct agent *agent)
 static uint64_t flush(struct agent *agent)
 {
     size_t starts = 0;
+    size_t slow = 0;
     for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
         starts += !pending->child.has_started && agent->now.boot_ms < pending->child.launched_ms + START_MS;
+        slow += !pending->child.is_settled && agent->now.boot_ms >= pending->child.launched_ms + SLOW_MS;
     }
-    link_flush(agent->link, starts < STARTS_MOST ? STARTS_MOST - starts : 0);
+    bool is_overloaded = slow >= SLOW_MOST;
+    size_t most = is_overloaded ? 1 : STARTS_MOST;
+    link_suspend_waiting(agent->link, is_overloaded);
+    link_flush(agent->link, starts < most ? most - starts : 0);
     if (agent->stops) {
         link_hurry(agent->link);
     }
-    return starts < STARTS_MOST ? UINT64_MAX : START_MS;
+    return starts < most ? UINT64_MAX : START_MS;
 }
 
 uint64_t dispatch_work(struct agent *agent)

@@ -41,6 +41,7 @@ struct link {
 
     /* the loop's */
     struct queue unflushed;
+    bool is_waiting_suspended;
     struct baton *template;      /* for the clients of waiters; NULL: there is no client … */
     struct baton_result failure; /* … for this reason */
 
@@ -370,11 +371,16 @@ void link_ask(struct link *link, struct link_request *request)
     if (request->has_reply) {
         request->item.reply.result = link->failure;
         finish(link, request);
-    } else if (request->item.wait_ms == 0 || !waiter_start(link, request)) {
+    } else if (request->item.wait_ms == 0 || link->is_waiting_suspended || !waiter_start(link, request)) {
         request->item.wait_ms = 0;
         (void)json_object_del(request->item.body, "standby");
         queue_push(&link->unflushed, request);
     }
+}
+
+void link_suspend_waiting(struct link *link, bool is_suspended)
+{
+    link->is_waiting_suspended = is_suspended;
 }
 
 void link_flush(struct link *link, size_t room)

@@ -33,6 +33,9 @@ void link_configure(struct link *link, struct baton *client, const struct baton_
 /* Queues it. Nothing is sent before link_flush, unless it waits. While descriptors are scarce, it does not wait. */
 void link_ask(struct link *link, struct link_request *request);
 
+/* While suspended, new requests do not wait in the service, so that link_flush limits their grants too. */
+void link_suspend_waiting(struct link *link, bool is_suspended);
+
 /* Sends what is queued, FIFO. Until the next call, at most `room` more requests are sent or taken. */
 void link_flush(struct link *link, size_t room);
 

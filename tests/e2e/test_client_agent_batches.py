@@ -51,6 +51,29 @@ def test_jobs_that_start_together_each_run_once():
     stop(agent)
 
 
+@marks.takes(15)
+def test_late_confirmations_slow_down_further_starts():
+    """Otherwise each lapsed grant is replaced by another process, and the host never recovers."""
+    late, blocked, further = [fresh() for _ in range(64)], fresh(), [fresh()]
+    nodes()[0].acquire(blocked, ttl_ms=3600000)
+    jobs = [nightly(schedule, window="4h") for schedule in (*late, blocked, *further)]
+    with Balancer([nodes()[0].http_port]) as proxy:
+        proxy.delayed = b"/renew"
+        agent = Agent(jobs, endpoints=[proxy.url], env={"BATON_TIMEOUT": "1h"}, at=ON_TIME)
+        wait_for(lambda: len(batches(proxy)) > 1, "a second batch")
+        equal(sorted(map(len, batches(proxy)))[-2:], [1, 64], "the sizes of the largest batches")
+        wait_for(lambda: len(batches(proxy)) > 2, "a third batch")
+        sent = len(proxy.requests)
+        wait_for(lambda: f'"schedule_id":"{blocked}"'.encode() in proxy.requests[sent:], "the standby polls")
+        check(f"POST /locks/{blocked} ".encode() not in proxy.requests, "the standby does not wait in the service")
+        proxy.delay_ended.set()
+        for count in range(len(late + further)):
+            agent.wait_lines(count + 1)
+        equal(sorted(agent.lines), sorted(f"{schedule} {THREE} node-a" for schedule in late + further), "the runs")
+        wait_for(lambda: nodes()[0].status(blocked).json["waiting"] == 1, "the standby is in the queue", pause=0.2)
+        stop(agent)
+
+
 @marks.takes(12)
 def test_a_standby_has_no_process():
     """One for another host's attempt, which polls at first, and one for an earlier run. Both end up in the service's queue."""

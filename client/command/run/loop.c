@@ -263,7 +263,12 @@ static struct firing_response carry_out(struct loop *loop, const struct firing_d
         }
         return respond_to_request(loop, ask_send(&loop->ask, run, decision->ms));
     case FIRING_RUN:
-        return run->grant.is_confirmed ? attempt(loop) : confirm(loop);
+        if (!run->grant.is_confirmed) {
+            const struct firing_response response = confirm(loop);
+            run_progress_settled(run);
+            return response;
+        }
+        return attempt(loop);
     case FIRING_GIVE_UP:
         break;
     }

@@ -109,6 +109,13 @@ void run_progress_refused(struct run *run, const struct baton_result *result, bo
                         "endpoint_error", result_nonempty(result->endpoint_error)));
 }
 
+void run_progress_settled(struct run *run)
+{
+    if (run->options.is_agents) {
+        emit(run, json_pack("{s:s}", "event", "settled"));
+    }
+}
+
 void run_progress_started(struct run *run)
 {
     emit(run, json_pack("{s:s, s:I, s:I}", "event", "started", "token", (json_int_t)run->report.token, "attempt",

@@ -164,6 +164,7 @@ void run_tell_terminal(const struct run *run, const char *state, const char *why
 /* The command_sink of `baton run`, whose context is its options. It never waits for a stalled log. */
 void run_log(void *context, const char *level, const char *text);
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by);
+void run_progress_settled(struct run *run); /* only to the agent */
 void run_progress_started(struct run *run);
 void run_progress_ended(struct run *run, const char *reason);
 void run_progress_exited(struct run *run); /* only to the agent */
