@@ -205,23 +205,32 @@ void dispatch_plan(struct agent *agent)
     }
 }
 
-/* Sends as many requests as there is room for starts. Returns how long that will do. */
-static uint64_t flush(struct agent *agent)
+static bool is_overloaded(const struct agent *agent)
 {
-    size_t starts = 0;
     size_t slow = 0;
     for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
-        starts += !pending->child.has_started && agent->now.boot_ms < pending->child.launched_ms + START_MS;
         slow += !pending->child.is_settled && agent->now.boot_ms >= pending->child.launched_ms + SLOW_MS;
     }
-    bool is_overloaded = slow >= SLOW_MOST;
-    size_t most = is_overloaded ? 1 : STARTS_MOST;
-    link_suspend_waiting(agent->link, is_overloaded);
+    return slow >= SLOW_MOST;
+}
+
+/* Sends as many requests as there is room for, with `most` starts at a time. Returns how long that will do. */
+static uint64_t flush(struct agent *agent, size_t most)
+{
+    size_t starts = 0;
+    uint64_t wake_ms = UINT64_MAX;
+    for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+        uint64_t lapses_ms = pending->child.launched_ms + START_MS;
+        if (!pending->child.has_started && agent->now.boot_ms < lapses_ms) {
+            starts++;
+            wake_ms = MIN(wake_ms, lapses_ms - agent->now.boot_ms);
+        }
+    }
     link_flush(agent->link, starts < most ? most - starts : 0);
     if (agent->stops) {
         link_hurry(agent->link);
     }
-    return starts < most ? UINT64_MAX : START_MS;
+    return starts < most ? UINT64_MAX : wake_ms;
 }
 
 uint64_t dispatch_work(struct agent *agent)
@@ -229,6 +238,8 @@ uint64_t dispatch_work(struct agent *agent)
     dispatch_plan(agent); /* first, so that no grant starts what is no longer wanted */
     handle_replies(agent);
     slots_assign(agent);
+    bool is_throttled = is_overloaded(agent);
+    link_suspend_waiting(agent->link, is_throttled);
     uint64_t wake_ms = UINT64_MAX;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
@@ -242,7 +253,7 @@ uint64_t dispatch_work(struct agent *agent)
         }
         wake_ms = MIN(wake_ms, job_state_wake_ms(job_state, &agent->now));
     }
-    uint64_t flushed_ms = flush(agent);
+    uint64_t flushed_ms = flush(agent, is_throttled ? 1 : STARTS_MOST);
     return MIN(wake_ms, flushed_ms);
 }
 

@@ -36,7 +36,7 @@ struct child {
     struct pending *next; /* of all that have a process */
     uint64_t launched_ms; /* CLOCK_BOOTTIME */
     bool may_start;       /* false: it only gives its grant back */
-    bool is_settled;      /* its grant is confirmed, lost or given back */
+    bool is_settled;      /* its attempt to confirm the grant has ended */
     bool has_started;     /* its command */
     bool has_ended;       /* its attempt, which `attempt` then describes */
     struct outcome attempt;

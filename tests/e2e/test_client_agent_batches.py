@@ -75,6 +75,19 @@ def test_late_confirmations_slow_down_further_starts():
 
 
 @marks.takes(12)
+def test_long_jobs_are_no_overload():
+    """The standby polls for 10 s, and joins the queue only if the agent is not throttled by then."""
+    held, gate = fresh(), new_path("gate")
+    nodes()[0].acquire(held, occurrence=THREE, ttl_ms=3600000, timetable={"cron": "0 3 * * *", "timezone": "UTC", "max_attempts": 2})
+    agent = Agent([nightly(held, attempts=2), *(nightly(fresh(), gated(gate)) for _ in range(8))], at=ON_TIME)
+    agent.wait_lines(8)
+    wait_for(lambda: nodes()[0].status(held).json["waiting"] == 1, "the standby is in the queue", pause=0.2)
+    gate.touch()
+    agent.wait_log("outcome=succeeded", 8)
+    stop(agent)
+
+
+@marks.takes(12)
 def test_a_standby_has_no_process():
     """One for another host's attempt, which polls at first, and one for an earlier run. Both end up in the service's queue."""
     same, earlier = fresh(), fresh()

@@ -3,7 +3,7 @@
  *
  * The channel is a SOCK_SEQPACKET socket. The process sends the events of --progress-fd over it, and last an "exited" event with
  * its status. When the agent shuts down its side, or dies, the process drains.
- * A "settled" event says that the grant is confirmed, lost or given back.
+ * A "settled" event follows the attempt to confirm the grant, whatever its result.
  * With --report-output, the "ended" event of a failure carries a file with the end of the output. */
 #ifndef BATON_COMMAND_RUN_HANDOVER_H
 #define BATON_COMMAND_RUN_HANDOVER_H
