@@ -104,7 +104,7 @@ static bool guards_install_recent(void *arg, raft_id id)
 static bool guards_reachable(void *arg, raft_id id)
 {
     struct member *member = member_by_id(arg, id);
-    return member != NULL && member_reachable(member);
+    return member != NULL && member_answers(arg, member);
 }
 
 static uint64_t guards_log_bytes(void *arg)

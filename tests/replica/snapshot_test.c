@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "../sim/stream.h"
 #include "cluster.h"
 #include "replica/snapshot/install.h"
 #include "replica/snapshot/snapshot.h"
@@ -105,6 +106,28 @@ static void member_that_was_away_gets_a_snapshot(void **state)
         cluster_wait(&cluster, 20000, caught_up, &cluster, "the member to come back by itself");
         cluster_close(&cluster);
     }
+}
+
+/* The kernel of a stopped process accepts what is in flight, so its streams stay up. */
+static void stopped_member_does_not_block_compaction(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    open_with_small_snapshots(&cluster, 36);
+    cluster.world.fabric->window = (size_t)1024 * 1024;
+    struct node *leader = cluster_wait_leader(&cluster);
+    (void)work_hard(&cluster, leader, 5);
+    struct node *stopped = cluster_other(&cluster, leader);
+    uint64_t last = stopped->applied;
+    sim_node_pause(stopped->sim, 60 * SIM_S);
+    (void)work_hard(&cluster, leader, 50);
+    cluster_run(&cluster, (uint64_t)3 * CLUSTER_ELECTION_MS);
+    (void)work_hard(&cluster, leader, 5);
+    assert_true(member_reachable(member_by_id(leader->replica, stopped->replica->raft.id)));
+    assert_true(node_status(leader).last_snapshot_index > last + 50);
+    sim_node_resume(stopped->sim);
+    cluster_wait(&cluster, 20000, caught_up, &cluster, "the member to catch up");
+    cluster_close(&cluster);
 }
 
 struct progress {
@@ -584,6 +607,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(due_snapshot_is_taken_and_found_again),
         cmocka_unit_test(member_that_was_away_gets_a_snapshot),
+        cmocka_unit_test(stopped_member_does_not_block_compaction),
         cmocka_unit_test(dropped_transfer_is_cleared_away_whatever_comes_then),
         cmocka_unit_test(renewals_go_on_for_long_on_full_disks),
         cmocka_unit_test(member_with_a_slow_disk_takes_snapshots_under_load),
