@@ -55,11 +55,15 @@ class Failure(Exception):
 
 
 def report():
-    """What became of the nodes of the running test, and the last lines of their logs."""
+    """What became of the nodes of the running test, the last lines of their logs, and any sanitizer's report."""
     lines = []
     for node in STARTED:
         lines.append(f"    {node.name} {node.state}; the end of its log:")
         lines += [f"        {line[:400]}" for line in node.log.splitlines()[-12:]]
+        _, sanitizer, finding = node.log.partition("Sanitizer: ")
+        if sanitizer:
+            lines.append(f"    {node.name}'s sanitizer reported:")
+            lines += [f"        {line[:400]}" for line in finding.splitlines()[:60]]
     return "\n".join(lines)
 
 

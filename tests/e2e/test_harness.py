@@ -38,6 +38,15 @@ def test_a_wait_that_takes_too_long_shows_the_logs():
             raise Failure("the wait came to an end")
 
 
+def test_a_failure_shows_an_early_report_of_a_sanitizer():
+    with Cluster() as cluster:
+        node = cluster["n1"].start()
+        with open(node.log_path, "a") as log:
+            log.write("WARNING: ThreadSanitizer: data race\n    #0 racy_function\n" + "a later line\n" * 20)
+        report = Failure("any").report
+        check("racy_function" in report, report)
+
+
 def test_a_port_belongs_to_one_run():
     port = free_port()
     code = f"import harness; print(harness.lock_port({port}), harness.free_port() > 0)"
