@@ -97,6 +97,11 @@ if(BATON_SANITIZE)
     add_link_options(-fsanitize=${BATON_SANITIZE})
 endif()
 
+if(BATON_SANITIZE MATCHES thread AND TARGET PkgConfig::UV)
+    add_library(tsan_close OBJECT tests/tsan_close.c)
+    target_link_libraries(PkgConfig::UV INTERFACE $<TARGET_OBJECTS:tsan_close>)
+endif()
+
 if(CMAKE_C_FLAGS MATCHES "--coverage")
     add_library(coverage_exit OBJECT tests/coverage_exit.c)
     link_libraries(-Wl,--wrap=_exit $<$<LINK_LANGUAGE:C,CXX>:$<TARGET_OBJECTS:coverage_exit>>)

@@ -91,7 +91,7 @@ repeat() {
 
 # By default ThreadSanitizer keeps a process for a second after its end, which tests of restarts would notice.
 with_tsan() {
-    export TSAN_OPTIONS="suppressions=$PWD/tests/checks/tsan.txt atexit_sleep_ms=0"
+    export TSAN_OPTIONS=atexit_sleep_ms=0
     "$@"
 }
 
