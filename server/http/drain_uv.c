@@ -51,9 +51,8 @@ static void drain_stop(struct drain *drain)
 {
     drain->server->n_drains--;
     TAILQ_REMOVE(&drain->server->drains, drain, entry);
-    CHECK(uv_poll_stop(&drain->poll) == 0);
-    (void)close(drain->fd);
     uv_close((uv_handle_t *)&drain->poll, drain_poll_closed);
+    (void)close(drain->fd);
 }
 
 static void drain_readable(uv_poll_t *poll, int status, int events)

@@ -294,6 +294,11 @@ static void handle_closed(uv_handle_t *handle)
     server_release_handle(handle->data);
 }
 
+void server_close_poll(uv_poll_t *poll)
+{
+    uv_close((uv_handle_t *)poll, handle_closed);
+}
+
 void http_close(struct http_server *server, void (*closed)(void *arg), void *arg)
 {
     CHECK(!server->running && server->n_unanswered == 0 && server->n_open == 0);
@@ -302,16 +307,13 @@ void http_close(struct http_server *server, void (*closed)(void *arg), void *arg
     http_quiesce(server);
     watch_resume_handshakes(server);
     server_run(server); /* what was answered last gets on its way */
-    CHECK(uv_poll_stop(&server->epoll) == 0);
+    server_close_poll(&server->epoll);
     MHD_stop_daemon(server->daemon);
     away_close(server);
     CHECK(server->n_connections == 0);
     drain_expire(server, UINT64_MAX);
-    CHECK(uv_poll_stop(&server->watch) == 0);
+    server_close_poll(&server->watch);
     watch_close(server);
-    uv_close((uv_handle_t *)&server->epoll, handle_closed);
-    uv_close((uv_handle_t *)&server->listening, handle_closed);
-    uv_close((uv_handle_t *)&server->watch, handle_closed);
     uv_close((uv_handle_t *)&server->timer, handle_closed);
     uv_close((uv_handle_t *)&server->prepare, handle_closed);
     uv_close((uv_handle_t *)&server->idle, handle_closed);
