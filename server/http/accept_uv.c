@@ -190,7 +190,7 @@ void server_stop_listening(struct http_server *server)
         (void)server_accept_one(server, &arrivals);
         server_welcome(server, &arrivals);
     }
-    server_close_poll(&server->listening);
+    server_close_handle((uv_handle_t *)&server->listening);
     (void)close(server->listen_fd);
     server->listen_fd = -1;
     server->acceptable = false;

@@ -67,8 +67,8 @@ uint64_t server_now_ms(const struct http_server *server);
 unsigned server_idle_s(const struct http_server *server); /* what MHD is told: a connection on which no byte moves */
 void server_release_handle(
     struct http_server *server); /* one handle is closed; after the last one the server is freed */
-/* Call it before closing the descriptor: libuv still passes that to epoll_ctl. */
-void server_close_poll(uv_poll_t *poll);
+/* Close a poll handle before its descriptor: libuv still passes that to epoll_ctl. */
+void server_close_handle(uv_handle_t *handle);
 
 /* ---- library.c ---- */
 

@@ -294,9 +294,9 @@ static void handle_closed(uv_handle_t *handle)
     server_release_handle(handle->data);
 }
 
-void server_close_poll(uv_poll_t *poll)
+void server_close_handle(uv_handle_t *handle)
 {
-    uv_close((uv_handle_t *)poll, handle_closed);
+    uv_close(handle, handle_closed);
 }
 
 void http_close(struct http_server *server, void (*closed)(void *arg), void *arg)
@@ -307,14 +307,14 @@ void http_close(struct http_server *server, void (*closed)(void *arg), void *arg
     http_quiesce(server);
     watch_resume_handshakes(server);
     server_run(server); /* what was answered last gets on its way */
-    server_close_poll(&server->epoll);
+    server_close_handle((uv_handle_t *)&server->epoll);
     MHD_stop_daemon(server->daemon);
     away_close(server);
     CHECK(server->n_connections == 0);
     drain_expire(server, UINT64_MAX);
-    server_close_poll(&server->watch);
+    server_close_handle((uv_handle_t *)&server->watch);
     watch_close(server);
-    uv_close((uv_handle_t *)&server->timer, handle_closed);
-    uv_close((uv_handle_t *)&server->prepare, handle_closed);
-    uv_close((uv_handle_t *)&server->idle, handle_closed);
+    server_close_handle((uv_handle_t *)&server->timer);
+    server_close_handle((uv_handle_t *)&server->prepare);
+    server_close_handle((uv_handle_t *)&server->idle);
 }
