@@ -101,7 +101,7 @@ static bool guards_install_recent(void *arg, raft_id id)
     return false;
 }
 
-static bool guards_reachable(void *arg, raft_id id)
+static bool guards_answers(void *arg, raft_id id)
 {
     struct member *member = member_by_id(arg, id);
     return member != NULL && member_answers(arg, member);
@@ -132,7 +132,7 @@ static void configure(struct replica *replica)
     static const struct guards_world world = {
         .deliver = guards_deliver,
         .install_recent = guards_install_recent,
-        .reachable = guards_reachable,
+        .answers = guards_answers,
         .log_bytes = guards_log_bytes,
         .now_ms = guards_now_ms,
         .fatal = guards_fatal,

@@ -25,7 +25,7 @@ static bool world_install_recent(void *arg, raft_id id)
     return rig->transfer_to != 0 && (id == 0 || id == rig->transfer_to);
 }
 
-static bool world_reachable(void *arg, raft_id id)
+static bool world_answers(void *arg, raft_id id)
 {
     const struct rig *rig = arg;
     return id != rig->unreachable;
@@ -337,7 +337,7 @@ static void rig_configure(struct rig *rig)
     static const struct guards_world world = {
         .deliver = world_deliver,
         .install_recent = world_install_recent,
-        .reachable = world_reachable,
+        .answers = world_answers,
         .log_bytes = world_log_bytes,
         .now_ms = world_now_ms,
         .fatal = world_fatal,

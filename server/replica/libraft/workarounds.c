@@ -650,7 +650,7 @@ static const char *guard_12_snapshot_followers(const struct guards *guards)
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         raft_id id = raft->configuration.servers[i].id;
         raft_index match;
-        if (id == raft->id || !guards->world->reachable(guards->arg, id) || raft_match_index(raft, id, &match) != 0) {
+        if (id == raft->id || !guards->world->answers(guards->arg, id) || raft_match_index(raft, id, &match) != 0) {
             continue;
         }
         if (match >= raft->trail.offset && match + guards->trailing < raft->last_applied) {

@@ -21,8 +21,8 @@ struct guards_world {
     void (*deliver)(void *arg, struct raft_message *message);
     /* A snapshot goes to this peer, or went until less than GUARD_AFTER_TRANSFER_MS ago; id 0: to any peer. */
     bool (*install_recent)(void *arg, raft_id id);
-    bool (*reachable)(void *arg, raft_id id); /* both streams are up, and it responds */
-    uint64_t (*log_bytes)(void *arg);         /* since the newest snapshot; UINT64_MAX: it has nowhere to go on */
+    bool (*answers)(void *arg, raft_id id); /* both streams are up, and it responds */
+    uint64_t (*log_bytes)(void *arg);       /* since the newest snapshot; UINT64_MAX: it has nowhere to go on */
     uint64_t (*now_ms)(void *arg);
     /* libraft or a peer broke what must hold: the process ends (production), or the node is dead and this returns. */
     void (*fatal)(void *arg, const char *sentence);
