@@ -54,16 +54,20 @@ class Failure(Exception):
         self.report = report()
 
 
+def sanitizer_report(log):
+    """The first lines of the first sanitizer report in a log; empty if there is none."""
+    return "\n".join(f"        {line[:400]}" for line in log.partition("Sanitizer: ")[2].splitlines()[:60])
+
+
 def report():
     """What became of the nodes of the running test, the last lines of their logs, and any sanitizer's report."""
     lines = []
     for node in STARTED:
         lines.append(f"    {node.name} {node.state}; the end of its log:")
         lines += [f"        {line[:400]}" for line in node.log.splitlines()[-12:]]
-        _, sanitizer, finding = node.log.partition("Sanitizer: ")
-        if sanitizer:
-            lines.append(f"    {node.name}'s sanitizer reported:")
-            lines += [f"        {line[:400]}" for line in finding.splitlines()[:60]]
+        finding = sanitizer_report(node.log)
+        if finding:
+            lines += [f"    {node.name}'s sanitizer reported:", finding]
     return "\n".join(lines)
 
 

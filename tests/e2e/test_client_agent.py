@@ -122,8 +122,8 @@ class Agent:
     def stop(self, seconds=20):
         self.signal(signal.SIGTERM)
         code = self.process.wait(seconds)
-        _, sanitizer, report = self.log.partition("Sanitizer: ")
-        check(code == 0 or not sanitizer, f"the agent exited with {code} after a sanitizer's report: {report[:5000]}")
+        finding = harness.sanitizer_report(self.log)
+        check(code == 0 or not finding, f"the agent exited with {code} after a sanitizer's report:\n{finding}")
         return code
 
 
