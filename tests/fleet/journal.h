@@ -1,0 +1,257 @@
+/* journal: what happened in one simulated fleet. It is the judge's only input.
+ *
+ * The simulator records facts: files, faults, locks, commands that really ran, what the operator typed and read, and what the
+ * receivers got. It draws no conclusions, and nothing here comes from the ledger but `run.recorded_success_ms`.
+ *
+ * Times are Unix milliseconds of the simulator's true clock. The hosts' wall clocks are within JOURNAL_SKEW_MS of it. */
+#ifndef BATON_FLEET_JOURNAL_H
+#define BATON_FLEET_JOURNAL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#define NEVER     INT64_MAX
+#define SECOND_MS INT64_C(1000)
+#define MINUTE_MS (60 * SECOND_MS)
+#define HOUR_MS   (60 * MINUTE_MS)
+#define DAY_MS    (24 * HOUR_MS)
+
+enum {
+    NONE = -1, /* in place of the index of a machine or job */
+    MACHINES_MAX = 12,
+    JOBS_MAX = 32,
+    PARENTS_MAX = 2,
+    NAME_BYTES = 16,
+    PARALLEL_ALL = 10000,
+    JOURNAL_SKEW_MS = 500,
+    TIME_BYTES = 24,
+};
+
+/* ---- job files ---- */
+
+/* One entry of a job file. Defaults are filled in, except that 0 stands for an absent duration. */
+struct job_spec {
+    bool is_listed;    /* false: the file does not have this job */
+    int64_t period_ms; /* it is due at each `offset_ms` + n * `period_ms`; 0: `@at`, or `@manual` */
+    int64_t offset_ms; /* without a period: the instant of `@at`, or NEVER for `@manual` */
+    int64_t window_ms;
+    int64_t estimate_ms;
+    int64_t ttl_ms;
+    int64_t retry_delay_ms;
+    int64_t max_runtime_ms;
+    int64_t jitter_ms;
+    int64_t drain_ms;
+    int attempts;
+    bool allows_overlap;
+    bool runs_misfire;
+    bool reports_output;
+    bool is_rolling; /* hosts: each */
+    int parallel;
+    int64_t pause_ms;
+    bool stops_on_error;
+    int group; /* 0: none. A group has one slot */
+    int parent_count;
+    int parents[PARENTS_MAX]; /* `after` */
+    bool has_only_if;
+    bool has_skip_if;
+    bool has_limit; /* it counts against `job_file.limit` */
+};
+
+struct job_file {
+    struct job_spec jobs[JOBS_MAX];
+    int limit;
+    int64_t forget_after_ms;
+    bool has_typo; /* the file is invalid */
+};
+
+/* ---- runs ---- */
+
+/* Names a firing. */
+struct firing_id {
+    int64_t planned_ms; /* 0: a trigger, or a plain lock */
+    uint64_t trigger;   /* N of `trigger-N`; 0: none */
+};
+
+enum command_end {
+    COMMAND_RUNNING,   /* it never started, or still runs at the end */
+    COMMAND_SUCCEEDED, /* it exited with 0 by itself */
+    COMMAND_FAILED,    /* it exited with another code by itself */
+    COMMAND_STOPPED,   /* baton ended it: a deadline, max_runtime, a revocation, or the agent's stop */
+    COMMAND_KILLED,    /* a fault ended it: the power was cut, or its `baton run` was killed */
+    COMMAND_NOT_FOUND, /* its program was missing, so it never started */
+};
+
+enum lock_end {
+    LOCK_HELD,     /* at the end of the journal */
+    LOCK_RETURNED, /* given back, or lapsed unconfirmed: it was no attempt */
+    LOCK_RELEASED, /* with a result */
+    LOCK_EXPIRED,
+    LOCK_REVOKED, /* by the operator's `stop` or `revoke` */
+};
+
+/* One grant of a job's lock, and the command that ran under it, if any. */
+struct run {
+    int job;
+    int machine;     /* of two clones, the one that ran the command, or else the first */
+    bool is_one_off; /* of the operator's `baton run`, not of an agent */
+    struct firing_id firing;
+    uint64_t token;
+    int64_t granted_ms;
+    int64_t started_ms; /* NEVER: no command started */
+    int64_t ended_ms;   /* a frozen command ends only after the thaw */
+    enum command_end command_end;
+    int64_t revoked_ms;  /* the slot stays taken until `unlocked_ms` */
+    int64_t unlocked_ms; /* when the service freed the slot */
+    enum lock_end lock_end;
+    int64_t recorded_success_ms; /* when the service recorded this run as a success, possibly late */
+};
+
+/* ---- the operator ---- */
+
+enum verb {
+    VERB_TRIGGER,
+    VERB_STOP,
+    VERB_REVOKE,
+    VERB_PAUSE,
+    VERB_RESUME,      /* ends pauses */
+    VERB_RESUME_HALT, /* resume --halt */
+    VERB_FREEZE,      /* of all jobs */
+    VERB_UNFREEZE,
+    VERB_DRAIN,
+    VERB_UNDRAIN,
+    VERB_HOST_RM,
+    VERB_RUN,  /* a one-off `baton run JOB` on a holder that has no agent, possibly with --after or --group */
+    VERB_READ, /* any command that changes nothing */
+};
+
+/* A `baton` command. It took effect between `began_ms` and its entry's time if it exited with 0, and otherwise not: the operator
+ * types commands only while the service is up, and no fault begins during one. */
+struct action {
+    enum verb verb;
+    int job;     /* NONE if it names none */
+    int machine; /* HOST, or that of JOB@HOST; NONE if it names none */
+    bool is_forced;
+    int64_t until_ms;  /* of a pause, freeze or drain; NEVER: no end was given */
+    int64_t rerun_ms;  /* the instant of --firing; 0: none */
+    uint64_t trigger;  /* N of the `trigger-N` that it opened */
+    bool is_advice;    /* it is the "Next:" of a finding, as printed, and the operator has repaired what caused that */
+    char *advised_for; /* the name of that finding */
+    int64_t began_ms;
+    int exit_code;
+    char *line;
+    char *output; /* standard output and error */
+};
+
+/* One line of piped `baton status`. Absent values are "". */
+struct finding {
+    char *kind; /* job, host or cluster */
+    char *name;
+    char *state;
+    char *code; /* `cause.code` of a job in `baton status --json` */
+    char *cause;
+    char *next;
+};
+
+/* The result of `baton status --all`. */
+struct status {
+    int exit_code; /* 125: no service */
+    struct finding *findings;
+    size_t finding_count;
+};
+
+/* ---- notifications ---- */
+
+/* An element of `changes` in a webhook's body. Absent values are "". */
+struct change {
+    char *type;
+    char *name;
+    char *state;
+    char *reason;
+    char *host;
+    bool is_meanwhile;
+};
+
+struct message {
+    struct change *changes;
+    size_t change_count;
+};
+
+/* ---- entries ---- */
+
+/* What a machine's commands would do now. All are false at first. */
+enum condition {
+    CONDITION_BROKEN,     /* the job's command fails. Otherwise it succeeds, unless it is stopped */
+    CONDITION_HANGS,      /* it runs on until it is stopped, or the condition ends */
+    CONDITION_NO_PROGRAM, /* it cannot start */
+    CONDITION_DECLINES,   /* only_if exits with 1 */
+    CONDITION_SKIPS,      /* skip_if exits with 0 */
+    CONDITION_COUNT,
+};
+
+enum entry_kind {
+    ENTRY_AGENT_STARTED,  /* machine, file. With a typo in the file, it exits at once */
+    ENTRY_AGENT_RELOADED, /* machine, file: SIGHUP. With a typo, the previous file stays in force */
+    ENTRY_AGENT_STOPPING, /* machine: SIGTERM or SIGUSR1. It starts nothing any more */
+    ENTRY_AGENT_EXITED,   /* machine: by itself, as after ENTRY_AGENT_STOPPING */
+    ENTRY_AGENT_KILLED,   /* machine: SIGKILL, or the power is cut. After SIGKILL, its `baton run` processes go on */
+    ENTRY_POWER,          /* machine, is_on. Machines are off at first. Nothing survives a power cut */
+    ENTRY_FROZEN,         /* machine, is_on: all of its processes stand still */
+    ENTRY_CUT_OFF,        /* machine, is_on: it cannot reach the service */
+    ENTRY_CONDITION,      /* machine, job, condition, is_on */
+    ENTRY_SERVICE,        /* is_on: a leader serves requests. It is off at first, and during an election */
+    ENTRY_NODE,           /* node, is_on: one batond runs */
+    ENTRY_ACTION,         /* action, at its end */
+    ENTRY_STATUS,   /* status: a probe, about once a minute, at its end. It takes milliseconds if the service is up */
+    ENTRY_NOTIFIER, /* node, is_on: one notifier runs, with --after 1 and the default --settle */
+    ENTRY_RECEIVER, /* is_on: the webhook accepts messages. It does at first */
+    ENTRY_MESSAGE,  /* message: the webhook accepted it */
+    ENTRY_PING,     /* the dead man's switch was requested */
+    /* No fault begins from now on, and all that began have been repaired, but retired machines stay off. The operator ends the
+     * pauses and drains of the others, and then only follows "Next:", at least every 30 minutes. */
+    ENTRY_CALM,
+    ENTRY_NOTE, /* text: for the reader of an account. The judge ignores it */
+};
+
+struct journal_entry {
+    int64_t at_ms;
+    enum entry_kind kind;
+    int machine;
+    int job;
+    int node;
+    enum condition condition;
+    bool is_on;
+    union {
+        const struct job_file *file;
+        const struct action *action;
+        const struct status *status; /* equal results share one */
+        const struct message *message;
+        const char *text;
+    };
+};
+
+struct journal {
+    int64_t begin_ms;
+    int64_t end_ms;
+    int machine_count;
+    char hosts[MACHINES_MAX]
+              [NAME_BYTES]; /* the holder of each machine. Clones have the same, and the same agent name */
+    int job_count;
+    char jobs[JOBS_MAX][NAME_BYTES];
+    struct journal_entry *entries; /* in order of time */
+    size_t entry_count;
+    struct run *runs; /* in order of their grants */
+    size_t run_count;
+};
+
+/* Appends a copy. The journal never frees what entries point to: one process simulates one seed. */
+void journal_add(struct journal *journal, struct journal_entry entry);
+
+/* Appends a run of which nothing has happened but the grant. The result is valid until the next call. */
+struct run *journal_add_run(struct journal *journal, uint64_t token, int64_t granted_ms);
+
+/* "2027-01-05 03:00:00" */
+const char *journal_format_time(int64_t at_ms, char text[TIME_BYTES]);
+
+#endif

@@ -1,0 +1,9 @@
+add_library(fleet_judge STATIC
+    arena.c spans.c
+    hosts.c jobs.c grants.c firings.c halts.c holds.c probes.c
+    causes.c chances.c messages.c parents.c
+    once.c one_at_a_time.c in_order.c nothing_lost.c green_means_done.c false_alarms.c advice.c somebody_is_told.c
+    verdict.c judge.c)
+target_link_libraries(fleet_judge PUBLIC fleet_journal)
+
+baton_test(test_fleet_judge SOURCES test_judge.c LINK fleet_judge PkgConfig::CMOCKA)

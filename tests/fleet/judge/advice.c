@@ -1,0 +1,191 @@
+/* Promise 5, the way out. Once the fault is repaired, the command after "Next:" clears the problem as printed. And `resume
+ * --halt` says so if a dead host's lock will halt the job later. */
+#include <string.h>
+
+#include "causes.h"
+#include "parents.h"
+#include "verdict.h"
+
+static const struct finding *probe_find_finding(const struct probe *probe, const char *name)
+{
+    for (size_t i = 0; i < probe->status->finding_count; i++) {
+        const struct finding *finding = &probe->status->findings[i];
+        if (strcmp(finding->name, name) == 0 && finding_is_problem(finding)) {
+            return finding;
+        }
+    }
+    return NULL;
+}
+
+/* The text of a cause may have a duration, so it is no part of a problem's identity. */
+static bool finding_equals(const struct finding *a, const struct finding *b)
+{
+    return b != NULL && strcmp(a->state, b->state) == 0 && strcmp(a->code, b->code) == 0 &&
+           strcmp(a->next, b->next) == 0;
+}
+
+static const struct firing *action_find_firing(const struct history *history, const struct action *action)
+{
+    const struct job *job = &history->jobs[action->job];
+    for (size_t i = 0; i < job->firing_count; i++) {
+        if (job->firings[i].id.trigger == action->trigger) {
+            return &job->firings[i];
+        }
+    }
+    return NULL;
+}
+
+/* When the trigger has done what it can. NEVER if a fault may have spoiled it. */
+static int64_t firing_find_effect(const struct history *history, const struct firing *firing, bool *has_run)
+{
+    int64_t effect_ms = firing->due_ms;
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        const struct turn *turn = &firing->turns[i];
+        if (turn->is_possible && turn->recorded_ms == NEVER &&
+            (turn->attempts > 0 || firing->due_ms < history->calm_ms)) {
+            return NEVER;
+        }
+        if (turn->is_possible) {
+            effect_ms = time_max(effect_ms, turn_find_end(firing, i));
+            *has_run &= turn->attempts > 0;
+        }
+    }
+    return effect_ms;
+}
+
+/* Whether something happened in this period that may have caused the same problem anew. */
+static bool history_has_news(const struct history *history, const struct journal_entry *entry, int job,
+                             int64_t until_ms)
+{
+    const struct journal *journal = history->journal;
+    for (entry++; entry < journal->entries + journal->entry_count && entry->at_ms <= until_ms; entry++) {
+        bool is_fault = entry->kind < ENTRY_ACTION && (entry->kind != ENTRY_CONDITION || entry->job == job);
+        if (is_fault ||
+            (entry->kind == ENTRY_ACTION && !entry->action->is_advice && entry->action->verb != VERB_READ)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* When the command has had its effect. A run that it has stopped keeps its lock for a while. */
+static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, bool *has_run)
+{
+    const struct action *action = entry->action;
+    if (action->verb == VERB_TRIGGER) {
+        const struct firing *firing = action_find_firing(history, action);
+        return firing != NULL ? firing_find_effect(history, firing, has_run) : NEVER;
+    }
+    int64_t effect_ms = entry->at_ms;
+    for (size_t i = 0; action->job != NONE && i < history->jobs[action->job].grant_count; i++) {
+        const struct run *run = history->jobs[action->job].grants[i]->run;
+        if (run->revoked_ms >= action->began_ms && run->revoked_ms <= entry->at_ms) {
+            effect_ms = time_max(effect_ms, run->unlocked_ms);
+        }
+    }
+    return effect_ms;
+}
+
+static struct breach breach_make_for_advice(const struct history *history, const char *rule,
+                                            const struct journal_entry *entry, const struct finding *finding)
+{
+    const struct action *action = entry->action;
+    struct breach breach = {.rule = rule,
+                            .job = history_find_job(history, action->advised_for),
+                            .machine = action->machine,
+                            .from_ms = action->began_ms - GRACE_MS,
+                            .at_ms = entry->at_ms};
+    const char *verb = strstr(finding->next, "baton ");
+    breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
+    breach_tag_finding(&breach, finding);
+    const struct job_spec *spec =
+        breach.job != NONE ? job_find_spec(&history->jobs[breach.job], entry->at_ms, entry->at_ms) : NULL;
+    if (spec != NULL) {
+        breach_tag_spec(&breach, spec);
+    }
+    if (breach.job != NONE) {
+        breach_tag_one_offs(&breach, history);
+    }
+    return breach;
+}
+
+static void advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
+                                const struct finding *finding)
+{
+    const struct history *history = verdict->history;
+    const struct action *action = entry->action;
+    bool has_run = true;
+    size_t last = probes_search(history, time_add(action_find_effect(history, entry, &has_run), GRACE_MS));
+    if (last == history->probe_count ||
+        history_has_news(history, entry, history_find_job(history, finding->name), history->probes[last].at_ms)) {
+        return;
+    }
+    for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {
+        if (!finding_equals(finding, probe_find_finding(&history->probes[i], finding->name))) {
+            return;
+        }
+    }
+    struct breach breach = breach_make_for_advice(history, "5.advice-does-not-clear", entry, finding);
+    breach.at_ms = history->probes[last].at_ms;
+    if (action->verb == VERB_TRIGGER) {
+        breach_tag(&breach, has_run ? "trigger-succeeded" : "trigger-lost");
+    }
+    verdict_report(verdict, &breach, "After \"%s\", status still says that %s is %s: %s", action->line, finding->name,
+                   finding->state, finding->cause);
+}
+
+static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry)
+{
+    const struct history *history = verdict->history;
+    const struct action *action = entry->action;
+    size_t next = probes_search(history, action->began_ms + 1);
+    const struct finding *finding =
+        next > 0 ? probe_find_finding(&history->probes[next - 1], action->advised_for) : NULL;
+    if (finding == NULL || next == history->probe_count) {
+        return;
+    }
+    if (action->exit_code == 0 || action->verb == VERB_READ) {
+        advice_judge_effect(verdict, entry, finding);
+    } else if (finding_equals(finding, probe_find_finding(&history->probes[next], finding->name))) {
+        struct breach breach = breach_make_for_advice(history, "5.advice-fails", entry, finding);
+        verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
+    }
+}
+
+static void resume_judge_warning(const struct verdict *verdict, const struct journal_entry *entry)
+{
+    const struct history *history = verdict->history;
+    const struct action *action = entry->action;
+    const struct job *job = &history->jobs[action->job];
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        const struct run *run = grant->run;
+        if (grant->spec == NULL || run->granted_ms > action->began_ms || run->lock_end != LOCK_EXPIRED ||
+            run->unlocked_ms < entry->at_ms + EDGE_MS || !action_covers_host(history, action, grant->host)) {
+            continue;
+        }
+        const char *host = verdict_name_host(verdict, grant->host);
+        if (spans_contain(history->hosts[grant->host].away.surely, action->began_ms) &&
+            spans_contain(job->members[grant->host].failed.surely, run->unlocked_ms + 1) &&
+            !(text_has_name(action->output, host) && strstr(action->output, "lock") != NULL)) {
+            struct breach breach = breach_make_for_grant("5.coming-halt-not-named", grant, run->granted_ms);
+            breach.at_ms = run->unlocked_ms;
+            verdict_report(verdict, &breach, "\"%s\" did not say that the lock of %s would halt the job later.",
+                           action->line, host);
+        }
+    }
+}
+
+void advice_judge(const struct verdict *verdict)
+{
+    const struct journal *journal = verdict->history->journal;
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        const struct journal_entry *entry = &journal->entries[i];
+        if (entry->kind == ENTRY_ACTION && entry->action->is_advice) {
+            advice_judge_action(verdict, entry);
+        }
+        if (entry_find_action(entry, VERB_RESUME_HALT) != NULL) {
+            resume_judge_warning(verdict, entry);
+        }
+    }
+}

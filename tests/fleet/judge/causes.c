@@ -1,0 +1,163 @@
+#include "causes.h"
+
+#include <string.h>
+
+#include "chances.h"
+#include "parents.h"
+
+enum { RETAINED_RUNS = 10 }; /* the service surely retains so many runs of a job */
+
+enum cause cause_parse(const char *code)
+{
+    static const char *const codes[CAUSE_UNKNOWN] = {
+        [CAUSE_EXIT_CODE] = "exit_code",
+        [CAUSE_HOLDER_LOST] = "holder_lost",
+        [CAUSE_REVOKED] = "revoked",
+        [CAUSE_STOPPED] = "stopped",
+        [CAUSE_INTERRUPTED] = "interrupted",
+        [CAUSE_MAX_RUNTIME] = "max_runtime",
+        [CAUSE_COULD_NOT_START] = "could_not_start",
+        [CAUSE_NOBODY_ASKED] = "nobody_asked",
+        [CAUSE_PREVIOUS_RUNNING] = "previous_running",
+        [CAUSE_FROZEN] = "frozen",
+        [CAUSE_DRAINED] = "drained",
+        [CAUSE_GROUP_FULL] = "group_full",
+        [CAUSE_HALTED] = "halted",
+        [CAUSE_DECLINED] = "declined",
+        [CAUSE_DEPENDENCY] = "dependency",
+        [CAUSE_HOSTS_BUSY] = "hosts_busy",
+        [CAUSE_CANCELLED] = "cancelled",
+        [CAUSE_SERVICE_DOWN] = "service_down",
+        [CAUSE_NO_HOST] = "no_host",
+        [CAUSE_HOST_DOWN] = "host_down",
+        [CAUSE_OVERRUN] = "overrun",
+    };
+    for (int cause = 0; cause < CAUSE_UNKNOWN; cause++) {
+        if (strcmp(code, codes[cause]) == 0) {
+            return (enum cause)cause;
+        }
+    }
+    return strcmp(code, "expired") == 0 ? CAUSE_HOLDER_LOST : CAUSE_UNKNOWN;
+}
+
+static unsigned run_find_causes(const struct run *run)
+{
+    unsigned causes = run->started_ms == NEVER ? CAUSE_BIT(CAUSE_COULD_NOT_START) : 0;
+    if (run->revoked_ms != NEVER) {
+        causes |= CAUSE_BIT(CAUSE_REVOKED) | CAUSE_BIT(CAUSE_STOPPED);
+    }
+    if (run->lock_end == LOCK_EXPIRED || run->command_end == COMMAND_KILLED ||
+        (run->lock_end == LOCK_RELEASED && run->recorded_success_ms == NEVER && run->command_end != COMMAND_FAILED)) {
+        causes |= CAUSE_BIT(CAUSE_HOLDER_LOST);
+    }
+    if (run->command_end == COMMAND_STOPPED) {
+        causes |= CAUSE_BIT(CAUSE_INTERRUPTED) | CAUSE_BIT(CAUSE_MAX_RUNTIME);
+    }
+    return causes | (run->command_end == COMMAND_FAILED ? CAUSE_BIT(CAUSE_EXIT_CODE) : 0);
+}
+
+static unsigned turn_find_run_causes(const struct history *history, const struct firing *firing, int turn)
+{
+    const struct job *job = &history->jobs[firing->job];
+    unsigned causes = 0;
+    for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < firing->closes_ms + GRACE_MS; i++) {
+        const struct grant *grant = job->grants[i];
+        if (grant->firing == firing && firing_find_turn(firing, grant->host) == turn) {
+            causes |= run_find_causes(grant->run);
+        }
+    }
+    return causes;
+}
+
+static unsigned turn_find_hold_causes(const struct history *history, const struct firing *firing, int turn)
+{
+    static const enum cause of_hold[HOLD_COUNT] = {
+        [HOLD_AGENT_AWAY] = CAUSE_NOBODY_ASKED,
+        [HOLD_FROZEN] = CAUSE_NOBODY_ASKED,
+        [HOLD_CUT_OFF] = CAUSE_NOBODY_ASKED,
+        [HOLD_OUTAGE] = CAUSE_SERVICE_DOWN,
+        [HOLD_PAUSE] = CAUSE_FROZEN,
+        [HOLD_DRAIN] = CAUSE_DRAINED,
+        [HOLD_HALT] = CAUSE_HALTED,
+        [HOLD_OWN_RUN] = CAUSE_PREVIOUS_RUNNING,
+        [HOLD_PARALLEL] = CAUSE_GROUP_FULL,
+        [HOLD_GROUP] = CAUSE_GROUP_FULL,
+        [HOLD_LIMIT] = CAUSE_HOSTS_BUSY,
+        [HOLD_DECLINE] = CAUSE_DECLINED,
+        [HOLD_SKIP] = CAUSE_DECLINED,
+        [HOLD_NO_PROGRAM] = CAUSE_COULD_NOT_START,
+    };
+    unsigned causes = 0;
+    for (int machine = 0; machine < history->journal->machine_count; machine++) {
+        const struct spans *holds = history->jobs[firing->job].holds[machine];
+        for (int hold = 0; hold < HOLD_COUNT && turn_has_machine(history, firing, turn, machine); hold++) {
+            if (spans_touch(holds[hold], firing->due_ms - EDGE_MS, firing->closes_ms)) {
+                causes |= CAUSE_BIT(of_hold[hold]);
+            }
+        }
+    }
+    return causes;
+}
+
+unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn)
+{
+    unsigned causes = turn_find_run_causes(history, firing, turn);
+    unsigned holds = turn_find_hold_causes(history, firing, turn);
+    if (firing->turns[turn].cancelled_ms != NEVER) {
+        causes |= CAUSE_BIT(CAUSE_CANCELLED) | CAUSE_BIT(CAUSE_STOPPED);
+    }
+    if (firing->turns[turn].attempts > 0) {
+        return causes | (holds & CAUSE_BIT(CAUSE_COULD_NOT_START));
+    }
+    if (firing->spec->parent_count > 0 &&
+        !spans_cover(parents_find_success(history, firing), firing->due_ms, firing->closes_ms - 1)) {
+        causes |= CAUSE_BIT(CAUSE_DEPENDENCY);
+    }
+    return causes | holds;
+}
+
+int64_t turn_find_end(const struct firing *firing, int index)
+{
+    const struct turn *turn = &firing->turns[index];
+    bool is_over = turn->attempts >= firing->spec->attempts || turn->recorded_ms <= turn->unlocked_ms;
+    return is_over ? turn->unlocked_ms : time_max(turn->unlocked_ms, firing->closes_ms);
+}
+
+/* Without an estimate, the limit depends on which successes the service retains. */
+static int64_t grant_find_longest_limit(const struct job *job, size_t index)
+{
+    const struct grant *grant = job->grants[index];
+    int64_t longest_ms = 0;
+    bool is_retained = false;
+    for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < grant->run->unlocked_ms; i++) {
+        const struct run *run = job->grants[i]->run;
+        if (run->recorded_success_ms != NEVER && i != index) {
+            longest_ms = time_max(longest_ms, time_max(run->recorded_success_ms, run->unlocked_ms) - run->granted_ms);
+            is_retained |= i < index && i + RETAINED_RUNS > index &&
+                           run->recorded_success_ms < grant->run->granted_ms &&
+                           (!grant->spec->is_rolling || job->grants[i]->host == grant->host);
+        }
+    }
+    return is_retained && longest_ms < 100 * DAY_MS ? 3 * longest_ms + MINUTE_MS : NEVER;
+}
+
+struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index)
+{
+    const struct grant *grant = job->grants[index];
+    const struct run *run = grant->run;
+    const struct job_spec *spec = grant->spec != NULL ? job_find_spec(job, run->granted_ms, run->granted_ms) : NULL;
+    int64_t limit_ms = 2 * (spec != NULL ? spec->estimate_ms : 0) + MINUTE_MS;
+    struct fact overrun = {.possibly =
+                               spans_make(history->arena, run->granted_ms + limit_ms - EDGE_MS, run->unlocked_ms)};
+    if (spec == NULL || overrun.possibly.count == 0) {
+        return overrun;
+    }
+    limit_ms = spec->estimate_ms > 0 ? limit_ms : grant_find_longest_limit(job, index);
+    if (limit_ms != NEVER) {
+        int64_t until_ms = time_min(time_min(grant->running_until_ms, run->unlocked_ms), run->revoked_ms);
+        until_ms = time_min(until_ms, spans_find_end(job->settled, run->granted_ms));
+        overrun.surely =
+            spans_make(history->arena, spans_advance(history->service, run->granted_ms, limit_ms), until_ms);
+    }
+    return overrun;
+}

@@ -1,0 +1,50 @@
+/* causes: which of status's cause codes the journal supports. */
+#ifndef BATON_FLEET_JUDGE_CAUSES_H
+#define BATON_FLEET_JUDGE_CAUSES_H
+
+#include "history.h"
+
+#define CAUSE_BIT(cause) (1U << (cause))
+#define CAUSES_ALL       (CAUSE_BIT(CAUSE_COUNT) - 1)
+
+/* These describe the present, not a firing. */
+#define CAUSES_PRESENT (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN))
+
+enum cause {
+    CAUSE_EXIT_CODE,
+    CAUSE_HOLDER_LOST,
+    CAUSE_REVOKED,
+    CAUSE_STOPPED,
+    CAUSE_INTERRUPTED,
+    CAUSE_MAX_RUNTIME,
+    CAUSE_COULD_NOT_START,
+    CAUSE_NOBODY_ASKED,
+    CAUSE_PREVIOUS_RUNNING,
+    CAUSE_FROZEN,
+    CAUSE_DRAINED,
+    CAUSE_GROUP_FULL,
+    CAUSE_HALTED,
+    CAUSE_DECLINED,
+    CAUSE_DEPENDENCY,
+    CAUSE_HOSTS_BUSY,
+    CAUSE_CANCELLED,
+    CAUSE_SERVICE_DOWN,
+    CAUSE_NO_HOST,
+    CAUSE_HOST_DOWN,
+    CAUSE_OVERRUN,
+    CAUSE_UNKNOWN, /* a code that the judge has yet to learn */
+    CAUSE_COUNT,
+};
+
+enum cause cause_parse(const char *code);
+
+/* The set of causes that could truly be given for a turn that has not succeeded. */
+unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn);
+
+/* From when the turn has no attempt left, running or to come. */
+int64_t turn_find_end(const struct firing *firing, int turn);
+
+/* From when a run is overrunning, by the reference of status. The time of outages doesn't count toward `surely`. */
+struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index);
+
+#endif

@@ -1,0 +1,117 @@
+#include "chances.h"
+
+#include "parents.h"
+
+#define MARGIN_MS (30 * SECOND_MS) /* the default of the key `margin` */
+
+bool turn_has_machine(const struct history *history, const struct firing *firing, int turn, int machine)
+{
+    int host = history->machines[machine].host;
+    return firing_find_turn(firing, host) == turn &&
+           spans_touch(history->jobs[firing->job].members[host].listed.possibly, firing->due_ms, firing->closes_ms);
+}
+
+struct spans firing_find_free(const struct history *history, const struct firing *firing, int machine, unsigned holds)
+{
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[firing->job];
+    int64_t until_ms = time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS, firing->settled_until_ms);
+    struct spans chances = spans_make(arena, firing->due_ms, until_ms);
+    for (int hold = 0; hold < HOLD_COUNT; hold++) {
+        if ((holds & HOLD_BIT(hold)) != 0) {
+            chances = spans_subtract(arena, chances, job->holds[machine][hold]);
+        }
+    }
+    if (firing->spec->parent_count == 0 || chances.count == 0) {
+        return chances;
+    }
+    /* A failed host's retry is judged by the parents' firing of the run that failed, and that had succeeded. */
+    struct spans retrying = job->members[history->machines[machine].host].failed.surely;
+    return spans_intersect(arena, chances, spans_unite(arena, parents_find_success(history, firing), retrying));
+}
+
+static int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned holds, int64_t from_ms)
+{
+    int64_t first_ms = NEVER;
+    for (int hold = 0; hold < HOLD_COUNT; hold++) {
+        if ((holds & HOLD_BIT(hold)) != 0) {
+            first_ms = time_min(first_ms, spans_find_next(all[hold], from_ms));
+        }
+    }
+    return first_ms;
+}
+
+/* The holds at which a host may give the firing up, by the reference of the agent. */
+static unsigned firing_find_final_holds(const struct firing *firing)
+{
+    unsigned holds = HOLD_BIT(HOLD_SKIP);
+    if (firing->spec->window_ms > 0) {
+        return holds;
+    }
+    holds |= HOLD_BIT(HOLD_NO_PROGRAM);
+    if (firing->spec->is_rolling) {
+        return holds;
+    }
+    holds |= HOLD_BIT(HOLD_DECLINE);
+    if (firing->id.trigger != 0) {
+        return holds;
+    }
+    return holds | HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_HALT) | HOLD_BIT(HOLD_OWN_RUN) |
+           HOLD_BIT(HOLD_GROUP);
+}
+
+/* Whether some host surely asked for the firing when it came due. */
+static bool firing_was_requested(const struct history *history, const struct firing *firing)
+{
+    unsigned holds = HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN) | HOLD_BIT(HOLD_CUT_OFF) | HOLD_BIT(HOLD_OUTAGE);
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        int64_t until_ms = holds_find_first(history->jobs[firing->job].holds[i], holds, firing->due_ms - EDGE_MS);
+        if (until_ms > firing->due_ms + firing->spec->jitter_ms + NOTICE_MS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Until when an agent that starts or thaws late takes the firing up. Otherwise `misfire: skip` holds it back. */
+static int64_t firing_find_catch_up(const struct history *history, const struct firing *firing)
+{
+    const struct job_spec *spec = firing->spec;
+    if (firing->id.trigger != 0 || spec->period_ms == 0 ||
+        (spec->window_ms > 0 && firing_was_requested(history, firing))) {
+        return NEVER;
+    }
+    return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
+}
+
+int64_t firing_find_patience(const struct history *history, const struct firing *firing, int machine)
+{
+    const struct job *job = &history->jobs[firing->job];
+    const struct spans *holds = job->holds[machine];
+    const struct job_spec *spec = firing->spec;
+    int64_t from_ms = firing->due_ms - EDGE_MS;
+    if (spec->window_ms == 0 && firing->id.trigger == 0 &&
+        spans_touch(holds[HOLD_PAUSE], from_ms, firing->due_ms + spec->jitter_ms + NOTICE_MS)) {
+        return 0; /* a member waits only for a pause that begins during its wait */
+    }
+    int64_t listed_until_ms = spans_find_end(job->members[history->machines[machine].host].listed.surely, from_ms);
+    int64_t awake_until_ms = holds_find_first(holds, HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN), from_ms);
+    int64_t until_ms = time_min(listed_until_ms, time_max(awake_until_ms, firing_find_catch_up(history, firing)));
+    return time_min(until_ms, holds_find_first(holds, firing_find_final_holds(firing), from_ms));
+}
+
+struct chance turn_find_chance(const struct history *history, const struct firing *firing, int turn, bool must_wait)
+{
+    struct chance chance = {NEVER, NONE};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (!turn_has_machine(history, firing, turn, i)) {
+            continue;
+        }
+        struct spans chances = firing_find_free(history, firing, i, HOLDS_ALL);
+        int64_t at_ms = spans_find_next(spans_delay(history->arena, chances, GRACE_MS + firing->spec->jitter_ms), 0);
+        if (at_ms < chance.at_ms && (!must_wait || at_ms < firing_find_patience(history, firing, i))) {
+            chance = (struct chance){at_ms, i};
+        }
+    }
+    return chance;
+}

@@ -1,0 +1,209 @@
+/* Promise 5, the converse. The cause that status names is true, and a drained host is no problem anywhere. */
+#include <string.h>
+
+#include "causes.h"
+#include "parents.h"
+#include "verdict.h"
+
+/* When each cause is possibly true for a job. */
+struct evidence {
+    struct spans causes[CAUSE_COUNT];
+};
+
+static void evidence_add(struct arena *arena, struct evidence *evidence, unsigned causes, int64_t from_ms,
+                         int64_t to_ms)
+{
+    for (int cause = 0; cause < CAUSE_COUNT; cause++) {
+        if ((causes & CAUSE_BIT(cause)) != 0) {
+            spans_add(arena, &evidence->causes[cause], from_ms - EDGE_MS, time_add(to_ms, GRACE_MS));
+        }
+    }
+}
+
+/* When the first firing that is due from `due_ms` on has a success recorded, not before `after_ms`. A rerun may not count. */
+static int64_t job_find_recovery(const struct job *job, int turn, int64_t due_ms, int64_t after_ms)
+{
+    int64_t recovery_ms = NEVER;
+    for (size_t i = job_count_firings(job, due_ms - 1); i < job->firing_count && job->firings[i].due_ms < recovery_ms;
+         i++) {
+        const struct firing *firing = &job->firings[i];
+        int64_t recorded_ms = firing->turns[firing_find_turn(firing, turn)].recorded_ms;
+        if (firing->rerun_ms == 0 && recorded_ms >= after_ms) {
+            recovery_ms = time_min(recovery_ms, recorded_ms);
+        }
+    }
+    return recovery_ms;
+}
+
+static void evidence_add_firing(const struct history *history, struct evidence *evidence, const struct firing *firing)
+{
+    const struct job *job = &history->jobs[firing->job];
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        const struct turn *turn = &firing->turns[i];
+        if (turn->is_possible) {
+            int64_t end_ms = time_min(turn_find_end(firing, i), turn->recorded_ms);
+            int64_t until_ms = time_min(turn->recorded_ms, job_find_recovery(job, i, firing->due_ms, end_ms));
+            bool is_settled = end_ms <= firing->settled_until_ms;
+            evidence_add(history->arena, evidence,
+                         is_settled ? turn_find_causes(history, firing, i) : CAUSES_ALL & ~CAUSES_PRESENT,
+                         firing->due_ms, until_ms);
+        }
+    }
+}
+
+/* The judge doesn't know the firings of an unsettled job, or what a one-off means to the job. Any cause may then be true until
+ * all hosts have succeeded. */
+static void evidence_add_unknown(const struct history *history, struct evidence *evidence, const struct job *job,
+                                 struct span span)
+{
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        if (spans_touch(job->members[host].listed.possibly, span.from_ms, span.to_ms)) {
+            int64_t until_ms = span.to_ms == NEVER ? NEVER : job_find_recovery(job, host, span.to_ms, span.to_ms);
+            evidence_add(history->arena, evidence, CAUSES_ALL & ~CAUSES_PRESENT, span.from_ms, until_ms);
+        }
+    }
+}
+
+static void evidence_add_hosts(const struct history *history, struct evidence *evidence, int index)
+{
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[index];
+    struct spans down = {0};
+    struct spans served = {0};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct host *host = &history->hosts[i];
+        const struct member *member = &job->members[i];
+        struct spans involved = member->listed.possibly;
+        for (size_t k = 0; k < job->grant_count; k++) {
+            const struct run *run = job->grants[k]->run;
+            if (job->grants[k]->host == i && !spans_cover(involved, run->granted_ms, time_add(run->unlocked_ms, -1))) {
+                involved = spans_unite(arena, involved, spans_make(arena, run->granted_ms, run->unlocked_ms));
+            }
+        }
+        down = spans_unite(
+            arena, down,
+            spans_subtract(arena, spans_intersect(arena, host->away.possibly, involved), host->drained.surely));
+        served = spans_unite(arena, served,
+                             spans_subtract(arena, member->listed.surely,
+                                            spans_unite(arena, host->away.possibly, host->drained.possibly)));
+        struct spans unable = history->machines[i].conditions[index][CONDITION_NO_PROGRAM];
+        evidence->causes[CAUSE_COULD_NOT_START] =
+            spans_unite(arena, evidence->causes[CAUSE_COULD_NOT_START], spans_prolong(arena, unable, GRACE_MS));
+    }
+    evidence->causes[CAUSE_HOST_DOWN] = spans_prolong(arena, down, GRACE_MS);
+    evidence->causes[CAUSE_NO_HOST] = spans_prolong(arena, spans_invert(arena, served), GRACE_MS);
+}
+
+static struct evidence job_find_evidence(const struct history *history, int index)
+{
+    const struct job *job = &history->jobs[index];
+    struct evidence evidence = {0};
+    for (size_t i = 0; i < job->firing_count; i++) {
+        evidence_add_firing(history, &evidence, &job->firings[i]);
+    }
+    struct spans unsettled = spans_invert(history->arena, job->settled);
+    for (size_t i = 0; i < unsettled.count; i++) {
+        evidence_add_unknown(history, &evidence, job, unsettled.items[i]);
+    }
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct run *run = job->grants[i]->run;
+        struct spans overrun = grant_find_overrun(history, job, i).possibly;
+        if (overrun.count > 0) {
+            evidence_add(history->arena, &evidence, CAUSE_BIT(CAUSE_OVERRUN), overrun.items[0].from_ms,
+                         overrun.items[0].to_ms);
+        }
+        if (job->grants[i]->firing == NULL && run->recorded_success_ms > run->unlocked_ms) {
+            evidence_add_unknown(history, &evidence, job, (struct span){run->granted_ms, run->unlocked_ms});
+        }
+    }
+    evidence_add_hosts(history, &evidence, index);
+    return evidence;
+}
+
+static bool finding_blames_drained_host(const struct history *history, const struct finding *finding, int64_t at_ms)
+{
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (text_has_name(finding->cause, history->journal->hosts[i]) &&
+            spans_contain(history->hosts[i].drained.surely, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void job_report_false_cause(const struct verdict *verdict, int index, const struct probe *probe)
+{
+    const struct history *history = verdict->history;
+    const struct job *job = &history->jobs[index];
+    const struct finding *finding = probe->jobs[index];
+    size_t due = job_count_firings(job, probe->at_ms);
+    struct breach breach = {.rule = "5.false-cause",
+                            .job = index,
+                            .machine = NONE,
+                            .from_ms = due > 1 ? job->firings[due - 2].due_ms : history->journal->begin_ms,
+                            .at_ms = probe->at_ms};
+    if (due > 0) {
+        const struct firing *firing = &job->firings[due - 1];
+        breach_tag_spec(&breach, firing->spec);
+        breach_tag_if(&breach, parents_have_newcomer(history, firing, probe->at_ms), "parent-has-newcomer");
+    }
+    breach_tag_finding(&breach, finding);
+    breach_tag_if(&breach, finding_blames_drained_host(history, finding, probe->at_ms), "blames-drained-host");
+    breach_tag_one_offs(&breach, history);
+    verdict_report(verdict, &breach, "Status says that %s is %s, but the journal has no such cause: %s", finding->name,
+                   finding->state, finding->cause);
+}
+
+static void job_judge_causes(const struct verdict *verdict, int index)
+{
+    const struct history *history = verdict->history;
+    struct evidence evidence = job_find_evidence(history, index);
+    enum cause reported = CAUSE_COUNT;
+    for (size_t i = 0; i < history->probe_count; i++) {
+        const struct probe *probe = &history->probes[i];
+        enum cause cause = finding_is_problem(probe->jobs[index]) ? cause_parse(probe->jobs[index]->code) : CAUSE_COUNT;
+        if (cause == CAUSE_COUNT || spans_contain(evidence.causes[cause], probe->at_ms)) {
+            reported = CAUSE_COUNT;
+        } else if (cause != reported) {
+            job_report_false_cause(verdict, index, probe);
+            reported = cause;
+        }
+    }
+}
+
+static void host_judge_findings(const struct verdict *verdict, int index)
+{
+    const struct history *history = verdict->history;
+    const struct host *host = &history->hosts[index];
+    bool was_false = false;
+    for (size_t i = 0; i < history->probe_count; i++) {
+        const struct finding *finding = history->probes[i].hosts[index];
+        int64_t at_ms = history->probes[i].at_ms;
+        bool is_shown = finding_is_problem(finding);
+        bool is_drained = is_shown && spans_cover(host->drained.surely, at_ms - GRACE_MS, at_ms);
+        bool is_up = is_shown && strcmp(finding->state, "down") == 0 &&
+                     !spans_touch(host->away.possibly, at_ms - GRACE_MS, at_ms);
+        if ((is_drained || is_up) && !was_false) {
+            struct breach breach = {.rule = is_drained ? "5.drained-host-is-problem" : "5.false-cause",
+                                    .job = NONE,
+                                    .machine = index,
+                                    .from_ms = at_ms - GRACE_MS,
+                                    .at_ms = at_ms};
+            breach_tag(&breach, "host");
+            breach_tag_finding(&breach, finding);
+            verdict_report(verdict, &breach, "Status says that %s is %s, but that host is %s.", finding->name,
+                           finding->state, is_drained ? "drained" : "up");
+        }
+        was_false = is_drained || is_up;
+    }
+}
+
+void false_alarms_judge(const struct verdict *verdict)
+{
+    for (int job = 0; job < verdict->history->journal->job_count; job++) {
+        job_judge_causes(verdict, job);
+    }
+    for (int host = 0; host < verdict->history->journal->machine_count; host++) {
+        host_judge_findings(verdict, host);
+    }
+}

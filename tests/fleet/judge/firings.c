@@ -1,0 +1,174 @@
+/* The firings that came due, by the timetables and the operator's triggers, and what became of each. */
+#include <stdlib.h>
+
+#include "history.h"
+
+int firing_find_turn(const struct firing *firing, int host)
+{
+    return firing->spec->is_rolling ? host : 0;
+}
+
+size_t job_count_firings(const struct job *job, int64_t until_ms)
+{
+    size_t low = 0;
+    size_t high = job->firing_count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (job->firings[middle].due_ms > until_ms) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
+static void job_add_firing(struct history *history, struct firing firing)
+{
+    const struct job_spec *spec = firing.spec;
+    struct job *job = &history->jobs[firing.job];
+    int64_t default_window_ms = firing.id.trigger == 0 && spec->period_ms > 0 ? spec->period_ms : HOUR_MS;
+    firing.closes_ms = firing.due_ms + (spec->window_ms > 0 ? spec->window_ms : default_window_ms);
+    firing.settled_until_ms = spans_find_end(job->settled, firing.due_ms);
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        firing.turns[i] =
+            (struct turn){.granted_ms = NEVER, .succeeded_ms = NEVER, .recorded_ms = NEVER, .cancelled_ms = NEVER};
+    }
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        const struct fact *listed = &job->members[host].listed;
+        struct turn *turn = &firing.turns[firing_find_turn(&firing, host)];
+        if (firing.target == NONE || firing.target == host) {
+            turn->is_possible |= spans_touch(listed->possibly, firing.due_ms, firing.closes_ms);
+            turn->is_owed |= spans_contain(listed->surely, firing.due_ms);
+        }
+    }
+    job->firings = arena_grow(history->arena, job->firings, job->firing_count, sizeof firing);
+    job->firings[job->firing_count++] = firing;
+}
+
+/* The first planned instant that is not before `at_ms`, or NEVER. */
+static int64_t spec_find_planned(const struct job_spec *spec, int64_t at_ms)
+{
+    if (spec->period_ms == 0) {
+        return spec->offset_ms >= at_ms ? spec->offset_ms : NEVER;
+    }
+    int64_t remainder_ms = (spec->offset_ms - at_ms) % spec->period_ms;
+    return at_ms + (remainder_ms < 0 ? remainder_ms + spec->period_ms : remainder_ms);
+}
+
+static void job_add_planned(struct history *history, int job, const struct version *version)
+{
+    for (size_t i = 0; i < version->settled.count; i++) {
+        struct span span = version->settled.items[i];
+        int64_t due_ms = spec_find_planned(version->spec, span.from_ms);
+        for (; due_ms < time_min(span.to_ms, history->journal->end_ms);
+             due_ms = spec_find_planned(version->spec, due_ms + 1)) {
+            job_add_firing(
+                history,
+                (struct firing){
+                    .job = job, .spec = version->spec, .id.planned_ms = due_ms, .due_ms = due_ms, .target = NONE});
+        }
+    }
+}
+
+static void job_add_trigger(struct history *history, const struct action *action)
+{
+    const struct job_spec *spec = job_find_spec(&history->jobs[action->job], action->began_ms, action->began_ms);
+    if (spec != NULL && action->trigger != 0) {
+        int target = action->machine == NONE ? NONE : history->machines[action->machine].host;
+        job_add_firing(history, (struct firing){.job = action->job,
+                                                .spec = spec,
+                                                .id.trigger = action->trigger,
+                                                .due_ms = action->began_ms,
+                                                .rerun_ms = action->rerun_ms,
+                                                .target = target});
+    }
+}
+
+static int firing_compare(const void *left, const void *right)
+{
+    const struct firing *a = left;
+    const struct firing *b = right;
+    if (a->due_ms != b->due_ms) {
+        return a->due_ms < b->due_ms ? -1 : 1;
+    }
+    return (a->id.trigger > b->id.trigger) - (a->id.trigger < b->id.trigger);
+}
+
+static struct firing *grant_find_firing(const struct job *job, const struct grant *grant)
+{
+    struct firing_id id = grant->run->firing;
+    for (size_t i = job_count_firings(job, id.trigger != 0 ? grant->run->granted_ms : id.planned_ms); i-- > 0;) {
+        struct firing *firing = &job->firings[i];
+        bool is_same = id.trigger != 0 ? firing->id.trigger == id.trigger : firing->id.planned_ms == id.planned_ms;
+        if (is_same && (firing->target == NONE || firing->target == grant->host)) {
+            return firing;
+        }
+    }
+    return NULL;
+}
+
+static void firing_add_grant(struct firing *firing, struct grant *grant)
+{
+    const struct run *run = grant->run;
+    if (firing->spec->is_rolling && grant->spec == NULL) {
+        return; /* a one-off is no host's turn */
+    }
+    grant->firing = firing;
+    if (!run_is_attempt(run)) {
+        return;
+    }
+    struct turn *turn = &firing->turns[firing_find_turn(firing, grant->host)];
+    turn->is_possible = true;
+    turn->attempts++;
+    turn->granted_ms = time_min(turn->granted_ms, run->granted_ms);
+    turn->unlocked_ms = time_max(turn->unlocked_ms, run->unlocked_ms);
+    turn->recorded_ms = time_min(turn->recorded_ms, run->recorded_success_ms);
+    if (run->command_end == COMMAND_SUCCEEDED) {
+        turn->succeeded_ms = time_min(turn->succeeded_ms, run->ended_ms);
+    }
+}
+
+static void job_apply_stop(struct history *history, const struct journal_entry *entry)
+{
+    const struct action *action = entry->action;
+    const struct job *job = &history->jobs[action->job];
+    for (size_t i = 0, count = job_count_firings(job, entry->at_ms + EDGE_MS); i < count; i++) {
+        struct firing *firing = &job->firings[i];
+        for (int host = 0; host < MACHINES_MAX && action->began_ms <= firing->closes_ms + EDGE_MS; host++) {
+            if (action_covers_host(history, action, host)) {
+                firing->turns[host].cancelled_ms = time_min(firing->turns[host].cancelled_ms, action->began_ms);
+            }
+        }
+    }
+}
+
+void firings_derive(struct history *history)
+{
+    const struct journal *journal = history->journal;
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        if (entry_find_action(&journal->entries[i], VERB_TRIGGER) != NULL) {
+            job_add_trigger(history, journal->entries[i].action);
+        }
+    }
+    for (int i = 0; i < journal->job_count; i++) {
+        struct job *job = &history->jobs[i];
+        for (size_t version = 0; version < job->version_count; version++) {
+            job_add_planned(history, i, &job->versions[version]);
+        }
+        if (job->firing_count > 0) {
+            qsort(job->firings, job->firing_count, sizeof *job->firings, firing_compare);
+        }
+    }
+    for (size_t i = 0; i < journal->run_count; i++) {
+        struct firing *firing = grant_find_firing(&history->jobs[journal->runs[i].job], &history->grants[i]);
+        if (firing != NULL) {
+            firing_add_grant(firing, &history->grants[i]);
+        }
+    }
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        if (entry_find_action(&journal->entries[i], VERB_STOP) != NULL) {
+            job_apply_stop(history, &journal->entries[i]);
+        }
+    }
+}

@@ -1,0 +1,287 @@
+/* Promise 5. Within 2 minutes of a job being halted or overrunning, or of its newest due firing failing or being lost, status
+ * exits with 1 and names the true cause, unless that is paused, drained or skipped. The same holds for a rejected file, for
+ * clones, and for alerts that can't be delivered. */
+#include <string.h>
+
+#include "causes.h"
+#include "chances.h"
+#include "messages.h"
+#include "parents.h"
+#include "verdict.h"
+
+#define ON_TIME_MS     MINUTE_MS
+#define UNDELIVERED_MS (5 * MINUTE_MS)
+
+/* Something that status has to show. */
+struct problem {
+    const char *kind;
+    int job;
+    int machine;
+    struct spans spans;
+    unsigned causes;     /* of a job: the causes that name it. A job has one line, so a worse problem may take it */
+    const char *keyword; /* of anything else: its line has this text */
+    const struct firing *firing; /* the one that failed or was lost, if any */
+};
+
+static bool probe_has_keyword(const struct verdict *verdict, const struct probe *probe, const struct problem *problem)
+{
+    for (size_t i = 0; i < probe->status->finding_count; i++) {
+        const struct finding *finding = &probe->status->findings[i];
+        const char *host = verdict_name_host(verdict, problem->machine);
+        if (strstr(finding->cause, problem->keyword) != NULL &&
+            (problem->machine == NONE || text_has_name(finding->name, host) || text_has_name(finding->cause, host))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The rule that the probe breaks, or NULL. */
+static const char *probe_find_rule(const struct verdict *verdict, const struct probe *probe,
+                                   const struct problem *problem)
+{
+    const struct finding *finding = problem->job != NONE ? probe->jobs[problem->job] : NULL;
+    if (problem->job != NONE ? !finding_is_problem(finding) : !probe_has_keyword(verdict, probe, problem)) {
+        return "5.problem-not-shown";
+    }
+    if (probe->status->exit_code != 1) {
+        return "5.wrong-exit-code";
+    }
+    bool is_named =
+        finding == NULL || (CAUSE_BIT(cause_parse(finding->code)) & (problem->causes | CAUSES_PRESENT)) != 0;
+    return is_named ? NULL : "5.cause-not-named";
+}
+
+static void breach_tag_problem_firing(struct breach *breach, const struct history *history, const struct firing *firing)
+{
+    const struct job *job = &history->jobs[firing->job];
+    breach_tag_firing(breach, firing);
+    breach_tag_if(breach, parents_were_paused(history, firing), "parent-paused");
+    breach_tag_if(breach, spans_touch(job->paused.possibly, firing->due_ms, firing->closes_ms), "paused-in-window");
+    for (const struct firing *other = job->firings; other < job->firings + job->firing_count; other++) {
+        int64_t recorded_ms = other->turns[firing_find_turn(firing, breach->machine)].recorded_ms;
+        if (recorded_ms > firing->due_ms && recorded_ms <= breach->at_ms) {
+            breach_tag(breach, other->rerun_ms != 0 ? "older-rerun-succeeded" : "older-firing-succeeded");
+        }
+    }
+}
+
+static void problem_report(const struct verdict *verdict, const struct problem *problem, const struct probe *probe,
+                           const char *rule, int64_t since_ms)
+{
+    const struct history *history = verdict->history;
+    struct breach breach = {.rule = rule,
+                            .job = problem->job,
+                            .machine = problem->machine,
+                            .from_ms = problem->firing != NULL ? problem->firing->due_ms : since_ms - NOTICE_MS,
+                            .at_ms = probe->at_ms};
+    const struct finding *finding = problem->job != NONE ? probe->jobs[problem->job] : NULL;
+    breach_tag(&breach, problem->kind);
+    if (problem->firing != NULL) {
+        breach_tag_problem_firing(&breach, history, problem->firing);
+    }
+    if (problem->job != NONE) {
+        breach_tag_finding(&breach, finding);
+    }
+    if (problem->job != NONE && problem->machine != NONE) {
+        breach_tag_if(&breach, host_is_stopped(history, problem->machine, probe->at_ms), "agent-stopped");
+    }
+    char since[TIME_BYTES];
+    verdict_report(verdict, &breach, "%s has had the problem \"%s\" on %s since %s. Status exits with %d, and says: %s",
+                   problem->job != NONE ? verdict_name_job(verdict, problem->job) : "The fleet", problem->kind,
+                   verdict_name_host(verdict, problem->machine), journal_format_time(since_ms, since),
+                   probe->status->exit_code, finding != NULL ? finding->cause : "");
+}
+
+static void problem_judge(const struct verdict *verdict, const struct problem *problem)
+{
+    const struct history *history = verdict->history;
+    for (size_t i = 0; i < problem->spans.count; i++) {
+        struct span span = problem->spans.items[i];
+        size_t end = probes_search(history, time_add(span.to_ms, -EDGE_MS));
+        for (size_t k = probes_search(history, span.from_ms + GRACE_MS); k < end; k++) {
+            const struct probe *probe = &history->probes[k];
+            const char *rule = probe_find_rule(verdict, probe, problem);
+            if (rule != NULL && spans_cover(history->service, probe->at_ms - GRACE_MS, probe->at_ms)) {
+                problem_report(verdict, problem, probe, rule, span.from_ms);
+                break;
+            }
+        }
+    }
+}
+
+/* ---- the newest firing ---- */
+
+/* When another firing becomes the newest, or the operator's own run may have made up for this one. A rerun of an older firing
+ * does neither. */
+static int64_t turn_find_successor(const struct history *history, const struct firing *firing, int turn)
+{
+    const struct job *job = &history->jobs[firing->job];
+    int64_t until_ms = firing->settled_until_ms;
+    for (const struct firing *next = firing + 1; next < job->firings + job->firing_count && next->due_ms < until_ms;
+         next++) {
+        bool is_of_older = next->rerun_ms != 0 && next->rerun_ms + firing->spec->period_ms <= firing->due_ms;
+        if (!is_of_older && (next->target == NONE || next->target == turn)) {
+            until_ms = next->due_ms;
+        }
+    }
+    for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < until_ms; i++) {
+        const struct run *run = job->grants[i]->run;
+        if (run->is_one_off && run->unlocked_ms > firing->due_ms) {
+            until_ms = run->granted_ms;
+        }
+    }
+    return until_ms;
+}
+
+/* When it is plain that no host will ask again: every host that might was connected, and either its keys let it give up, or it
+ * let 2 free minutes pass. */
+static int64_t turn_find_abandonment(const struct history *history, const struct firing *firing, int turn)
+{
+    const struct job_spec *spec = firing->spec;
+    bool may_wait =
+        spec->window_ms > 0 || spec->is_rolling || spec->parent_count > 0 || spec->has_limit || firing->id.trigger != 0;
+    int64_t at_ms =
+        may_wait ? turn_find_chance(history, firing, turn, false).at_ms : firing->due_ms + spec->jitter_ms + ON_TIME_MS;
+    for (int i = 0; i < history->journal->machine_count && at_ms != NEVER; i++) {
+        const struct machine *machine = &history->machines[i];
+        if (turn_has_machine(history, firing, turn, i) && spans_touch(machine->alive, firing->due_ms, at_ms) &&
+            !spans_cover(machine->connected, at_ms - ON_TIME_MS, at_ms)) {
+            return NEVER;
+        }
+    }
+    return at_ms;
+}
+
+/* A pause, drain or skip excuses a loss, but not that of an `@at` job to a pause. */
+static bool turn_is_excused(const struct history *history, const struct firing *firing, int turn, int64_t lost_ms)
+{
+    bool is_at = firing->spec->period_ms == 0 && firing->id.trigger == 0;
+    int64_t from_ms = firing->due_ms - EDGE_MS;
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct spans *holds = history->jobs[firing->job].holds[i];
+        if (turn_has_machine(history, firing, turn, i) &&
+            (spans_touch(holds[HOLD_DRAIN], from_ms, lost_ms) || spans_touch(holds[HOLD_SKIP], from_ms, lost_ms) ||
+             (!is_at && spans_touch(holds[HOLD_PAUSE], from_ms, lost_ms)))) {
+            return true;
+        }
+    }
+    return parents_excuse_loss(history, firing);
+}
+
+static void turn_judge_problem(const struct verdict *verdict, const struct firing *firing, int turn, const char *kind,
+                               struct span span)
+{
+    const struct history *history = verdict->history;
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[firing->job];
+    struct problem problem = {
+        .kind = kind, .job = firing->job, .machine = NONE, .causes = CAUSES_ALL, .firing = firing};
+    problem.spans = spans_subtract(arena, spans_make(arena, span.from_ms, span.to_ms), job->paused.possibly);
+    if (firing->spec->is_rolling) {
+        problem.machine = turn;
+        problem.spans =
+            spans_intersect(arena, problem.spans,
+                            spans_make(arena, 0, spans_find_end(job->members[turn].listed.surely, firing->due_ms)));
+        problem.spans = spans_subtract(arena, problem.spans, job->members[turn].paused.possibly);
+        problem.spans = spans_subtract(arena, problem.spans, history->hosts[turn].drained.possibly);
+    } else if (problem.spans.count > 0) {
+        problem.causes = turn_find_causes(history, firing, turn);
+    }
+    problem_judge(verdict, &problem);
+}
+
+static void turn_judge_outcome(const struct verdict *verdict, const struct firing *firing, int index)
+{
+    const struct history *history = verdict->history;
+    const struct turn *turn = &firing->turns[index];
+    if (!turn->is_owed || turn->succeeded_ms != NEVER || turn->cancelled_ms != NEVER || firing->rerun_ms != 0) {
+        return;
+    }
+    int64_t until_ms = turn_find_successor(history, firing, index);
+    if (turn->attempts > 0) {
+        turn_judge_problem(verdict, firing, index, "failed", (struct span){turn_find_end(firing, index), until_ms});
+        return;
+    }
+    if (!turn_is_excused(history, firing, index, firing->closes_ms)) {
+        turn_judge_problem(verdict, firing, index, "lost", (struct span){firing->closes_ms, until_ms});
+    }
+    int64_t abandoned_ms = turn_find_abandonment(history, firing, index);
+    if (firing->closes_ms <= time_min(history->journal->end_ms, firing->settled_until_ms) && abandoned_ms != NEVER &&
+        !turn_is_excused(history, firing, index, abandoned_ms)) {
+        turn_judge_problem(verdict, firing, index, "given-up",
+                           (struct span){abandoned_ms, time_min(firing->closes_ms, until_ms)});
+    }
+}
+
+/* ---- the present ---- */
+
+static void job_judge_problem(const struct verdict *verdict, int job, int host, const char *kind, struct spans spans)
+{
+    const struct history *history = verdict->history;
+    struct problem problem = {.kind = kind, .job = job, .machine = host, .causes = CAUSES_ALL};
+    problem.spans = spans_subtract(history->arena, spans, history->jobs[job].members[host].paused.possibly);
+    problem_judge(verdict, &problem);
+}
+
+static void job_judge_problems(const struct verdict *verdict, int index)
+{
+    const struct history *history = verdict->history;
+    const struct job *job = &history->jobs[index];
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        job_judge_problem(verdict, index, host, "halted", job->members[host].failed.surely);
+        job_judge_problem(verdict, index, host, "absent", job->members[host].absent.surely);
+    }
+    for (size_t i = 0; i < job->grant_count; i++) {
+        int host = job->grants[i]->host;
+        struct spans overrun = grant_find_overrun(history, job, i).surely;
+        if (overrun.count > 0) {
+            job_judge_problem(verdict, index, host, "overrun",
+                              spans_subtract(history->arena, overrun, history->hosts[host].drained.possibly));
+        }
+    }
+    for (size_t i = 0; i < job->firing_count; i++) {
+        for (int turn = 0; turn < MACHINES_MAX; turn++) {
+            turn_judge_outcome(verdict, &job->firings[i], turn);
+        }
+    }
+}
+
+static void machine_judge_problems(const struct verdict *verdict, int index)
+{
+    struct arena *arena = verdict->history->arena;
+    const struct machine *machine = &verdict->history->machines[index];
+    struct spans drained = verdict->history->hosts[machine->host].drained.possibly;
+    struct problem problem = {.kind = "rejected-file", .job = NONE, .machine = index, .keyword = "reject"};
+    problem.spans = spans_subtract(arena, spans_intersect(arena, machine->rejecting, machine->connected), drained);
+    problem_judge(verdict, &problem);
+    problem = (struct problem){.kind = "clone", .job = NONE, .machine = index, .keyword = "share"};
+    problem.spans = spans_subtract(arena, verdict->history->hosts[index].cloned, drained);
+    problem_judge(verdict, &problem);
+}
+
+/* A notifier surely has something to deliver while a job's problem is untold. */
+static void notifier_judge_problems(const struct verdict *verdict)
+{
+    const struct history *history = verdict->history;
+    struct arena *arena = history->arena;
+    struct spans untold = {0};
+    for (int job = 0; job < history->journal->job_count; job++) {
+        untold = spans_unite(arena, untold, subject_find_untold(history, (struct subject){.job = job, .host = NONE}));
+    }
+    struct spans trying = spans_intersect(arena, spans_intersect(arena, untold, history->notifying), history->service);
+    struct problem problem = {.kind = "undelivered", .job = NONE, .machine = NONE, .keyword = "deliver"};
+    problem.spans = spans_delay(arena, spans_intersect(arena, trying, history->refusing), UNDELIVERED_MS + NOTICE_MS);
+    problem_judge(verdict, &problem);
+}
+
+void green_means_done_judge(const struct verdict *verdict)
+{
+    for (int job = 0; job < verdict->history->journal->job_count; job++) {
+        job_judge_problems(verdict, job);
+    }
+    for (int machine = 0; machine < verdict->history->journal->machine_count; machine++) {
+        machine_judge_problems(verdict, machine);
+    }
+    notifier_judge_problems(verdict);
+}

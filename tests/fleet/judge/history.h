@@ -1,0 +1,225 @@
+/* history: what the journal implies about hosts, jobs and firings. The promises are judged on it, and it judges nothing itself.
+ *
+ * Where the promises leave a case open, the judge is silent. These are all of its tolerances:
+ *
+ *   EDGE_MS     The order of two events that are this close is unknown.
+ *   NOTICE_MS   The service may need this long to learn that an agent has come or gone.
+ *   unsettled   While hosts disagree about a job's definition, rules that depend on the definition don't apply.
+ *
+ * So a fact has two sets of instants. A rule demands something only for what is surely so, and excuses for what possibly is. */
+#ifndef BATON_FLEET_JUDGE_HISTORY_H
+#define BATON_FLEET_JUDGE_HISTORY_H
+
+#include "spans.h"
+
+#define EDGE_MS   (2 * SECOND_MS)  /* clock skew and the latency of a request */
+#define NOTICE_MS (45 * SECOND_MS) /* 30 s without a heartbeat, the 10 s between two, and a retry */
+#define GRACE_MS  (2 * MINUTE_MS)  /* the "2 minutes" of promises 4 and 5 */
+
+struct fact {
+    struct spans surely;
+    struct spans possibly;
+};
+
+/* ---- machines and hosts ---- */
+
+/* A valid job file, until the agent has loaded the next one. */
+struct load {
+    const struct job_file *file;
+    struct span span;
+};
+
+struct machine {
+    int host; /* the first machine with its holder: clones are one host */
+    struct load *loads;
+    size_t load_count;
+    struct spans alive;  /* the agent's process exists */
+    struct spans active; /* it is alive, and has not been told to stop */
+    struct spans frozen;
+    struct spans cut_off;
+    struct spans heard;     /* it is alive, and neither frozen nor cut off */
+    struct spans connected; /* it is heard, and the service is up */
+    struct spans rejecting; /* it is alive, and the last file that it read was invalid */
+    struct spans stopped;   /* it has exited cleanly */
+    struct spans conditions[JOBS_MAX][CONDITION_COUNT];
+};
+
+struct host {
+    struct spans heard; /* any of its machines is */
+    struct spans connected;
+    struct spans cloned; /* two of its machines are connected */
+    struct fact away;    /* the service has recorded that its agent is not up */
+    struct fact drained;
+    struct fact forgotten;
+};
+
+/* ---- runs and firings ---- */
+
+struct grant {
+    const struct run *run;
+    const struct job_spec *spec; /* by the file of its machine; NULL for a one-off */
+    int host;
+    int64_t running_until_ms;    /* with the bound for frozen and cut-off hosts */
+    size_t oldest_live;          /* no grant before this index still ran or kept a slot when this one was made */
+    const struct firing *firing; /* NULL: a plain lock, or the job was unsettled */
+};
+
+/* What became of a firing on one host of a rolling job, or on all hosts of another job. */
+struct turn {
+    bool is_possible; /* false: the host had no part in the firing */
+    bool is_owed;     /* the host surely had the job when the firing came due */
+    int attempts;
+    int64_t granted_ms;   /* of the first attempt */
+    int64_t unlocked_ms;  /* of the last attempt; 0: none */
+    int64_t succeeded_ms; /* when a command really did */
+    int64_t recorded_ms;
+    int64_t cancelled_ms; /* the first `baton stop` within the window */
+};
+
+/* A firing that came due while its job was settled. */
+struct firing {
+    int job;
+    const struct job_spec *spec;
+    struct firing_id id;
+    int64_t due_ms;
+    int64_t closes_ms;
+    int64_t settled_until_ms;
+    int64_t rerun_ms;                /* the instant that it repeats; 0: none */
+    int target;                      /* the host of `trigger JOB@HOST`, or NONE */
+    struct turn turns[MACHINES_MAX]; /* see firing_find_turn() */
+};
+
+/* ---- jobs ---- */
+
+/* One definition of a job. */
+struct version {
+    const struct job_spec *spec;
+    struct spans claimed; /* an agent or the service may go by it */
+    struct spans settled; /* it is the only one that is claimed */
+};
+
+/* A job on a host. */
+struct member {
+    struct fact listed; /* the service knows that the host has the job */
+    struct fact paused; /* by any pause or freeze that covers it */
+    struct fact failed; /* these two only with `on_error: stop` */
+    struct fact absent;
+};
+
+/* What can keep a machine from starting a job, apart from parents. */
+enum hold {
+    HOLD_AGENT_AWAY, /* no agent that has the job is active */
+    HOLD_FROZEN,
+    HOLD_CUT_OFF,
+    HOLD_OUTAGE,
+    HOLD_PAUSE,
+    HOLD_DRAIN,
+    HOLD_HALT,
+    HOLD_OWN_RUN,
+    HOLD_PARALLEL,
+    HOLD_GROUP,
+    HOLD_LIMIT,
+    HOLD_DECLINE,
+    HOLD_SKIP,
+    HOLD_NO_PROGRAM,
+    HOLD_COUNT,
+};
+
+struct job {
+    struct version *versions;
+    size_t version_count;
+    struct spans settled;
+    struct fact paused;                  /* as a whole */
+    struct member members[MACHINES_MAX]; /* by host */
+    const struct grant **grants;         /* in order */
+    size_t grant_count;
+    struct firing *firings; /* in order of `due_ms` */
+    size_t firing_count;
+    struct spans holds[MACHINES_MAX][HOLD_COUNT]; /* by machine: when each possibly applies */
+};
+
+/* ---- what the operator saw ---- */
+
+/* A `baton status` that reached the service. A job or host without a line has NULL. */
+struct probe {
+    int64_t at_ms;
+    const struct status *status;
+    const struct finding *jobs[JOBS_MAX];
+    const struct finding *hosts[MACHINES_MAX];
+};
+
+struct history {
+    const struct journal *journal;
+    struct arena *arena;
+    int64_t calm_ms;
+    struct spans service;
+    struct spans notifying; /* a notifier runs */
+    struct spans refusing;  /* the receiver */
+    struct machine machines[MACHINES_MAX];
+    struct host hosts[MACHINES_MAX]; /* under the index of the first machine */
+    struct job jobs[JOBS_MAX];
+    struct grant *grants; /* one for each of the journal's runs */
+    struct probe *probes;
+    size_t probe_count;
+};
+
+/* The steps that fill a history, in this order. Each has a file of its name. */
+void hosts_derive(struct history *history);
+void jobs_derive(struct history *history);
+void grants_derive(struct history *history);
+void firings_derive(struct history *history);
+void halts_derive(struct history *history);
+void holds_derive(struct history *history);
+void probes_derive(struct history *history);
+
+/* The action of an entry if it has this verb and took effect, or else NULL. */
+const struct action *entry_find_action(const struct journal_entry *entry, enum verb verb);
+
+/* Applies a command that begins a state, which lasts until `until_ms`, or that ends it. */
+void fact_begin(struct arena *arena, struct fact *fact, const struct journal_entry *entry);
+void fact_end(struct fact *fact, const struct journal_entry *entry);
+
+/* Whether an action on a job covers this host. */
+bool action_covers_host(const struct history *history, const struct action *action, int host);
+
+/* Whether the host's last agent has exited cleanly, as opposed to being killed, frozen or cut off. */
+bool host_is_stopped(const struct history *history, int host, int64_t at_ms);
+
+/* The file in force, also while the agent is down. NULL before the first. */
+const struct job_file *machine_find_file(const struct machine *machine, int64_t at_ms);
+
+/* When the machine's file in force has the job. */
+struct spans machine_find_listing(struct arena *arena, const struct machine *machine, int job);
+
+/* The definition that is settled throughout this period, or NULL. */
+const struct job_spec *job_find_spec(const struct job *job, int64_t from_ms, int64_t to_ms);
+
+/* Whether any of the job's definitions has this group. */
+bool job_has_group(const struct job *job, int group);
+
+/* Whether the grant used up one of its firing's attempts. */
+bool run_is_attempt(const struct run *run);
+
+/* The index of a host's turn. A job that is not rolling has a single turn, with the index 0. */
+int firing_find_turn(const struct firing *firing, int host);
+
+/* How many of the job's firings were due up to this instant. */
+size_t job_count_firings(const struct job *job, int64_t until_ms);
+
+/* The index of the first probe that is not before this instant. */
+size_t probes_search(const struct history *history, int64_t at_ms);
+
+/* The index of the job, or of the host, with this name, or NONE. */
+int history_find_job(const struct history *history, const char *name);
+int history_find_host(const struct history *history, const char *name);
+
+/* Whether a state of status or of a message is a problem. */
+bool state_is_problem(const char *state);
+
+/* `finding` may be NULL. */
+bool finding_is_problem(const struct finding *finding);
+
+/* Whether a name occurs in the text as a whole word. */
+bool text_has_name(const char *text, const char *name);
+
+#endif

@@ -1,0 +1,156 @@
+/* When something possibly keeps a machine from starting a job: the excuses of promise 4. */
+#include "history.h"
+
+/* Locks, in order of their grants. */
+struct locks {
+    struct span *items;
+    size_t count;
+};
+
+static void locks_add(struct arena *arena, struct locks *locks, const struct grant *grant, int64_t pause_ms)
+{
+    int64_t end_ms = time_max(grant->run->unlocked_ms, grant->running_until_ms);
+    locks->items = arena_grow(arena, locks->items, locks->count, sizeof *locks->items);
+    locks->items[locks->count++] = (struct span){grant->run->granted_ms, time_add(end_ms, pause_ms + EDGE_MS)};
+}
+
+static struct spans locks_find_full(struct arena *arena, const struct locks *locks, int slots)
+{
+    return spans_find_crowded(arena, locks->items, locks->count, slots);
+}
+
+static int64_t grant_find_pause(const struct grant *grant)
+{
+    return grant->spec != NULL && run_is_attempt(grant->run) ? grant->spec->pause_ms : 0;
+}
+
+static struct spans job_find_own_runs(struct arena *arena, const struct job *job, const struct job_spec *spec, int host)
+{
+    struct locks locks = {0};
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        bool is_overlappable = spec->allows_overlap && grant->spec != NULL && grant->spec->allows_overlap;
+        if (!is_overlappable && (!spec->is_rolling || grant->host == host)) {
+            locks_add(arena, &locks, grant, 0);
+        }
+    }
+    return locks_find_full(arena, &locks, 1);
+}
+
+static struct spans job_find_full(struct arena *arena, const struct job *job, const struct job_spec *spec)
+{
+    struct locks locks = {0};
+    for (size_t i = 0; i < job->grant_count && spec->is_rolling; i++) {
+        locks_add(arena, &locks, job->grants[i], grant_find_pause(job->grants[i]));
+    }
+    return locks_find_full(arena, &locks, spec->parallel);
+}
+
+/* The journal doesn't say which group a one-off has named, so it may have the slot of any. */
+static struct spans group_find_full(const struct history *history, int group)
+{
+    struct locks locks = {0};
+    for (size_t i = 0; i < history->journal->run_count && group != 0; i++) {
+        const struct grant *grant = &history->grants[i];
+        if (grant->spec == NULL || job_has_group(&history->jobs[grant->run->job], group)) {
+            locks_add(history->arena, &locks, grant, grant_find_pause(grant));
+        }
+    }
+    return locks_find_full(history->arena, &locks, 1);
+}
+
+static struct spans machine_find_full(const struct history *history, int index)
+{
+    struct arena *arena = history->arena;
+    const struct machine *machine = &history->machines[index];
+    struct locks locks = {0};
+    for (size_t i = 0; i < history->journal->run_count; i++) {
+        const struct grant *grant = &history->grants[i];
+        if (grant->host == machine->host && grant->spec != NULL && grant->spec->has_limit) {
+            locks_add(arena, &locks, grant, 0);
+        }
+    }
+    int limit = PARALLEL_ALL;
+    for (size_t i = 0; i < machine->load_count; i++) {
+        int loaded = machine->loads[i].file->limit;
+        limit = loaded > 0 && loaded < limit ? loaded : limit;
+    }
+    return locks_find_full(arena, &locks, limit);
+}
+
+/* When a member of the job or of its group is possibly failed or absent. */
+static struct spans job_find_halts(const struct history *history, int index, int group)
+{
+    struct spans halts = {0};
+    for (int i = 0; i < history->journal->job_count; i++) {
+        const struct job *job = &history->jobs[i];
+        for (int host = 0; host < MACHINES_MAX && (i == index || job_has_group(job, group)); host++) {
+            halts = spans_unite(history->arena, halts, job->members[host].failed.possibly);
+            halts = spans_unite(history->arena, halts, job->members[host].absent.possibly);
+        }
+    }
+    return halts;
+}
+
+static void hold_add(struct arena *arena, struct spans *hold, const struct version *version, struct spans spans)
+{
+    *hold = spans_unite(arena, *hold, spans_intersect(arena, version->claimed, spans));
+}
+
+static void job_add_key_holds(struct history *history, int index, const struct version *version,
+                              const struct spans limited[MACHINES_MAX])
+{
+    struct arena *arena = history->arena;
+    struct job *job = &history->jobs[index];
+    const struct job_spec *spec = version->spec;
+    const struct spans none = {0};
+    struct spans halts = job_find_halts(history, index, spec->group);
+    struct spans full = job_find_full(arena, job, spec);
+    struct spans group_full = group_find_full(history, spec->group);
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct machine *machine = &history->machines[i];
+        const struct spans *conditions = machine->conditions[index];
+        struct spans *holds = job->holds[i];
+        hold_add(arena, &holds[HOLD_HALT], version,
+                 spans_subtract(arena, halts, job->members[machine->host].failed.surely));
+        hold_add(arena, &holds[HOLD_OWN_RUN], version, job_find_own_runs(arena, job, spec, machine->host));
+        hold_add(arena, &holds[HOLD_PARALLEL], version, full);
+        hold_add(arena, &holds[HOLD_GROUP], version, group_full);
+        hold_add(arena, &holds[HOLD_LIMIT], version, spec->has_limit ? limited[i] : none);
+        hold_add(arena, &holds[HOLD_DECLINE], version, spec->has_only_if ? conditions[CONDITION_DECLINES] : none);
+        hold_add(arena, &holds[HOLD_SKIP], version, spec->has_skip_if ? conditions[CONDITION_SKIPS] : none);
+    }
+}
+
+static void job_add_machine_holds(struct history *history, int index, int machine_index)
+{
+    struct arena *arena = history->arena;
+    struct job *job = &history->jobs[index];
+    const struct machine *machine = &history->machines[machine_index];
+    struct spans *holds = job->holds[machine_index];
+    struct spans serving = spans_intersect(arena, machine->active, machine_find_listing(arena, machine, index));
+    holds[HOLD_AGENT_AWAY] = spans_invert(arena, spans_delay(arena, serving, 1)); /* also an instant restart */
+    holds[HOLD_FROZEN] = machine->frozen;
+    holds[HOLD_CUT_OFF] = machine->cut_off;
+    holds[HOLD_OUTAGE] = spans_invert(arena, history->service);
+    holds[HOLD_PAUSE] = job->members[machine->host].paused.possibly;
+    holds[HOLD_DRAIN] = history->hosts[machine->host].drained.possibly;
+    holds[HOLD_NO_PROGRAM] = machine->conditions[index][CONDITION_NO_PROGRAM];
+}
+
+void holds_derive(struct history *history)
+{
+    const struct journal *journal = history->journal;
+    struct spans limited[MACHINES_MAX] = {0};
+    for (int machine = 0; machine < journal->machine_count; machine++) {
+        limited[machine] = machine_find_full(history, machine);
+    }
+    for (int i = 0; i < journal->job_count; i++) {
+        for (int machine = 0; machine < journal->machine_count; machine++) {
+            job_add_machine_holds(history, i, machine);
+        }
+        for (size_t version = 0; version < history->jobs[i].version_count; version++) {
+            job_add_key_holds(history, i, &history->jobs[i].versions[version], limited);
+        }
+    }
+}

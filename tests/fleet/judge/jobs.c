@@ -1,0 +1,183 @@
+/* Which hosts have each job, by which definition, and when it is paused. */
+#include <string.h>
+
+#include "history.h"
+
+static bool spec_equals(const struct job_spec *a, const struct job_spec *b)
+{
+    bool has_same_times = a->period_ms == b->period_ms && a->offset_ms == b->offset_ms &&
+                          a->window_ms == b->window_ms && a->estimate_ms == b->estimate_ms &&
+                          a->jitter_ms == b->jitter_ms && a->runs_misfire == b->runs_misfire;
+    bool has_same_attempts =
+        a->attempts == b->attempts && a->retry_delay_ms == b->retry_delay_ms && a->allows_overlap == b->allows_overlap;
+    bool has_same_turns = a->is_rolling == b->is_rolling && a->parallel == b->parallel && a->pause_ms == b->pause_ms &&
+                          a->stops_on_error == b->stops_on_error && a->group == b->group;
+    bool has_same_conditions = a->has_only_if == b->has_only_if && a->has_skip_if == b->has_skip_if &&
+                               a->has_limit == b->has_limit && a->parent_count == b->parent_count &&
+                               memcmp(a->parents, b->parents, (size_t)a->parent_count * sizeof *a->parents) == 0;
+    return has_same_times && has_same_attempts && has_same_turns && has_same_conditions;
+}
+
+const struct job_spec *job_find_spec(const struct job *job, int64_t from_ms, int64_t to_ms)
+{
+    for (size_t i = 0; i < job->version_count; i++) {
+        if (spans_cover(job->versions[i].settled, from_ms, to_ms)) {
+            return job->versions[i].spec;
+        }
+    }
+    return NULL;
+}
+
+bool job_has_group(const struct job *job, int group)
+{
+    for (size_t i = 0; i < job->version_count; i++) {
+        if (group != 0 && job->versions[i].spec->group == group) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int history_find_job(const struct history *history, const char *name)
+{
+    for (int i = 0; i < history->journal->job_count; i++) {
+        if (strcmp(history->journal->jobs[i], name) == 0) {
+            return i;
+        }
+    }
+    return NONE;
+}
+
+static struct version *job_add_version(struct arena *arena, struct job *job, const struct job_spec *spec)
+{
+    for (size_t i = 0; i < job->version_count; i++) {
+        if (spec_equals(job->versions[i].spec, spec)) {
+            return &job->versions[i];
+        }
+    }
+    job->versions = arena_grow(arena, job->versions, job->version_count, sizeof *job->versions);
+    job->versions[job->version_count] = (struct version){.spec = spec};
+    return &job->versions[job->version_count++];
+}
+
+/* The service may go by a file until it has surely heard of another one from that host, or has forgotten the host. */
+static struct spans load_find_claim(const struct history *history, const struct machine *machine,
+                                    const struct load *load)
+{
+    struct arena *arena = history->arena;
+    const struct host *host = &history->hosts[machine->host];
+    struct spans in_use =
+        spans_intersect(arena, spans_make(arena, load->span.from_ms, load->span.to_ms), machine->alive);
+    struct spans replaced = spans_delay(arena, spans_subtract(arena, host->connected, in_use), NOTICE_MS);
+    return spans_latch(arena, in_use, spans_unite(arena, replaced, host->forgotten.surely));
+}
+
+static void jobs_add_claims(struct history *history, const struct machine *machine, const struct load *load)
+{
+    struct arena *arena = history->arena;
+    struct spans claim = load_find_claim(history, machine, load);
+    for (int i = 0; i < history->journal->job_count; i++) {
+        if (load->file->jobs[i].is_listed) {
+            struct version *version = job_add_version(arena, &history->jobs[i], &load->file->jobs[i]);
+            struct fact *listed = &history->jobs[i].members[machine->host].listed;
+            version->claimed = spans_unite(arena, version->claimed, claim);
+            listed->possibly = spans_unite(arena, listed->possibly, claim);
+        }
+    }
+}
+
+static struct spans member_find_listing(const struct history *history, int job, int host)
+{
+    struct arena *arena = history->arena;
+    struct spans declared = {0};
+    struct spans withdrawn = history->hosts[host].forgotten.possibly;
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct machine *machine = &history->machines[i];
+        if (machine->host == host) {
+            struct spans listing = machine_find_listing(arena, machine, job);
+            declared = spans_unite(arena, declared, spans_intersect(arena, listing, machine->connected));
+            withdrawn = spans_unite(arena, withdrawn, spans_subtract(arena, machine->alive, listing));
+        }
+    }
+    return spans_latch(arena, spans_delay(arena, spans_subtract(arena, declared, withdrawn), NOTICE_MS), withdrawn);
+}
+
+static void job_derive_settled(struct history *history, int index)
+{
+    struct arena *arena = history->arena;
+    struct job *job = &history->jobs[index];
+    struct spans listed = {0};
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        job->members[host].listed.surely = member_find_listing(history, index, host);
+        listed = spans_unite(arena, listed, job->members[host].listed.surely);
+    }
+    for (size_t i = 0; i < job->version_count; i++) {
+        struct version *version = &job->versions[i];
+        version->settled = spans_intersect(arena, version->claimed, listed);
+        for (size_t other = 0; other < job->version_count; other++) {
+            if (other != i) {
+                version->settled = spans_subtract(arena, version->settled, job->versions[other].claimed);
+            }
+        }
+        job->settled = spans_unite(arena, job->settled, version->settled);
+    }
+}
+
+static void job_apply_action(struct history *history, const struct journal_entry *entry)
+{
+    const struct action *action = entry->action;
+    struct job *job = &history->jobs[action->job];
+    struct fact *paused =
+        action->machine == NONE ? &job->paused : &job->members[history->machines[action->machine].host].paused;
+    if (entry_find_action(entry, VERB_PAUSE) != NULL) {
+        fact_begin(history->arena, paused, entry);
+    } else if (entry_find_action(entry, VERB_RESUME) != NULL) {
+        fact_end(paused, entry);
+        for (int host = 0; action->machine == NONE && host < MACHINES_MAX; host++) {
+            fact_end(&job->members[host].paused, entry);
+        }
+    }
+}
+
+static void fact_include(struct arena *arena, struct fact *fact, const struct fact *wider)
+{
+    fact->surely = spans_unite(arena, fact->surely, wider->surely);
+    fact->possibly = spans_unite(arena, fact->possibly, wider->possibly);
+}
+
+static void jobs_derive_pauses(struct history *history)
+{
+    const struct journal *journal = history->journal;
+    struct fact frozen = {0};
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        const struct journal_entry *entry = &journal->entries[i];
+        if (entry_find_action(entry, VERB_FREEZE) != NULL) {
+            fact_begin(history->arena, &frozen, entry);
+        } else if (entry_find_action(entry, VERB_UNFREEZE) != NULL) {
+            fact_end(&frozen, entry);
+        } else if (entry->kind == ENTRY_ACTION && entry->action->job != NONE) {
+            job_apply_action(history, entry);
+        }
+    }
+    for (int i = 0; i < journal->job_count; i++) {
+        struct job *job = &history->jobs[i];
+        fact_include(history->arena, &job->paused, &frozen);
+        for (int host = 0; host < journal->machine_count; host++) {
+            fact_include(history->arena, &job->members[host].paused, &job->paused);
+        }
+    }
+}
+
+void jobs_derive(struct history *history)
+{
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct machine *machine = &history->machines[i];
+        for (size_t load = 0; load < machine->load_count; load++) {
+            jobs_add_claims(history, machine, &machine->loads[load]);
+        }
+    }
+    for (int i = 0; i < history->journal->job_count; i++) {
+        job_derive_settled(history, i);
+    }
+    jobs_derive_pauses(history);
+}

@@ -1,0 +1,30 @@
+#include "judge.h"
+
+#include "verdict.h"
+
+void judge_journal(const struct journal *journal, void (*report)(void *context, const struct breach *breach),
+                   void *context)
+{
+    struct arena arena = {0};
+    struct history *history = arena_allocate(&arena, 1, sizeof *history);
+    history->journal = journal;
+    history->arena = &arena;
+    hosts_derive(history);
+    jobs_derive(history);
+    grants_derive(history);
+    firings_derive(history);
+    halts_derive(history);
+    holds_derive(history);
+    probes_derive(history);
+
+    const struct verdict verdict = {history, report, context};
+    once_judge(&verdict);
+    one_at_a_time_judge(&verdict);
+    in_order_judge(&verdict);
+    nothing_lost_judge(&verdict);
+    green_means_done_judge(&verdict);
+    false_alarms_judge(&verdict);
+    advice_judge(&verdict);
+    somebody_is_told_judge(&verdict);
+    arena_free(&arena);
+}

@@ -1,0 +1,32 @@
+/* judge: checks a journal against the six promises.
+ *
+ * It knows the promises, the documented meaning of the job keys, and the journal. It shares no code with the product, and must not
+ * copy the product's rules: a rule that is wrong would then be wrong in both. */
+#ifndef BATON_FLEET_JUDGE_H
+#define BATON_FLEET_JUDGE_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "journal.h"
+
+enum { BREACH_TEXT_BYTES = 512 };
+
+struct breach {
+    /* The promise's number and what was broken, such as "2.start-while-absent". */
+    const char *rule;
+    /* Facts from the journal that set this case apart, separated by spaces, such as "rolling agent-stopped". They never excuse a
+     * breach. The list of known breaches matches on them. */
+    char circumstances[BREACH_TEXT_BYTES];
+    int job;         /* NONE: it concerns no single job */
+    int machine;     /* the same */
+    int64_t from_ms; /* the account of a failure covers this period */
+    int64_t at_ms;
+    char text[BREACH_TEXT_BYTES]; /* one or two sentences for a person */
+};
+
+/* Calls `report` once for each breach. A lasting one is reported once. */
+void judge_journal(const struct journal *journal, void (*report)(void *context, const struct breach *breach),
+                   void *context);
+
+#endif

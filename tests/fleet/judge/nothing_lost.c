@@ -1,0 +1,236 @@
+/* Promise 4. A firing that may wait starts if it has 2 free minutes. A success is recorded as one. Once faults stop, every job
+ * runs again. The host whose last start is oldest goes first. */
+#include <string.h>
+
+#include "chances.h"
+#include "parents.h"
+#include "verdict.h"
+
+/* After the calm has begun, the operator has this long to follow a chain of advice. */
+#define RECOVERY_MS (3 * HOUR_MS)
+
+static const char *const hold_names[HOLD_COUNT] = {
+    [HOLD_AGENT_AWAY] = "agent", [HOLD_FROZEN] = "thaw",       [HOLD_CUT_OFF] = "network", [HOLD_OUTAGE] = "service",
+    [HOLD_PAUSE] = "pause",      [HOLD_DRAIN] = "drain",       [HOLD_HALT] = "halt",       [HOLD_OWN_RUN] = "run",
+    [HOLD_PARALLEL] = "turn",    [HOLD_GROUP] = "group",       [HOLD_LIMIT] = "limit",     [HOLD_DECLINE] = "only-if",
+    [HOLD_SKIP] = "skip-if",     [HOLD_NO_PROGRAM] = "program"};
+
+/* ---- firings ---- */
+
+static void breach_tag_waits(struct breach *breach, const struct history *history, const struct firing *firing)
+{
+    const struct job *job = &history->jobs[firing->job];
+    for (int hold = 0; hold < HOLD_COUNT; hold++) {
+        if (spans_touch(job->holds[breach->machine][hold], firing->due_ms - EDGE_MS, breach->at_ms)) {
+            breach_tag_value(breach, "waited-for", hold_names[hold]);
+        }
+    }
+    int host = history->machines[breach->machine].host;
+    bool is_retry = firing->spec->parent_count > 0 && spans_contain(job->members[host].failed.surely, breach->at_ms);
+    breach_tag_if(breach, is_retry && !spans_contain(parents_find_success(history, firing), breach->at_ms),
+                  "retry-without-parent");
+    breach_tag_if(breach, parents_have_newcomer(history, firing, breach->at_ms), "parent-has-newcomer");
+    breach_tag_if(breach, spans_touch(history->hosts[host].cloned, firing->due_ms, breach->at_ms), "clone");
+    breach_tag_one_offs(breach, history);
+}
+
+/* A member without a window may lose its turn to a drain if its record says `drained` at once. The journal has no records, but
+ * status reports any other reason once the firing has closed. */
+static bool turn_is_recorded_as_drained(const struct history *history, const struct firing *firing,
+                                        struct chance chance)
+{
+    const struct spans drain = history->jobs[firing->job].holds[chance.machine][HOLD_DRAIN];
+    if (firing->spec->window_ms > 0 || !spans_touch(drain, firing->due_ms - EDGE_MS, chance.at_ms)) {
+        return false;
+    }
+    size_t end = probes_search(history, firing->closes_ms + GRACE_MS);
+    for (size_t i = probes_search(history, firing->closes_ms); i < end; i++) {
+        const struct finding *finding = history->probes[i].jobs[firing->job];
+        if (finding_is_problem(finding) && strcmp(finding->code, "group_full") == 0 &&
+            text_has_name(finding->cause, history->journal->hosts[chance.machine])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void turn_judge_start(const struct verdict *verdict, const struct firing *firing, int index)
+{
+    const struct history *history = verdict->history;
+    const struct turn *turn = &firing->turns[index];
+    if (!turn->is_owed || turn->attempts > 0 || turn->cancelled_ms != NEVER ||
+        firing->closes_ms > time_min(firing->settled_until_ms, history->journal->end_ms)) {
+        return;
+    }
+    struct chance chance = turn_find_chance(history, firing, index, true);
+    if (chance.at_ms == NEVER || turn_is_recorded_as_drained(history, firing, chance)) {
+        return;
+    }
+    struct breach breach = {.rule = "4.firing-not-started",
+                            .job = firing->job,
+                            .machine = chance.machine,
+                            .from_ms = firing->due_ms,
+                            .at_ms = chance.at_ms};
+    char due[TIME_BYTES];
+    char at[TIME_BYTES];
+    breach_tag_firing(&breach, firing);
+    breach_tag_waits(&breach, history, firing);
+    verdict_report(verdict, &breach,
+                   "The firing of %s at %s never started, although nothing held %s back in the 2 minutes before %s.",
+                   verdict_name_job(verdict, firing->job), journal_format_time(firing->due_ms, due),
+                   verdict_name_host(verdict, chance.machine), journal_format_time(chance.at_ms, at));
+}
+
+/* ---- the order of hosts ---- */
+
+/* Whether the host has wanted nothing but a slot for 2 minutes, or since the round began. */
+static bool host_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
+{
+    const struct turn *turn = &firing->turns[host];
+    if (!turn->is_owed || turn->granted_ms <= at_ms + NOTICE_MS || turn->cancelled_ms <= at_ms ||
+        history->hosts[host].cloned.count > 0 || at_ms >= firing_find_patience(history, firing, host)) {
+        return false;
+    }
+    unsigned holds = HOLDS_ALL & ~(HOLD_BIT(HOLD_PARALLEL) | HOLD_BIT(HOLD_GROUP));
+    int64_t from_ms = time_max(firing->due_ms, at_ms - GRACE_MS - firing->spec->jitter_ms);
+    return spans_cover(firing_find_free(history, firing, host, holds), from_ms, time_max(from_ms, at_ms));
+}
+
+/* `starts_ms` has the last start of each host, or 0. */
+static void grant_judge_order(const struct verdict *verdict, const struct grant *grant,
+                              const int64_t starts_ms[MACHINES_MAX])
+{
+    const struct history *history = verdict->history;
+    const struct firing *firing = grant->firing;
+    int64_t at_ms = grant->run->granted_ms;
+    if (firing == NULL || !firing->spec->is_rolling || firing->turns[grant->host].granted_ms != at_ms ||
+        at_ms + EDGE_MS < firing->due_ms + firing->spec->jitter_ms) {
+        return;
+    }
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        if (starts_ms[host] + EDGE_MS < starts_ms[grant->host] && host_is_waiting(history, firing, host, at_ms)) {
+            struct breach breach = breach_make_for_grant("4.oldest-not-first", grant, firing->due_ms);
+            breach_tag(&breach, firing->turns[host].attempts > 0 ? "ran-later" : "lost-its-turn");
+            verdict_report(verdict, &breach, "%s started on %s, although %s was waiting and had started it longer ago.",
+                           verdict_name_job(verdict, firing->job), verdict_name_host(verdict, grant->host),
+                           verdict_name_host(verdict, host));
+            return;
+        }
+    }
+}
+
+static void job_judge_order(const struct verdict *verdict, const struct job *job)
+{
+    int64_t starts_ms[MACHINES_MAX] = {0};
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        if (grant->spec != NULL && grant->spec->is_rolling && run_is_attempt(grant->run)) {
+            grant_judge_order(verdict, grant, starts_ms);
+            starts_ms[grant->host] = grant->run->granted_ms;
+        }
+    }
+}
+
+/* ---- successes ---- */
+
+static void grant_judge_record(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct run *run = grant->run;
+    if (grant->spec == NULL || run->command_end != COMMAND_SUCCEEDED || run->recorded_success_ms != NEVER ||
+        run->revoked_ms != NEVER) {
+        return;
+    }
+    const struct machine *machine = &history->machines[run->machine];
+    struct spans since =
+        spans_make(history->arena, run->ended_ms, time_min(run->ended_ms + DAY_MS, history->journal->end_ms));
+    struct spans connected = spans_intersect(history->arena, since, machine->connected);
+    int64_t due_ms = spans_find_next(spans_delay(history->arena, connected, GRACE_MS), 0);
+    if (due_ms == NEVER || !spans_cover(machine->active, run->granted_ms, due_ms)) {
+        return;
+    }
+    struct breach breach = breach_make_for_grant("4.success-not-recorded", grant, run->granted_ms);
+    breach.at_ms = due_ms;
+    breach_tag_end(&breach, run);
+    breach_tag(&breach, spans_cover(machine->connected, run->ended_ms, due_ms) ? "connected" : "disconnected");
+    breach_tag_faults(&breach, history, run->machine);
+    verdict_report(verdict, &breach,
+                   "%s succeeded on %s, whose agent stayed up and reached the service, but no success was recorded.",
+                   verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
+}
+
+/* ---- the calm ---- */
+
+/* Whether an agent could serve the firing, and no key of the job may keep it from running for good. */
+static bool firing_tests_recovery(const struct history *history, const struct firing *firing)
+{
+    if (firing->id.trigger != 0 || firing->due_ms < time_add(history->calm_ms, RECOVERY_MS) ||
+        firing->closes_ms > time_min(firing->settled_until_ms, history->journal->end_ms) ||
+        parents_excuse_loss(history, firing)) {
+        return false;
+    }
+    unsigned holds = HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_DECLINE) | HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_LIMIT) |
+                     HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_PAUSE);
+    for (int machine = 0; machine < history->journal->machine_count; machine++) {
+        bool is_held = false;
+        for (int hold = 0; hold < HOLD_COUNT; hold++) {
+            is_held |= (holds & HOLD_BIT(hold)) != 0 &&
+                       spans_touch(history->jobs[firing->job].holds[machine][hold], firing->due_ms, firing->closes_ms);
+        }
+        if (!is_held) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void job_judge_recovery(const struct verdict *verdict, int index)
+{
+    const struct history *history = verdict->history;
+    const struct job *job = &history->jobs[index];
+    for (size_t i = 0; i < job->grant_count; i++) {
+        if (job->grants[i]->spec != NULL && job->grants[i]->run->started_ms != NEVER &&
+            job->grants[i]->run->unlocked_ms > history->calm_ms) {
+            return;
+        }
+    }
+    for (size_t i = job->firing_count; i-- > 0;) {
+        const struct firing *firing = &job->firings[i];
+        if (!firing_tests_recovery(history, firing)) {
+            continue;
+        }
+        struct breach breach = {.rule = "4.job-never-runs-again",
+                                .job = index,
+                                .machine = NONE,
+                                .from_ms = history->calm_ms,
+                                .at_ms = firing->closes_ms};
+        const struct finding *last =
+            history->probe_count > 0 ? history->probes[history->probe_count - 1].jobs[index] : NULL;
+        breach_tag_spec(&breach, firing->spec);
+        breach_tag_finding(&breach, last);
+        breach_tag_if(&breach, parents_were_paused(history, firing), "parent-paused");
+        breach_tag_if(&breach, parents_have_newcomer(history, firing, firing->closes_ms), "parent-has-newcomer");
+        breach_tag_one_offs(&breach, history);
+        verdict_report(verdict, &breach, "%s was due after all faults had been repaired, but never ran again.",
+                       verdict_name_job(verdict, index));
+        return;
+    }
+}
+
+void nothing_lost_judge(const struct verdict *verdict)
+{
+    const struct history *history = verdict->history;
+    for (int j = 0; j < history->journal->job_count; j++) {
+        const struct job *job = &history->jobs[j];
+        for (size_t i = 0; i < job->firing_count; i++) {
+            for (int turn = 0; turn < MACHINES_MAX; turn++) {
+                turn_judge_start(verdict, &job->firings[i], turn);
+            }
+        }
+        job_judge_order(verdict, job);
+        job_judge_recovery(verdict, j);
+    }
+    for (size_t i = 0; i < history->journal->run_count; i++) {
+        grant_judge_record(verdict, &history->grants[i]);
+    }
+}

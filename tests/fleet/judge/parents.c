@@ -1,0 +1,125 @@
+#include "parents.h"
+
+const struct firing *parent_find_firing(const struct history *history, int parent, const struct firing *child)
+{
+    const struct job *job = &history->jobs[parent];
+    bool is_triggered = child->id.trigger != 0 && child->rerun_ms == 0;
+    int64_t instant_ms = child->rerun_ms != 0 ? child->rerun_ms : child->due_ms;
+    for (size_t i = job_count_firings(job, instant_ms + (is_triggered ? EDGE_MS : 0)); i-- > 0;) {
+        const struct firing *firing = &job->firings[i];
+        if (firing->id.trigger != 0 && (!is_triggered || firing->due_ms > instant_ms)) {
+            continue;
+        }
+        bool is_close = is_triggered && firing->id.trigger == 0 && firing->due_ms > instant_ms - EDGE_MS;
+        bool is_in_doubt = is_close || firing->rerun_ms != 0 || firing->settled_until_ms <= instant_ms;
+        return is_in_doubt ? NULL : firing;
+    }
+    return NULL;
+}
+
+/* A rolling parent has succeeded when all its hosts have, apart from drained ones, and at least one has. */
+static struct spans firing_find_success(const struct history *history, const struct firing *firing)
+{
+    struct arena *arena = history->arena;
+    struct spans success = spans_make(arena, firing->due_ms, firing->settled_until_ms);
+    int64_t first_ms = NEVER;
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        const struct turn *turn = &firing->turns[i];
+        struct spans done = spans_make(arena, time_max(turn->recorded_ms, turn->unlocked_ms), NEVER);
+        if (firing->spec->is_rolling && turn->attempts == 0) {
+            done = history->hosts[i].drained.surely;
+        }
+        if (turn->is_possible) {
+            success = spans_intersect(arena, success, done);
+            first_ms = time_min(first_ms, turn->recorded_ms);
+        }
+    }
+    return spans_intersect(arena, success, spans_make(arena, first_ms, NEVER));
+}
+
+struct spans parents_find_success(const struct history *history, const struct firing *child)
+{
+    struct arena *arena = history->arena;
+    struct spans success = spans_make(arena, child->due_ms - EDGE_MS, child->closes_ms);
+    for (int i = 0; i < child->spec->parent_count; i++) {
+        int parent = child->spec->parents[i];
+        const struct firing *firing = parent_find_firing(history, parent, child);
+        if (firing == NULL || firing->target != NONE ||
+            spans_contain(history->jobs[parent].paused.possibly, child->due_ms)) {
+            return (struct spans){0};
+        }
+        success = spans_intersect(arena, success, firing_find_success(history, firing));
+    }
+    return success;
+}
+
+static bool job_has_hold(const struct history *history, int job, enum hold hold, struct span span)
+{
+    for (int machine = 0; machine < history->journal->machine_count; machine++) {
+        if (spans_touch(history->jobs[job].holds[machine][hold], span.from_ms, span.to_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int firing_count_attempts(const struct firing *firing)
+{
+    int attempts = 0;
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        attempts += firing->turns[i].attempts;
+    }
+    return attempts;
+}
+
+/* A pause excuses only the firings that came due during it. A skip passes on to all that depend on the skipped firing. */
+static bool ancestors_excuse_loss(const struct history *history, const struct firing *child, struct span due)
+{
+    for (int i = 0; i < child->spec->parent_count; i++) {
+        int parent = child->spec->parents[i];
+        const struct firing *firing = parent_find_firing(history, parent, child);
+        if (firing == NULL || job_has_hold(history, parent, HOLD_PAUSE, due)) {
+            return true;
+        }
+        struct span window = {firing->due_ms - EDGE_MS, firing->closes_ms};
+        if (job_has_hold(history, parent, HOLD_SKIP, window) || ancestors_excuse_loss(history, firing, due)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool parents_excuse_loss(const struct history *history, const struct firing *child)
+{
+    return ancestors_excuse_loss(history, child, (struct span){child->due_ms, child->due_ms});
+}
+
+bool parents_have_newcomer(const struct history *history, const struct firing *child, int64_t at_ms)
+{
+    for (int i = 0; i < child->spec->parent_count; i++) {
+        const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
+        for (int host = 0; firing != NULL && firing->spec->is_rolling && host < MACHINES_MAX; host++) {
+            const struct member *member = &history->jobs[firing->job].members[host];
+            if (!firing->turns[host].is_possible && spans_contain(member->listed.possibly, at_ms)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool parents_were_paused(const struct history *history, const struct firing *child)
+{
+    for (int i = 0; i < child->spec->parent_count; i++) {
+        const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
+        if (firing == NULL) {
+            continue;
+        }
+        struct span window = {firing->due_ms, firing->closes_ms};
+        if (firing_count_attempts(firing) == 0 &&
+            (job_has_hold(history, firing->job, HOLD_PAUSE, window) || parents_were_paused(history, firing))) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,88 @@
+/* What `baton status` showed, indexed by job and host. */
+#include <ctype.h>
+#include <string.h>
+
+#include "history.h"
+
+enum { EXIT_NO_SERVICE = 125 };
+
+bool state_is_problem(const char *state)
+{
+    static const char *const harmless[] = {"ok", "new", "paused", "up", "stopped", "drained", "deleted"};
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
+        if (strcmp(state, harmless[i]) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool finding_is_problem(const struct finding *finding)
+{
+    return finding != NULL && state_is_problem(finding->state);
+}
+
+static bool character_is_in_name(char character)
+{
+    return isalnum((unsigned char)character) || character == '-';
+}
+
+bool text_has_name(const char *text, const char *name)
+{
+    for (const char *at = strstr(text, name); at != NULL; at = strstr(at + 1, name)) {
+        if ((at == text || !character_is_in_name(at[-1])) && !character_is_in_name(at[strlen(name)])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+size_t probes_search(const struct history *history, int64_t at_ms)
+{
+    size_t low = 0;
+    size_t high = history->probe_count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (history->probes[middle].at_ms >= at_ms) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
+static void probe_index_findings(const struct history *history, struct probe *probe)
+{
+    for (size_t i = 0; i < probe->status->finding_count; i++) {
+        const struct finding *finding = &probe->status->findings[i];
+        int job = strcmp(finding->kind, "job") == 0 ? history_find_job(history, finding->name) : NONE;
+        int host = strcmp(finding->kind, "host") == 0 ? history_find_host(history, finding->name) : NONE;
+        if (job != NONE) {
+            probe->jobs[job] = finding;
+        }
+        if (host != NONE) {
+            probe->hosts[host] = finding;
+        }
+    }
+}
+
+void probes_derive(struct history *history)
+{
+    const struct journal *journal = history->journal;
+    history->probes = arena_allocate(history->arena, journal->entry_count, sizeof *history->probes);
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        const struct journal_entry *entry = &journal->entries[i];
+        if (entry->kind != ENTRY_STATUS || entry->status->exit_code == EXIT_NO_SERVICE) {
+            continue;
+        }
+        struct probe *probe = &history->probes[history->probe_count++];
+        if (history->probe_count > 1 && probe[-1].status == entry->status) {
+            *probe = probe[-1];
+        } else {
+            probe->status = entry->status;
+            probe_index_findings(history, probe);
+        }
+        probe->at_ms = entry->at_ms;
+    }
+}

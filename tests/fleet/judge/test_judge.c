@@ -1,0 +1,626 @@
+/* For each rule, a journal that breaks it and a near miss that doesn't. One function builds both.
+ *
+ * Unless a case changes that, the service and the agents of hosts a, b and c are up from minute 0, `job` is due every day at
+ * minute 60, and the journal ends after 12 hours. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "arena.h"
+#include "history.h"
+#include "judge.h"
+
+#define BEGIN_MS (20000 * DAY_MS)
+
+enum { A, B, C, CLONE_OF_A };
+enum { JOB, OTHER };
+enum { DUE = 60, DAY = 24 * 60, END = 12 * 60 }; /* minutes, like all times without a unit */
+
+/* ---- the builder ---- */
+
+struct builder {
+    struct arena arena;
+    struct journal journal;
+    struct job_file file;
+    struct job_spec *job;
+    struct job_spec *other; /* not listed at first */
+};
+
+static int64_t minute(int minutes)
+{
+    return BEGIN_MS + minutes * MINUTE_MS;
+}
+
+static char *builder_copy_text(struct builder *builder, const char *text)
+{
+    size_t size = strlen(text) + 1;
+    return memcpy(arena_allocate(&builder->arena, size, 1), text, size);
+}
+
+/* Cases may add their entries in any order. */
+static void add_entry(struct builder *builder, int at, struct journal_entry entry)
+{
+    entry.at_ms = minute(at);
+    journal_add(&builder->journal, entry);
+    struct journal_entry *entries = builder->journal.entries;
+    for (size_t i = builder->journal.entry_count - 1; i > 0 && entries[i - 1].at_ms > entry.at_ms; i--) {
+        entries[i] = entries[i - 1];
+        entries[i - 1] = entry;
+    }
+}
+
+static void add_event(struct builder *builder, int at, enum entry_kind kind, int machine, bool is_on)
+{
+    add_entry(builder, at,
+              (struct journal_entry){.kind = kind, .machine = machine, .is_on = is_on, .file = &builder->file});
+}
+
+static void add_condition(struct builder *builder, int at, int machine, enum condition condition, bool is_on)
+{
+    add_entry(builder, at,
+              (struct journal_entry){
+                  .kind = ENTRY_CONDITION, .machine = machine, .job = JOB, .condition = condition, .is_on = is_on});
+}
+
+static struct action *add_action(struct builder *builder, int at, enum verb verb, int job, int machine)
+{
+    struct action *action = arena_allocate(&builder->arena, 1, sizeof *action);
+    char *empty = builder_copy_text(builder, "");
+    *action = (struct action){.verb = verb,
+                              .job = job,
+                              .machine = machine,
+                              .until_ms = NEVER,
+                              .began_ms = minute(at),
+                              .line = empty,
+                              .output = empty};
+    add_entry(builder, at, (struct journal_entry){.kind = ENTRY_ACTION, .machine = NONE, .action = action});
+    return action;
+}
+
+/* A run of the first firing. Cases add runs in order. */
+static struct run *add_run(struct builder *builder, int job, int machine, int from, int to, enum command_end end)
+{
+    struct run *run = journal_add_run(&builder->journal, builder->journal.run_count + 1, minute(from));
+    run->job = job;
+    run->machine = machine;
+    run->firing.planned_ms = minute(DUE);
+    run->started_ms = minute(from);
+    run->ended_ms = run->unlocked_ms = minute(to);
+    run->command_end = end;
+    run->lock_end = end == COMMAND_KILLED ? LOCK_EXPIRED : LOCK_RELEASED;
+    run->recorded_success_ms = end == COMMAND_SUCCEEDED ? minute(to) : NEVER;
+    return run;
+}
+
+/* Probes, once a minute, that have one line: about `job`, or about the host "a". */
+static struct status *add_probes(struct builder *builder, int from, int to, const char *state, const char *code)
+{
+    bool is_host = strcmp(state, "down") == 0;
+    struct status *status = arena_allocate(&builder->arena, 1, sizeof *status);
+    status->exit_code = state_is_problem(state) ? 1 : 0;
+    status->finding_count = 1;
+    status->findings = arena_allocate(&builder->arena, 1, sizeof *status->findings);
+    *status->findings = (struct finding){.kind = builder_copy_text(builder, is_host ? "host" : "job"),
+                                         .name = builder_copy_text(builder, is_host ? "a" : "job"),
+                                         .state = builder_copy_text(builder, state),
+                                         .code = builder_copy_text(builder, code),
+                                         .cause = builder_copy_text(builder, code),
+                                         .next = builder_copy_text(builder, "baton trigger job")};
+    for (int at = from; at < to; at++) {
+        add_entry(builder, at, (struct journal_entry){.kind = ENTRY_STATUS, .machine = NONE, .status = status});
+    }
+    return status;
+}
+
+static void add_message(struct builder *builder, int at, const char *state, bool is_meanwhile)
+{
+    struct message *message = arena_allocate(&builder->arena, 1, sizeof *message);
+    message->change_count = 1;
+    message->changes = arena_allocate(&builder->arena, 1, sizeof *message->changes);
+    *message->changes = (struct change){.type = builder_copy_text(builder, "job"),
+                                        .name = builder_copy_text(builder, "job"),
+                                        .state = builder_copy_text(builder, state),
+                                        .is_meanwhile = is_meanwhile};
+    add_entry(builder, at, (struct journal_entry){.kind = ENTRY_MESSAGE, .machine = NONE, .message = message});
+}
+
+static void add_pings(struct builder *builder, int to)
+{
+    for (int at = 0; at < to; at++) {
+        add_event(builder, at, ENTRY_PING, NONE, true);
+    }
+}
+
+static struct action *add_advice(struct builder *builder, int at, enum verb verb)
+{
+    struct action *action = add_action(builder, at, verb, JOB, NONE);
+    action->is_advice = true;
+    action->advised_for = builder_copy_text(builder, "job");
+    return action;
+}
+
+static void make_rolling(struct job_spec *spec)
+{
+    spec->is_rolling = true;
+    spec->stops_on_error = true;
+}
+
+/* `job` comes after `other`. */
+static void make_child(struct builder *builder)
+{
+    builder->other->is_listed = true;
+    builder->job->parent_count = 1;
+    builder->job->parents[0] = OTHER;
+}
+
+static void builder_init(struct builder *builder)
+{
+    *builder = (struct builder){.journal = {.begin_ms = minute(0),
+                                            .end_ms = minute(END),
+                                            .machine_count = 4,
+                                            .hosts = {"a", "b", "c", "a"},
+                                            .job_count = 2,
+                                            .jobs = {"job", "other"}}};
+    builder->job = &builder->file.jobs[JOB];
+    builder->other = &builder->file.jobs[OTHER];
+    *builder->other = (struct job_spec){
+        .period_ms = DAY_MS, .offset_ms = DUE * MINUTE_MS, .window_ms = HOUR_MS, .attempts = 1, .parallel = 1};
+    *builder->job = *builder->other;
+    builder->job->is_listed = true;
+    add_event(builder, 0, ENTRY_SERVICE, NONE, true);
+    add_event(builder, 0, ENTRY_NOTIFIER, NONE, true);
+    for (int machine = A; machine <= C; machine++) {
+        add_event(builder, 0, ENTRY_AGENT_STARTED, machine, true);
+    }
+}
+
+static void builder_free(struct builder *builder)
+{
+    free(builder->journal.entries);
+    free(builder->journal.runs);
+    arena_free(&builder->arena);
+}
+
+/* ---- 1. Once ---- */
+
+static void second_attempt(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = is_broken ? 1 : 2;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_run(builder, JOB, B, 62, 63, COMMAND_FAILED);
+}
+
+static void clones_run_one_turn(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_event(builder, 0, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
+    add_run(builder, JOB, A, 60, 63, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, is_broken ? CLONE_OF_A : B, 60, 63, COMMAND_SUCCEEDED);
+}
+
+static void attempt_after_success(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = 2;
+    add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED)->recorded_success_ms = minute(is_broken ? 61 : 70);
+    add_run(builder, JOB, B, 65, 66, COMMAND_SUCCEEDED);
+}
+
+static void command_outlives_lock(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = 2;
+    add_event(builder, 61, ENTRY_FROZEN, A, !is_broken);
+    add_run(builder, JOB, A, 60, 70, COMMAND_STOPPED)->unlocked_ms = minute(62);
+    add_run(builder, JOB, B, 63, 64, COMMAND_SUCCEEDED);
+}
+
+/* ---- 2. One at a time ---- */
+
+static void two_turns(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->parallel = is_broken ? 1 : 2;
+    add_run(builder, JOB, A, 60, 65, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, 61, 65, COMMAND_SUCCEEDED);
+}
+
+static void two_jobs_of_a_group(struct builder *builder, bool is_broken)
+{
+    builder->other->is_listed = true;
+    builder->other->group = 1;
+    builder->job->group = is_broken ? 1 : 2;
+    add_run(builder, OTHER, A, 60, 65, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, 61, 65, COMMAND_SUCCEEDED);
+}
+
+static void start_during_pause(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->pause_ms = 2 * MINUTE_MS;
+    add_run(builder, JOB, A, 60, 65, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, is_broken ? 66 : 67, 70, COMMAND_SUCCEEDED);
+}
+
+static void start_after_failure(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_action(builder, 62, is_broken ? VERB_RESUME : VERB_RESUME_HALT, JOB, NONE);
+    add_run(builder, JOB, B, 65, 70, COMMAND_SUCCEEDED);
+}
+
+static void start_after_clean_stop(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_action(builder, 40, VERB_DRAIN, NONE, is_broken ? C : A);
+    add_event(builder, 50, ENTRY_AGENT_EXITED, A, true);
+    add_run(builder, JOB, B, 60, 70, COMMAND_SUCCEEDED);
+}
+
+static void start_after_death(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_event(builder, is_broken ? 59 : 60, ENTRY_AGENT_KILLED, A, true);
+    add_run(builder, JOB, B, 60, 70, COMMAND_SUCCEEDED);
+}
+
+/* ---- 3. In order ---- */
+
+static void drained_parent_runs(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    make_rolling(builder->other);
+    add_run(builder, OTHER, A, 60, 61, COMMAND_SUCCEEDED);
+    add_run(builder, OTHER, B, 61, 62, COMMAND_SUCCEEDED);
+    add_run(builder, OTHER, C, 62, 70, COMMAND_SUCCEEDED);
+    add_action(builder, 63, VERB_DRAIN, NONE, C);
+    add_run(builder, JOB, A, is_broken ? 64 : 70, 75, COMMAND_SUCCEEDED);
+}
+
+static void parent_fails(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    add_run(builder, OTHER, A, 60, 61, is_broken ? COMMAND_FAILED : COMMAND_SUCCEEDED);
+    add_run(builder, JOB, A, 62, 63, COMMAND_SUCCEEDED);
+}
+
+static void both_are_triggered(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    add_run(builder, OTHER, A, 60, 61, COMMAND_SUCCEEDED);
+    add_action(builder, is_broken ? 200 : 202, VERB_TRIGGER, OTHER, NONE)->trigger = 1;
+    add_action(builder, 201, VERB_TRIGGER, JOB, NONE)->trigger = 2;
+    add_run(builder, OTHER, A, 202, 203, COMMAND_FAILED)->firing = (struct firing_id){.trigger = 1};
+    add_run(builder, JOB, A, 204, 205, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 2};
+}
+
+/* ---- 4. Nothing is lost needlessly ---- */
+
+static void pause_ends_in_window(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 50, VERB_PAUSE, JOB, NONE)->until_ms = minute(is_broken ? 115 : 118);
+}
+
+static void agents_start_late(struct builder *builder, bool is_broken)
+{
+    builder->job->runs_misfire = is_broken;
+    for (int machine = A; machine <= C; machine++) {
+        add_event(builder, 50, ENTRY_AGENT_EXITED, machine, true);
+        add_event(builder, 70, ENTRY_AGENT_STARTED, machine, true);
+    }
+}
+
+static void host_joins_parent(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    make_rolling(builder->other);
+    builder->job->offset_ms = 300 * MINUTE_MS;
+    memcpy(builder->journal.hosts[CLONE_OF_A], "d", 2);
+    add_event(builder, is_broken ? 200 : 30, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
+    for (int machine = A; machine <= C; machine++) {
+        add_run(builder, OTHER, machine, 60 + machine, 61 + machine, COMMAND_SUCCEEDED);
+    }
+}
+
+static void second_round(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->journal.end_ms = minute(2 * DAY);
+    add_run(builder, JOB, A, 60, 90, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, 90, 130, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, is_broken ? A : C, DAY + 60, DAY + 90, COMMAND_SUCCEEDED)->firing.planned_ms =
+        minute(DAY + DUE);
+}
+
+static void success_in_outage(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 61, ENTRY_SERVICE, NONE, false);
+    add_event(builder, 70, ENTRY_SERVICE, NONE, true);
+    add_event(builder, is_broken ? 73 : 71, ENTRY_AGENT_KILLED, A, true);
+    add_run(builder, JOB, A, 60, 62, COMMAND_SUCCEEDED)->recorded_success_ms = NEVER;
+}
+
+static void calm_without_a_run(struct builder *builder, bool is_broken)
+{
+    builder->journal.end_ms = minute(2 * DAY);
+    add_event(builder, 200, ENTRY_CALM, NONE, true);
+    add_run(builder, JOB, A, is_broken ? 60 : 300, is_broken ? 61 : 301, COMMAND_SUCCEEDED);
+}
+
+/* ---- 5. Green means done ---- */
+
+static void failure_is_shown_late(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_probes(builder, 0, is_broken ? 64 : 63, "ok", "");
+    add_probes(builder, 64, END, "failing", "exit_code");
+}
+
+static void rerun_hides_failure(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    struct action *action = add_action(builder, 100, VERB_TRIGGER, JOB, NONE);
+    action->trigger = 1;
+    action->rerun_ms = minute(is_broken ? DUE - DAY : DUE);
+    add_run(builder, JOB, A, 100, 101, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    add_probes(builder, 61, 101, "failing", "exit_code");
+    add_probes(builder, 101, END, "ok", "");
+}
+
+static void all_hosts_decline(struct builder *builder, bool is_broken)
+{
+    builder->job->has_only_if = true;
+    builder->job->window_ms = is_broken ? 0 : DAY_MS;
+    builder->journal.end_ms = minute(2 * DAY);
+    for (int machine = A; machine <= C; machine++) {
+        add_condition(builder, 10, machine, CONDITION_DECLINES, true);
+    }
+    add_probes(builder, 0, END, "ok", "");
+}
+
+static void parent_was_paused(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    builder->job->offset_ms = 300 * MINUTE_MS;
+    add_action(builder, 50, VERB_PAUSE, OTHER, NONE)->until_ms = minute(is_broken ? 200 : 310);
+    add_probes(builder, 0, END, "ok", "");
+}
+
+static void halt_is_not_shown(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_action(builder, is_broken ? 70 : 62, VERB_PAUSE, JOB, NONE);
+    add_probes(builder, 0, END, "ok", "");
+}
+
+static void absence_is_not_shown(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->stops_on_error = is_broken;
+    add_event(builder, 10, ENTRY_AGENT_EXITED, A, true);
+    add_probes(builder, 0, 30, "ok", "");
+}
+
+static void overrun_is_not_shown(struct builder *builder, bool is_broken)
+{
+    builder->job->estimate_ms = 5 * MINUTE_MS;
+    add_run(builder, JOB, A, 60, is_broken ? 74 : 73, COMMAND_SUCCEEDED);
+    add_probes(builder, 0, END, "ok", "");
+}
+
+static void file_is_rejected(struct builder *builder, bool is_broken)
+{
+    static const struct job_file typo = {.has_typo = true};
+    add_entry(builder, 10, (struct journal_entry){.kind = ENTRY_AGENT_RELOADED, .machine = A, .file = &typo});
+    add_probes(builder, 0, 30, "failing", is_broken ? "b has rejected its file" : "a has rejected its file");
+}
+
+static void machine_is_cloned(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 10, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
+    add_event(builder, is_broken ? 20 : 11, ENTRY_AGENT_KILLED, A, true);
+    add_probes(builder, 0, 30, "ok", "");
+}
+
+static void receiver_refuses(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 10, ENTRY_RECEIVER, NONE, false);
+    add_event(builder, is_broken ? 80 : 66, ENTRY_RECEIVER, NONE, true);
+    add_probes(builder, 61, END, "failing", "exit_code");
+}
+
+static void problem_exits_with_0(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_probes(builder, 61, END, "failing", "exit_code")->exit_code = is_broken ? 0 : 1;
+}
+
+static void failure_has_another_cause(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 10, VERB_TRIGGER, JOB, NONE)->trigger = 1; /* until a success, any cause may be true */
+    add_run(builder, JOB, A, 10, 11, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    add_run(builder, JOB, A, 60, 61, is_broken ? COMMAND_FAILED : COMMAND_KILLED);
+    add_probes(builder, 61, END, "failing", "holder_lost");
+}
+
+static void failure_outlasts_success(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED);
+    add_action(builder, 100, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_run(builder, JOB, A, 100, 101, COMMAND_FAILED)->firing = (struct firing_id){.trigger = 1};
+    add_action(builder, 110, VERB_TRIGGER, JOB, NONE)->trigger = 2;
+    add_run(builder, JOB, A, 110, 111, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 2};
+    add_probes(builder, 101, is_broken ? 120 : 112, "failing", "exit_code");
+}
+
+static void drained_host_is_down(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 10, VERB_DRAIN, NONE, is_broken ? A : B);
+    add_event(builder, 20, ENTRY_AGENT_KILLED, A, true);
+    add_probes(builder, 21, 30, "down", "");
+}
+
+static void advice_changes_nothing(struct builder *builder, bool is_broken)
+{
+    add_probes(builder, 90, is_broken ? END : 101, "failing", "exit_code");
+    add_probes(builder, is_broken ? END : 101, END, "ok", "");
+    add_advice(builder, 100, VERB_READ);
+}
+
+static void advice_is_refused(struct builder *builder, bool is_broken)
+{
+    add_probes(builder, 90, END, "failing", "exit_code");
+    add_advice(builder, 100, VERB_TRIGGER)->exit_code = is_broken ? 1 : 0;
+}
+
+static void resume_before_expiry(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 100, COMMAND_KILLED);
+    add_event(builder, 61, ENTRY_AGENT_KILLED, A, true);
+    add_action(builder, 70, VERB_RESUME_HALT, JOB, NONE)->output =
+        builder_copy_text(builder, is_broken ? "" : "the lock of a will halt the job");
+}
+
+/* ---- 6. Somebody is told ---- */
+
+static void problem_is_told_late(struct builder *builder, bool is_broken)
+{
+    add_pings(builder, END);
+    add_probes(builder, 61, END, "failing", "exit_code");
+    add_message(builder, is_broken ? 75 : 70, "failing", false);
+}
+
+static void pings_go_on(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 10, ENTRY_RECEIVER, NONE, false);
+    add_pings(builder, is_broken ? END : 70);
+    add_probes(builder, 61, END, "failing", "exit_code");
+}
+
+static void outage_is_not_told(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 10, ENTRY_SERVICE, NONE, false);
+    add_pings(builder, is_broken ? END : 12);
+}
+
+static void recovery_is_not_told(struct builder *builder, bool is_broken)
+{
+    add_message(builder, 61, "failing", false);
+    add_probes(builder, 100, END, "ok", "");
+    add_message(builder, is_broken ? 120 : 106, "ok", false);
+}
+
+static void failure_follows_blip(struct builder *builder, bool is_broken)
+{
+    add_message(builder, 61, "failing", is_broken);
+    add_probes(builder, 62, END, "failing", "exit_code");
+}
+
+/* ---- the cases ---- */
+
+struct test_case {
+    const char *name;
+    void (*build)(struct builder *builder, bool is_broken);
+    const char *rule;
+    const char *tag;
+};
+
+#define CASE(build, rule, tag)                                                                                         \
+    {                                                                                                                  \
+#build, build, rule, tag                                                                                       \
+    }
+
+static const struct test_case cases[] = {
+    CASE(second_attempt, "1.too-many-attempts", "single"),
+    CASE(clones_run_one_turn, "1.too-many-attempts", "clone"),
+    CASE(attempt_after_success, "1.attempt-after-success", "single"),
+    CASE(command_outlives_lock, "1.overlap", "command-stopped"),
+    CASE(two_turns, "2.too-many-turns", "parallel"),
+    CASE(two_jobs_of_a_group, "2.too-many-turns", "group"),
+    CASE(start_during_pause, "2.pause-cut-short", "parallel"),
+    CASE(start_after_failure, "2.start-while-failed", "same-job"),
+    CASE(start_after_clean_stop, "2.start-while-absent", "agent-stopped"),
+    CASE(start_after_death, "2.start-while-absent", "agent-down"),
+    CASE(drained_parent_runs, "3.parent-still-running", "parent-drained"),
+    CASE(parent_fails, "3.parent-not-succeeded", "parent-planned"),
+    CASE(both_are_triggered, "3.parent-not-succeeded", "parent-triggered"),
+    CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
+    CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
+    CASE(host_joins_parent, "4.firing-not-started", "child"),
+    CASE(second_round, "4.oldest-not-first", "rolling"),
+    CASE(success_in_outage, "4.success-not-recorded", "outage"),
+    CASE(calm_without_a_run, "4.job-never-runs-again", "single"),
+    CASE(failure_is_shown_late, "5.problem-not-shown", "failed"),
+    CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
+    CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
+    CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
+    CASE(halt_is_not_shown, "5.problem-not-shown", "halted"),
+    CASE(absence_is_not_shown, "5.problem-not-shown", "absent"),
+    CASE(overrun_is_not_shown, "5.problem-not-shown", "overrun"),
+    CASE(file_is_rejected, "5.problem-not-shown", "rejected-file"),
+    CASE(machine_is_cloned, "5.problem-not-shown", "clone"),
+    CASE(receiver_refuses, "5.problem-not-shown", "undelivered"),
+    CASE(problem_exits_with_0, "5.wrong-exit-code", "failed"),
+    CASE(failure_has_another_cause, "5.cause-not-named", "cause-holder_lost"),
+    CASE(failure_has_another_cause, "5.false-cause", "cause-holder_lost"),
+    CASE(failure_outlasts_success, "5.false-cause", "cause-exit_code"),
+    CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
+    CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
+    CASE(advice_is_refused, "5.advice-fails", "next-is-trigger"),
+    CASE(resume_before_expiry, "5.coming-halt-not-named", "rolling"),
+    CASE(problem_is_told_late, "6.problem-not-told", "receiver-accepts"),
+    CASE(pings_go_on, "6.problem-not-told", "receiver-refuses"),
+    CASE(outage_is_not_told, "6.problem-not-told", "service"),
+    CASE(recovery_is_not_told, "6.last-message-wrong", "shown-ok"),
+    CASE(failure_follows_blip, "6.last-message-wrong", "told-meanwhile"),
+};
+
+enum { CASE_COUNT = sizeof cases / sizeof *cases };
+
+struct tally {
+    const struct test_case *test;
+    int count;
+};
+
+static void tally_add(void *context, const struct breach *breach)
+{
+    struct tally *tally = context;
+    if (strcmp(breach->rule, tally->test->rule) == 0 && text_has_name(breach->circumstances, tally->test->tag)) {
+        tally->count++;
+    }
+}
+
+static int case_count_breaches(const struct test_case *test, bool is_broken)
+{
+    struct builder builder;
+    struct tally tally = {test, 0};
+    builder_init(&builder);
+    test->build(&builder, is_broken);
+    judge_journal(&builder.journal, tally_add, &tally);
+    builder_free(&builder);
+    return tally.count;
+}
+
+static void case_run(void **state)
+{
+    const struct test_case *test = *state;
+    assert_int_equal(case_count_breaches(test, true), 1);
+    assert_int_equal(case_count_breaches(test, false), 0);
+}
+
+int main(void)
+{
+    struct test_case copies[CASE_COUNT]; /* cmocka's state is not const */
+    struct CMUnitTest tests[CASE_COUNT];
+    for (size_t i = 0; i < CASE_COUNT; i++) {
+        copies[i] = cases[i];
+        tests[i] = (struct CMUnitTest){.name = cases[i].name, .test_func = case_run, .initial_state = &copies[i]};
+    }
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

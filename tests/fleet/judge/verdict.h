@@ -1,0 +1,59 @@
+/* verdict: how the six promises report their breaches.
+ *
+ * A known breach is listed with the tags that it must have. So a fact whose absence matters has a tag for both cases, such as
+ * "rolling" and "single". */
+#ifndef BATON_FLEET_JUDGE_VERDICT_H
+#define BATON_FLEET_JUDGE_VERDICT_H
+
+#include "history.h"
+#include "judge.h"
+
+struct verdict {
+    const struct history *history;
+    void (*report)(void *context, const struct breach *breach);
+    void *context;
+};
+
+/* Completes the breach with its text, and reports it. */
+__attribute__((format(printf, 3, 4))) void verdict_report(const struct verdict *verdict, struct breach *breach,
+                                                          const char *format, ...);
+
+/* The holder of a machine, for a text. `machine` may be NONE. */
+const char *verdict_name_host(const struct verdict *verdict, int machine);
+const char *verdict_name_job(const struct verdict *verdict, int job);
+
+/* A breach by this grant. The account begins at `from_ms`. */
+struct breach breach_make_for_grant(const char *rule, const struct grant *grant, int64_t from_ms);
+
+/* Each adds a tag unless the breach has it. */
+void breach_tag(struct breach *breach, const char *tag);
+void breach_tag_if(struct breach *breach, bool is_so, const char *tag);
+void breach_tag_value(struct breach *breach, const char *prefix, const char *value);
+
+/* The kind of job, of firing, and of a run's end. */
+void breach_tag_spec(struct breach *breach, const struct job_spec *spec);
+void breach_tag_firing(struct breach *breach, const struct firing *firing);
+void breach_tag_end(struct breach *breach, const struct run *run);
+
+/* The state and the cause that status shows. `finding` may be NULL. */
+void breach_tag_finding(struct breach *breach, const struct finding *finding);
+
+/* The options of the one-offs that the breach's job has had. */
+void breach_tag_one_offs(struct breach *breach, const struct history *history);
+
+/* What befell the machine and the service from the breach's `from_ms` to its `at_ms`. */
+void breach_tag_faults(struct breach *breach, const struct history *history, int machine);
+
+/* The promises. Each has a file of its name. */
+void once_judge(const struct verdict *verdict);
+void one_at_a_time_judge(const struct verdict *verdict);
+void in_order_judge(const struct verdict *verdict);
+void nothing_lost_judge(const struct verdict *verdict);
+void green_means_done_judge(const struct verdict *verdict);
+void somebody_is_told_judge(const struct verdict *verdict);
+
+/* Two further parts of promise 5. */
+void false_alarms_judge(const struct verdict *verdict);
+void advice_judge(const struct verdict *verdict);
+
+#endif
