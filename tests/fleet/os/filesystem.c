@@ -1,0 +1,137 @@
+/* Regular files are real. The exceptions are the entries of /proc that describe a machine and its processes, and OS_PROGRAMS. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "os/kernel.h"
+
+static int fail_as_missing(void)
+{
+    errno = ENOENT;
+    return -1;
+}
+
+/* Whether the path is /proc/PID or below it. `*process` is NULL if there is none; `*rest` is what follows the number. */
+static bool is_process_path(const char *path, const struct os_process **process, char **rest)
+{
+    static const char top[] = "/proc/";
+    pid_t pid = strncmp(path, top, strlen(top)) == 0 ? (pid_t)strtol(path + strlen(top), rest, 10) : 0;
+    *process = pid != 0 ? process_find(os.process->machine, pid) : NULL;
+    return pid != 0;
+}
+
+static bool is_program_path(const char *path)
+{
+    return strncmp(path, OS_PROGRAMS, strlen(OS_PROGRAMS)) == 0;
+}
+
+int os_stat(const char *path, struct stat *status)
+{
+    const struct os_process *process;
+    char *rest;
+    if (is_program_path(path)) {
+        *status = (struct stat){.st_mode = S_IFREG | 0755};
+        return os.options.hooks.has_program(os.process->machine, path + strlen(OS_PROGRAMS)) ? 0 : fail_as_missing();
+    }
+    if (is_process_path(path, &process, &rest)) {
+        *status = (struct stat){.st_mode = S_IFDIR | 0555};
+        return process != NULL && rest[0] == 0 ? 0 : fail_as_missing();
+    }
+    return stat(path, status);
+}
+
+int os_access(const char *path, int mode)
+{
+    return is_program_path(path) ? os_stat(path, &(struct stat){0}) : access(path, mode);
+}
+
+/* The standard streams are regular files, so the program writes its log without a thread. */
+int os_fstat(int fd, struct stat *status)
+{
+    *status = (struct stat){.st_mode = fd <= STDERR_FILENO ? S_IFREG : S_IFSOCK};
+    return fd < SIMULATED_FDS ? 0 : fstat(fd, status);
+}
+
+FILE *os_fopen(const char *path, const char *mode)
+{
+    enum { TEXT_BYTES = 4096 };
+    const struct os_process *process;
+    char *rest;
+    bool is_boot_id = strcmp(path, "/proc/sys/kernel/random/boot_id") == 0;
+    if (!is_boot_id && !is_process_path(path, &process, &rest)) {
+        return fopen(path, mode);
+    }
+    if (!is_boot_id && (process == NULL || strcmp(rest, "/cmdline") != 0)) {
+        errno = ENOENT;
+        return NULL;
+    }
+    FILE *file = fmemopen(NULL, TEXT_BYTES, "w+");
+    CHECK(file != NULL);
+    if (is_boot_id) {
+        (void)fprintf(file, "%s-%" PRIu64 "\n", os.process->machine->name, os.process->machine->boots);
+    }
+    for (char **word = is_boot_id ? NULL : process->arguments; word != NULL && *word != NULL; word++) {
+        (void)fwrite(*word, 1, strlen(*word) + 1, file);
+    }
+    rewind(file);
+    return file;
+}
+
+int os_open(const char *path, int flags, ...)
+{
+    va_list arguments;
+    va_start(arguments, flags);
+    mode_t mode = (flags & O_CREAT) != 0 ? va_arg(arguments, mode_t) : 0;
+    va_end(arguments);
+    return descriptor_track_real(open(path, flags, mode));
+}
+
+int os_memfd_create(const char *name, unsigned flags)
+{
+    return descriptor_track_real(memfd_create(name, flags));
+}
+
+/* Files survive a simulated power cut anyway. */
+int os_fsync(int fd)
+{
+    (void)fd;
+    return 0;
+}
+
+/* ---- directories are listed by name, because the real order differs between file systems ---- */
+
+struct listing {
+    struct dirent **entries;
+    int count;
+    int next;
+};
+
+DIR *os_opendir(const char *path)
+{
+    struct listing *listing = os_allocate(sizeof *listing);
+    listing->count = scandir(path, &listing->entries, NULL, alphasort);
+    if (listing->count < 0) {
+        free(listing);
+        return NULL;
+    }
+    return (DIR *)listing;
+}
+
+struct dirent *os_readdir(DIR *directory)
+{
+    struct listing *listing = (struct listing *)directory;
+    return listing->next < listing->count ? listing->entries[listing->next++] : NULL;
+}
+
+int os_closedir(DIR *directory)
+{
+    struct listing *listing = (struct listing *)directory;
+    for (int i = 0; i < listing->count; i++) {
+        free(listing->entries[i]);
+    }
+    free((void *)listing->entries);
+    free(listing);
+    return 0;
+}

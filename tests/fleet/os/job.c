@@ -1,0 +1,186 @@
+/* job/job.h without processes: a thread plays the guards, and the scenario says how long the command takes and how it ends.
+ * A command dies at once of its stop signal, and with the process that started it. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "os/kernel.h"
+
+/* Times are on the machine's boot clock. */
+struct job {
+    struct job *next; /* of its process */
+    struct os_command command;
+    pthread_t guard;
+    int fd; /* readable once it has ended */
+    uint64_t began_ns;
+    uint64_t exit_ns;
+    uint64_t deadline_ns;
+    uint64_t grace_ns; /* the stop signal comes so long before the deadline */
+    uint64_t limit_ns; /* of max_runtime */
+    int signal;        /* that it was asked to die of; 0: none */
+    bool is_stopped;
+    bool is_changed;
+    bool has_ended;
+    struct job_result result;
+};
+
+static uint64_t now_ns(void)
+{
+    return machine_boot_ns(os.process->machine);
+}
+
+static uint64_t job_stop_ns(const struct job *job)
+{
+    return job->deadline_ns > job->grace_ns ? job->deadline_ns - job->grace_ns : 0;
+}
+
+static void job_end(struct job *job, enum job_end end)
+{
+    job->has_ended = true;
+    job->result = (struct job_result){.end = end,
+                                      .exit_code = end == JOB_EXITED ? job->command.exit_code : -1,
+                                      .signal = end == JOB_EXITED  ? 0
+                                                : job->signal != 0 ? job->signal
+                                                                   : SIGTERM,
+                                      .duration_ms = (now_ns() - job->began_ns) / SIM_MS};
+    os.options.hooks.command_end(&job->command, end == JOB_EXITED ? OS_COMMAND_EXITED : OS_COMMAND_STOPPED);
+}
+
+/* After a freeze, several may be due. The guards run first. */
+static void job_check(struct job *job)
+{
+    if (job->signal != 0) {
+        job_end(job, job->is_stopped ? JOB_STOPPED : JOB_SIGNALLED);
+    } else if (now_ns() >= job_stop_ns(job)) {
+        job_end(job, JOB_DEADLINE);
+    } else if (now_ns() >= job->limit_ns) {
+        job_end(job, JOB_MAX_RUNTIME);
+    } else if (now_ns() >= job->exit_ns && os.options.hooks.command_may_exit(&job->command)) {
+        job_end(job, JOB_EXITED);
+    } else if (now_ns() >= job->exit_ns) {
+        job->exit_ns = now_ns() + job->command.duration_ms * SIM_MS;
+    }
+}
+
+static bool job_is_changed(void *job)
+{
+    return ((struct job *)job)->is_changed;
+}
+
+static void *job_guard(void *context)
+{
+    struct job *job = context;
+    while (!job->has_ended) {
+        uint64_t due_ns = MIN(MIN(job->exit_ns, job->limit_ns), job_stop_ns(job));
+        thread_wait(job_is_changed, job, due_ns > now_ns() ? due_ns - now_ns() : 0);
+        job->is_changed = false;
+        job_check(job);
+    }
+    (void)os_eventfd_write(job->fd, 1);
+    return NULL;
+}
+
+struct job *os_job_start(const struct job_options *options, struct job_result *result)
+{
+    struct job *job = os_allocate(sizeof *job);
+    job->began_ns = now_ns();
+    job->deadline_ns = options->deadline_ns;
+    job->grace_ns = (options->kill_after_ms + (options->reap_ms != 0 ? options->reap_ms : JOB_REAP_MS)) * SIM_MS;
+    job->limit_ns = options->max_runtime_ms != 0 ? job->began_ns + options->max_runtime_ms * SIM_MS : FOREVER;
+    if (job->began_ns >= job_stop_ns(job)) {
+        *result = (struct job_result){.end = JOB_LATE, .exit_code = -1};
+        free(job);
+        return NULL;
+    }
+    if (!os.options.hooks.command_begin(os.process->machine, options->command, options->environment, &job->command)) {
+        job->has_ended = true;
+        job->result = (struct job_result){.end = JOB_NOT_FOUND, .exit_code = 127, .error = ENOENT};
+    }
+    job->exit_ns = job->began_ns + job->command.duration_ms * SIM_MS;
+    job->fd = os_eventfd(0, EFD_NONBLOCK);
+    job->next = os.process->jobs;
+    os.process->jobs = job;
+    CHECK(os_pthread_create(&job->guard, NULL, job_guard, job) == 0);
+    return job;
+}
+
+int os_job_fd(const struct job *job)
+{
+    return job->fd;
+}
+
+bool os_job_poll(struct job *job, struct job_result *result)
+{
+    if (os_eventfd_read(job->fd, &(eventfd_t){0}) != 0) {
+        return false;
+    }
+    CHECK(os_pthread_join(job->guard, NULL) == 0 && os_close(job->fd) == 0);
+    struct job **link = &os.process->jobs;
+    while (*link != job) {
+        link = &(*link)->next;
+    }
+    *link = job->next;
+    *result = job->result;
+    free(job);
+    return true;
+}
+
+static void job_change(struct job *job)
+{
+    job->is_changed = true;
+    machine_notify(os.process->machine);
+}
+
+void os_job_extend(struct job *job, uint64_t deadline_ns)
+{
+    job->deadline_ns = deadline_ns;
+    job_change(job);
+}
+
+void os_job_signal(struct job *job, int number)
+{
+    job->signal = number;
+    job_change(job);
+}
+
+void os_job_stop(struct job *job)
+{
+    job->is_stopped = true;
+    os_job_signal(job, SIGTERM);
+}
+
+void os_job_keep_nothing(struct job *job)
+{
+    (void)job;
+}
+
+void os_job_heritage_get(struct job_heritage *heritage)
+{
+    *heritage = (struct job_heritage){.blocked = os.process->blocked, .ignored = os.process->ignored};
+}
+
+void jobs_kill(struct os_process *process)
+{
+    for (struct job *job = process->jobs, *next; job != NULL; job = next) {
+        next = job->next;
+        if (!job->has_ended) {
+            os.options.hooks.command_end(&job->command, OS_COMMAND_KILLED);
+        }
+        free(job);
+    }
+}
+
+/* ---- output/relay.h: the relay stays closed, and every command has printed one line ---- */
+
+bool os_relay_open(struct relay *relay, const struct relay_options *options)
+{
+    (void)relay, (void)options;
+    return true;
+}
+
+size_t os_relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES])
+{
+    (void)relay;
+    return (size_t)snprintf(tail, RELAY_TAIL_BYTES, "the command's last line\n");
+}
