@@ -3,3 +3,39 @@ baton_skip_coverage()
 add_library(fleet_journal STATIC journal.c)
 target_include_directories(fleet_journal PUBLIC .)
 add_subdirectory(judge)
+
+# Coroutines and copies of static variables would defeat ThreadSanitizer and the coverage counters.
+if(BATON_SANITIZE MATCHES "thread|fuzzer" OR CMAKE_C_FLAGS MATCHES "--coverage")
+    return()
+endif()
+
+# The `baton` program as one object, from the libraries that the real one is linked from. The calls of os/calls.h are renamed in it,
+# and its other symbols become local, since the server has some of the same names. A planted bug's file replaces the library's.
+file(GLOB_RECURSE planted ${PLANTED_DIR}/client/*.c)
+add_library(fleet_main OBJECT ${PROJECT_SOURCE_DIR}/client/baton/main.c ${planted})
+target_link_libraries(fleet_main PRIVATE baton_agent)
+
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS os/calls.h)
+file(STRINGS os/calls.h calls REGEX "^REPLACED")
+string(REGEX MATCHALL "\\([a-z_0-9]+" calls "${calls}")
+list(TRANSFORM calls REPLACE "\\(" "")
+list(TRANSFORM calls PREPEND --wrap= OUTPUT_VARIABLE wraps)
+list(TRANSFORM calls REPLACE "(.+)" "--redefine-sym=__wrap_\\1=os_\\1" OUTPUT_VARIABLE renames)
+
+set(libraries agent agent_config agent_monitor notify adopt command authority setup bundle output common system firing crontab job time lib)
+list(TRANSFORM libraries PREPEND baton_)
+list(TRANSFORM libraries REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
+add_custom_command(
+    OUTPUT program.o
+    COMMAND ${CMAKE_LINKER} -r -o whole.o -T ${CMAKE_CURRENT_SOURCE_DIR}/os/process_data.ld ${wraps} $<TARGET_OBJECTS:fleet_main>
+            --start-group ${archives} --end-group
+    COMMAND ${CMAKE_OBJCOPY} ${renames} --redefine-sym=main=os_main --keep-global-symbol=os_main whole.o program.o
+    DEPENDS ${libraries} fleet_main $<TARGET_OBJECTS:fleet_main> os/process_data.ld os/calls.h
+    COMMAND_EXPAND_LISTS VERBATIM)
+
+add_executable(fleet_sim main.c account.c alerts.c cluster.c events.c fleet.c hosts.c incidents.c jobs.c journal_file.c known.c operator.c probe.c runs.c
+               os/channel.c os/curl.c os/descriptor.c os/filesystem.c os/http.c os/job.c os/network.c os/os.c os/process.c os/thread.c
+               program.o)
+target_include_directories(fleet_sim PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/client)
+target_compile_definitions(fleet_sim PRIVATE KNOWN_BREACHES="${CMAKE_CURRENT_SOURCE_DIR}/known_breaches.txt")
+target_link_libraries(fleet_sim PRIVATE fleet_judge sim_world baton_service baton_replica PkgConfig::CURL PkgConfig::MHD PkgConfig::YAML)

@@ -1,0 +1,100 @@
+/* Two notifiers on machines of their own, the webhook that they call, and the dead man's switch. */
+#include <jansson.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "fleet.h"
+
+#define SWITCH_URL "http://switch.example/ping"
+
+enum {
+    POLL_SLACK_MS = 28000
+}; /* a notifier then looks every 30 s instead of every 2 s, which saves most of the CPU time */
+
+static struct {
+    struct machine machines[NOTIFIERS];
+    pid_t notifiers[NOTIFIERS]; /* 0: it does not run */
+    bool refuses;
+} alerts;
+
+static void notifier_exited(void *context, int status, const char *output)
+{
+    (void)context, (void)output;
+    CHECK(WIFSIGNALED(status) ? WTERMSIG(status) == SIGKILL : WEXITSTATUS(status) == 0);
+}
+
+void notifier_set(int index, bool is_on)
+{
+    const struct os_program program = {
+        .arguments =
+            (const char *[]){"baton", "notify", "--webhook-file", "webhook", "--heartbeat-file", "switch", NULL},
+        .environment = (const char *[]){fleet.endpoints, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+        .slack_ms = POLL_SLACK_MS,
+        .exited = notifier_exited};
+    if (is_on == (alerts.notifiers[index] != 0)) {
+        return;
+    }
+    if (!is_on) {
+        machine_signal(&alerts.machines[index], alerts.notifiers[index], chance(50) ? SIGKILL : SIGTERM);
+    }
+    alerts.notifiers[index] = is_on ? machine_spawn(&alerts.machines[index], &program) : 0;
+    record((struct journal_entry){.kind = ENTRY_NOTIFIER, .node = index, .is_on = is_on});
+}
+
+void alerts_open(void)
+{
+    file_write("webhook", slice_of("http://webhook.example/secret\n"));
+    file_write("switch", slice_of(SWITCH_URL "\n"));
+    for (int i = 0; i < NOTIFIERS; i++) {
+        struct machine *machine = &alerts.machines[i];
+        (void)snprintf(machine->name, sizeof machine->name, "alert-%d", i + 1);
+        memcpy(machine->host, machine->name, sizeof machine->host);
+        machine_power_on(machine);
+        notifier_set(i, true);
+    }
+}
+
+void receiver_set(bool accepts)
+{
+    if (alerts.refuses == accepts) {
+        alerts.refuses = !accepts;
+        record((struct journal_entry){.kind = ENTRY_RECEIVER, .is_on = accepts});
+    }
+}
+
+static char *member_text(const json_t *object, const char *key)
+{
+    return text_of(json_string_value(json_object_get(object, key)));
+}
+
+static const struct message *message_parse(const char *body)
+{
+    json_t *document = json_loads(body, 0, NULL);
+    const json_t *changes = json_object_get(document, "changes");
+    struct message message = {calloc(json_array_size(changes), sizeof(struct change)), json_array_size(changes)};
+    CHECK(json_is_array(changes) && message.changes != NULL);
+    for (size_t i = 0; i < message.change_count; i++) {
+        const json_t *change = json_array_get(changes, i);
+        message.changes[i] = (struct change){.type = member_text(change, "type"),
+                                             .name = member_text(change, "name"),
+                                             .state = member_text(change, "state"),
+                                             .reason = member_text(change, "reason"),
+                                             .host = member_text(change, "host"),
+                                             .is_meanwhile = json_is_true(json_object_get(change, "meanwhile"))};
+    }
+    json_decref(document);
+    return copy_of(&message, sizeof message);
+}
+
+int alerts_receive(const char *url, const char *body)
+{
+    if (strcmp(url, SWITCH_URL) == 0) {
+        record((struct journal_entry){.kind = ENTRY_PING});
+    } else if (alerts.refuses) {
+        return 403;
+    } else {
+        record((struct journal_entry){.kind = ENTRY_MESSAGE, .message = message_parse(body)});
+    }
+    return 200;
+}

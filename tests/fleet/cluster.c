@@ -1,0 +1,271 @@
+/* One or three nodes, each the production service, replica and storage on the disk and network of tests/sim.
+ *
+ * Their timers are slower than batond's defaults, because an idle cluster would otherwise take most of the CPU time. */
+#include <stdlib.h>
+
+#include "fleet.h"
+#include "os/network.h"
+#include "replica/state/state.h"
+#include "service/service.h"
+
+enum {
+    TICK_MS = 800, /* in place of REPLICA_TICK_MS. After a second without a turn, a leader reports an outage */
+    HEARTBEAT_MS = 800,
+    ELECTION_TIMEOUT_MS = 2500,
+    HTTP_PORT = 7420,
+    DISK_BYTES = 1 << 30,
+};
+
+struct node {
+    struct sim_node *machine;
+    struct loop loop;
+    struct log log;
+    struct listener listener;
+    struct post look;
+    struct storage *storage;
+    struct replica *replica;
+    struct service *service;
+};
+
+static struct {
+    struct node nodes[LISTENERS_MAX];
+    struct replica_member members[LISTENERS_MAX];
+    struct slice names[LISTENERS_MAX];
+    void (*timer_start)(struct timer *timer, uint64_t delay_ms);
+    int64_t serves_since_ms; /* 0: it is down */
+    uint64_t seen_index;     /* of the newest event that any node has applied */
+    uint32_t seen_number;
+} cluster;
+
+static bool node_is_awake(const struct node *node)
+{
+    return node->machine->running && node->machine->busy_until < fleet.world.now_ns + SIM_S;
+}
+
+int cluster_leader(void)
+{
+    int awake = 0;
+    int leader = NONE;
+    for (int i = 0; i < fleet.options.nodes; i++) {
+        struct replica_status status;
+        if (cluster.nodes[i].replica != NULL && node_is_awake(&cluster.nodes[i])) {
+            awake++;
+            replica_status(cluster.nodes[i].replica, &status);
+            leader = status.role == REPLICA_LEADER && status.ready ? i : leader;
+        }
+    }
+    return 2 * awake > fleet.options.nodes ? leader : NONE;
+}
+
+static void cluster_check_service(void *arg)
+{
+    (void)arg;
+    bool serves = cluster_leader() != NONE;
+    if (serves != (cluster.serves_since_ms != 0)) {
+        cluster.serves_since_ms = serves ? os_now_ms() : 0;
+        record((struct journal_entry){.kind = ENTRY_SERVICE, .is_on = serves});
+    }
+}
+
+bool cluster_has_served_for(int64_t ms)
+{
+    return cluster.serves_since_ms != 0 && os_now_ms() - cluster.serves_since_ms >= ms;
+}
+
+/* ---- what a node calls ---- */
+
+static void timer_start_stretched(struct timer *timer, uint64_t delay_ms)
+{
+    cluster.timer_start(timer, delay_ms == REPLICA_TICK_MS ? TICK_MS : delay_ms);
+}
+
+static int64_t node_log_time(void *node)
+{
+    (void)node;
+    return os_now_ms();
+}
+
+static void node_log(void *data, const char *line, size_t len)
+{
+    const struct node *node = data;
+    os_log(node->machine->name, (struct slice){(const uint8_t *)line, len - 1});
+}
+
+static _Noreturn void node_fail(const struct node *node, const char *why)
+{
+    (void)fprintf(stderr, "%s has ended itself: %s\n", node->machine->name, why);
+    abort();
+}
+
+static void node_storage_failed(void *node, const char *path, uint64_t offset, const char *what, int os_error)
+{
+    (void)path, (void)offset, (void)os_error;
+    node_fail(node, what);
+}
+
+static void node_replica_failed(void *node, enum replica_exit code, const char *sentence)
+{
+    (void)code;
+    node_fail(node, sentence);
+}
+
+static void node_look(struct post *post)
+{
+    const struct node *node = post->data;
+    service_look_again(node->service);
+    cluster_check_service(NULL);
+}
+
+static void node_changed(void *arg)
+{
+    struct node *node = arg;
+    loop_post(&node->loop, &node->look);
+}
+
+/* Every node applies every event, and again after a restart. */
+static void node_event(void *arg, const struct event *event)
+{
+    const struct node *node = arg;
+    service_record_event(node->service, event);
+    if (event->index > cluster.seen_index ||
+        (event->index == cluster.seen_index && event->number > cluster.seen_number)) {
+        cluster.seen_index = event->index;
+        cluster.seen_number = event->number;
+        runs_observe(event);
+    }
+}
+
+static void node_skipped(void *arg)
+{
+    const struct node *node = arg;
+    service_skip_events(node->service);
+}
+
+/* ---- life ---- */
+
+static void node_open_replica(struct node *node)
+{
+    struct error_text error;
+    char address[32];
+    (void)snprintf(address, sizeof address, "%s:%d", node->machine->name, HTTP_PORT);
+    const struct replica_options options = {.loop = &node->loop,
+                                            .log = &node->log,
+                                            .network = &node->machine->network,
+                                            .storage = node->storage,
+                                            .name = node->machine->name,
+                                            .members = cluster.members,
+                                            .n_members = (size_t)fleet.options.nodes,
+                                            .listen_host = node->machine->name,
+                                            .listen_port = HTTP_PORT + 1,
+                                            .advertise_http = address,
+                                            .version = BATON_VERSION,
+                                            .election_timeout_ms = ELECTION_TIMEOUT_MS,
+                                            .heartbeat_ms = HEARTBEAT_MS,
+                                            .commit_timeout_ms = 5000,
+                                            .snapshot_entry_bytes = 256 << 10,
+                                            .snapshot_trailing = 256,
+                                            .fatal = node_replica_failed,
+                                            .changed = node_changed,
+                                            .event = node_event,
+                                            .skipped = node_skipped,
+                                            .arg = node};
+    if (replica_open(&options, &node->replica, &error) != ERROR_NONE) {
+        node_fail(node, error.text);
+    }
+}
+
+void node_start(int index)
+{
+    struct node *node = &cluster.nodes[index];
+    struct error_text error;
+    if (node->machine->running) {
+        return;
+    }
+    sim_node_start(node->machine);
+    node->look = (struct post){.run = node_look, .data = node};
+    const struct storage_options storage = {.disk = &node->machine->disk_functions,
+                                            .loop = &node->loop,
+                                            .segment_bytes = 1 << 20,
+                                            .snapshot_reserve_bytes = 1 << 20,
+                                            .fatal = node_storage_failed,
+                                            .arg = node};
+    if (storage_open(&storage, &node->storage, &error) != ERROR_NONE) {
+        node_fail(node, error.text);
+    }
+    node->service = service_open(&(struct service_options){.loop = &node->loop,
+                                                           .log = &node->log,
+                                                           .node = node->machine->name,
+                                                           .hosts = cluster.names,
+                                                           .n_hosts = (size_t)fleet.options.nodes,
+                                                           .requests = 1024,
+                                                           .storage = node->storage});
+    node->listener.arg = node->service;
+    node_open_replica(node);
+    service_attach(node->service, node->replica);
+    node_changed(node);
+    record((struct journal_entry){.kind = ENTRY_NODE, .node = index, .is_on = true});
+}
+
+/* The service's memory is lost with its process. */
+void node_kill(int index)
+{
+    struct node *node = &cluster.nodes[index];
+    if (!node->machine->running) {
+        return;
+    }
+    listener_reset(&node->listener);
+    sim_node_kill_begin(node->machine, SIM_KILLED);
+    replica_crash(node->replica);
+    storage_crash(node->storage);
+    sim_node_kill_end(node->machine);
+    node->replica = NULL;
+    record((struct journal_entry){.kind = ENTRY_NODE, .node = index});
+    cluster_check_service(NULL);
+}
+
+void node_pause(int index, int64_t ms)
+{
+    struct node *node = &cluster.nodes[index];
+    if (!node->machine->running) {
+        return;
+    }
+    if (ms > 0) {
+        sim_node_pause(node->machine, (uint64_t)ms * SIM_MS);
+    } else {
+        sim_node_resume(node->machine);
+    }
+    record((struct journal_entry){.kind = ENTRY_NODE, .node = index, .is_on = ms == 0});
+    cluster_check_service(NULL);
+}
+
+static void node_open(struct node *node, int index)
+{
+    char name[8];
+    (void)snprintf(name, sizeof name, "n%d", index + 1);
+    struct sim_node *machine = sim_node_open(&fleet.world, name, false);
+    machine->disk = sim_disk_open(&fleet.world, 4096, DISK_BYTES);
+    machine->ppm = 0;
+    machine->wall_ms = os_now_ms() - (int64_t)(fleet.world.now_ns / SIM_MS);
+    cluster.timer_start = machine->loop.timer_start;
+    cluster.members[index] = (struct replica_member){machine->name, machine->name, HTTP_PORT, HTTP_PORT + 1};
+    cluster.names[index] = slice_of(machine->name);
+    *node = (struct node){.machine = machine,
+                          .loop = machine->loop,
+                          .log = {LOG_LEVEL_INFO, node, node_log_time, node_log, log_render_text},
+                          .listener = {.node = machine, .request = service_request}};
+    node->loop.timer_start = timer_start_stretched;
+    listener_add(&node->listener);
+}
+
+void cluster_open(void)
+{
+    size_t len = (size_t)snprintf(fleet.endpoints, sizeof fleet.endpoints, "BATON_ENDPOINT=");
+    for (int i = 0; i < fleet.options.nodes; i++) {
+        node_open(&cluster.nodes[i], i);
+        len += (size_t)snprintf(fleet.endpoints + len, sizeof fleet.endpoints - len, "%shttp://n%d:%d",
+                                i > 0 ? "," : "", i + 1, HTTP_PORT);
+    }
+    for (int i = 0; i < fleet.options.nodes; i++) {
+        node_start(i);
+    }
+}

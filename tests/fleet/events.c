@@ -1,0 +1,131 @@
+/* When events happen, and to which host and job.
+ *
+ * Each seed draws its own subset of the kinds, so that some seeds are dominated by a rare one. Half of the events wait for a
+ * command to start, and then hit its host and job while it runs. */
+#include "incidents.h"
+
+static struct {
+    unsigned weights[EVENT_KINDS_MAX];
+    unsigned total_weight;
+    int64_t gap_ms; /* the mean time between two */
+    struct incident *lasting;
+    struct incident *ambush; /* waits for a command to start */
+    bool is_held;
+} events;
+
+uint64_t event_counts[EVENT_KINDS_MAX];
+
+static void incident_end(void *arg)
+{
+    struct incident *incident = arg;
+    if (!incident->has_ended) {
+        incident->has_ended = true;
+        incident->host->is_faulty = incident->host->is_faulty && !incident->kind->needs_sound_host;
+        incident->kind->end(incident);
+    }
+}
+
+static void incident_begin(void *arg)
+{
+    struct incident *incident = arg;
+    const struct event_kind *kind = incident->kind;
+    struct host *host = incident->host;
+    if (operator_is_typing()) {
+        after(100, incident_begin, incident);
+        return;
+    }
+    bool is_sound = !host->is_faulty && host->agent != 0 && os_now_ms() > host->started_ms + SECOND_MS;
+    if (events.is_held || os_now_ms() >= fleet.calm_ms - MINUTE_MS || host->is_retired ||
+        !fleet.jobs[incident->job].spec.is_listed || (kind->needs_sound_host && !is_sound) || !kind->begin(incident)) {
+        return;
+    }
+    event_counts[kind - event_kinds]++;
+    if (kind->end != NULL) {
+        host->is_faulty = host->is_faulty || kind->needs_sound_host;
+        incident->next = events.lasting;
+        events.lasting = incident;
+        after(incident->duration_ms, incident_end, incident);
+    }
+}
+
+static const struct event_kind *kind_draw(void)
+{
+    const struct event_kind *kind = event_kinds;
+    for (int64_t left = draw(1, events.total_weight); (left -= events.weights[kind - event_kinds]) > 0;) {
+        kind++;
+    }
+    return kind;
+}
+
+static void events_draw_next(void *arg)
+{
+    (void)arg;
+    struct incident incident = {.kind = kind_draw()};
+    incident.host = &fleet.hosts[draw(0, fleet.journal.machine_count - 1)];
+    incident.job = (int)draw(0, fleet.journal.job_count - 1);
+    incident.is_everywhere = chance(50);
+    if (incident.kind->end != NULL) {
+        incident.duration_ms = draw_span(incident.kind->most_ms / 2000 + SECOND_MS, incident.kind->most_ms);
+    }
+    if (chance(50)) {
+        events.ambush = copy_of(&incident, sizeof incident);
+    } else {
+        incident_begin(copy_of(&incident, sizeof incident));
+    }
+    after(chance(25) ? draw_span(SECOND_MS, 5 * MINUTE_MS) : draw(0, 2 * events.gap_ms), events_draw_next, NULL);
+}
+
+/* Most often the event hits the host that runs, and sometimes one that waits for its turn. */
+void events_notice_run(int machine, int job, int64_t duration_ms)
+{
+    struct incident *incident = events.ambush;
+    if (incident == NULL || chance(50)) {
+        return;
+    }
+    events.ambush = NULL;
+    incident->host = chance(70) ? &fleet.hosts[machine] : incident->host;
+    incident->job = job;
+    int64_t delay_ms = chance(70) ? draw(0, duration_ms) : duration_ms + draw(-2 * SECOND_MS, 2 * SECOND_MS);
+    after(delay_ms > 0 ? delay_ms : 0, incident_begin, incident);
+}
+
+static void events_end(bool ends_intended)
+{
+    for (struct incident *incident = events.lasting; incident != NULL; incident = incident->next) {
+        if (ends_intended || !incident->kind->is_intended) {
+            incident_end(incident);
+        }
+    }
+}
+
+void events_repair(void)
+{
+    events_end(false);
+}
+
+void events_hold(bool is_held)
+{
+    events.is_held = is_held;
+}
+
+static void events_calm(void *arg)
+{
+    (void)arg;
+    events_end(true);
+    record((struct journal_entry){.kind = ENTRY_CALM});
+}
+
+void events_begin(void)
+{
+    CHECK(event_kind_count <= EVENT_KINDS_MAX);
+    unsigned percent = (unsigned)draw(15, 70);
+    while (events.total_weight == 0) {
+        for (size_t i = 0; i < event_kind_count; i++) {
+            events.weights[i] = chance(percent) ? (unsigned)draw_span(1, 16) : 0;
+            events.total_weight += events.weights[i];
+        }
+    }
+    events.gap_ms = draw_span(10 * MINUTE_MS, 2 * HOUR_MS);
+    after(draw(5 * MINUTE_MS, HOUR_MS), events_draw_next, NULL);
+    after(fleet.calm_ms - os_now_ms(), events_calm, NULL);
+}

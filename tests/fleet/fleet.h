@@ -1,0 +1,147 @@
+/* fleet: one seed's world of nodes, hosts, notifiers and an operator. It fills a journal, and judges nothing.
+ *
+ *     events.c ──▶ hosts.c, cluster.c, alerts.c, operator.c ──▶ os/ ──▶ the production code
+ *                                                                            │
+ *                                       journal ◀── runs.c, probe.c, alerts.c ◀┘
+ *
+ * One real process simulates one seed, so the state is global and nothing is freed at the end. */
+#ifndef BATON_FLEET_FLEET_H
+#define BATON_FLEET_FLEET_H
+
+#include "journal.h"
+#include "os/os.h"
+
+struct event;
+
+/* Zero: drawn from the seed. */
+struct fleet_options {
+    uint64_t seed;
+    int hours; /* with faults; the calm hours follow */
+    int hosts;
+    int jobs;
+    int nodes;
+    bool is_verbose;
+};
+
+struct host {
+    struct machine machine;
+    bool lists[JOBS_MAX];
+    bool conditions[JOBS_MAX][CONDITION_COUNT];
+    bool is_retired;
+    bool is_faulty; /* a fault of the machine or its agent lasts */
+    bool is_drained;
+    bool has_typo;
+    bool wants_agent;
+    pid_t agent; /* 0: none runs */
+    int64_t started_ms;
+    bool is_stopping;
+    const struct job_file *file;   /* the newest that was deployed */
+    const struct job_file *loaded; /* the last one that its agent was given */
+};
+
+/* What the fleet's owner wants, and each host's file follows sooner or later. */
+struct job_plan {
+    struct job_spec spec;
+    int64_t usual_ms; /* how long its command takes */
+};
+
+struct fleet {
+    struct fleet_options options;
+    struct sim_world world;
+    struct rng rng;
+    struct journal journal;
+    int64_t calm_ms; /* when faults stop */
+    struct host hosts[MACHINES_MAX];
+    struct job_plan jobs[JOBS_MAX];
+    int limit;
+    int64_t forget_after_ms;
+    struct machine office; /* the operator's, which never fails */
+    char endpoints[96];    /* BATON_ENDPOINT=… */
+};
+extern struct fleet fleet;
+
+/* ---- fleet.c ---- */
+
+/* Simulates the seed in the working directory, which must be empty. */
+void fleet_run(const struct fleet_options *options);
+
+int64_t draw(int64_t least, int64_t most);      /* both included */
+int64_t draw_span(int64_t least, int64_t most); /* each order of magnitude is equally likely */
+bool chance(unsigned percent);
+void after(int64_t delay_ms, void (*run)(void *arg), void *arg);
+void record(struct journal_entry entry); /* at the present time */
+void note(const char *format, ...) PRINTF_LIKE(1, 2);
+void *copy_of(const void *memory, size_t size);
+char *text_of(const char *text); /* a copy; "" for NULL */
+void file_write(const char *path, struct slice text);
+
+/* ---- cluster.c: real nodes on simulated disks ---- */
+
+void cluster_open(void);
+int cluster_leader(void); /* NONE: the service is down */
+bool cluster_has_served_for(int64_t ms);
+void node_start(int index);
+void node_kill(int index);
+void node_pause(int index, int64_t ms); /* 0 ends it */
+
+/* ---- jobs.c ---- */
+
+void jobs_draw(void);
+int job_add(void);        /* no host lists it yet. NONE: there are too many */
+void job_redraw(int job); /* changes its timetable or its times */
+int job_find(const char *name, size_t len);
+int64_t job_previous_firing_ms(const struct job_spec *spec, int64_t at_ms);          /* NEVER: it has no period */
+void job_render(struct buffer *text, const struct job_spec *spec, const char *name); /* its keys but the command */
+void job_file_render(struct buffer *text, const struct job_file *file);
+
+/* ---- hosts.c ---- */
+
+int host_add(const struct host *original); /* a clone of it, unless NULL. NONE: there are too many */
+int host_find(const char *name);
+int host_index(const struct host *host);
+void host_deploy(void *host); /* writes its file as planned, and reloads its agent */
+void host_boot(struct host *host);
+void host_power_off(struct host *host);
+void host_start_agent(struct host *host); /* as soon as it can */
+void host_stop_agent(struct host *host, int signal_number);
+void host_freeze(struct host *host, bool is_on);
+void host_cut_off(struct host *host, bool is_on);
+void host_set_condition(struct host *host, int job, enum condition condition, bool is_on);
+
+/* ---- runs.c: the commands of jobs, and the journal's runs ---- */
+
+void runs_fill_hooks(struct os_hooks *hooks);
+void runs_observe(const struct event *event);
+
+/* ---- alerts.c: notifiers, the webhook and the dead man's switch ---- */
+
+enum { NOTIFIERS = 2 };
+void alerts_open(void);
+int alerts_receive(const char *url, const char *body);
+void notifier_set(int index, bool is_on);
+void receiver_set(bool accepts);
+
+/* ---- probe.c ---- */
+
+void probes_begin(void);
+const struct status *probe_newest(void); /* NULL: there is none yet */
+
+/* ---- operator.c ---- */
+
+void operator_begin(void);
+bool operator_is_typing(void);
+
+/* Types a command line once the earlier ones have ended and the service is up. */
+void operator_type(const char *format, ...) PRINTF_LIKE(1, 2);
+
+/* ---- events.c ---- */
+
+void events_begin(void);
+void events_notice_run(int machine, int job, int64_t duration_ms); /* a command has started */
+void events_repair(void);                                          /* ends every fault that lasts */
+void events_hold(bool is_held);                                    /* no event begins meanwhile */
+
+enum { EVENT_KINDS_MAX = 64 };
+extern uint64_t event_counts[EVENT_KINDS_MAX];
+
+#endif

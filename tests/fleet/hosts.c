@@ -1,0 +1,188 @@
+/* The hosts, each with a service manager that keeps its agent as the owner wants it. */
+#include <signal.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include "fleet.h"
+
+/* An absolute path that is the same in every run of a seed. */
+#define HERE "/proc/self/cwd/"
+
+int host_index(const struct host *host)
+{
+    return (int)(host - fleet.hosts);
+}
+
+int host_find(const char *name)
+{
+    for (int i = 0; i < fleet.journal.machine_count; i++) {
+        if (strcmp(fleet.journal.hosts[i], name) == 0) {
+            return i;
+        }
+    }
+    return NONE;
+}
+
+static void host_record(const struct host *host, enum entry_kind kind, bool is_on)
+{
+    record((struct journal_entry){.kind = kind, .machine = host_index(host), .is_on = is_on, .file = host->file});
+}
+
+/* ---- the agent ---- */
+
+static void agent_tend(void *arg);
+
+/* An agent that has rejected its file is started again only with another one. */
+static void agent_exited(void *context, int status, const char *output)
+{
+    struct host *host = context;
+    bool is_expected = host->is_stopping || !host->machine.is_on || host->loaded->has_typo;
+    (void)output;
+    CHECK(is_expected);
+    host_record(host, WIFSIGNALED(status) ? ENTRY_AGENT_KILLED : ENTRY_AGENT_EXITED, false);
+    host->loaded = host->is_stopping || !host->machine.is_on ? NULL : host->loaded;
+    host->agent = 0;
+    host->is_stopping = false;
+    after(draw(SECOND_MS, 5 * SECOND_MS), agent_tend, host);
+}
+
+static void agent_start(struct host *host)
+{
+    char path[64];
+    char state[80];
+    (void)snprintf(path, sizeof path, HERE "%s.yaml", host->machine.name);
+    (void)snprintf(state, sizeof state, "STATE_DIRECTORY=" HERE "%s", host->machine.name);
+    const struct os_program program = {
+        .arguments = (const char *[]){"baton", "agent", "--config", path, NULL},
+        .environment = (const char *[]){fleet.endpoints, state, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+        .exited = agent_exited,
+        .context = host};
+    host->agent = machine_spawn(&host->machine, &program);
+    host->started_ms = os_now_ms();
+}
+
+/* An agent that has only just started would die of the signal. */
+static void agent_tend(void *arg)
+{
+    struct host *host = arg;
+    if (!host->machine.is_on || !host->wants_agent || host->is_stopping || host->loaded == host->file) {
+        return;
+    }
+    if (host->machine.is_frozen || (host->agent != 0 && os_now_ms() < host->started_ms + SECOND_MS)) {
+        after(5 * SECOND_MS, agent_tend, host);
+        return;
+    }
+    char path[32];
+    struct buffer text = {0};
+    (void)snprintf(path, sizeof path, "%s.yaml", host->machine.name);
+    job_file_render(&text, host->file);
+    file_write(path, buffer_slice(&text));
+    buffer_close(&text);
+    host->loaded = host->file;
+    host_record(host, host->agent == 0 ? ENTRY_AGENT_STARTED : ENTRY_AGENT_RELOADED, true);
+    if (host->agent == 0) {
+        agent_start(host);
+    } else {
+        machine_signal(&host->machine, host->agent, SIGHUP);
+    }
+}
+
+void host_start_agent(struct host *host)
+{
+    host->wants_agent = true;
+    after(draw(SECOND_MS, 3 * SECOND_MS), agent_tend, host);
+}
+
+void host_stop_agent(struct host *host, int signal_number)
+{
+    host->wants_agent = false;
+    if (host->agent != 0 && (!host->is_stopping || signal_number == SIGKILL)) {
+        host->is_stopping = true;
+        if (signal_number != SIGKILL) {
+            host_record(host, ENTRY_AGENT_STOPPING, true);
+        }
+        machine_signal(&host->machine, host->agent, signal_number);
+    }
+}
+
+void host_deploy(void *arg)
+{
+    struct host *host = arg;
+    struct job_file file = {.limit = fleet.limit, .forget_after_ms = fleet.forget_after_ms, .has_typo = host->has_typo};
+    for (int job = 0; job < fleet.journal.job_count; job++) {
+        file.jobs[job] = fleet.jobs[job].spec;
+        file.jobs[job].is_listed = file.jobs[job].is_listed && host->lists[job];
+    }
+    host->file = copy_of(&file, sizeof file);
+    after(SECOND_MS, agent_tend, host);
+}
+
+/* ---- the machine ---- */
+
+/* Most jobs are on every host, and each is on the first. */
+int host_add(const struct host *original)
+{
+    int index = fleet.journal.machine_count;
+    if (index == MACHINES_MAX) {
+        return NONE;
+    }
+    struct host *host = &fleet.hosts[fleet.journal.machine_count++];
+    struct machine *machine = &host->machine;
+    (void)snprintf(machine->host, sizeof machine->host, "db-%c",
+                   'a' + (original != NULL ? host_index(original) : index));
+    (void)snprintf(machine->name, sizeof machine->name, original != NULL ? "%.4s-clone%d" : "%.4s", machine->host,
+                   index);
+    memcpy(fleet.journal.hosts[index], machine->host, NAME_BYTES);
+    machine->skew_ms = draw(-JOURNAL_SKEW_MS, JOURNAL_SKEW_MS);
+    machine->loss_per_mille = chance(30) ? (unsigned)draw(1, 20) : 0;
+    for (int job = 0; job < JOBS_MAX; job++) {
+        host->lists[job] = original != NULL ? original->lists[job] : index == 0 || chance(88);
+    }
+    CHECK(mkdir(machine->name, 0700) == 0);
+    host_deploy(host);
+    return index;
+}
+
+void host_boot(struct host *host)
+{
+    if (!host->machine.is_on) {
+        machine_power_on(&host->machine);
+        host->loaded = NULL;
+        host_record(host, ENTRY_POWER, true);
+    }
+    host_start_agent(host);
+}
+
+void host_power_off(struct host *host)
+{
+    if (host->machine.is_on) {
+        host_record(host, ENTRY_POWER, false);
+        machine_power_off(&host->machine);
+    }
+}
+
+void host_freeze(struct host *host, bool is_on)
+{
+    if (host->machine.is_on && host->machine.is_frozen != is_on) {
+        machine_freeze(&host->machine, is_on);
+        host_record(host, ENTRY_FROZEN, is_on);
+    }
+}
+
+void host_cut_off(struct host *host, bool is_on)
+{
+    if (host->machine.is_cut_off != is_on) {
+        host->machine.is_cut_off = is_on;
+        host_record(host, ENTRY_CUT_OFF, is_on);
+    }
+}
+
+void host_set_condition(struct host *host, int job, enum condition condition, bool is_on)
+{
+    if (host->conditions[job][condition] != is_on) {
+        host->conditions[job][condition] = is_on;
+        record((struct journal_entry){
+            .kind = ENTRY_CONDITION, .machine = host_index(host), .job = job, .condition = condition, .is_on = is_on});
+    }
+}

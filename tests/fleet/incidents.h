@@ -1,0 +1,33 @@
+/* incidents: the kinds of events, and what each does to the fleet. events.c decides when they happen. */
+#ifndef BATON_FLEET_INCIDENTS_H
+#define BATON_FLEET_INCIDENTS_H
+
+#include "fleet.h"
+
+struct incident;
+
+struct event_kind {
+    const char *name;
+    bool (*begin)(struct incident *incident); /* false: it does not apply now */
+    void (*end)(struct incident *incident);   /* NULL: it does not last */
+    int argument;
+    bool needs_sound_host; /* a host has one such fault at a time */
+    bool is_intended;      /* no repair ends it early */
+    int64_t most_ms;       /* of its duration */
+};
+
+struct incident {
+    struct incident *next;
+    const struct event_kind *kind;
+    struct host *host;
+    int job;
+    int node;
+    bool is_everywhere; /* on all hosts, all nodes, or for all of the job */
+    int64_t duration_ms;
+    bool has_ended;
+};
+
+extern const struct event_kind event_kinds[];
+extern const size_t event_kind_count;
+
+#endif

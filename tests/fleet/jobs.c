@@ -1,0 +1,222 @@
+/* Draws jobs, with their keys in any valid combination, and writes them as YAML. */
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+#include <time.h>
+
+#include "fleet.h"
+
+#define WEEK_MS (7 * DAY_MS)
+
+enum { GROUPS = 2 };
+
+static int64_t whole_seconds(int64_t ms)
+{
+    return MAX(ms / SECOND_MS, 1) * SECOND_MS;
+}
+
+/* A duration with that chance, and else none. */
+static int64_t draw_optional(unsigned percent, int64_t least_ms, int64_t most_ms)
+{
+    return chance(percent) ? whole_seconds(draw_span(least_ms, MAX(most_ms, least_ms))) : 0;
+}
+
+/* Most jobs fire on the hour, so that they meet. A rare one fires while faults still happen. */
+static void timetable_draw(struct job_spec *spec)
+{
+    static const int hours[] = {1, 1, 1, 2, 2, 3, 4, 6, 6, 12, 24, 24, 7 * 24};
+    int64_t step_ms = chance(60) ? HOUR_MS : 5 * MINUTE_MS;
+    int64_t at_ms = (draw(os_now_ms(), MAX(fleet.calm_ms, os_now_ms())) / step_ms + 1) * step_ms;
+    spec->period_ms = chance(8) ? 0 : hours[draw(0, sizeof hours / sizeof hours[0] - 1)] * HOUR_MS;
+    spec->offset_ms = spec->period_ms != 0 ? at_ms % spec->period_ms : chance(60) ? at_ms : NEVER;
+}
+
+static void times_draw(struct job_plan *plan)
+{
+    struct job_spec *spec = &plan->spec;
+    int64_t room_ms = spec->period_ms != 0 ? MIN(spec->period_ms, 8 * HOUR_MS) : 4 * HOUR_MS;
+    plan->usual_ms = draw_span(5 * SECOND_MS, MIN(room_ms / 5, 40 * MINUTE_MS));
+    spec->estimate_ms = chance(60) ? whole_seconds(plan->usual_ms * draw(10, 15) / 10) : 0;
+    spec->window_ms =
+        chance(65) ? MAX(whole_seconds(room_ms * draw(10, 90) / 100), spec->estimate_ms + 5 * MINUTE_MS) : 0;
+    spec->ttl_ms = chance(50) ? spec->estimate_ms + whole_seconds(draw(40 * SECOND_MS, 5 * MINUTE_MS)) : 0;
+    spec->runs_misfire = spec->window_ms != 0 && chance(25);
+    spec->attempts = chance(35) ? (int)draw(2, 3) : 1;
+    spec->retry_delay_ms = draw_optional(spec->attempts > 1 ? 50 : 0, 5 * SECOND_MS, 5 * MINUTE_MS);
+    spec->max_runtime_ms = draw_optional(20, 2 * plan->usual_ms, 8 * plan->usual_ms);
+    spec->jitter_ms = draw_optional(15, SECOND_MS, MINUTE_MS);
+    spec->drain_ms = draw_optional(40, 10 * SECOND_MS, 30 * MINUTE_MS);
+}
+
+static void parents_draw(struct job_spec *spec, int job)
+{
+    for (int tries = job > 0 && chance(35) ? (int)draw(1, 4) / 4 + 1 : 0; tries > 0; tries--) {
+        int parent = (int)draw(0, job - 1);
+        const struct job_spec *other = &fleet.jobs[parent].spec;
+        if (!other->is_listed || (spec->parent_count > 0 && spec->parents[0] == parent)) {
+            continue;
+        }
+        if (spec->parent_count == 0 && other->offset_ms > (other->period_ms == 0 ? os_now_ms() : -1) && chance(60)) {
+            spec->period_ms = other->period_ms;
+            spec->offset_ms = other->offset_ms;
+        }
+        spec->parents[spec->parent_count++] = parent;
+    }
+}
+
+static void rolling_draw(struct job_spec *spec)
+{
+    spec->is_rolling = true;
+    spec->parallel = chance(70) ? 1 : chance(60) ? 2 : PARALLEL_ALL;
+    spec->pause_ms = draw_optional(30, 5 * SECOND_MS, 3 * MINUTE_MS);
+    spec->stops_on_error = chance(75);
+}
+
+int job_add(void)
+{
+    int job = fleet.journal.job_count;
+    if (job == JOBS_MAX) {
+        return NONE;
+    }
+    struct job_spec *spec = &fleet.jobs[job].spec;
+    *spec = (struct job_spec){.is_listed = true, .parallel = 1};
+    timetable_draw(spec);
+    parents_draw(spec, job);
+    times_draw(&fleet.jobs[job]);
+    if (chance(45)) {
+        rolling_draw(spec);
+    }
+    spec->group = chance(20) ? (int)draw(1, GROUPS) : 0;
+    spec->allows_overlap = !spec->is_rolling && spec->group == 0 && spec->parent_count == 0 && chance(10);
+    spec->reports_output = chance(60);
+    spec->has_only_if = chance(20);
+    spec->has_skip_if = chance(15);
+    spec->has_limit = chance(20);
+    (void)snprintf(fleet.journal.jobs[job], NAME_BYTES, "%s-%02d", spec->is_rolling ? "each" : "once", job % 100);
+    fleet.journal.job_count++;
+    return job;
+}
+
+void job_redraw(int job)
+{
+    if (chance(40)) {
+        timetable_draw(&fleet.jobs[job].spec);
+    }
+    times_draw(&fleet.jobs[job]);
+}
+
+void jobs_draw(void)
+{
+    fleet.limit = (int)draw(1, 2);
+    fleet.forget_after_ms = (chance(50) ? 1 : draw(2, 7)) * DAY_MS;
+    for (int i = 0; i < fleet.options.jobs; i++) {
+        (void)job_add();
+    }
+}
+
+int job_find(const char *name, size_t len)
+{
+    for (int job = 0; job < fleet.journal.job_count; job++) {
+        if (strlen(fleet.journal.jobs[job]) == len && memcmp(fleet.journal.jobs[job], name, len) == 0) {
+            return job;
+        }
+    }
+    return NONE;
+}
+
+int64_t job_previous_firing_ms(const struct job_spec *spec, int64_t at_ms)
+{
+    return spec->period_ms != 0 ? at_ms - (at_ms - spec->offset_ms) % spec->period_ms : NEVER;
+}
+
+/* ---- YAML ---- */
+
+static void cron_render(struct buffer *text, const struct job_spec *spec)
+{
+    struct tm at;
+    char time[TIME_BYTES];
+    if (spec->period_ms == 0) {
+        bool is_manual = spec->offset_ms == NEVER;
+        buffer_printf(text, "%s%.16s", is_manual ? "@manual" : "@at ",
+                      is_manual ? "" : journal_format_time(spec->offset_ms, time));
+        return;
+    }
+    CHECK(gmtime_r(&(time_t){spec->offset_ms / SECOND_MS}, &at) != NULL);
+    if (spec->period_ms == WEEK_MS) {
+        buffer_printf(text, "%d %d * * %d", at.tm_min, at.tm_hour, at.tm_wday);
+    } else if (spec->period_ms == DAY_MS) {
+        buffer_printf(text, "%d %d * * *", at.tm_min, at.tm_hour);
+    } else {
+        buffer_printf(text, "%d %d-23/%d * * *", at.tm_min, at.tm_hour, (int)(spec->period_ms / HOUR_MS));
+    }
+}
+
+static void duration_render(struct buffer *text, const char *key, int64_t ms)
+{
+    if (ms != 0) {
+        buffer_printf(text, ", %s: %" PRId64 "s", key, ms / SECOND_MS);
+    }
+}
+
+static void key_render(struct buffer *text, bool is_set, const char *key)
+{
+    if (is_set) {
+        buffer_printf(text, ", %s", key);
+    }
+}
+
+static void constraints_render(struct buffer *text, const struct job_spec *spec)
+{
+    if (spec->is_rolling) {
+        buffer_printf(text, ", hosts: each, on_error: %s", spec->stops_on_error ? "stop" : "continue");
+        key_render(text, spec->parallel == PARALLEL_ALL, "parallel: all");
+        if (spec->parallel != PARALLEL_ALL) {
+            buffer_printf(text, ", parallel: %d", spec->parallel);
+        }
+        duration_render(text, "pause", spec->pause_ms);
+    }
+    if (spec->group != 0) {
+        buffer_printf(text, ", group: group-%d", spec->group);
+    }
+    for (int i = 0; i < spec->parent_count; i++) {
+        buffer_printf(text, "%s%s%s", i == 0 ? ", after: [" : ", ", fleet.journal.jobs[spec->parents[i]],
+                      i + 1 == spec->parent_count ? "]" : "");
+    }
+}
+
+void job_render(struct buffer *text, const struct job_spec *spec, const char *name)
+{
+    buffer_printf(text, "schedule: %s, cron: \"", name);
+    cron_render(text, spec);
+    buffer_printf(text, "\", attempts: %d", spec->attempts);
+    duration_render(text, "window", spec->window_ms);
+    duration_render(text, "estimate", spec->estimate_ms);
+    duration_render(text, "ttl", spec->ttl_ms);
+    duration_render(text, "retry_delay", spec->retry_delay_ms);
+    duration_render(text, "max_runtime", spec->max_runtime_ms);
+    duration_render(text, "jitter", spec->jitter_ms);
+    duration_render(text, "drain", spec->drain_ms);
+    constraints_render(text, spec);
+    key_render(text, spec->allows_overlap, "overlap: allow");
+    key_render(text, spec->runs_misfire, "misfire: run");
+    key_render(text, spec->reports_output, "report_output: true");
+    key_render(text, spec->has_limit, "limit: heavy");
+    key_render(text, spec->has_only_if, "only_if: [" OS_PROGRAMS "only_if]");
+    key_render(text, spec->has_skip_if, "skip_if: [" OS_PROGRAMS "skip_if]");
+}
+
+void job_file_render(struct buffer *text, const struct job_file *file)
+{
+    buffer_printf(text,
+                  "name: agent\nlisten: off\nlog_level: %s\nlimits: {heavy: %d}\nforget_after: %" PRId64 "s\njobs: [\n",
+                  fleet.options.is_verbose ? "debug" : "error", file->limit, file->forget_after_ms / SECOND_MS);
+    for (int job = 0; job < JOBS_MAX; job++) {
+        if (file->jobs[job].is_listed) {
+            buffer_printf(text, "  {");
+            job_render(text, &file->jobs[job], fleet.journal.jobs[job]);
+            buffer_printf(text, ", command: [" OS_PROGRAMS "%s]},\n", fleet.journal.jobs[job]);
+        }
+    }
+    buffer_printf(text, "%s]\n",
+                  file->has_typo ? "  {schedule: typo, cron: \"0 3 * * *\", comand: [/bin/true]}\n" : "");
+}

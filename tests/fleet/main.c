@@ -1,0 +1,322 @@
+/* fleet_sim: simulates seeds, each in a process and a directory of its own, and reports the breaches of the six promises. */
+#include <errno.h>
+#include <ftw.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/random.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "account.h"
+#include "incidents.h"
+#include "journal_file.h"
+#include "known.h"
+
+enum {
+    EXIT_USAGE = 64,
+    WORKERS_MAX = 256,
+    CPU_LIMIT_S = 1800,  /* for one seed: a loop that never waits ends here */
+    COVERING_SEEDS = 40, /* so many must show every kind of event */
+};
+
+static const char usage[] = "usage: fleet_sim [OPTION...]\n"
+                            "  --seeds N        how many seeds to simulate (1)\n"
+                            "  --from SEED      the first one (1); --fresh draws it\n"
+                            "  --workers N      seeds at a time (1)\n"
+                            "  --fail-fast      start no further seed after a failure\n"
+                            "  --known FILE     the list of known breaches; /dev/null reports all\n"
+                            "  --rule PREFIX    report only the breaches of these rules, also the known ones\n"
+                            "  --lines N        the length of an account (40)\n"
+                            "  --verbose        print the journal and the logs of all processes\n"
+                            "  --save DIR       store the journals there\n"
+                            "  --replay DIR     judge the stored journals of these seeds instead of simulating\n"
+                            "  --hours N, --hosts N, --jobs N, --nodes 1|3\n"
+                            "                   set what a seed would draw. Seven calm hours follow --hours\n";
+
+struct options {
+    struct fleet_options fleet;
+    uint64_t seeds;
+    uint64_t workers;
+    uint64_t lines;
+    bool fails_fast;
+    const char *known_path;
+    const char *rule;
+    const char *journals; /* a directory */
+    bool replays;
+    struct known_list known;
+};
+
+/* Shared with the processes of the seeds. */
+struct totals {
+    _Atomic uint64_t simulated_ms;
+    _Atomic uint64_t runs;
+    _Atomic uint64_t events[EVENT_KINDS_MAX];
+    _Atomic uint64_t known_counts[KNOWN_MAX];
+    _Atomic uint64_t known_seeds[KNOWN_MAX]; /* one that shows it */
+};
+
+/* ---- one seed ---- */
+
+struct verdict {
+    const struct options *options;
+    struct totals *totals;
+    FILE *report;
+    struct buffer signatures; /* that have been reported, each in a line */
+    unsigned known;
+    unsigned unknown;
+};
+
+/* Only the first breach with a signature gets an account. */
+static void verdict_add(void *context, const struct breach *breach)
+{
+    struct verdict *verdict = context;
+    const struct options *options = verdict->options;
+    char signature[2 * BREACH_TEXT_BYTES];
+    char time[TIME_BYTES];
+    int known = known_find(&options->known, breach);
+    if (known != NONE) {
+        verdict->totals->known_counts[known]++;
+        verdict->totals->known_seeds[known] = fleet.options.seed;
+    }
+    if (options->rule != NULL ? strncmp(breach->rule, options->rule, strlen(options->rule)) != 0 : known != NONE) {
+        verdict->known++;
+        return;
+    }
+    verdict->unknown++;
+    size_t len = (size_t)snprintf(signature, sizeof signature, "%s [%s]", breach->rule, breach->circumstances);
+    if (verdict->signatures.len > 0 &&
+        memmem(verdict->signatures.base, verdict->signatures.len, signature, len) != NULL) {
+        return;
+    }
+    buffer_printf(&verdict->signatures, "%s\n", signature);
+    (void)fprintf(verdict->report, "BREACH seed %" PRIu64 " %s\n  %s: %s\n", fleet.options.seed, signature,
+                  journal_format_time(breach->at_ms, time), breach->text);
+    if (options->lines > 0) {
+        account_print(&fleet.journal, breach, options->lines, verdict->report);
+    }
+}
+
+static bool journal_obtain(const struct options *options)
+{
+    char path[PATH_MAX];
+    fleet.options = options->fleet;
+    if (!options->replays) {
+        fleet_run(&options->fleet);
+    }
+    if (options->journals == NULL) {
+        return true;
+    }
+    (void)snprintf(path, sizeof path, "%s/%" PRIu64, options->journals, options->fleet.seed);
+    FILE *file = fopen(path, options->replays ? "re" : "we");
+    if (file == NULL) {
+        (void)fprintf(stderr, "can't open %s: %s\n", path, strerror(errno));
+        return false;
+    }
+    (options->replays ? journal_load : journal_save)(&fleet.journal, file);
+    return fclose(file) == 0;
+}
+
+/* The report is written in one piece, since other seeds print too. */
+static bool seed_simulate(const struct options *options, struct totals *totals)
+{
+    const struct journal *journal = &fleet.journal;
+    char *report = NULL;
+    size_t len = 0;
+    if (!journal_obtain(options)) {
+        return false;
+    }
+    struct verdict verdict = {options, totals, open_memstream(&report, &len), .unknown = 0};
+    CHECK(verdict.report != NULL);
+    judge_journal(journal, verdict_add, &verdict);
+    (void)fprintf(verdict.report,
+                  "seed %" PRIu64 ": %" PRId64 " h, %d machines, %d jobs, %zu runs, trace %016" PRIx64
+                  ": %u known breaches, %u others\n",
+                  options->fleet.seed, (journal->end_ms - journal->begin_ms) / HOUR_MS, journal->machine_count,
+                  journal->job_count, journal->run_count, fleet.world.trace, verdict.known, verdict.unknown);
+    CHECK(fclose(verdict.report) == 0 && fflush(stdout) == 0 && write(STDOUT_FILENO, report, len) == (ssize_t)len);
+    totals->simulated_ms += (uint64_t)(journal->end_ms - journal->begin_ms);
+    totals->runs += journal->run_count;
+    for (size_t kind = 0; kind < EVENT_KINDS_MAX; kind++) {
+        totals->events[kind] += event_counts[kind];
+    }
+    return verdict.unknown == 0;
+}
+
+/* ---- all seeds ---- */
+
+struct worker {
+    pid_t pid; /* 0: idle */
+    uint64_t seed;
+    char directory[256];
+};
+
+static void worker_start(struct worker *worker, struct options *options, struct totals *totals)
+{
+    const char *top = getenv("TMPDIR");
+    (void)snprintf(worker->directory, sizeof worker->directory, "%s/baton-fleet.XXXXXX", top != NULL ? top : "/tmp");
+    CHECK(mkdtemp(worker->directory) != NULL && fflush(stdout) == 0);
+    worker->seed = options->fleet.seed;
+    worker->pid = fork();
+    CHECK(worker->pid >= 0);
+    if (worker->pid == 0) {
+        CHECK(chdir(worker->directory) == 0 && clearenv() == 0 && setenv("TZ", "UTC", 1) == 0);
+        (void)setrlimit(RLIMIT_CPU, &(struct rlimit){CPU_LIMIT_S, CPU_LIMIT_S});
+        tzset();
+        _exit(seed_simulate(options, totals) ? 0 : 1);
+    }
+    options->fleet.seed++;
+}
+
+static int path_remove(const char *path, const struct stat *status, int kind, struct FTW *place)
+{
+    (void)status, (void)kind, (void)place;
+    return remove(path);
+}
+
+/* Waits for one to end. False: its seed has failed. */
+static bool workers_wait(struct worker *workers)
+{
+    int status;
+    pid_t pid = wait(&status);
+    struct worker *worker = workers;
+    CHECK(pid > 0);
+    while (worker->pid != pid) {
+        worker++;
+    }
+    worker->pid = 0;
+    CHECK(nftw(worker->directory, path_remove, 8, FTW_DEPTH | FTW_PHYS) == 0);
+    if (status != 0) {
+        printf("FAILED seed %" PRIu64 "%s%s; repeat it with: %s --from %" PRIu64 " --verbose\n", worker->seed,
+               WIFSIGNALED(status) ? ": " : "", WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "",
+               program_invocation_name, worker->seed);
+    }
+    return status == 0;
+}
+
+/* False: a kind of event never happened, although there were enough seeds. */
+static bool totals_print(const struct totals *totals, const struct options *options, uint64_t seeds)
+{
+    bool is_covered = true;
+    for (int i = 0; i < options->known.count; i++) {
+        if (totals->known_counts[i] > 0) {
+            printf("known: %6" PRIu64 " times, as with seed %" PRIu64 ": %s\n", totals->known_counts[i],
+                   totals->known_seeds[i], options->known.patterns[i]);
+        }
+    }
+    for (size_t kind = 0; seeds >= COVERING_SEEDS && !options->replays && kind < event_kind_count; kind++) {
+        if (totals->events[kind] == 0) {
+            printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
+            is_covered = false;
+        }
+    }
+    printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs\n", totals->simulated_ms / DAY_MS, totals->runs);
+    return is_covered;
+}
+
+static int seeds_run(struct options *options)
+{
+    static struct worker workers[WORKERS_MAX];
+    struct totals *totals = mmap(NULL, sizeof *totals, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    uint64_t started = 0;
+    uint64_t passed = 0;
+    uint64_t failed = 0;
+    CHECK(totals != MAP_FAILED);
+    for (;;) {
+        for (struct worker *worker = workers; worker < workers + options->workers; worker++) {
+            if (worker->pid == 0 && started < options->seeds && (failed == 0 || !options->fails_fast)) {
+                worker_start(worker, options, totals);
+                started++;
+            }
+        }
+        if (passed + failed == started) {
+            break;
+        }
+        *(workers_wait(workers) ? &passed : &failed) += 1;
+    }
+    failed += !totals_print(totals, options, started);
+    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", passed, failed);
+    return failed == 0 ? 0 : 1;
+}
+
+/* ---- options ---- */
+
+static bool number_parse(const char *text, uint64_t least, uint64_t most, uint64_t *number)
+{
+    char *end;
+    *number = strtoull(text, &end, 10);
+    return text[0] >= '0' && text[0] <= '9' && *end == 0 && *number >= least && *number <= most;
+}
+
+static bool count_parse(const char *text, int most, int *count)
+{
+    uint64_t number;
+    bool is_valid = number_parse(text, 1, (uint64_t)most, &number);
+    *count = (int)number;
+    return is_valid;
+}
+
+static bool option_apply(struct options *options, int letter)
+{
+    struct fleet_options *drawn = &options->fleet;
+    switch (letter) {
+    case 's':
+        return number_parse(optarg, 1, UINT32_MAX, &options->seeds);
+    case 'f':
+        return number_parse(optarg, 0, INT64_MAX, &drawn->seed);
+    case 'F':
+        drawn->seed = 0;
+        return getrandom(&drawn->seed, 5, 0) == 5;
+    case 'w':
+        return number_parse(optarg, 1, WORKERS_MAX, &options->workers);
+    case 'l':
+        return number_parse(optarg, 0, UINT32_MAX, &options->lines);
+    case 'x':
+        return options->fails_fast = true;
+    case 'v':
+        return drawn->is_verbose = true;
+    case 'k':
+        return (options->known_path = optarg) != NULL;
+    case 'r':
+        return (options->rule = optarg) != NULL;
+    case 'S':
+    case 'R':
+        options->replays = letter == 'R';
+        return (options->journals = realpath(optarg, NULL)) != NULL;
+    case 'H':
+        return count_parse(optarg, 60 * 24, &drawn->hours);
+    case 'h':
+        return count_parse(optarg, MACHINES_MAX, &drawn->hosts);
+    case 'j':
+        return count_parse(optarg, JOBS_MAX, &drawn->jobs);
+    case 'n':
+        return count_parse(optarg, 3, &drawn->nodes) && drawn->nodes != 2;
+    default:
+        return false;
+    }
+}
+
+int main(int argc, char **argv)
+{
+    static const struct option names[] = {
+        {"seeds", 1, NULL, 's'}, {"from", 1, NULL, 'f'},      {"fresh", 0, NULL, 'F'},   {"workers", 1, NULL, 'w'},
+        {"lines", 1, NULL, 'l'}, {"fail-fast", 0, NULL, 'x'}, {"verbose", 0, NULL, 'v'}, {"known", 1, NULL, 'k'},
+        {"rule", 1, NULL, 'r'},  {"hours", 1, NULL, 'H'},     {"hosts", 1, NULL, 'h'},   {"jobs", 1, NULL, 'j'},
+        {"nodes", 1, NULL, 'n'}, {"save", 1, NULL, 'S'},      {"replay", 1, NULL, 'R'},  {NULL, 0, NULL, 0}};
+    static struct options options = {
+        .fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .known_path = KNOWN_BREACHES};
+    bool is_valid = true;
+    for (int letter; is_valid && (letter = getopt_long(argc, argv, "", names, NULL)) != -1;) {
+        is_valid = option_apply(&options, letter);
+    }
+    if (!is_valid || optind < argc) {
+        (void)fputs(usage, stderr);
+        return EXIT_USAGE;
+    }
+    return known_read(&options.known, options.known_path) ? seeds_run(&options) : EXIT_USAGE;
+}

@@ -1,0 +1,219 @@
+/* The operator types one command at a time. Now and then they look at the status, repair what is broken, and follow "Next:". */
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "fleet.h"
+
+enum { WORDS_MAX = 16 };
+
+struct command {
+    struct command *next;
+    struct action action;
+    int64_t for_ms;
+    const char *words[WORDS_MAX + 1];
+};
+
+static struct {
+    struct command *queue;
+    bool is_typing;
+} operator;
+
+/* ---- what a command line means ---- */
+
+static enum verb verb_find(const char *word)
+{
+    static const char *const verbs[] = {
+        [VERB_TRIGGER] = "trigger",   [VERB_STOP] = "stop",     [VERB_REVOKE] = "revoke",
+        [VERB_PAUSE] = "pause",       [VERB_RESUME] = "resume", [VERB_FREEZE] = "freeze",
+        [VERB_UNFREEZE] = "unfreeze", [VERB_DRAIN] = "drain",   [VERB_UNDRAIN] = "undrain",
+        [VERB_HOST_RM] = "host",      [VERB_RUN] = "run"};
+    for (size_t verb = 0; verb < sizeof verbs / sizeof verbs[0]; verb++) {
+        if (verbs[verb] != NULL && strcmp(verbs[verb], word) == 0) {
+            return (enum verb)verb;
+        }
+    }
+    return VERB_READ;
+}
+
+/* The first word that names a job or a host is the subject. */
+static void command_read_word(struct command *command, const char *word, const char *value)
+{
+    struct action *action = &command->action;
+    struct tm parts = {0};
+    if (action->job == NONE && action->machine == NONE) {
+        const char *at = strchr(word, '@');
+        action->job = job_find(word, strcspn(word, "@"));
+        action->machine = host_find(at != NULL ? at + 1 : word);
+    }
+    if (strcmp(word, "--halt") == 0) {
+        action->verb = VERB_RESUME_HALT;
+    } else if (strcmp(word, "--force") == 0) {
+        action->is_forced = true;
+    } else if (strcmp(word, "--for") == 0) {
+        command->for_ms = strtol(value, NULL, 10) * SECOND_MS;
+    } else if (strcmp(word, "--firing") == 0) {
+        CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL);
+        action->rerun_ms = timegm(&parts) * SECOND_MS;
+    }
+}
+
+/* No word has a space, so quotes only have to be dropped. */
+static struct command *command_parse(const char *line)
+{
+    struct command command = {.action = {.job = NONE, .machine = NONE, .until_ms = NEVER, .line = text_of(line)}};
+    size_t count = 0;
+    for (char *rest = text_of(line), *word; (word = strsep(&rest, " '")) != NULL;) {
+        CHECK(count < WORDS_MAX);
+        command.words[count] = *word != 0 ? word : NULL;
+        count += *word != 0;
+    }
+    CHECK(count >= 2);
+    command.action.verb = verb_find(command.words[1]);
+    for (size_t i = 2; i < count; i++) {
+        command_read_word(&command, command.words[i], i + 1 < count ? command.words[i + 1] : "");
+    }
+    return copy_of(&command, sizeof command);
+}
+
+/* ---- typing ---- */
+
+static void operator_go_on(void *arg);
+
+static void host_undrain(void *arg)
+{
+    const struct host *host = arg;
+    if (host->is_drained && !host->is_retired) {
+        operator_type("baton undrain %s", host->machine.host);
+    }
+}
+
+/* Every drain is ended sooner or later, also one that status has advised. */
+static void drain_track(const struct action *action)
+{
+    struct host *host = &fleet.hosts[action->machine];
+    host->is_drained = action->verb == VERB_DRAIN;
+    if (host->is_drained) {
+        int64_t delay_ms = draw_span(3 * SECOND_MS, 8 * HOUR_MS);
+        int64_t left_ms = fleet.calm_ms > os_now_ms() ? fleet.calm_ms - os_now_ms() : 0;
+        after(delay_ms < left_ms ? delay_ms : left_ms, host_undrain, host);
+    }
+}
+
+static void command_exited(void *context, int status, const char *output)
+{
+    static const char trigger[] = "trigger-";
+    struct command *command = context;
+    struct action *action = &command->action;
+    const char *opened = action->verb == VERB_TRIGGER ? strstr(output, trigger) : NULL;
+    CHECK(WIFEXITED(status));
+    action->exit_code = WEXITSTATUS(status);
+    action->output = text_of(output);
+    action->trigger = opened != NULL ? strtoull(opened + strlen(trigger), NULL, 10) : 0;
+    action->until_ms = command->for_ms != 0 ? os_now_ms() + command->for_ms : NEVER;
+    record((struct journal_entry){.kind = ENTRY_ACTION, .action = action});
+    if (action->exit_code == 0 && (action->verb == VERB_DRAIN || action->verb == VERB_UNDRAIN)) {
+        drain_track(action);
+    }
+    operator.is_typing = false;
+    operator.queue = command->next;
+    if (operator.queue != NULL) {
+        after(draw(SECOND_MS, 10 * SECOND_MS), operator_go_on, NULL);
+    }
+}
+
+static void operator_go_on(void *arg)
+{
+    (void)arg;
+    struct command *command = operator.queue;
+    if (!cluster_has_served_for(10 * SECOND_MS)) {
+        after(5 * SECOND_MS, operator_go_on, NULL);
+        return;
+    }
+    const struct os_program program = {.arguments = command->words,
+                                       .environment =
+                                           (const char *[]){fleet.endpoints, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+                                       .captures_output = true,
+                                       .exited = command_exited,
+                                       .context = command};
+    operator.is_typing = true;
+    command->action.began_ms = os_now_ms();
+    (void)machine_spawn(&fleet.office, &program);
+}
+
+static struct action *operator_enqueue(const char *line)
+{
+    struct command **last = &operator.queue;
+    if (*last == NULL) {
+        after(0, operator_go_on, NULL);
+    }
+    while (*last != NULL) {
+        last = &(*last)->next;
+    }
+    *last = command_parse(line);
+    return &(*last)->action;
+}
+
+void operator_type(const char *format, ...)
+{
+    char line[256];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    (void)operator_enqueue(line);
+}
+
+bool operator_is_typing(void)
+{
+    return operator.is_typing;
+}
+
+/* ---- visits ---- */
+
+static bool is_problem(const struct finding *finding)
+{
+    return strcmp(finding->state, "ok") != 0 && strcmp(finding->state, "new") != 0 &&
+           strcmp(finding->state, "paused") != 0;
+}
+
+/* Jobs of one group may advise the same command. */
+static void advice_follow(void *arg)
+{
+    (void)arg;
+    const struct status *status = probe_newest();
+    for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
+        const struct finding *first = status->findings;
+        while (first < finding && (!is_problem(first) || strcmp(first->next, finding->next) != 0)) {
+            first++;
+        }
+        if (first == finding && is_problem(finding) && finding->next[0] != 0) {
+            struct action *action = operator_enqueue(finding->next);
+            action->is_advice = true;
+            action->advised_for = finding->name;
+        }
+    }
+    events_hold(false);
+}
+
+/* The repair takes a few minutes to show in the status. No fault begins meanwhile. */
+static void operator_visit(void *arg)
+{
+    (void)arg;
+    bool is_calm = os_now_ms() >= fleet.calm_ms;
+    int64_t delay_ms = is_calm ? draw(20 * MINUTE_MS, 25 * MINUTE_MS) : draw_span(20 * MINUTE_MS, 16 * HOUR_MS);
+    int64_t left_ms = fleet.calm_ms + MINUTE_MS - os_now_ms();
+    after(!is_calm && left_ms < delay_ms ? left_ms : delay_ms, operator_visit, NULL);
+    if (probe_newest() != NULL && probe_newest()->exit_code == 1) {
+        note("the operator sees a problem, and repairs every fault");
+        events_repair();
+        events_hold(true);
+        after(3 * MINUTE_MS, advice_follow, NULL);
+    }
+}
+
+void operator_begin(void)
+{
+    after(draw(HOUR_MS, 4 * HOUR_MS) % (fleet.calm_ms - os_now_ms()), operator_visit, NULL);
+}

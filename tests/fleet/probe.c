@@ -1,0 +1,108 @@
+/* Runs `baton status` once a minute, as a monitoring script would. When its output changes, `--json` adds the causes' codes. */
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "fleet.h"
+
+enum { COLUMNS = 7, FINDINGS_MAX = JOBS_MAX + MACHINES_MAX + 8 };
+
+static struct {
+    char *output; /* of the newest */
+    struct status *status;
+    const struct status *recorded;
+} probe;
+
+static void probe_spawn(const char *option, void (*exited)(void *context, int status, const char *output))
+{
+    const struct os_program program = {.arguments = (const char *[]){"baton", "status", option, NULL},
+                                       .environment =
+                                           (const char *[]){fleet.endpoints, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+                                       .captures_output = true,
+                                       .exited = exited};
+    (void)machine_spawn(&fleet.office, &program);
+}
+
+static struct status *status_parse(int exit_code, const char *output)
+{
+    struct finding findings[FINDINGS_MAX] = {{0}};
+    struct status status = {.exit_code = exit_code};
+    for (char *rest = text_of(output), *line; (line = strsep(&rest, "\n")) != NULL;) {
+        char *cells[COLUMNS];
+        for (int i = 0; i < COLUMNS; i++) {
+            cells[i] = strsep(&line, "\t");
+            cells[i] = cells[i] != NULL && strcmp(cells[i], "-") == 0 ? cells[i] + 1 : cells[i];
+        }
+        if (cells[COLUMNS - 1] != NULL) {
+            CHECK(status.finding_count < FINDINGS_MAX);
+            findings[status.finding_count++] = (struct finding){.kind = cells[0],
+                                                                .name = cells[1],
+                                                                .state = cells[2],
+                                                                .code = text_of(""),
+                                                                .cause = cells[4],
+                                                                .next = cells[6]};
+        }
+    }
+    status.findings = copy_of(findings, (status.finding_count + 1) * sizeof *findings);
+    return copy_of(&status, sizeof status);
+}
+
+static void probe_start(void *arg);
+
+static void probe_record(void)
+{
+    probe.recorded = probe.status;
+    record((struct journal_entry){.kind = ENTRY_STATUS, .status = probe.status});
+    after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, NULL);
+}
+
+static void codes_read(void *context, int status, const char *output)
+{
+    (void)context, (void)status;
+    json_t *document = json_loads(output, 0, NULL);
+    const json_t *jobs = json_object_get(document, "jobs");
+    for (struct finding *finding = probe.status->findings; finding->kind != NULL; finding++) {
+        for (size_t i = 0; strcmp(finding->kind, "job") == 0 && i < json_array_size(jobs); i++) {
+            const json_t *job = json_array_get(jobs, i);
+            if (strcmp(json_string_value(json_object_get(job, "id")), finding->name) == 0) {
+                finding->code = text_of(json_string_value(json_object_get(json_object_get(job, "cause"), "code")));
+            }
+        }
+    }
+    json_decref(document);
+    probe_record();
+}
+
+static void probe_read(void *context, int status, const char *output)
+{
+    (void)context;
+    CHECK(WIFEXITED(status));
+    if (probe.output != NULL && strcmp(probe.output, output) == 0 && probe.status->exit_code == WEXITSTATUS(status)) {
+        probe_record();
+        return;
+    }
+    free(probe.output);
+    probe.output = text_of(output);
+    probe.status = status_parse(WEXITSTATUS(status), output);
+    if (probe.status->finding_count > 0) {
+        probe_spawn("--json", codes_read);
+    } else {
+        probe_record();
+    }
+}
+
+static void probe_start(void *arg)
+{
+    (void)arg;
+    probe_spawn("--all", probe_read);
+}
+
+void probes_begin(void)
+{
+    after(MINUTE_MS, probe_start, NULL);
+}
+
+const struct status *probe_newest(void)
+{
+    return probe.recorded;
+}

@@ -1,0 +1,19 @@
+#!/bin/sh
+# Simulates CI's seeds, and checks that a seed always gives the same run.
+#
+#   tests/fleet/run.sh FLEET_SIM [OPTION...]    the options are those of FLEET_SIM --help
+set -u
+program=$1
+shift
+
+# The line has a hash of every event. Logging must not change the run either.
+summary() {
+    "$program" --from 1000 --hours 6 --hosts 3 --jobs 6 --nodes 3 "$@" | grep '^seed '
+}
+
+first=$(summary)
+if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
+    echo "FAILED: two runs of one seed differ. The first: $first"
+    exit 1
+fi
+exec "$program" --from 1 --seeds 40 --workers "$(nproc)" "$@"

@@ -1,0 +1,176 @@
+/* Plays the commands of jobs and their checks, and records each grant with what ran under it. */
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "fleet.h"
+
+#include "core/model/event.h" /* last: it has a macro with the name of a constant of journal.h */
+
+static struct run *run_find(uint64_t token)
+{
+    for (size_t i = fleet.journal.run_count; i-- > 0 && fleet.journal.runs[i].token >= token;) {
+        if (fleet.journal.runs[i].token == token) {
+            return &fleet.journal.runs[i];
+        }
+    }
+    return NULL;
+}
+
+/* NULL: the operator's. */
+static struct host *host_of(const struct machine *machine)
+{
+    return machine != &fleet.office ? (struct host *)machine : NULL;
+}
+
+static bool has_condition(const struct host *host, int job, enum condition condition)
+{
+    return host != NULL && host->conditions[job][condition];
+}
+
+/* ---- locks ---- */
+
+static struct firing_id firing_parse(struct slice occurrence)
+{
+    static const char trigger[] = "trigger-";
+    char text[64] = "";
+    struct tm parts = {0};
+    if (slice_is_present(occurrence)) {
+        (void)snprintf(text, sizeof text, "%.*s", SLICE_PRINT(occurrence));
+    }
+    if (strncmp(text, trigger, strlen(trigger)) == 0) {
+        return (struct firing_id){.trigger = strtoull(text + strlen(trigger), NULL, 10)};
+    }
+    return (struct firing_id){
+        .planned_ms = strptime(text, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL ? timegm(&parts) * SECOND_MS : 0};
+}
+
+/* The schedule is JOB or JOB@HOST. */
+static void grant_observe(const struct grant_view *grant)
+{
+    char schedule[96];
+    char holder[NAME_BYTES];
+    (void)snprintf(schedule, sizeof schedule, "%.*s", SLICE_PRINT(grant->schedule_id));
+    (void)snprintf(holder, sizeof holder, "%.*s", SLICE_PRINT(grant->holder));
+    int job = job_find(schedule, strcspn(schedule, "@"));
+    if (job != NONE && run_find(grant->token) == NULL) {
+        struct run *run = journal_add_run(&fleet.journal, grant->token, os_now_ms());
+        run->job = job;
+        run->machine = host_find(holder);
+        run->is_one_off = run->machine == NONE;
+        run->firing = firing_parse(grant->occurrence);
+    }
+}
+
+static void end_observe(const struct event *event, struct run *run)
+{
+    const struct run_view *view = &event->run;
+    if (view->outcome == RUN_REVOKED && run->revoked_ms == NEVER) {
+        run->revoked_ms = os_now_ms();
+    }
+    if (run->unlocked_ms == NEVER && (event->kind != EVENT_REVOKED || view->is_newly_freed)) {
+        run->unlocked_ms = os_now_ms();
+        run->lock_end = view->outcome == RUN_REVOKED     ? LOCK_REVOKED
+                        : view->outcome == RUN_ABANDONED ? LOCK_RETURNED
+                        : view->outcome == RUN_EXPIRED   ? LOCK_EXPIRED
+                                                         : LOCK_RELEASED;
+    }
+    if (run->recorded_success_ms == NEVER && (view->outcome == RUN_SUCCEEDED || view->late_outcome == RUN_SUCCEEDED)) {
+        run->recorded_success_ms = os_now_ms();
+    }
+}
+
+void runs_observe(const struct event *event)
+{
+    bool is_end = event->kind == EVENT_RELEASED || event->kind == EVENT_EXPIRED || event->kind == EVENT_REVOKED;
+    struct run *run = is_end ? run_find(event->run.token) : NULL;
+    if (run != NULL) {
+        end_observe(event, run);
+    } else if (event->kind == EVENT_GRANTED) {
+        grant_observe(&event->grant);
+    }
+}
+
+/* ---- commands: `id` is the token of a job's run, and 0 for a check ---- */
+
+static const char *variable_find(char *const *environment, const char *prefix)
+{
+    while (strncmp(*environment, prefix, strlen(prefix)) != 0) {
+        environment++;
+        CHECK(*environment != NULL);
+    }
+    return *environment + strlen(prefix);
+}
+
+static bool has_program(const struct machine *machine, const char *name)
+{
+    int job = job_find(name, strlen(name));
+    return job == NONE || !has_condition(host_of(machine), job, CONDITION_NO_PROGRAM);
+}
+
+static void check_begin(const struct host *host, const char *name, char *const *environment, struct os_command *command)
+{
+    const char *schedule = variable_find(environment, "BATON_SCHEDULE=");
+    int job = job_find(schedule, strcspn(schedule, "@"));
+    bool is_true = strcmp(name, "only_if") == 0 ? !has_condition(host, job, CONDITION_DECLINES)
+                                                : has_condition(host, job, CONDITION_SKIPS);
+    *command = (struct os_command){.duration_ms = (uint64_t)draw_span(5, SECOND_MS), .exit_code = is_true ? 0 : 1};
+}
+
+static bool command_begin(struct machine *machine, char *const *words, char *const *environment,
+                          struct os_command *command)
+{
+    const struct host *host = host_of(machine);
+    const char *name = words[0] + strlen(OS_PROGRAMS);
+    int job = job_find(name, strlen(name));
+    if (job == NONE) {
+        check_begin(host, name, environment, command);
+        return true;
+    }
+    struct run *run = run_find(strtoull(variable_find(environment, "BATON_TOKEN="), NULL, 10));
+    CHECK(run != NULL && run->started_ms == NEVER);
+    run->machine = host != NULL ? host_index(host) : NONE;
+    if (!has_program(machine, name)) {
+        run->command_end = COMMAND_NOT_FOUND;
+        return false;
+    }
+    int64_t duration_ms = host != NULL ? fleet.jobs[job].usual_ms * draw(70, 110) / 100 : SECOND_MS;
+    run->started_ms = os_now_ms();
+    *command = (struct os_command){.duration_ms = (uint64_t)duration_ms, .id = run->token};
+    if (host != NULL) {
+        events_notice_run(run->machine, job, duration_ms);
+    }
+    return true;
+}
+
+static bool command_may_exit(struct os_command *command)
+{
+    const struct run *run = run_find(command->id);
+    if (run == NULL || run->machine == NONE) {
+        return true;
+    }
+    const struct host *host = &fleet.hosts[run->machine];
+    command->exit_code = has_condition(host, run->job, CONDITION_BROKEN) ? 3 : 0;
+    command->duration_ms = 10 * SECOND_MS;
+    return !has_condition(host, run->job, CONDITION_HANGS);
+}
+
+static void command_end(const struct os_command *command, enum os_command_end end)
+{
+    struct run *run = run_find(command->id);
+    if (run != NULL) {
+        run->ended_ms = os_now_ms();
+        run->command_end = end == OS_COMMAND_KILLED    ? COMMAND_KILLED
+                           : end == OS_COMMAND_STOPPED ? COMMAND_STOPPED
+                           : command->exit_code == 0   ? COMMAND_SUCCEEDED
+                                                       : COMMAND_FAILED;
+    }
+}
+
+void runs_fill_hooks(struct os_hooks *hooks)
+{
+    hooks->has_program = has_program;
+    hooks->command_begin = command_begin;
+    hooks->command_may_exit = command_may_exit;
+    hooks->command_end = command_end;
+}
