@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Known mistakes, each a small edit of the server's sources, for builds that the tests must find faulty.
+"""Known mistakes, each a small edit of the sources, for builds that the tests must find faulty.
 
     tests/planted/plant.py NAME FOLDER            writes the files that NAME.edit changes below FOLDER
     tests/planted/plant.py --check COMPILER…      fails when one no longer applies, or doesn't compile
@@ -18,11 +18,11 @@ TOP = HERE.parents[1]
 
 
 def hunks(name):
-    """[(path below server/, what is there, what comes in its place)]"""
+    """[(path, what is there, what comes in its place)]"""
     found = []
     for line in (HERE / f"{name}.edit").read_text().splitlines(keepends=True):
-        if line.startswith("--- server/"):
-            found.append([line.removeprefix("--- server/").strip(), "", ""])
+        if line.startswith("--- "):
+            found.append([line.removeprefix("--- ").strip(), "", ""])
         elif found:
             found[-1][1] += line[1:] if line[0] in " -" else ""
             found[-1][2] += line[1:] if line[0] in " +" else ""
@@ -30,12 +30,12 @@ def hunks(name):
 
 
 def planted(name):
-    """{path below server/: its text with the mistake}"""
+    """{path: its text with the mistake}"""
     files = {}
     for path, before, after in hunks(name):
-        text = files.get(path) or (TOP / "server" / path).read_text()
+        text = files.get(path) or (TOP / path).read_text()
         if before == after or text.count(before) != 1:
-            sys.exit(f"{name}.edit no longer applies: its lines are {text.count(before)} times in server/{path}")
+            sys.exit(f"{name}.edit no longer applies: its lines are {text.count(before)} times in {path}")
         files[path] = text.replace(before, after)
     return files or sys.exit(f"{name}.edit changes nothing")
 

@@ -6,7 +6,10 @@
 # Each mistake is built in, alone. Then the simulator and the contract test, as tests/run.sh has them, run one fresh seed after
 # the other until either fails, or needs ten minutes of CPU for one seed. What isn't found within BATON_PLANTED_SEEDS
 # seeds (1,000) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
-# BATON_PLANTED_ROUNDS says how often each is looked for (1). The last line is `N passed, N failed`.
+# BATON_PLANTED_ROUNDS says how often each is looked for (1).
+#
+# The mistakes named fleet-* are for the fleet simulator instead, which must find a new breach with CI's seeds.
+# The last line is `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 most=${BATON_PLANTED_SEEDS:-1000}
@@ -53,8 +56,18 @@ build() {
         mkdir -p "$home/$1" && cp "$home/tests/sim/sim" "$home/tests/contract/contract" "$home/$1"
 }
 
+# look_in_fleet NAME: a crash of the simulator does not count as a catch.
+look_in_fleet() {
+    { cmake --preset release -B "$home" -DBATON_PLANT="$1" && cmake --build "$home" -j "$jobs" --target fleet_sim; } >"$home/build.log" 2>&1 ||
+        { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
+    tests/fleet/run.sh "$home/tests/fleet/fleet_sim" --fail-fast >"$home/$1.txt"
+    breach=$(grep -m 1 '^BREACH' "$home/$1.txt") || { echo "FAILED  $1: CI's seeds find no new breach" && return 1; }
+    echo "ok      $1: ${breach#BREACH }"
+}
+
 # look_for NAME: fails unless it is found each time.
 look_for() {
+    case $1 in fleet-*) look_in_fleet "$1"; return ;; esac
     if ! build mistaken "$1" >"$home/build.log" 2>&1; then
         echo "FAILED  $1: it isn't built, $home/build.log"
         return 1
