@@ -1,7 +1,7 @@
 /* When events happen, and to which host and job.
  *
- * Each seed draws its own subset of the kinds, so that some seeds are dominated by a rare one. Half of the events wait for a
- * command to start, and then hit its host and job while it runs. */
+ * Each seed draws its own subset of the kinds, so that some seeds are dominated by a rare one. Most faults need a coincidence, so
+ * events are aimed at a firing or at a running command, and come in series that concern one job and its relatives. */
 #include "incidents.h"
 
 static struct {
@@ -25,6 +25,8 @@ static void incident_end(void *arg)
     }
 }
 
+static void incident_follow(const struct incident *incident);
+
 static void incident_begin(void *arg)
 {
     struct incident *incident = arg;
@@ -40,6 +42,7 @@ static void incident_begin(void *arg)
         return;
     }
     event_counts[kind - event_kinds]++;
+    incident_follow(incident);
     if (kind->end != NULL) {
         host->is_faulty = host->is_faulty || kind->needs_sound_host;
         incident->next = events.lasting;
@@ -57,22 +60,62 @@ static const struct event_kind *kind_draw(void)
     return kind;
 }
 
-static void events_draw_next(void *arg)
+/* A parent or a child of the job, or else the job itself. */
+static int relative_draw(int job)
 {
-    (void)arg;
-    struct incident incident = {.kind = kind_draw()};
-    incident.host = &fleet.hosts[draw(0, fleet.journal.machine_count - 1)];
-    incident.job = (int)draw(0, fleet.journal.job_count - 1);
-    incident.is_everywhere = chance(50);
+    int relative = job;
+    for (int other = 0, count = 0; other < fleet.journal.job_count; other++) {
+        if ((job_has_parent(job, other) || job_has_parent(other, job)) && draw(0, count++) == 0) {
+            relative = other;
+        }
+    }
+    return relative;
+}
+
+static struct incident *incident_draw(struct host *host, int job)
+{
+    struct incident incident = {.kind = kind_draw(), .host = host, .job = job, .is_everywhere = chance(50)};
     if (incident.kind->end != NULL) {
         incident.duration_ms = draw_span(incident.kind->most_ms / 2000 + SECOND_MS, incident.kind->most_ms);
     }
-    if (chance(50)) {
-        events.ambush = copy_of(&incident, sizeof incident);
-    } else {
-        incident_begin(copy_of(&incident, sizeof incident));
+    return copy_of(&incident, sizeof incident);
+}
+
+static struct host *host_draw(void)
+{
+    return &fleet.hosts[draw(0, fleet.journal.machine_count - 1)];
+}
+
+/* Until shortly before the job's next firing; 0: it has none. */
+static int64_t firing_lead_ms(int job)
+{
+    const struct job_spec *spec = &fleet.jobs[job].spec;
+    int64_t next_ms =
+        spec->period_ms != 0 ? job_previous_firing_ms(spec, os_now_ms()) + spec->period_ms : spec->offset_ms;
+    int64_t delay_ms = next_ms == NEVER ? 0 : next_ms - os_now_ms() - draw_span(SECOND_MS, 5 * MINUTE_MS);
+    return delay_ms > 0 ? delay_ms : 0;
+}
+
+static void incident_follow(const struct incident *incident)
+{
+    if (chance(55)) {
+        struct host *host = chance(70) ? incident->host : host_draw();
+        int job = chance(70) ? incident->job : relative_draw(incident->job);
+        after(draw_span(2 * SECOND_MS, HOUR_MS), incident_begin, incident_draw(host, job));
     }
-    after(chance(25) ? draw_span(SECOND_MS, 5 * MINUTE_MS) : draw(0, 2 * events.gap_ms), events_draw_next, NULL);
+}
+
+static void events_draw_next(void *arg)
+{
+    (void)arg;
+    struct host *host = host_draw();
+    struct incident *incident = incident_draw(host, (int)draw(0, fleet.journal.job_count - 1));
+    if (chance(45)) {
+        events.ambush = incident;
+    } else {
+        after(chance(60) ? firing_lead_ms(incident->job) : 0, incident_begin, incident);
+    }
+    after(draw(0, 2 * events.gap_ms), events_draw_next, NULL);
 }
 
 /* Most often the event hits the host that runs, and sometimes one that waits for its turn. */
@@ -118,14 +161,14 @@ static void events_calm(void *arg)
 void events_begin(void)
 {
     CHECK(event_kind_count <= EVENT_KINDS_MAX);
-    unsigned percent = (unsigned)draw(15, 70);
+    unsigned percent = (unsigned)draw(20, 70);
     while (events.total_weight == 0) {
         for (size_t i = 0; i < event_kind_count; i++) {
             events.weights[i] = chance(percent) ? (unsigned)draw_span(1, 16) : 0;
             events.total_weight += events.weights[i];
         }
     }
-    events.gap_ms = draw_span(10 * MINUTE_MS, 2 * HOUR_MS);
-    after(draw(5 * MINUTE_MS, HOUR_MS), events_draw_next, NULL);
+    events.gap_ms = draw_span(6 * MINUTE_MS, HOUR_MS);
+    after(draw(5 * MINUTE_MS, 30 * MINUTE_MS), events_draw_next, NULL);
     after(fleet.calm_ms - os_now_ms(), events_calm, NULL);
 }

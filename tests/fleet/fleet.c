@@ -8,7 +8,7 @@
 #include "account.h"
 
 #define FIRST_DAY_MS INT64_C(1799020800000) /* Monday 2027-01-04 */
-#define CALM_MS      (7 * HOUR_MS)
+#define CALM_MS      (5 * HOUR_MS)
 
 enum { RNG_STREAM = 101 };
 
@@ -80,13 +80,14 @@ void file_write(const char *path, struct slice text)
     CHECK(file != NULL && fwrite(text.base, 1, text.len, file) == text.len && fclose(file) == 0);
 }
 
-/* A few seeds last long enough for weekly jobs and for `forget_after`. */
+/* A few small fleets last long enough for a second weekly firing, and for `forget_after`. */
 static void options_draw(struct fleet_options *options)
 {
-    const struct fleet_options drawn = {.hours = chance(4) ? 8 * 24 : (int)draw(8, 40),
-                                        .hosts = (int)draw(2, 6),
-                                        .jobs = (int)draw_span(3, 20),
-                                        .nodes = chance(20) ? 3 : 1};
+    bool is_long = chance(3);
+    struct fleet_options drawn = {.hours = is_long ? 8 * 24 : (int)draw_span(6, 30)};
+    drawn.hosts = (int)draw(2, is_long ? 3 : 6);
+    drawn.jobs = (int)draw(3, is_long ? 6 : 20);
+    drawn.nodes = !is_long && chance(15) ? 3 : 1;
     options->hours = options->hours != 0 ? options->hours : drawn.hours;
     options->hosts = options->hosts != 0 ? options->hosts : drawn.hosts;
     options->jobs = options->jobs != 0 ? options->jobs : drawn.jobs;

@@ -90,6 +90,7 @@ void jobs_draw(void);
 int job_add(void);        /* no host lists it yet. NONE: there are too many */
 void job_redraw(int job); /* changes its timetable or its times */
 int job_find(const char *name, size_t len);
+bool job_has_parent(int job, int parent);
 int64_t job_previous_firing_ms(const struct job_spec *spec, int64_t at_ms);          /* NEVER: it has no period */
 void job_render(struct buffer *text, const struct job_spec *spec, const char *name); /* its keys but the command */
 void job_file_render(struct buffer *text, const struct job_file *file);

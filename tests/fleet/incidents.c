@@ -259,11 +259,9 @@ static bool edit_add(struct incident *incident)
 
 static bool is_parent(int job)
 {
-    for (const struct job_plan *plan = fleet.jobs; plan < fleet.jobs + fleet.journal.job_count; plan++) {
-        for (int i = 0; plan->spec.is_listed && i < plan->spec.parent_count; i++) {
-            if (plan->spec.parents[i] == job) {
-                return true;
-            }
+    for (int other = 0; other < fleet.journal.job_count; other++) {
+        if (job_has_parent(other, job)) {
+            return true;
         }
     }
     return false;

@@ -24,7 +24,7 @@ static int64_t draw_optional(unsigned percent, int64_t least_ms, int64_t most_ms
 /* Most jobs fire on the hour, so that they meet. A rare one fires while faults still happen. */
 static void timetable_draw(struct job_spec *spec)
 {
-    static const int hours[] = {1, 1, 1, 2, 2, 3, 4, 6, 6, 12, 24, 24, 7 * 24};
+    static const int hours[] = {1, 1, 1, 1, 1, 2, 2, 2, 3, 4, 6, 12, 24, 24, 7 * 24};
     int64_t step_ms = chance(60) ? HOUR_MS : 5 * MINUTE_MS;
     int64_t at_ms = (draw(os_now_ms(), MAX(fleet.calm_ms, os_now_ms())) / step_ms + 1) * step_ms;
     spec->period_ms = chance(8) ? 0 : hours[draw(0, sizeof hours / sizeof hours[0] - 1)] * HOUR_MS;
@@ -122,6 +122,17 @@ int job_find(const char *name, size_t len)
         }
     }
     return NONE;
+}
+
+bool job_has_parent(int job, int parent)
+{
+    const struct job_spec *spec = &fleet.jobs[job].spec;
+    for (int i = 0; spec->is_listed && i < spec->parent_count; i++) {
+        if (spec->parents[i] == parent) {
+            return true;
+        }
+    }
+    return false;
 }
 
 int64_t job_previous_firing_ms(const struct job_spec *spec, int64_t at_ms)

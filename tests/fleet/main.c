@@ -37,7 +37,7 @@ static const char usage[] = "usage: fleet_sim [OPTION...]\n"
                             "  --save DIR       store the journals there\n"
                             "  --replay DIR     judge the stored journals of these seeds instead of simulating\n"
                             "  --hours N, --hosts N, --jobs N, --nodes 1|3\n"
-                            "                   set what a seed would draw. Seven calm hours follow --hours\n";
+                            "                   set what a seed would draw. Five calm hours follow --hours\n";
 
 struct options {
     struct fleet_options fleet;
