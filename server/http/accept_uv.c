@@ -181,7 +181,6 @@ void server_accept(struct http_server *server)
 
 void server_stop_listening(struct http_server *server)
 {
-    CHECK(uv_poll_stop(&server->listening) == 0);
     /* Those who were connected by the kernel already are taken: closing the socket would reset them. */
     server->acceptable = true;
     server->accept_paused = false;
