@@ -2,10 +2,23 @@
  * from openat(), which it does not intercept either, it reports a race. In a tsan build, this routes those calls to close(). */
 #include <dlfcn.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 enum { SYSCALL_ARGUMENTS = 6 };
+
+/* Looked up at the first call, which may precede any constructor. A lock or pthread_once would order the threads, and hide races. */
+static void *next_syscall(void)
+{
+    static void *_Atomic cached;
+    void *next = atomic_load_explicit(&cached, memory_order_relaxed);
+    if (next == NULL) {
+        next = dlsym(RTLD_NEXT, "syscall");
+        atomic_store_explicit(&cached, next, memory_order_relaxed);
+    }
+    return next;
+}
 
 long syscall(long number, ...)
 {
@@ -20,6 +33,6 @@ long syscall(long number, ...)
         return close((int)arguments[0]);
     }
     long (*next)(long, ...);
-    *(void **)&next = dlsym(RTLD_NEXT, "syscall");
+    *(void **)&next = next_syscall();
     return next(number, arguments[0], arguments[1], arguments[2], arguments[3], arguments[4], arguments[5]);
 }
