@@ -56,7 +56,8 @@ class Failure(Exception):
 
 def sanitizer_report(log):
     """The first lines of the first sanitizer report in a log; empty if there is none."""
-    return "\n".join(f"        {line[:400]}" for line in log.partition("Sanitizer: ")[2].splitlines()[:60])
+    _, marker, rest = log.partition("Sanitizer: ")
+    return "\n".join(f"        {line[:400]}" for line in (marker + rest).splitlines()[:60])
 
 
 def report():

@@ -6,7 +6,7 @@ import subprocess
 import sys
 import time
 
-from harness import Cluster, Failure, Node, ROOT, check, equal, free_port, unique
+from harness import Cluster, Failure, Node, ROOT, check, equal, free_port, sanitizer_report, unique
 
 
 def test_a_wait_ends_at_once_with_its_node_and_says_why():
@@ -45,6 +45,11 @@ def test_a_failure_shows_an_early_report_of_a_sanitizer():
             log.write("WARNING: ThreadSanitizer: data race\n    #0 racy_function\n" + "a later line\n" * 20)
         report = Failure("any").report
         check("racy_function" in report, report)
+
+
+def test_a_report_that_ends_at_its_marker_counts():
+    equal(sanitizer_report("==1==ERROR: AddressSanitizer: ").strip(), "Sanitizer:", "a report that was cut off")
+    equal(sanitizer_report("an ordinary line\n"), "", "a log without one")
 
 
 def test_a_port_belongs_to_one_run():
