@@ -1,9 +1,9 @@
 /* contract: random commands for the lock table and for a model of the contract, whose answers must be the same.
  *
- *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION | --rolling]
+ *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling]
  *
  * VERSION is the cluster feature version: the newest, or an earlier one from 3 on, whose logs must replay as they were applied.
- * With --rolling the commands are about rolling jobs, groups, parents and the verbs.
+ * With --rolling the commands are about rolling jobs, groups, parents and the verbs, and VERSION is at least 5.
  * A seed whose answers differ is printed, and after it the shortest list of commands that still shows it. */
 #include <getopt.h>
 #include <inttypes.h>
@@ -28,7 +28,7 @@ struct options {
 static void usage(void)
 {
     (void)fprintf(stderr,
-                  "usage: contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION | --rolling]\n");
+                  "usage: contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling]\n");
     exit(64);
 }
 

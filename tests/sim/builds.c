@@ -1,4 +1,4 @@
-/* Rolling upgrades: members begin with a program that knows the first rules or the previous ones, and get the newest one after the other. The
+/* Rolling upgrades: members begin with a program that knows older rules, and get the newest one after the other. The
  * linker's --wrap (CMakeLists.txt) lets everybody's question which rules the build knows pass through here: it is answered
  * for the node whose code runs. */
 #include "cluster.h"
@@ -26,10 +26,17 @@ void builds_leave(struct member *member)
     member->cluster->world.current = NULL;
 }
 
+/* The first rules for half of the seeds; for the others, each earlier version that has timetables in turn. */
+static uint32_t old_build(uint64_t seed)
+{
+    uint32_t n_versions = __real_rules_version_newest() - RULES_VERSION_FIRINGS;
+    return seed % 2 == 0 ? RULES_VERSION_FIRST : RULES_VERSION_FIRINGS + (uint32_t)(seed / 2 % n_versions);
+}
+
 void builds_open(struct cluster *cluster)
 {
     bool are_old = !cluster->options->is_rolling && rng_chance(&cluster->rng, 250);
-    uint32_t old = cluster->world.seed % 2 == 0 ? RULES_VERSION_FIRST : __real_rules_version_newest() - 1;
+    uint32_t old = old_build(cluster->world.seed);
     running = &cluster->world;
     cluster->upgrades = are_old;
     for (unsigned i = 0; i < MEMBERS; i++) {

@@ -1,4 +1,4 @@
-/* Rules 1 to 5. What a version once said it says for ever: logs that were written under it are replayed.
+/* Rules 1 to 6. What a version once said it says for ever: logs that were written under it are replayed.
  *
  * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
  * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
@@ -10,11 +10,12 @@
  * read every ISO 8601 instant with an offset as that instant, where earlier rules read only RFC 3339. They add timetables, the
  * ledger of firings, provisional grants, downtime, and late outcomes other than success.
  *
- * Rules 5 are not released yet, so they may still change. They add the DST marker in expressions. They keep the reason of a miss
- * when a grant is abandoned or a refusal comes after the window. They refuse an instant that is far ahead under an enforced
- * timetable, and give no trigger a name that has been used. They identify a firing by its local time across different rules of a
- * time zone, and ignore the letter case of a zone's name. They add agents, drains and notifiers, and declarers follow presence.
- * They add rolling jobs, dependencies, declines and overlapping grants. */
+ * Rules 5 add the DST marker in expressions. They keep the reason of a miss when a grant is abandoned or a refusal comes after the
+ * window. They refuse an instant that is far ahead under an enforced timetable, and give no trigger a name that has been used. They
+ * identify a firing by its local time across different rules of a time zone, and ignore the letter case of a zone's name. They add
+ * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
+ *
+ * Rules 6 are not released yet, so they may still change. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -30,7 +31,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return 5;
+    return 6;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)
