@@ -25,7 +25,7 @@ def listed(entries: Entries) -> dict[str, bool]:
 
 def problems(entries: Entries, known: list[str], changes: str) -> list[str]:
     """What is wrong with the list, given the names of the release's tests and the changelog since that release."""
-    found = [f"{name} is not a selected test of the last release" for name in listed(entries) if name not in known]
+    found = [f"{name} is not a selected test of the release" for name in listed(entries) if name not in known]
     for kind, group in entries.items():
         if kind not in KINDS:
             found.append(f"[[{kind}]] is none of {', '.join(KINDS)}")
@@ -34,7 +34,7 @@ def problems(entries: Entries, known: list[str], changes: str) -> list[str]:
             if entry.keys() - {"sometimes"} != {KINDS[kind], "tests"} or not all(entry.values()):
                 found.append(f"each [[{kind}]] needs exactly `{KINDS[kind]}` and `tests`: {entry}")
             elif "changelog" in entry and plain(entry["changelog"]) not in changes:
-                found.append(f"CHANGELOG.md lacks this text above the last release: {entry['changelog']}")
+                found.append(f"CHANGELOG.md lacks this text above the release: {entry['changelog']}")
     return found
 
 

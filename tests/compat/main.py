@@ -1,4 +1,4 @@
-"""Runs the tests of the last release with that release's own runners, and judges their reports. run.sh describes the arguments."""
+"""Runs the tests of a release with that release's own runners, and judges their reports. run.sh describes the arguments."""
 
 import argparse
 import collections
@@ -63,6 +63,7 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser(prog="run.sh", allow_abbrev=False, add_help=False)
     parser.add_argument("--all", action="store_true")
     parser.add_argument("--jobs")
+    parser.add_argument("--release", choices=[version for version in tree.releases() if (HERE / version).is_dir()])
     options, names = parser.parse_known_args()
     if unknown := [name for name in names if name.startswith("--")]:
         parser.error(f"unknown option {unknown[0]}")
@@ -73,23 +74,24 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
 
 def main() -> int:
     options, names = parse()
-    selection, entries = (tomllib.loads((HERE / f"{name}.toml").read_text()) for name in ("selection", "expected_failures"))
-    version, commit = tree.last_release()
+    lists = HERE / options.release if options.release else HERE
+    selection, entries = (tomllib.loads((lists / f"{name}.toml").read_text()) for name in ("selection", "expected_failures"))
+    version = options.release or list(tree.releases())[-1]
     print(f"the tests of {version}, in {tree.TREE}", flush=True)
-    tree.assemble(commit)
+    tree.assemble(tree.releases()[version])
     suites = {runner: tests_of(runner) for runner in RUNNERS}
     every = [test for tests in suites.values() for test in tests]
     known = matching(every, selection["all"])
 
     changes = expectations.changes_since((tree.REPOSITORY / "CHANGELOG.md").read_text(), version)
     problems = [f"expected_failures.toml: {problem}" for problem in expectations.problems(entries, known, changes)]
-    patterns = [*selection["all"], *selection["alone"], *selection["ci"]]
+    patterns = [*selection["all"], *selection["alone"], *selection.get("ci", [])]
     problems += [f"selection.toml: no test matches {name}" for name in patterns if not matching(every, [name.removeprefix("-")])]
     for problem in problems:
         print(f"FAILED {problem}")
     counts = collections.Counter(FAILED=len(problems))
 
-    chosen = matching(known, names if names or options.all else selection["ci"])
+    chosen = matching(known, names if names or options.all or options.release else selection["ci"])
     if not chosen:
         sys.exit(f"no test matches {' '.join(names)}")
     for runner, tests in suites.items():

@@ -33,10 +33,10 @@ PROGRAMS = {
 }
 
 
-def last_release() -> tuple[str, str]:
-    """Its version and commit."""
-    version, commit = (REPOSITORY / "tests/upgrade/releases").read_text().split()[-2:]
-    return version, commit
+def releases() -> dict[str, str]:
+    """The commit of each version, oldest first."""
+    lines = (REPOSITORY / "tests/upgrade/releases").read_text().splitlines()
+    return dict(line.split() for line in lines if line and not line.startswith("#"))
 
 
 def remove(path: Path) -> None:
@@ -81,7 +81,7 @@ def compile_programs(commit: str) -> None:
         compiler = ["cc", "-std=c11", f"-I{old}/client"] if source.endswith(".c") else ["c++", "-std=c++17", f"-I{TREE}/client"]
         libraries = [f"-L{library}", f"-Wl,-rpath,{library}", "-lbaton", "-ljansson"]
         if subprocess.run([*compiler, "-D_GNU_SOURCE", "-pthread", "-o", program, TREE / source, *libraries], check=False).returncode != 0:
-            sys.exit(f"run.sh: {source} of the last release no longer builds with today's libbaton")
+            sys.exit(f"run.sh: {source} of the release no longer builds with today's libbaton")
 
 
 def assemble(commit: str) -> None:
