@@ -8,6 +8,7 @@ import subprocess
 import time
 
 import upgrade
+import upgrade_fleet
 from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
 from test_rules import rules_of
@@ -60,6 +61,9 @@ def check_release(version):
     node = opened(version, clock)
     node.wait_ready()
     covers(upgrade.state_of(node), expected["state"], version)
+    fleet = expected.get("fleet")  # from 0.5.0 on
+    if fleet:
+        covers(upgrade_fleet.state_of(node), fleet["state"], f"{version}.fleet")
     found = upgrade.hashes(node)
     for index, value in expected["hashes"].items():
         equal(found.get(int(index)), {value}, f"hash of the state at index {index}")
@@ -85,6 +89,8 @@ def check_release(version):
     node.wait_ready()
     equal((rules_of(node), upgrade.state_of(node)), (RULES, shown), "after a restart")
     equal(node.request("GET", "/groups/new").json, {"name": "new", "slots": 1, "held": 0, "schedules": 1}, "the group")
+    for part, occurrence in fleet["occurrences"].items() if fleet else ():
+        upgrade_fleet.check_in_force(node, part, occurrence)
     equal(node.stop(), 0, "exit")
     shutil.rmtree(node.directory)
 

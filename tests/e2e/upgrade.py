@@ -25,7 +25,7 @@ def steady(value):
     if isinstance(value, list):
         return [steady(item) for item in value]
     if isinstance(value, dict):
-        return {name: steady(item) for name, item in value.items() if name not in ("remaining_ms", "expires_at")}
+        return {name: steady(item) for name, item in value.items() if name not in ("remaining_ms", "expires_at", "changed_age_ms")}
     return value
 
 
