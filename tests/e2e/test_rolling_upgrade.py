@@ -9,6 +9,7 @@ import time
 
 import harness
 import marks
+import upgrade_fleet
 from disks import big_entries
 from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
 from test_client_agent import job as agent_job
@@ -125,6 +126,14 @@ def has_version_5(node):
     return found.pop()
 
 
+def has_version_6(node):
+    """No request needs it yet. Before it, both programs apply all that version 5 added, and their hashes are compared."""
+    check(has_version_5(node), "version 5 is in force throughout")
+    if rules_of(node) < 6:
+        upgrade_fleet.fill(node, unique("mixed"))
+    return rules_of(node) >= 6
+
+
 def upgrade_from(version, has_what_is_new):
     old = released(version)
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
@@ -175,6 +184,10 @@ def upgrade_from(version, has_what_is_new):
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
 
 
+def test_0_5_0_and_this_version_share_hosts_and_rolling_jobs():
+    return upgrade_from("0.5.0", has_version_6)
+
+
 def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
     return upgrade_from("0.4.0", has_version_5)
 
@@ -207,9 +220,10 @@ def run_rolling_job(jobs: Jobs) -> None:
         agent.signal(signal.SIGHUP)
     node = jobs.cluster.nodes[0]
     wait_for(lambda: all(node.request("GET", f"/schedules/rolling@{host}/timetable").status == 200 for host in HOSTS), "both declare it")
+    earlier = len(jobs.journal.read_text(encoding="utf-8").splitlines())
     code, out, error = jobs.client.run("trigger", "rolling", "--wait")
     equal(code, 0, f"the exit code of baton trigger, which said {out + error!r}")
-    turns = [line.split()[2:] for line in jobs.journal.read_text(encoding="utf-8").splitlines() if line.startswith("rolling")]
+    turns = [line.split()[2:] for line in jobs.journal.read_text(encoding="utf-8").splitlines()[earlier:] if line.startswith("rolling")]
     equal(sorted([turns[:2], turns[2:]]), [[[host, "start"], [host, "end"]] for host in HOSTS], "the turns")
 
 
@@ -229,6 +243,8 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             upgrade_nodes(cluster, jobs, leader_first)
             jobs.finish_spanning()
             for host in HOSTS:
+                if rules >= 5:
+                    run_rolling_job(jobs)  # with two old agents, then with one of each
                 jobs.upgrade_agent(host)
                 jobs.wait_progress()
                 jobs.check_no_alarm()
@@ -241,12 +257,21 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
 
 
+def test_jobs_of_0_5_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.5.0", leader_first=False)
+
+
 def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs("0.4.0", leader_first=True)
 
 
 def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=False)
+
+
+@marks.long
+def test_jobs_of_0_5_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.5.0", leader_first=True)
 
 
 @marks.long

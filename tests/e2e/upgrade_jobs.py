@@ -16,7 +16,7 @@ import ledger
 from harness import Cluster, check, equal, unique, wait_for
 from program import OK, REFUSED, Client
 from runs import Run
-from test_client_agent import Agent, job
+from test_client_agent import Agent, job, known
 
 HOSTS = ("host-a", "host-b")
 TTL_S = 12
@@ -50,6 +50,7 @@ class Jobs:
         for schedule in (*PERIODS_S, *SPANNING, "chain"):
             equal(cluster.nodes[0].request("PUT", f"/schedules/{schedule}", {"safety_margin_ms": 0}).status, 200, "the policy")
         self.file = [job(schedule, SHORT, every=f"{period}s", ttl=f"{TTL_S}s") for schedule, period in PERIODS_S.items()]
+        known("long-agent", cluster.nodes[0])
         self.file.append(job("long-agent", LONG, cron=ledger.daily()[0], window="4h", misfire="run", ttl=f"{TTL_S}s"))
         self.agents = {host: Agent(self.file, host, self.endpoints.split(","), self.env, binary=baton) for host in HOSTS}
         self.spanning = [self.run("long-run", number, host, LONG) for number, host in enumerate(HOSTS)]
@@ -165,5 +166,6 @@ class Jobs:
             self.audit_firings(schedule, [at for at in range(int(from_s) + 1, int(until_s) + period + 1) if at % period == 0], ledger_from_s)
         for schedule in SPANNING:
             outcomes = collections.Counter(run["outcome"] for run in self.client.json("runs", schedule)["runs"])
-            equal(outcomes, {"succeeded": len(self.completed(schedule))}, f"the outcomes of {schedule}")
+            earlier = 1 if schedule == "long-agent" else 0  # the run that made it known
+            equal(outcomes, {"succeeded": earlier + len(self.completed(schedule))}, f"the outcomes of {schedule}")
         return f"{self.journal.read_text(encoding='utf-8').count(' end')} runs"
