@@ -259,11 +259,11 @@ static void node_open(struct node *node, int index)
 
 void cluster_open(void)
 {
-    size_t len = (size_t)snprintf(fleet.endpoints, sizeof fleet.endpoints, "BATON_ENDPOINT=");
+    size_t len = (size_t)snprintf(fleet.endpoints, sizeof fleet.endpoints, "BATON_ENDPOINT");
     for (int i = 0; i < fleet.options.nodes; i++) {
         node_open(&cluster.nodes[i], i);
-        len += (size_t)snprintf(fleet.endpoints + len, sizeof fleet.endpoints - len, "%shttp://n%d:%d",
-                                i > 0 ? "," : "", i + 1, HTTP_PORT);
+        len += (size_t)snprintf(fleet.endpoints + len, sizeof fleet.endpoints - len, "%cn%d:%d", i > 0 ? ',' : '=',
+                                i + 1, HTTP_PORT);
     }
     for (int i = 0; i < fleet.options.nodes; i++) {
         node_start(i);

@@ -229,5 +229,5 @@ void job_file_render(struct buffer *text, const struct job_file *file)
         }
     }
     buffer_printf(text, "%s]\n",
-                  file->has_typo ? "  {schedule: typo, cron: \"0 3 * * *\", comand: [/bin/true]}\n" : "");
+                  file->has_typo ? "  {schedule: typo, cron: \"0 3 * * *\", program: [/bin/true]}\n" : "");
 }

@@ -28,7 +28,7 @@ struct os_process {
     struct os_thread *threads;
     struct job *jobs;
     struct transfer *transfers;
-    void *statics;
+    void *globals;
     FILE *streams[2]; /* stdout and stderr */
     struct buffer output;
     sigset_t blocked;

@@ -49,7 +49,7 @@ static struct {
     size_t stack_bytes;
     struct os_thread *running;
     struct os_thread *pool; /* ended threads, for their stacks */
-    void *first_statics;
+    void *first_globals;
     char *locals;
     size_t locals_bytes;
     char first_locals[LOCALS_BYTES];
@@ -57,15 +57,15 @@ static struct {
 
 /* ---- memory that differs between processes and threads ---- */
 
-static size_t statics_bytes(void)
+static size_t globals_bytes(void)
 {
     return (size_t)((uintptr_t)__stop_process_data - (uintptr_t)__start_process_data);
 }
 
 /* Not memcpy, which AddressSanitizer would stop at the gaps between variables. */
-__attribute__((no_sanitize_address)) static void statics_copy(volatile uint64_t *to, const uint64_t *from)
+__attribute__((no_sanitize_address)) static void globals_copy(volatile uint64_t *to, const uint64_t *from)
 {
-    for (size_t i = 0; i < statics_bytes() / sizeof *to; i++) {
+    for (size_t i = 0; i < globals_bytes() / sizeof *to; i++) {
         to[i] = from[i];
     }
 }
@@ -89,8 +89,8 @@ void threads_open(void)
     (void)dl_iterate_phdr(locals_find, NULL);
     CHECK(scheduler.locals != NULL && scheduler.locals_bytes <= LOCALS_BYTES);
     memcpy(scheduler.first_locals, scheduler.locals, scheduler.locals_bytes);
-    scheduler.first_statics = os_allocate(statics_bytes());
-    statics_copy(scheduler.first_statics, (void *)__start_process_data);
+    scheduler.first_globals = os_allocate(globals_bytes());
+    globals_copy(scheduler.first_globals, (void *)__start_process_data);
 }
 
 /* ---- switching ---- */
@@ -138,7 +138,7 @@ static void thread_enter(struct os_thread *thread)
     struct os_process *process = thread->process;
     FILE *streams[] = {stdout, stderr};
     char **environment = environ;
-    statics_copy((void *)__start_process_data, process->statics);
+    globals_copy((void *)__start_process_data, process->globals);
     memcpy(scheduler.locals, thread->locals, scheduler.locals_bytes);
     stdout = process->streams[0];
     stderr = process->streams[1];
@@ -152,7 +152,7 @@ static void thread_enter(struct os_thread *thread)
     stdout = streams[0];
     stderr = streams[1];
     memcpy(thread->locals, scheduler.locals, scheduler.locals_bytes);
-    statics_copy(process->statics, (void *)__start_process_data);
+    globals_copy(process->globals, (void *)__start_process_data);
 }
 
 static void thread_yield(void)
@@ -249,9 +249,9 @@ static struct os_thread *thread_allocate(void)
 struct os_thread *thread_start(struct os_process *process, void *(*run)(void *context), void *context)
 {
     struct os_thread *thread = thread_allocate();
-    if (process->statics == NULL) {
-        process->statics = os_allocate(statics_bytes());
-        memcpy(process->statics, scheduler.first_statics, statics_bytes());
+    if (process->globals == NULL) {
+        process->globals = os_allocate(globals_bytes());
+        memcpy(process->globals, scheduler.first_globals, globals_bytes());
     }
     thread->process = process;
     thread->run = run;
@@ -277,8 +277,8 @@ void threads_end(struct os_process *process)
     while (process->threads != NULL) {
         thread_recycle(process->threads);
     }
-    free(process->statics);
-    process->statics = NULL;
+    free(process->globals);
+    process->globals = NULL;
 }
 
 /* ---- pthreads ---- */
