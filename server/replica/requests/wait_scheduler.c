@@ -503,7 +503,7 @@ void wait_scheduler_tick(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
     unsigned left = TICK_LOOKS;
-    for (unsigned i = 0; i < TICK_LOOKS && waiters->rotating.first != NULL; i++) {
+    for (unsigned i = 0; i < TICK_LOOKS && i < waiters->rotating.n; i++) {
         struct chain_link *link = waiters->rotating.first;
         struct waiter *waiter = OWNER_OF(link, struct waiter, rotation);
         chain_remove(link);
