@@ -97,6 +97,7 @@ static struct breach breach_make_for_advice(const struct history *history, const
                             .at_ms = entry->at_ms};
     const char *verb = strstr(finding->next, "baton ");
     breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
+    breach_tag_if(&breach, action->verb == VERB_READ, "changes-nothing");
     breach_tag_finding(&breach, finding);
     const struct job_spec *spec =
         breach.job != NONE ? job_find_spec(&history->jobs[breach.job], entry->at_ms, entry->at_ms) : NULL;
@@ -104,7 +105,7 @@ static struct breach breach_make_for_advice(const struct history *history, const
         breach_tag_spec(&breach, spec);
     }
     if (breach.job != NONE) {
-        breach_tag_one_offs(&breach, history);
+        breach_tag_declarers(&breach, history);
     }
     return breach;
 }

@@ -149,7 +149,7 @@ static void job_report_false_cause(const struct verdict *verdict, int index, con
     }
     breach_tag_finding(&breach, finding);
     breach_tag_if(&breach, finding_blames_drained_host(history, finding, probe->at_ms), "blames-drained-host");
-    breach_tag_one_offs(&breach, history);
+    breach_tag_declarers(&breach, history);
     verdict_report(verdict, &breach, "Status says that %s is %s, but the journal has no such cause: %s", finding->name,
                    finding->state, finding->cause);
 }

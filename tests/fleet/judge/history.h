@@ -4,7 +4,7 @@
  *
  *   EDGE_MS     The order of two events that are this close is unknown.
  *   NOTICE_MS   The service may need this long to learn that an agent has come or gone.
- *   unsettled   While hosts disagree about a job's definition, rules that depend on the definition don't apply.
+ *   unsettled   While hosts disagree about a job's definition or its removal, rules that depend on it don't apply.
  *
  * So a fact has two sets of instants. A rule demands something only for what is surely so, and excuses for what possibly is. */
 #ifndef BATON_FLEET_JUDGE_HISTORY_H

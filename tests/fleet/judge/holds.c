@@ -46,14 +46,28 @@ static struct spans job_find_full(struct arena *arena, const struct job *job, co
     return locks_find_full(arena, &locks, spec->parallel);
 }
 
+/* The jobs of a group share its pause, so the longest one may follow any of their runs. */
+static int64_t group_find_pause(const struct history *history, int group)
+{
+    int64_t pause_ms = 0;
+    for (int i = 0; i < history->journal->job_count; i++) {
+        for (size_t k = 0; k < history->jobs[i].version_count; k++) {
+            const struct job_spec *spec = history->jobs[i].versions[k].spec;
+            pause_ms = time_max(pause_ms, spec->group == group ? spec->pause_ms : 0);
+        }
+    }
+    return pause_ms;
+}
+
 /* The journal doesn't say which group a one-off has named, so it may have the slot of any. */
 static struct spans group_find_full(const struct history *history, int group)
 {
     struct locks locks = {0};
+    int64_t pause_ms = group_find_pause(history, group);
     for (size_t i = 0; i < history->journal->run_count && group != 0; i++) {
         const struct grant *grant = &history->grants[i];
         if (grant->spec == NULL || job_has_group(&history->jobs[grant->run->job], group)) {
-            locks_add(history->arena, &locks, grant, grant_find_pause(grant));
+            locks_add(history->arena, &locks, grant, run_is_attempt(grant->run) ? pause_ms : 0);
         }
     }
     return locks_find_full(history->arena, &locks, 1);

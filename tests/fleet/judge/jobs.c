@@ -102,6 +102,24 @@ static struct spans member_find_listing(const struct history *history, int job, 
     return spans_latch(arena, spans_delay(arena, spans_subtract(arena, declared, withdrawn), NOTICE_MS), withdrawn);
 }
 
+/* When one host has dropped the job, and those that still have it are away. The operator may mean to remove the job. */
+static struct spans job_find_removals(const struct history *history, int index)
+{
+    struct arena *arena = history->arena;
+    struct spans served = {0};
+    struct spans dropped = {0};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct machine *machine = &history->machines[i];
+        struct spans listing = machine_find_listing(arena, machine, index);
+        served = spans_unite(arena, served, spans_intersect(arena, listing, machine->connected));
+        for (size_t k = 0; k < listing.count; k++) {
+            int64_t told_ms = spans_find_next(machine->connected, listing.items[k].to_ms);
+            spans_add(arena, &dropped, listing.items[k].to_ms, time_add(told_ms, NOTICE_MS));
+        }
+    }
+    return spans_latch(arena, spans_subtract(arena, dropped, served), served);
+}
+
 static void job_derive_settled(struct history *history, int index)
 {
     struct arena *arena = history->arena;
@@ -111,6 +129,7 @@ static void job_derive_settled(struct history *history, int index)
         job->members[host].listed.surely = member_find_listing(history, index, host);
         listed = spans_unite(arena, listed, job->members[host].listed.surely);
     }
+    listed = spans_subtract(arena, listed, job_find_removals(history, index));
     for (size_t i = 0; i < job->version_count; i++) {
         struct version *version = &job->versions[i];
         version->settled = spans_intersect(arena, version->claimed, listed);

@@ -31,7 +31,7 @@ static void breach_tag_waits(struct breach *breach, const struct history *histor
                   "retry-without-parent");
     breach_tag_if(breach, parents_have_newcomer(history, firing, breach->at_ms), "parent-has-newcomer");
     breach_tag_if(breach, spans_touch(history->hosts[host].cloned, firing->due_ms, breach->at_ms), "clone");
-    breach_tag_one_offs(breach, history);
+    breach_tag_declarers(breach, history);
 }
 
 /* A member without a window may lose its turn to a drain if its record says `drained` at once. The journal has no records, but
@@ -161,12 +161,13 @@ static void grant_judge_record(const struct verdict *verdict, const struct grant
 
 /* ---- the calm ---- */
 
-/* Whether an agent could serve the firing, and no key of the job may keep it from running for good. */
+/* Whether an agent could serve the firing. A job may never run by its keys alone: if its group or limit is always taken, or if its
+ * parent always takes longer than its window. */
 static bool firing_tests_recovery(const struct history *history, const struct firing *firing)
 {
     if (firing->id.trigger != 0 || firing->due_ms < time_add(history->calm_ms, RECOVERY_MS) ||
         firing->closes_ms > time_min(firing->settled_until_ms, history->journal->end_ms) ||
-        parents_excuse_loss(history, firing)) {
+        !parents_had_closed(history, firing) || parents_excuse_loss(history, firing)) {
         return false;
     }
     unsigned holds = HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_DECLINE) | HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_LIMIT) |
@@ -210,7 +211,7 @@ static void job_judge_recovery(const struct verdict *verdict, int index)
         breach_tag_finding(&breach, last);
         breach_tag_if(&breach, parents_were_paused(history, firing), "parent-paused");
         breach_tag_if(&breach, parents_have_newcomer(history, firing, firing->closes_ms), "parent-has-newcomer");
-        breach_tag_one_offs(&breach, history);
+        breach_tag_declarers(&breach, history);
         verdict_report(verdict, &breach, "%s was due after all faults had been repaired, but never ran again.",
                        verdict_name_job(verdict, index));
         return;

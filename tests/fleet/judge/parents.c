@@ -72,14 +72,26 @@ static int firing_count_attempts(const struct firing *firing)
     return attempts;
 }
 
+/* Whether the job has had one definition from the start, and no firing by it. It then has nothing to pass on. */
+static bool job_is_yet_to_fire(const struct history *history, int index, int64_t at_ms)
+{
+    const struct job *job = &history->jobs[index];
+    return job_count_firings(job, at_ms + EDGE_MS) == 0 &&
+           job_find_spec(job, history->journal->begin_ms + 2 * GRACE_MS, at_ms) != NULL;
+}
+
 /* A pause excuses only the firings that came due during it. A skip passes on to all that depend on the skipped firing. */
 static bool ancestors_excuse_loss(const struct history *history, const struct firing *child, struct span due)
 {
     for (int i = 0; i < child->spec->parent_count; i++) {
         int parent = child->spec->parents[i];
         const struct firing *firing = parent_find_firing(history, parent, child);
-        if (firing == NULL || job_has_hold(history, parent, HOLD_PAUSE, due)) {
+        if (job_has_hold(history, parent, HOLD_PAUSE, due) ||
+            (firing == NULL && !job_is_yet_to_fire(history, parent, due.to_ms))) {
             return true;
+        }
+        if (firing == NULL) {
+            continue;
         }
         struct span window = {firing->due_ms - EDGE_MS, firing->closes_ms};
         if (job_has_hold(history, parent, HOLD_SKIP, window) || ancestors_excuse_loss(history, firing, due)) {
@@ -92,6 +104,17 @@ static bool ancestors_excuse_loss(const struct history *history, const struct fi
 bool parents_excuse_loss(const struct history *history, const struct firing *child)
 {
     return ancestors_excuse_loss(history, child, (struct span){child->due_ms, child->due_ms});
+}
+
+bool parents_had_closed(const struct history *history, const struct firing *child)
+{
+    for (int i = 0; i < child->spec->parent_count; i++) {
+        const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
+        if (firing == NULL || firing->closes_ms > child->due_ms) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool parents_have_newcomer(const struct history *history, const struct firing *child, int64_t at_ms)

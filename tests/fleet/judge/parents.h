@@ -14,6 +14,9 @@ struct spans parents_find_success(const struct history *history, const struct fi
 /* Whether a pause or a skip of any ancestor possibly passes on to the child. */
 bool parents_excuse_loss(const struct history *history, const struct firing *child);
 
+/* Whether the windows of all parents' firings had closed when the child came due. */
+bool parents_had_closed(const struct history *history, const struct firing *child);
+
 /* Whether a host has joined a rolling parent between the end of that round and this instant. */
 bool parents_have_newcomer(const struct history *history, const struct firing *child, int64_t at_ms);
 

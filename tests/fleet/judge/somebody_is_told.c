@@ -101,40 +101,53 @@ static bool change_agrees(const struct change *change, const char *state)
     return state_is_problem(state) ? change_is_problem(change) : !change_is_problem(change);
 }
 
-static bool job_has_succeeded(const struct job *job, int64_t from_ms, int64_t to_ms)
+/* The first run that succeeds from this instant on, or NULL. */
+static const struct run *job_find_success(const struct job *job, int64_t from_ms)
 {
     for (size_t i = 0; i < job->grant_count; i++) {
-        int64_t recorded_ms = job->grants[i]->run->recorded_success_ms;
-        if (recorded_ms >= from_ms && recorded_ms <= to_ms) {
-            return true;
+        const struct run *run = job->grants[i]->run;
+        if (run->recorded_success_ms >= from_ms && run->recorded_success_ms != NEVER) {
+            return run;
         }
     }
-    return false;
+    return NULL;
 }
 
-static void job_judge_word(const struct verdict *verdict, int job, const struct word *word, struct spans working)
+/* Whether the job has settled since status began to differ from the message. The first success is a change of its own. */
+static bool job_has_settled(const struct job *job, int64_t since_ms, int64_t at_ms, struct spans working)
+{
+    if (since_ms > at_ms - SETTLED_MS || !spans_cover(working, at_ms - SETTLED_MS, at_ms)) {
+        return false;
+    }
+    const struct run *success = job_find_success(job, since_ms - GRACE_MS);
+    return success == NULL || success->granted_ms > at_ms || success->recorded_success_ms <= at_ms - SETTLED_MS;
+}
+
+static void job_judge_word(const struct verdict *verdict, int index, const struct word *word, struct spans working)
 {
     const struct history *history = verdict->history;
+    const struct job *job = &history->jobs[index];
     int64_t since_ms = NEVER;
     size_t end = probes_search(history, word->span.to_ms);
     for (size_t i = probes_search(history, word->span.from_ms); i < end; i++) {
         const struct probe *probe = &history->probes[i];
-        const char *state = probe->jobs[job] != NULL ? probe->jobs[job]->state : "deleted";
+        const char *state = probe->jobs[index] != NULL ? probe->jobs[index]->state : "deleted";
         since_ms = change_agrees(word->change, state) ? NEVER : time_min(since_ms, probe->at_ms);
-        if (since_ms > probe->at_ms - SETTLED_MS || !spans_cover(working, probe->at_ms - SETTLED_MS, probe->at_ms)) {
+        if (!job_has_settled(job, since_ms, probe->at_ms, working)) {
             continue;
         }
         struct breach breach = {.rule = "6.last-message-wrong",
-                                .job = job,
+                                .job = index,
                                 .machine = NONE,
                                 .from_ms = word->span.from_ms,
                                 .at_ms = probe->at_ms};
+        const struct run *success = job_find_success(job, since_ms - GRACE_MS);
         breach_tag_word(&breach, word->change);
         breach_tag_value(&breach, "shown", state);
-        breach_tag(&breach, job_has_succeeded(&history->jobs[job], word->span.from_ms, since_ms) ? "success-since"
-                                                                                                 : "no-success-since");
+        breach_tag(&breach, success != NULL && success->recorded_success_ms <= probe->at_ms ? "success-since"
+                                                                                            : "no-success-since");
         verdict_report(verdict, &breach, "%s has been %s for 15 minutes, but the last message says %s%s.",
-                       verdict_name_job(verdict, job), state, word->change->state,
+                       verdict_name_job(verdict, index), state, word->change->state,
                        word->change->is_meanwhile ? " meanwhile" : "");
         return;
     }

@@ -314,6 +314,15 @@ static void agents_start_late(struct builder *builder, bool is_broken)
     }
 }
 
+static void group_pause_fills_window(struct builder *builder, bool is_broken)
+{
+    builder->other->is_listed = true;
+    make_rolling(builder->other);
+    builder->other->group = builder->job->group = 1;
+    builder->other->pause_ms = (is_broken ? 1 : 10) * MINUTE_MS;
+    add_run(builder, OTHER, A, 60, 110, COMMAND_SUCCEEDED);
+}
+
 static void host_joins_parent(struct builder *builder, bool is_broken)
 {
     make_child(builder);
@@ -552,6 +561,7 @@ static const struct test_case cases[] = {
     CASE(both_are_triggered, "3.parent-not-succeeded", "parent-triggered"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
+    CASE(group_pause_fills_window, "4.firing-not-started", "single"),
     CASE(host_joins_parent, "4.firing-not-started", "child"),
     CASE(second_round, "4.oldest-not-first", "rolling"),
     CASE(success_in_outage, "4.success-not-recorded", "outage"),

@@ -98,16 +98,32 @@ void breach_tag_finding(struct breach *breach, const struct finding *finding)
     }
 }
 
-void breach_tag_one_offs(struct breach *breach, const struct history *history)
+static void breach_tag_one_offs(struct breach *breach, const struct history *history)
 {
     const struct journal *journal = history->journal;
+    const struct job *job = &history->jobs[breach->job];
+    int64_t since_ms = 0;
+    for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < breach->from_ms; i++) {
+        since_ms = job->grants[i]->run->is_one_off ? since_ms : job->grants[i]->run->granted_ms;
+    }
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct action *action = journal->entries[i].kind == ENTRY_ACTION ? journal->entries[i].action : NULL;
-        if (action != NULL && action->verb == VERB_RUN && action->job == breach->job &&
+        if (action != NULL && action->verb == VERB_RUN && action->job == breach->job && action->began_ms >= since_ms &&
             action->began_ms <= breach->at_ms) {
             breach_tag_if(breach, strstr(action->line, "--after") != NULL, "one-off-after");
             breach_tag_if(breach, strstr(action->line, "--group") != NULL, "one-off-group");
         }
+    }
+}
+
+void breach_tag_declarers(struct breach *breach, const struct history *history)
+{
+    breach_tag_one_offs(breach, history);
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        struct spans differing =
+            spans_subtract(history->arena, history->hosts[host].cloned, history->jobs[breach->job].settled);
+        breach_tag_if(breach, spans_touch(spans_delay(history->arena, differing, GRACE_MS), 0, breach->at_ms),
+                      "clone-differed");
     }
 }
 

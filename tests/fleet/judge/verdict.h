@@ -38,8 +38,8 @@ void breach_tag_end(struct breach *breach, const struct run *run);
 /* The state and the cause that status shows. `finding` may be NULL. */
 void breach_tag_finding(struct breach *breach, const struct finding *finding);
 
-/* The options of the one-offs that the breach's job has had. */
-void breach_tag_one_offs(struct breach *breach, const struct history *history);
+/* Who else has told the service about the breach's job: a one-off since an agent last ran it, or a clone with another file. */
+void breach_tag_declarers(struct breach *breach, const struct history *history);
 
 /* What befell the machine and the service from the breach's `from_ms` to its `at_ms`. */
 void breach_tag_faults(struct breach *breach, const struct history *history, int machine);
