@@ -74,7 +74,8 @@ static int relative_draw(int job)
 
 static struct incident *incident_draw(struct host *host, int job)
 {
-    struct incident incident = {.kind = kind_draw(), .host = host, .job = job, .is_everywhere = chance(50)};
+    struct incident incident = {.kind = kind_draw(), .host = host, .job = job};
+    incident.is_everywhere = chance(50);
     if (incident.kind->end != NULL) {
         incident.duration_ms = draw_span(incident.kind->most_ms / 2000 + SECOND_MS, incident.kind->most_ms);
     }
@@ -101,7 +102,8 @@ static void incident_follow(const struct incident *incident)
     if (chance(55)) {
         struct host *host = chance(70) ? incident->host : host_draw();
         int job = chance(70) ? incident->job : relative_draw(incident->job);
-        after(draw_span(2 * SECOND_MS, HOUR_MS), incident_begin, incident_draw(host, job));
+        int64_t delay_ms = draw_span(2 * SECOND_MS, HOUR_MS);
+        after(delay_ms, incident_begin, incident_draw(host, job));
     }
 }
 
@@ -155,6 +157,9 @@ static void events_calm(void *arg)
 {
     (void)arg;
     events_end(true);
+    for (int i = 0; i < fleet.journal.machine_count; i++) {
+        fleet.hosts[i].machine.loss_per_mille = 0;
+    }
     record((struct journal_entry){.kind = ENTRY_CALM});
 }
 

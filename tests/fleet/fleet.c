@@ -128,6 +128,10 @@ void fleet_run(const struct fleet_options *options)
     after(20 * SECOND_MS, hosts_begin, NULL);
     while (os_now_ms() < fleet.calm_ms + CALM_MS) {
         CHECK(sim_step(&fleet.world));
+        if (fleet.world.failed) {
+            (void)fprintf(stderr, "%s\n", fleet.world.failure);
+            abort();
+        }
     }
     fleet.journal.end_ms = os_now_ms();
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <sysexits.h>
 
 #include "fleet.h"
 
@@ -37,9 +38,12 @@ static void agent_tend(void *arg);
 static void agent_exited(void *context, int status, const char *output)
 {
     struct host *host = context;
-    bool is_expected = host->is_stopping || !host->machine.is_on || host->loaded->has_typo;
+    bool has_rejected_typo = host->loaded->has_typo && WIFEXITED(status) && WEXITSTATUS(status) == EX_CONFIG &&
+                             os_now_ms() < host->started_ms + SECOND_MS;
     (void)output;
-    CHECK(is_expected);
+    if (!host->is_stopping && host->machine.is_on && !has_rejected_typo) {
+        sim_fail(&fleet.world, "the agent of %s has ended unasked, with wait status %#x", host->machine.name, status);
+    }
     host_record(host, WIFSIGNALED(status) ? ENTRY_AGENT_KILLED : ENTRY_AGENT_EXITED, false);
     host->loaded = host->is_stopping || !host->machine.is_on ? NULL : host->loaded;
     host->agent = 0;

@@ -110,7 +110,7 @@ static bool host_retire(struct incident *incident)
     return true;
 }
 
-/* The clone gets no faults and no edits. */
+/* No event is aimed at the clone, and it gets no edits. */
 static bool clone_begin(struct incident *incident)
 {
     int index = host_add(incident->host);

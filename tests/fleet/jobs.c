@@ -1,4 +1,4 @@
-/* Draws jobs, with their keys in any valid combination, and writes them as YAML. */
+/* Draws jobs, with their keys in combination, and writes them as YAML. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/param.h>
@@ -31,10 +31,11 @@ static void timetable_draw(struct job_spec *spec)
     spec->offset_ms = spec->period_ms != 0 ? at_ms % spec->period_ms : chance(60) ? at_ms : NEVER;
 }
 
+/* The estimate must fit into the default window of `@at`, which is an hour. */
 static void times_draw(struct job_plan *plan)
 {
     struct job_spec *spec = &plan->spec;
-    int64_t room_ms = spec->period_ms != 0 ? MIN(spec->period_ms, 8 * HOUR_MS) : 4 * HOUR_MS;
+    int64_t room_ms = spec->period_ms != 0 ? MIN(spec->period_ms, 8 * HOUR_MS) : 2 * HOUR_MS;
     plan->usual_ms = draw_span(5 * SECOND_MS, MIN(room_ms / 5, 40 * MINUTE_MS));
     spec->estimate_ms = chance(60) ? whole_seconds(plan->usual_ms * draw(10, 15) / 10) : 0;
     spec->window_ms =

@@ -1,7 +1,7 @@
 /* journal: what happened in one simulated fleet. It is the judge's only input.
  *
  * The simulator records facts: files, faults, locks, commands that really ran, what the operator typed and read, and what the
- * receivers got. It draws no conclusions, and nothing here comes from the ledger but `run.recorded_success_ms`.
+ * receivers got. It draws no conclusions. Of the service it records only the grants and how they ended, and nothing of the ledger.
  *
  * Times are Unix milliseconds of the simulator's true clock. The hosts' wall clocks are within JOURNAL_SKEW_MS of it. */
 #ifndef BATON_FLEET_JOURNAL_H
@@ -94,7 +94,7 @@ enum lock_end {
 /* One grant of a job's lock, and the command that ran under it, if any. */
 struct run {
     int job;
-    int machine;     /* of two clones, the one that ran the command, or else the first */
+    int machine;     /* of two clones, the one that ran the command, or else the first. NONE for a one-off */
     bool is_one_off; /* of the operator's `baton run`, not of an agent */
     struct firing_id firing;
     uint64_t token;
@@ -126,7 +126,8 @@ enum verb {
     VERB_READ, /* any command that changes nothing */
 };
 
-/* A `baton` command. It took effect between `began_ms` and its entry's time if it exited with 0, and otherwise not: the operator
+/* A `baton` command. It took effect between `began_ms` and its entry's time if it exited with 0, and otherwise not, unless it is
+ * VERB_RUN: the operator
  * types commands only while the service is up, and no fault begins during one. */
 struct action {
     enum verb verb;
@@ -203,12 +204,13 @@ enum entry_kind {
     ENTRY_SERVICE,        /* is_on: a leader serves requests. It is off at first, and during an election */
     ENTRY_NODE,           /* node, is_on: one batond runs */
     ENTRY_ACTION,         /* action, at its end */
-    ENTRY_STATUS,   /* status: a probe, about once a minute, at its end. It takes milliseconds if the service is up */
+    ENTRY_STATUS,   /* status: a probe, about once a minute, at its end. It takes seconds only if a node is silent */
     ENTRY_NOTIFIER, /* node, is_on: one notifier runs, with --after 1 and the default --settle */
     ENTRY_RECEIVER, /* is_on: the webhook accepts messages. It does at first */
     ENTRY_MESSAGE,  /* message: the webhook accepted it */
     ENTRY_PING,     /* the dead man's switch was requested */
-    /* No fault begins from now on, and all that began have been repaired, but retired machines stay off. The operator ends the
+    /* No fault begins from now on, and all that began have been repaired, but retired machines stay off. An agent may still be
+     * stopping, and the operator may still type what an outage has delayed. The operator ends the
      * pauses and drains of the others, and then only follows "Next:", at least every 30 minutes. */
     ENTRY_CALM,
     ENTRY_NOTE, /* text: for the reader of an account. The judge ignores it */

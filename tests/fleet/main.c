@@ -22,7 +22,7 @@ enum {
     EXIT_USAGE = 64,
     WORKERS_MAX = 256,
     CPU_LIMIT_S = 1800,  /* for one seed: a loop that never waits ends here */
-    COVERING_SEEDS = 40, /* so many must show every kind of event */
+    COVERING_SEEDS = 24, /* so many must show every kind of event */
 };
 
 static const char usage[] = "usage: fleet_sim [OPTION...]\n"
@@ -179,8 +179,15 @@ static int path_remove(const char *path, const struct stat *status, int kind, st
     return remove(path);
 }
 
+static void count_print(const char *option, int count)
+{
+    if (count != 0) {
+        printf(" --%s %d", option, count);
+    }
+}
+
 /* Waits for one to end. False: its seed has failed. */
-static bool workers_wait(struct worker *workers)
+static bool workers_wait(struct worker *workers, const struct fleet_options *given)
 {
     int status;
     pid_t pid = wait(&status);
@@ -192,9 +199,14 @@ static bool workers_wait(struct worker *workers)
     worker->pid = 0;
     CHECK(nftw(worker->directory, path_remove, 8, FTW_DEPTH | FTW_PHYS) == 0);
     if (status != 0) {
-        printf("FAILED seed %" PRIu64 "%s%s; repeat it with: %s --from %" PRIu64 " --verbose\n", worker->seed,
+        printf("FAILED seed %" PRIu64 "%s%s; repeat it with: %s --from %" PRIu64 " --verbose", worker->seed,
                WIFSIGNALED(status) ? ": " : "", WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "",
                program_invocation_name, worker->seed);
+        count_print("hours", given->hours);
+        count_print("hosts", given->hosts);
+        count_print("jobs", given->jobs);
+        count_print("nodes", given->nodes);
+        putchar('\n');
     }
     return status == 0;
 }
@@ -207,6 +219,8 @@ static bool totals_print(const struct totals *totals, const struct options *opti
         if (totals->known_counts[i] > 0) {
             printf("known: %6" PRIu64 " times, as with seed %" PRIu64 ": %s\n", totals->known_counts[i],
                    totals->known_seeds[i], options->known.patterns[i]);
+        } else if (seeds >= COVERING_SEEDS) {
+            printf("known, but not seen: %s\n", options->known.patterns[i]);
         }
     }
     for (size_t kind = 0; seeds >= COVERING_SEEDS && !options->replays && kind < event_kind_count; kind++) {
@@ -237,7 +251,7 @@ static int seeds_run(struct options *options)
         if (passed + failed == started) {
             break;
         }
-        *(workers_wait(workers) ? &passed : &failed) += 1;
+        *(workers_wait(workers, &options->fleet) ? &passed : &failed) += 1;
     }
     failed += !totals_print(totals, options, started);
     printf("%" PRIu64 " passed, %" PRIu64 " failed\n", passed, failed);

@@ -178,6 +178,14 @@ static bool is_problem(const struct finding *finding)
            strcmp(finding->state, "paused") != 0;
 }
 
+static void advice_await(void *arg)
+{
+    events_hold(operator.queue != NULL);
+    if (operator.queue != NULL) {
+        after(5 * SECOND_MS, advice_await, arg);
+    }
+}
+
 /* Jobs of one group may advise the same command. */
 static void advice_follow(void *arg)
 {
@@ -194,10 +202,10 @@ static void advice_follow(void *arg)
             action->advised_for = finding->name;
         }
     }
-    events_hold(false);
+    advice_await(NULL);
 }
 
-/* The repair takes a few minutes to show in the status. No fault begins meanwhile. */
+/* The repair takes a few minutes to show in the status. No fault begins until the advice has been followed. */
 static void operator_visit(void *arg)
 {
     (void)arg;

@@ -69,6 +69,7 @@ static void codes_read(void *context, int status, const char *output)
             }
         }
     }
+    probe.output[0] = document != NULL ? probe.output[0] : 0; /* the next probe tries again */
     json_decref(document);
     probe_record();
 }

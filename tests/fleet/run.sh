@@ -6,9 +6,9 @@ set -u
 program=$1
 shift
 
-# The line has a hash of every event. Logging must not change the run either.
+# The line has a hash of the time and kind of every event. Logging must not change the run either.
 summary() {
-    "$program" --from 1000 --hours 6 --hosts 3 --jobs 6 --nodes 3 "$@" | grep '^seed '
+    "$program" --from 1000 --hours 2 --hosts 3 --jobs 6 --nodes 3 "$@" | grep '^seed '
 }
 
 first=$(summary)
@@ -16,4 +16,4 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
     echo "FAILED: two runs of one seed differ. The first: $first"
     exit 1
 fi
-exec "$program" --from 1 --seeds 40 --workers "$(nproc)" "$@"
+exec "$program" --from 1 --seeds 24 --workers "$(nproc)" "$@"

@@ -137,6 +137,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
     int64_t duration_ms = host != NULL ? fleet.jobs[job].usual_ms * draw(70, 110) / 100 : SECOND_MS;
     run->started_ms = os_now_ms();
     *command = (struct os_command){.duration_ms = (uint64_t)duration_ms, .id = run->token};
+    command->stop_ms = (uint64_t)draw_span(10, MINUTE_MS);
     if (host != NULL) {
         events_notice_run(run->machine, job, duration_ms);
     }

@@ -33,6 +33,11 @@
 #include "job/tree.h"
 #include "output/relay.h"
 
+/* What _FORTIFY_SOURCE may call instead. */
+ssize_t __read_chk(int fd, void *bytes, size_t len, size_t room);
+ssize_t __recv_chk(int fd, void *bytes, size_t len, size_t room, int flags);
+int __poll_chk(struct pollfd *fds, nfds_t count, int timeout_ms, size_t room);
+
 #define REPLACED(name) __typeof__(name) os_##name
 
 /* thread.c */
@@ -80,6 +85,9 @@ REPLACED(fcntl);
 REPLACED(poll);
 
 /* channel.c */
+REPLACED(__poll_chk);
+REPLACED(__read_chk);
+REPLACED(__recv_chk);
 REPLACED(eventfd);
 REPLACED(eventfd_read);
 REPLACED(eventfd_write);

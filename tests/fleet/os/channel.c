@@ -314,3 +314,21 @@ ssize_t os_write(int fd, const void *bytes, size_t len)
     }
     return fd >= SIMULATED_FDS ? write(fd, bytes, len) : os_send(fd, bytes, len, 0);
 }
+
+ssize_t os___read_chk(int fd, void *bytes, size_t len, size_t room)
+{
+    CHECK(len <= room);
+    return os_read(fd, bytes, len);
+}
+
+ssize_t os___recv_chk(int fd, void *bytes, size_t len, size_t room, int flags)
+{
+    CHECK(len <= room);
+    return os_recv(fd, bytes, len, flags);
+}
+
+int os___poll_chk(struct pollfd *fds, nfds_t count, int timeout_ms, size_t room)
+{
+    CHECK(count * sizeof *fds <= room);
+    return os_poll(fds, count, timeout_ms);
+}

@@ -119,12 +119,12 @@ void exchange_client_address(const struct exchange *exchange, uint8_t address[HT
 
 bool exchange_is_gone(const struct exchange *exchange)
 {
-    return exchange->is_gone;
+    return exchange->is_gone || connection_was_reset(exchange->connection);
 }
 
 uint64_t exchange_age_ms(const struct exchange *exchange)
 {
-    return exchange->is_gone ? UINT64_MAX : (os_now_ns() - exchange->arrived_ns) / SIM_MS;
+    return exchange_is_gone(exchange) ? UINT64_MAX : (os_now_ns() - exchange->arrived_ns) / SIM_MS;
 }
 
 uint64_t exchange_deferred_ms(const struct exchange *exchange)

@@ -1,5 +1,5 @@
 /* job/job.h without processes: a thread plays the guards, and the scenario says how long the command takes and how it ends.
- * A command dies at once of its stop signal, and with the process that started it. */
+ * A command dies at once with the process that started it. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +16,7 @@ struct job {
     uint64_t began_ns;
     uint64_t exit_ns;
     uint64_t deadline_ns;
+    uint64_t kill_after_ns;
     uint64_t grace_ns; /* the stop signal comes so long before the deadline */
     uint64_t limit_ns; /* of max_runtime */
     int signal;        /* that it was asked to die of; 0: none */
@@ -47,15 +48,26 @@ static void job_end(struct job *job, enum job_end end)
     os.options.hooks.command_end(&job->command, end == JOB_EXITED ? OS_COMMAND_EXITED : OS_COMMAND_STOPPED);
 }
 
+/* The command may take until its SIGKILL to die. After a freeze, that has passed. */
+static void job_stop_as(struct job *job, enum job_end end)
+{
+    uint64_t killed_ns = MIN(now_ns(), job_stop_ns(job)) + job->kill_after_ns;
+    uint64_t dead_ns = MIN(now_ns() + job->command.stop_ms * SIM_MS, killed_ns);
+    if (dead_ns > now_ns()) {
+        thread_wait(NULL, NULL, dead_ns - now_ns());
+    }
+    job_end(job, end);
+}
+
 /* After a freeze, several may be due. The guards run first. */
 static void job_check(struct job *job)
 {
     if (job->signal != 0) {
-        job_end(job, job->is_stopped ? JOB_STOPPED : JOB_SIGNALLED);
+        job_stop_as(job, job->is_stopped ? JOB_STOPPED : JOB_SIGNALLED);
     } else if (now_ns() >= job_stop_ns(job)) {
-        job_end(job, JOB_DEADLINE);
+        job_stop_as(job, JOB_DEADLINE);
     } else if (now_ns() >= job->limit_ns) {
-        job_end(job, JOB_MAX_RUNTIME);
+        job_stop_as(job, JOB_MAX_RUNTIME);
     } else if (now_ns() >= job->exit_ns && os.options.hooks.command_may_exit(&job->command)) {
         job_end(job, JOB_EXITED);
     } else if (now_ns() >= job->exit_ns) {
@@ -86,6 +98,7 @@ struct job *os_job_start(const struct job_options *options, struct job_result *r
     struct job *job = os_allocate(sizeof *job);
     job->began_ns = now_ns();
     job->deadline_ns = options->deadline_ns;
+    job->kill_after_ns = options->kill_after_ms * SIM_MS;
     job->grace_ns = (options->kill_after_ms + (options->reap_ms != 0 ? options->reap_ms : JOB_REAP_MS)) * SIM_MS;
     job->limit_ns = options->max_runtime_ms != 0 ? job->began_ns + options->max_runtime_ms * SIM_MS : FOREVER;
     if (job->began_ns >= job_stop_ns(job)) {

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "os/kernel.h"
 
@@ -110,21 +111,32 @@ static void node_accept(struct connection *connection, struct packet *packet)
     free(packet);
 }
 
+static bool route_is_blocked(const struct connection *connection)
+{
+    const struct machine *machine = connection->machine;
+    return machine->is_cut_off || !machine->is_on || machine->boots != connection->boots;
+}
+
+bool connection_was_reset(const struct connection *connection)
+{
+    const struct packet *packet = connection->to[SIDE_NODE].first;
+    return packet != NULL && packet->kind == PACKET_RESET && !route_is_blocked(connection);
+}
+
 /* How long the first packet has to wait. 0: it arrives. */
 static uint64_t direction_delay_ns(const struct direction *direction)
 {
     struct connection *connection = direction->connection;
-    const struct machine *machine = connection->machine;
     const struct sim_node *node = connection->listener->node;
-    bool is_blocked = machine->is_cut_off || !machine->is_on || machine->boots != connection->boots;
-    if (is_blocked && !connection->is_broken) {
+    if (route_is_blocked(connection) && !connection->is_broken) {
         connection->blocked_ns = connection->blocked_ns != 0 ? connection->blocked_ns : os_now_ns();
         direction->first->arrived_ns = os_now_ns() + RETRANSMIT_NS;
         return RETRANSMIT_NS;
     }
     connection->blocked_ns = 0;
     bool needs_process = direction == &connection->to[SIDE_NODE] && direction->first->kind != PACKET_CONNECT;
-    return needs_process && node->running && node->busy_until > os_now_ns() ? node->busy_until - os_now_ns() : 0;
+    bool is_paused = needs_process && node->running && node->busy_until > os_now_ns();
+    return is_paused ? MIN(node->busy_until - os_now_ns(), RETRANSMIT_NS) : 0; /* a pause may end early */
 }
 
 /* `event` stays set meanwhile, so that no receiver frees the connection. */

@@ -59,6 +59,7 @@ struct listener *listener_find(const char *url); /* NULL: no node has that name 
 struct connection *connection_open(struct machine *machine, struct listener *listener, struct endpoint client);
 void connection_send(struct connection *connection, enum side from, enum packet_kind kind, unsigned status,
                      struct slice bytes);
+bool connection_was_reset(const struct connection *connection); /* by the client, which the node has yet to read */
 /* That side gets nothing more, and must not use the connection again. The other one is reset after what is under way. */
 void connection_close(struct connection *connection, enum side side);
 

@@ -32,6 +32,7 @@ struct machine {
 /* What a command that baton starts will do if nothing stops it. */
 struct os_command {
     uint64_t duration_ms;
+    uint64_t stop_ms; /* from a stop signal to its end */
     int exit_code;
     uint64_t id; /* the scenario's */
 };

@@ -29,6 +29,7 @@ struct os_thread {
     void *(*run)(void *context);
     void *context;
     jmp_buf registers;
+    void *fake_stack; /* AddressSanitizer's */
     bool has_started;
     char *stack;
     char locals[LOCALS_BYTES]; /* its _Thread_local variables */
@@ -45,6 +46,7 @@ extern char __start_process_data[], __stop_process_data[];
 
 static struct {
     jmp_buf registers; /* of the world's loop */
+    void *fake_stack;
     const void *stack;
     size_t stack_bytes;
     struct os_thread *running;
@@ -127,10 +129,10 @@ static _Noreturn void thread_jump(struct os_thread *thread)
 static void thread_switch_to(struct os_thread *thread)
 {
     if (_setjmp(scheduler.registers) == 0) {
-        __sanitizer_start_switch_fiber(NULL, thread->stack, STACK_BYTES);
+        __sanitizer_start_switch_fiber(&scheduler.fake_stack, thread->stack, STACK_BYTES);
         thread_jump(thread);
     }
-    __sanitizer_finish_switch_fiber(NULL, NULL, NULL);
+    __sanitizer_finish_switch_fiber(scheduler.fake_stack, NULL, NULL);
 }
 
 static void thread_enter(struct os_thread *thread)
@@ -159,10 +161,11 @@ static void thread_yield(void)
 {
     int error = errno;
     if (_setjmp(scheduler.running->registers) == 0) {
-        __sanitizer_start_switch_fiber(NULL, scheduler.stack, scheduler.stack_bytes);
+        __sanitizer_start_switch_fiber(scheduler.running->has_ended ? NULL : &scheduler.running->fake_stack,
+                                       scheduler.stack, scheduler.stack_bytes);
         _longjmp(scheduler.registers, 1);
     }
-    __sanitizer_finish_switch_fiber(NULL, NULL, NULL);
+    __sanitizer_finish_switch_fiber(scheduler.running->fake_stack, NULL, NULL);
     errno = error;
 }
 
