@@ -4,7 +4,7 @@
 #   tests/full.sh [--restart] [MINUTES] [STEP...]
 #   tests/full.sh --list
 #
-# MINUTES (default 60) is the time for the simulator, and for fuzzing with all targets together. Below 60 it also reduces the numbers
+# MINUTES (default 60) is the time for each of the two simulators, and for fuzzing with all targets together. Below 60 it also reduces the numbers
 # of rounds that --list shows, except those of fleet, rounds, disk-faults and sim-coverage. `tests/full.sh 1` is a short run that has every
 # step, but it leaves out checks that need a large sample, such as the failover time. Named steps run one at a time.
 #
@@ -26,6 +26,7 @@ steps() {
     step rounds e2e build '1,000 rounds of rolling jobs on five hosts under faults' tests/e2e/run.sh "$batond" test_1000_rounds
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step compat-all compat build "the last release's client, API and conformance tests" tests/compat/run.sh --all
+    step compat-0.4.0 compat build 'the same tests of 0.4.0, with its header, drivers and examples' tests/compat/run.sh --release 0.4.0
     step cluster-fresh e2e build 'the cluster scenarios, from a fresh seed' tests/cluster/run.sh
     step disk-faults e2e build 'each call to the disk fails once' env BATON_FAULTS=all tests/e2e/run.sh "$batond" test_faults
     step bit-flips e2e build '200 flipped bits' repeat BATON_FLIPS=200 tests/e2e/run.sh "$batond" test_flips
@@ -52,7 +53,7 @@ steps() {
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
     step coverage e2e - 'line and branch coverage' tests/coverage.sh
     step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
-    step planted unit - 'each planted bug is found 20 times' repeat BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
+    step planted unit - 'each planted bug is found: 20 times, or by the fixed seeds of the fleet simulator' repeat BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
     step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
     step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
     step model-fresh unit build 'the reference model, from fresh seeds' \
@@ -64,6 +65,7 @@ steps() {
     step full-state e2e build 'three nodes with the largest state' tests/e2e/run.sh "$batond" test_capacity
     step failover e2e build '500 killed leaders' repeat BATON_FAILOVER_ROUNDS=500 tests/e2e/run.sh test_failover
     step sim-fresh unit build 'the simulator, from fresh seeds' fresh_simulation
+    step fleet-sim-fresh unit build 'the fleet simulator, from fresh seeds' fresh_fleets
     step fuzz-fresh fuzz - 'each fuzz target, from a fresh seed' fresh_fuzzing
     step million e2e build 'a million held locks, and ten minutes of full load' \
         repeat BATON_LOAD_SECONDS=600 tests/e2e/run.sh test_million
@@ -74,7 +76,7 @@ steps() {
 WAITING='rounds' # not fleet: it needs a whole CPU, and misses firings beside another suite
 COMPUTING='tsan-build asan-build sim-coverage tidy-all valgrind asan-sim-fresh'
 SINGLE_CPU='planted model-fresh model-rolling' # they also only compute, but would leave the other CPUs idle
-ALONE='full-state failover sim-fresh fuzz-fresh million benchmark' # they need the memory, run for a fixed time, or measure time
+ALONE='full-state failover sim-fresh fleet-sim-fresh fuzz-fresh million benchmark' # they need the memory, run for a fixed time, or measure time
 
 # scaled COUNT: all of it from 60 minutes on, and never 0.
 scaled() {
@@ -104,6 +106,11 @@ fresh_simulation() {
         build/release/tests/sim/sim --rolling --seeds "$(scaled 500)" --fresh --steps 50000 --jobs "$jobs" || return
         [ "$(date +%s)" -lt "$deadline" ] || return 0
     done
+}
+
+# A seed takes about ten seconds of one CPU.
+fresh_fleets() {
+    build/release/tests/fleet/fleet_sim --fresh --seeds "$((6 * minutes * jobs))" --workers "$jobs"
 }
 
 fresh_fuzzing() {

@@ -37,6 +37,7 @@ steps() {
     step cluster e2e build 'real clusters under faults, with checked histories (root)' tests/cluster/run.sh "$batond"
     step web web build 'the dashboard in Chromium' tests/web/run.sh "$batond"
 
+    step fleet-sim unit build 'a simulated fleet keeps the six promises, from fixed seeds' tests/fleet/run.sh build/release/tests/fleet/fleet_sim
     step format analysis - 'clang-format' tests/checks/format.sh
     step shell analysis - 'shellcheck' tests/checks/shell.sh
     step spelling analysis - 'codespell' tests/checks/spelling.sh
@@ -57,6 +58,7 @@ steps() {
     step asan-unit unit asan-build 'fast unit tests of what the simulator does not cover, sanitized' \
         run_ctest asan -LE '^(sim|slow|contract|core|replica)$'
     step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
+    step asan-fleet-sim unit asan-build 'the fleet simulator, sanitized' build/asan/tests/fleet/fleet_sim --from 1001 --hours 8 --nodes 1
     step asan-e2e e2e asan-build 'a third of the end-to-end tests, chosen by the commit, sanitized' sanitized_third
     step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 5
     step compat languages build "a part of the last release's tests, against today's programs and packages" tests/compat/run.sh
@@ -86,7 +88,7 @@ DEFAULT_BACKGROUND='unit model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
 EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi openapi-types licenses alerts chart monitoring
     workflow release-scripts compat packages containers kubernetes docs asan-unit asan-e2e'
-EXTRA_BACKGROUND='asan-build fuzz asan-sim tidy cppcheck install client-only 32-bit'
+EXTRA_BACKGROUND='fleet-sim asan-build fuzz asan-sim asan-fleet-sim tidy cppcheck install client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
 list() {
