@@ -218,7 +218,8 @@ paths:
         **A holder has at most one slot** of a schedule: its second request is rejected with `lock_held`.
 
         **Waiting**: with `wait_ms`, a request is queued instead of failing with `lock_held`, `group_full` or `cooling_down`.
-        Waiters are served FIFO. Any other result is returned immediately, even if it arises during the wait. Closing the
+        Waiters are served FIFO, except that a planned firing goes before later firings of the same job.
+        Any other result is returned immediately, even if it arises during the wait. Closing the
         connection cancels the wait. If the leader is lost during the wait, the response is 503 if the request was never
         proposed, otherwise 504. After a wait, renew immediately and measure the TTL from before that renewal. If the node has
         no connection left for waiters, or the API token has reached its `max_waiters` quota on that node, the request is tried

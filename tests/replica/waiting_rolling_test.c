@@ -225,6 +225,25 @@ static void a_retry_delay_holds_back_one_host(void **state)
     expect_granted(&r->cluster, &r->hosts[0]);
 }
 
+/* Hosts 1 and 4 wait for the next round. Host 5 asks for no planned firing, and keeps its place behind them. */
+static void an_earlier_firing_goes_first(void **state)
+{
+    static const char *const occurrences[] = {
+        NOON, "2027-03-01T13:00:00Z", NOON, NOON, "2027-03-01T13:00:00Z", "by-hand", NOON};
+    static const unsigned order[] = {0, 2, 3, 6, 1, 4, 5};
+    struct round *r = *state;
+    start(r, 0);
+    for (unsigned i = 1; i < 7; i++) {
+        r->acquire.occurrence = slice_of(occurrences[i]);
+        enqueue(r, i, i);
+    }
+    without_ticks(r);
+    for (unsigned i = 1; i < 7; i++) {
+        finish(r, order[i - 1], RUN_SUCCEEDED);
+        expect_granted(&r->cluster, &r->hosts[order[i]]);
+    }
+}
+
 /* ---- what makes room ---- */
 
 static void pauses_that_end_together_free_all_their_slots(void **state)
@@ -422,6 +441,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(so_it_does_in_a_larger_group, setup, teardown),
         cmocka_unit_test_setup_teardown(plain_job_and_its_group_wait_in_order, setup, teardown),
         cmocka_unit_test_setup_teardown(a_newcomer_is_recorded_and_does_not_overtake, setup, teardown),
+        cmocka_unit_test_setup_teardown(an_earlier_firing_goes_first, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),
         cmocka_unit_test_setup_teardown(pauses_that_end_together_free_all_their_slots, setup, teardown),
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),

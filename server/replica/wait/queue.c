@@ -243,6 +243,22 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     }
 }
 
+static bool waiter_precedes(struct chain_link *link, struct chain_link *other)
+{
+    return OWNER_OF(link, struct waiter, place)->planned_s < OWNER_OF(other, struct waiter, place)->planned_s;
+}
+
+static void take_place(struct waiter *waiter)
+{
+    struct chain *waiters = &waiter->queue->waiters;
+    if (waiter->command.facts.is_planned) {
+        waiter->planned_s = waiter->command.facts.instant_s;
+    } else {
+        waiter->planned_s = waiters->last != NULL ? OWNER_OF(waiters->last, struct waiter, place)->planned_s : 0;
+    }
+    chain_insert_sorted(waiters, &waiter->place, waiter_precedes);
+}
+
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
 {
     if (!slice_is_present(waiter->command.occurrence) && waiter->command.facts.is_planned) {
@@ -253,7 +269,7 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
     waiter->next_token = counts.next_token;
-    chain_append(&waiter->queue->waiters, &waiter->place);
+    take_place(waiter);
     for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
         duplicates_join(waiters, waiter, kind);
     }

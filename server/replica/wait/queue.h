@@ -12,9 +12,10 @@
  *   (passed on to this leader) ────────▶ └────────────────────────────────────────▲
  *                                          others wait, and it would be refused
  *
- * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job in the order of arrival, and stay in their
- * places whatever happens to them there; when leadership ends, all leave. A job is one schedule, or a rolling job with
- * its members. Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
+ * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job, and keep their places whatever happens to them
+ * there; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings.
+ * A job is one schedule, or a rolling job with its members.
+ * Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
  * occurrence, or the same key. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
@@ -59,7 +60,7 @@ struct wait_group { /* queues that take its slots; lives as long as there are an
 struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct hashed_link by_id;
     struct chain_link all;
-    struct chain waiters; /* in the order of arrival */
+    struct chain waiters; /* by `planned_s`, then by arrival */
     struct wait_group *group;
     struct chain_link of_group;
     struct chain_link ready;        /* it has no group, and wants a look */
@@ -115,6 +116,7 @@ struct waiter {
     uint64_t until_ns;        /* the end of its wait */
     struct wait_queue *queue; /* NULL: in none */
     struct chain_link place;  /* in it */
+    int64_t planned_s;        /* of its firing. Any other waiter has that of the one before it */
     uint64_t arrival;
     uint64_t arrived_ns;
     uint64_t next_token;       /* the table's, on arrival */
@@ -170,7 +172,7 @@ uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
 
-/* The end of the queue of its job, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
+/* Joins the queue of its job, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
  * NEW. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
 void waiter_leave(struct waiters *waiters, struct waiter *waiter); /* its queue, if it is in one */
