@@ -187,18 +187,9 @@ class Audit:
             if not any(one.holder == grant.holder and one.outcome == "failed" and self.has_failed(firing, one) for one in before):
                 continue
             hosts = [host for host in HOSTS if is_early or self.due(host, firing) + REPORT_S <= grant.began]
-            if any(self.could_take(host, firing, grant) for host in hosts) and not self.could_not_recall(firing, before, grant):
+            if any(self.could_take(host, firing, grant) for host in hosts):
                 return "a host that had failed got another attempt while a healthy one was up"
         return None
-
-    def could_not_recall(self, firing, before, grant):
-        """The holder has restarted since its last attempt, and lost the service just as it would have read its earlier runs."""
-        since = max(one.began for one in before if one.holder == grant.holder)
-        faults = [fault for fault in self.journal.faults if fault.host in (None, grant.holder)]
-        has_restarted = any(fault.kind in (*KILLS, "restart") and since < fault.began < grant.began for fault in faults)
-        run = self.runs(firing).get(grant.token)
-        read_by = run.started if run else grant.began + 1
-        return has_restarted and any(grant.began <= fault.began <= read_by for fault in faults)
 
     def could_take(self, host, firing, grant):
         """At the time of `grant` the host was healthy and up, had the job, reached the service, and had not tried the firing."""

@@ -26,7 +26,7 @@ struct peers run_read_peers(struct run *run)
     if (run_get(run, "/runs", &runs) == BATON_UNAVAILABLE ||
         run_get(run, "/timetable", &timetable) == BATON_UNAVAILABLE) {
         json_decref(runs);
-        return (struct peers){.has_untried = true};
+        return (struct peers){.has_untried = true, .has_tried_here = true}; /* in doubt, the others go first */
     }
     struct peers peers = {.has_tried_here = has_attempt(run->firing.name, runs, "holder", self)};
     const json_t *declarers = json_object_get(timetable, "declarers");
