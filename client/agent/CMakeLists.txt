@@ -6,14 +6,15 @@ add_library(baton_agent STATIC
     agent.c
     child.c
     condition.c
+    declaration.c
     dispatch.c
     firing_log.c
     hook.c
     job_state.c
     launch.c
-    ledger.c
     link.c
     loop.c
+    notice.c
     obstacles.c
     outcome.c
     pending.c

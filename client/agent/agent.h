@@ -6,6 +6,7 @@
 #ifndef BATON_AGENT_AGENT_H
 #define BATON_AGENT_AGENT_H
 
+#include <search.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -66,6 +67,15 @@ static inline struct config *agent_config_of(const struct agent *agent, const st
     return job_state->former != NULL ? job_state->former : agent->config;
 }
 
+/* NULL: none. */
+static inline struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule)
+{
+    struct job_state key;
+    key.schedule = (char *)schedule;
+    struct job_state *const *found = tfind(&key, &agent->job_index, job_state_compare);
+    return found != NULL ? *found : NULL;
+}
+
 /* firing_log.c. `text` is a reason, or a whole sentence of the service's, or "". */
 void firing_log_drop(struct agent *agent, const struct job_state *job_state, const char *occurrence,
                      enum outcome_skip reason, const char *text);
@@ -93,6 +103,7 @@ uint64_t hooks_tend(struct agent *agent, bool kills_all);
 void condition_start(struct agent *agent, struct pending *pending); /* sets pending->check, or declines */
 void condition_poll(struct agent *agent, struct pending *pending);  /* clears it once the check has ended */
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
+void condition_decline_as_busy(struct agent *agent, struct pending *pending);
 
 /* launch.c: starts the `baton run` for the grant in pending->request, and sets the child's pid and channel. The process holds
  * the lock, watches the command and ends it in time, also when the agent is gone. False: errno says why. */
@@ -116,24 +127,22 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
 uint64_t obstacles_work(struct agent *agent); /* returns the time until the next check */
 
 /* request.c */
-struct baton_timetable request_timetable(const struct config_job *job); /* borrows from `job` */
-/* Gives it to the link. False: that failed, and was logged. */
-bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
-/* Of a request that the link has returned with a reply. It borrows from that. */
-struct firing_response request_read(struct pending *pending);
+struct baton_timetable request_timetable(const struct config_job *job);                    /* borrows from `job` */
+struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: `result` says why */
+/* Both give the request to the link, from which dispatch.c takes it back. */
+void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
+void request_return_grant(struct agent *agent, struct pending *pending);
+struct firing_response request_read_refusal(struct pending *pending); /* borrows from the reply */
 void request_log_refusal(struct agent *agent, struct pending *pending);
 bool request_has_same_checks(const struct config_job *a, const struct config_job *b);
-/* After a reload: takes the present job if that makes the same request, and else sets is_outdated. */
+/* After a reload: takes the present job if that makes the same request, and else has the firing begin anew. */
 void request_compare(const struct agent *agent, struct pending *pending);
 
-/* ledger.c */
-struct job_state *agent_find_job_state(const struct agent *agent, const char *schedule); /* NULL: none */
-/* Orders job states by schedule, for `job_index`. */
-int agent_compare_job_states(const void *one, const void *other);
-/* A client for the configuration in force. NULL: `result` says why not. */
-struct baton *agent_open_client(const struct agent *agent, struct baton_result *result);
-void ledger_declare(struct agent *agent); /* the jobs and timetables of the configuration in force */
-void ledger_take_notices(struct agent *agent);
+/* declaration.c: the jobs and timetables of the configuration in force. */
+void agent_declare(struct agent *agent);
+
+/* notice.c */
+void agent_read_notices(struct agent *agent);
 
 /* survivors.c */
 void survivors_find(struct agent *agent); /* at the start */

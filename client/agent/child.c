@@ -15,12 +15,10 @@ enum { UNRIVALLED_RUNS = 64 };
 
 /* ---- start ---- */
 
-/* A grant that is no longer wanted gets a process too, which gives it back. */
 bool child_start(struct agent *agent, struct pending *pending)
 {
     struct child *child = &pending->child;
-    *child = (struct child){.launched_ms = agent->now.boot_ms, .is_drained = pending_is_unwanted(pending)};
-    child->may_start = !child->is_drained;
+    *child = (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = true};
     if (!launch_start(pending, sync_records(agent->sync))) {
         struct outcome failure = {.skip = SKIP_UNAVAILABLE};
         (void)snprintf(failure.text, sizeof failure.text, "baton run can't be started: %s", strerror(errno));
@@ -37,17 +35,16 @@ bool child_start(struct agent *agent, struct pending *pending)
 
 void child_drain(struct pending *pending)
 {
-    if (!pending->child.is_drained && pending->child.channel >= 0) {
+    if (pending->child.channel >= 0) {
         (void)shutdown(pending->child.channel, SHUT_WR);
     }
-    pending->child.is_drained = true;
 }
 
 /* ---- events ---- */
 
 static void handle_start(struct agent *agent, struct pending *pending, const struct outcome *start)
 {
-    pending->child.has_started = true;
+    pending_tell(pending, FIRING_STARTED, &agent->now);
     pending->child.attempt = *start;
     log_event(&agent->log, LOG_DEBUG, "job started", "schedule", pending->job_state->schedule, "occurrence",
               pending->firing.name, "token", LOG_NUMBER(start->token), "attempt", LOG_NUMBER(start->attempt), NULL);
@@ -61,7 +58,6 @@ static void handle_start(struct agent *agent, struct pending *pending, const str
 /* `output` is a file with the end of what the command printed, or -1. */
 static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int output)
 {
-    pending->child.has_ended = true;
     pending->child.attempt = *outcome;
     pending->was_refused = false;
     firing_log_run(agent, pending, outcome);
@@ -73,12 +69,12 @@ static void end_attempt(struct agent *agent, struct pending *pending, const stru
 
 static void handle_exit(struct agent *agent, struct pending *pending, const json_t *event, const struct outcome *skip)
 {
-    pending->child.has_exited = true;
-    pending->child.hands_back = json_is_true(json_object_get(event, "hands_back"));
-    pending->firing.has_yielded = json_is_true(json_object_get(event, "has_yielded"));
+    pending->has_yielded = json_is_true(json_object_get(event, "has_yielded"));
     if (handover_read_decline(event, &pending->child.decline)) {
+        pending->child.farewell = FIRING_DECLINED;
         return;
     }
+    pending->child.farewell = json_is_true(json_object_get(event, "hands_back")) ? FIRING_HANDED_BACK : FIRING_FINISHED;
     /* The agent knows better why a firing was drained or came too late. */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
         firing_record_refusal(agent, pending, skip);
@@ -95,13 +91,14 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
     } else if (strcmp(kind, "refused") == 0) {
         firing_record_refusal(agent, pending, &outcome);
     } else if (strcmp(kind, "settled") == 0) {
-        pending->child.is_settled = true;
+        pending->child.is_confirming = false;
     } else if (strcmp(kind, "started") == 0) {
         handle_start(agent, pending, &outcome);
-    } else if (strcmp(kind, "ended") == 0 && outcome.has_run) {
-        end_attempt(agent, pending, &outcome, output);
     } else if (strcmp(kind, "ended") == 0) {
-        pending->phase = PENDING_STANDBY; /* the grant came too late to start the command */
+        pending_tell(pending, FIRING_ENDED, &agent->now);
+        if (outcome.has_run) { /* else the grant came too late to start the command */
+            end_attempt(agent, pending, &outcome, output);
+        }
     } else if (strcmp(kind, "exited") == 0) {
         handle_exit(agent, pending, event, &outcome);
     }
@@ -168,13 +165,14 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
     const struct outcome *attempt = &pending->child.attempt;
     struct outcome crash;
     outcome_of_crash(wait_status, &crash);
-    pending->firing.has_yielded = false;
-    if (pending->phase == PENDING_RUNNING) {
+    pending->has_yielded = false;
+    if (pending_is_running(pending)) {
+        crash.has_run = true;
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
         end_attempt(agent, pending, &crash, -1);
         sync_find_orphans(agent->sync);
-    } else if (!pending->child.has_ended) {
+    } else if (!attempt->has_run) {
         firing_record_refusal(agent, pending, &crash);
         return crash.skip == SKIP_INVALID ? FIRING_FINISHED : FIRING_ERROR;
     }
@@ -186,12 +184,6 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
 {
     read_channel(agent, pending);
     child_forget(agent, pending);
-    if (!pending->child.has_exited) {
-        return handle_crash(agent, pending, wait_status);
-    }
-    if (pending->child.decline.reason != DECLINE_NONE) {
-        return FIRING_DECLINED;
-    }
-    return pending->child.hands_back || (pending->is_outdated && !pending->child.has_started) ? FIRING_HANDED_BACK
-                                                                                              : FIRING_FINISHED;
+    return pending->child.farewell != FIRING_NOTHING ? pending->child.farewell
+                                                     : handle_crash(agent, pending, wait_status);
 }

@@ -1,24 +1,24 @@
-/* only_if and skip_if before a lock request. The second check, under a grant, is for `baton run`. */
+/* only_if, skip_if and `limit` before a lock request. The second check, under a grant, is for `baton run`. */
+#include <stdio.h>
 #include <sys/epoll.h>
 
 #include "agent/agent.h"
 #include "command/run/check.h"
 
-static void respond(struct agent *agent, struct pending *pending, const struct decline *decline)
-{
-    bool has_passed = decline->reason == DECLINE_NONE;
-    const struct firing_response response = {.event = has_passed ? FIRING_CHECK_PASSED : FIRING_DECLINED,
-                                             .decline = decline};
-    pending->awaits_slot = decline->reason == DECLINE_BUSY;
-    pending->was_busy = pending->awaits_slot;
-    (void)firing_decide(&pending->firing, &response, &agent->now);
-}
-
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
 {
-    pending->phase = PENDING_STANDBY;
-    firing_record_decline(agent, pending, decline);
-    respond(agent, pending, decline);
+    const struct firing_response response = {.event = FIRING_DECLINED, .decline = decline};
+    if (!pending_decide(pending, &response, &agent->now).is_silent) {
+        firing_record_decline(agent, pending, decline);
+    }
+}
+
+void condition_decline_as_busy(struct agent *agent, struct pending *pending)
+{
+    struct decline decline = {.reason = DECLINE_BUSY};
+    (void)snprintf(decline.message, sizeof decline.message, "the limit \"%.60s\" is reached on %.64s",
+                   pending->job_state->job->limit->name, pending->job_state->holder);
+    condition_decline(agent, pending, &decline);
 }
 
 void condition_start(struct agent *agent, struct pending *pending)
@@ -53,19 +53,15 @@ void condition_start(struct agent *agent, struct pending *pending)
 void condition_poll(struct agent *agent, struct pending *pending)
 {
     struct decline decline;
-    bool is_wanted = !pending_is_unwanted(pending);
-    if (!is_wanted) {
-        check_stop(pending->check);
-    }
     if (!check_poll(pending->check, &decline)) {
         return;
     }
     (void)epoll_ctl(agent->checks, EPOLL_CTL_DEL, check_fd(pending->check), NULL);
     check_close(pending->check);
     pending->check = NULL;
-    if (is_wanted && decline.reason != DECLINE_NONE) {
+    if (decline.reason != DECLINE_NONE) {
         condition_decline(agent, pending, &decline);
-    } else if (is_wanted) {
-        respond(agent, pending, &decline);
+    } else {
+        pending_tell(pending, FIRING_CHECK_PASSED, &agent->now);
     }
 }

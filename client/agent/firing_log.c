@@ -76,7 +76,7 @@ void firing_record_refusal(struct agent *agent, struct pending *pending, const s
     }
     pending->was_refused = true;
     pending->refusal = *refusal;
-    if (refusal->is_other_occurrence && job_state_count(job_state, PENDING_RUNNING) > 0) {
+    if (refusal->is_other_occurrence && job_state_count(job_state, pending_is_running) > 0) {
         pending->refusal.is_held_here = true;
     }
 }

@@ -115,7 +115,7 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     pending->next = *link;
     *link = pending;
     struct firing *firing = &pending->firing;
-    if (job_state->job->is_rolling && job_state_count(job_state, PENDING_RUNNING) > 0) {
+    if (job_state->job->is_rolling && job_state_count(job_state, pending_is_running) > 0) {
         job_state->recent_runs |= 1; /* it has had its turn */
     }
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
@@ -160,13 +160,18 @@ struct pending *job_state_find(const struct job_state *job_state, const char *oc
     return pending;
 }
 
-int job_state_count(const struct job_state *job_state, enum pending_phase phase)
+int job_state_count(const struct job_state *job_state, bool (*matches)(const struct pending *pending))
 {
     int count = 0;
     for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        count += pending->phase == phase;
+        count += matches(pending);
     }
     return count;
+}
+
+int job_state_compare(const void *one, const void *other)
+{
+    return strcmp(((const struct job_state *)one)->schedule, ((const struct job_state *)other)->schedule);
 }
 
 void job_state_close(struct job_state *job_state)
@@ -182,10 +187,10 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
     job_state->switched_s = now->wall_ms / SECOND_MS;
     job_state_plan(job_state, now);
     for (struct pending *old = previous != NULL ? previous->pendings : NULL; old != NULL; old = old->next) {
-        if (!old->is_trigger && !old->is_catch_up && !old->has_run && old->child.pid == 0 &&
-            !old->firing.is_cancelled) {
+        if (!old->is_trigger && !old->is_catch_up && !old->is_accounted && old->child.pid == 0 &&
+            old->cancelled_by == NULL) {
             const struct pending pending = pending_planned(job_state, old->planned_at_s, 0);
-            old->has_moved =
+            old->is_accounted =
                 job_state_find(job_state, old->firing.name) == NULL && pending_add(job_state, &pending, now) != NULL;
             pending_cancel(old, "its job has another schedule now");
         }
@@ -273,16 +278,13 @@ bool job_state_advance(struct job_state *job_state, const struct moment *now, st
 
 static bool is_waiting(const struct pending *pending)
 {
-    return pending->phase != PENDING_RUNNING && !pending->firing.is_cancelled;
+    return !pending_is_running(pending) && pending->cancelled_by == NULL;
 }
 
 /* Each pending firing may be a connection, so a job that hangs must not collect them without a bound. */
-static void cancel_surplus(struct job_state *job_state)
+void job_state_cancel_surplus(struct job_state *job_state)
 {
-    int surplus = -JOB_STATE_PENDING_MAX;
-    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        surplus += is_waiting(pending);
-    }
+    int surplus = job_state_count(job_state, is_waiting) - JOB_STATE_PENDING_MAX;
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (job_state->job == NULL) {
             pending_cancel(pending, "its job was removed from the configuration");
@@ -293,73 +295,11 @@ static void cancel_surplus(struct job_state *job_state)
     }
 }
 
-/* Parents and checks are judged for each firing, so one that they keep out must not hold up the next. */
-static bool has_own_obstacle(const struct pending *pending)
-{
-    return pending->was_refused && pending->refusal.is_conditional;
-}
-
-static bool is_in_backlog(const struct pending *pending)
-{
-    return pending->firing.rules.has_window && !pending->is_trigger && is_waiting(pending) &&
-           !has_own_obstacle(pending);
-}
-
-static bool holds_up_newer(const struct pending *pending, const struct moment *now)
-{
-    bool has_priority = pending->priority_until_ms == 0 || now->boot_ms < pending->priority_until_ms;
-    return has_priority && is_in_backlog(pending) && pending->firing.is_blocked &&
-           firing_left_ms(&pending->firing, now->wall_ms) > 0;
-}
-
-/* A queued request is not told when its obstacle changes, as to a retry delay. So its priority has a time limit. */
-bool job_state_yield_grant(struct pending *pending, const struct moment *now)
-{
-    struct pending *older = pending->job_state->pendings;
-    while (older != pending && !holds_up_newer(older, now)) {
-        older = older->next;
-    }
-    if (older == pending || !is_in_backlog(pending)) {
-        return false;
-    }
-    older->firing.ask_ms = 0;
-    if (older->priority_until_ms == 0) {
-        older->priority_until_ms = now->boot_ms + PENDING_PRIORITY_MS;
-    }
-    pending->asks_again_ms = now->boot_ms + PENDING_PRIORITY_MS;
-    return true;
-}
-
-/* The ledger records a returned grant as could_not_start, until a refusal replaces that reason. */
-static bool needs_refusal(const struct pending *pending, const struct moment *now)
-{
-    return pending->asks_again_ms != 0 && pending->asks_again_ms <= now->boot_ms;
-}
-
-/* A newer firing still asks once, so that the ledger has its reason. The oldest then asks with it, and before it. */
-void job_state_order(struct job_state *job_state, const struct moment *now)
-{
-    cancel_surplus(job_state);
-    struct firing *oldest = NULL;
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        struct firing *firing = &pending->firing;
-        bool is_backlog = is_in_backlog(pending);
-        firing->is_held = pending->is_catch_up ||
-                          (is_backlog && oldest != NULL && firing->is_blocked && !needs_refusal(pending, now));
-        if (is_backlog && oldest != NULL && !firing->has_asked && !firing->is_held && firing->ask_ms <= now->boot_ms) {
-            oldest->ask_ms = 0;
-        }
-        if (oldest == NULL && holds_up_newer(pending, now)) {
-            oldest = firing;
-        }
-    }
-}
-
 /* It ends before the next planned instant, which the ledger would record as missed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
 {
     for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        if (!pending->firing.is_cancelled) {
+        if (pending->cancelled_by == NULL) {
             return (uint64_t)MAX(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms, 0);
         }
     }
@@ -368,21 +308,11 @@ uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct
 
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now)
 {
-    uint64_t wake_ms = UINT64_MAX;
     if (job_state->former != NULL) {
-        wake_ms = job_state_retirement_ms(job_state, now);
-    } else if (job_state->job != NULL && job_state->has_next) {
-        wake_ms = (uint64_t)MAX(job_state->next_s * SECOND_MS - now->wall_ms, 0);
+        return job_state_retirement_ms(job_state, now);
     }
-    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        if (pending->priority_until_ms > now->boot_ms) {
-            wake_ms = MIN(wake_ms, pending->priority_until_ms - now->boot_ms);
-        }
-        if (pending->asks_again_ms > now->boot_ms) {
-            wake_ms = MIN(wake_ms, pending->asks_again_ms - now->boot_ms);
-        }
-    }
-    return wake_ms;
+    bool has_next = job_state->job != NULL && job_state->has_next;
+    return has_next ? (uint64_t)MAX(job_state->next_s * SECOND_MS - now->wall_ms, 0) : UINT64_MAX;
 }
 
 /* ---- what the service says ---- */
@@ -436,35 +366,33 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     }
 }
 
-struct pending *job_state_trigger(struct job_state *job_state, const char *occurrence, const struct moment *now)
+void job_state_trigger(struct job_state *job_state, const char *occurrence, int64_t planned_at_s, bool is_rerun,
+                       const struct moment *now)
 {
     for (int i = 0; i < JOB_STATE_TRIGGERS; i++) {
         if (strcmp(job_state->triggers[i], occurrence) == 0) {
-            return NULL;
+            return;
         }
     }
     int64_t now_s = now->wall_ms / SECOND_MS;
     struct pending pending = {.job_state = job_state,
-                              .firing.planned_ms = now_s * SECOND_MS,
+                              .firing = {.planned_ms = now_s * SECOND_MS, .is_rerun = is_rerun},
+                              .planned_at_s = planned_at_s,
                               .ends_s = now_s + PENDING_TRIGGER_WINDOW_MS / SECOND_MS,
                               .is_trigger = true};
     (void)snprintf(pending.firing.name, sizeof pending.firing.name, "%s", occurrence);
     pending_apply_job(&pending, job_state->job);
-    struct pending *added =
-        job_state_find(job_state, occurrence) == NULL ? pending_add(job_state, &pending, now) : NULL;
-    if (added != NULL) {
+    if (job_state_find(job_state, occurrence) == NULL && pending_add(job_state, &pending, now) != NULL) {
         (void)snprintf(job_state->triggers[job_state->trigger_count++ % JOB_STATE_TRIGGERS], JOB_STATE_TRIGGER_BYTES,
                        "%s", occurrence);
     }
-    return added;
 }
 
 /* ---- what becomes of a firing ---- */
 
 void job_state_started(struct pending *pending)
 {
-    pending->phase = PENDING_RUNNING;
-    pending->has_run = true;
+    pending->is_accounted = true;
     if (!pending->firing.rules.is_member) {
         pending->job_state->recent_runs |= 1;
     }
@@ -485,8 +413,7 @@ void job_state_drop_handicap(struct job_state *job_state)
 void job_state_attempt_ended(struct pending *pending, const struct outcome *outcome, const struct moment *now)
 {
     struct job_state *job_state = pending->job_state;
-    pending->phase = PENDING_STANDBY;
-    pending->has_run = true;
+    pending->is_accounted = true;
     job_state->runs[outcome->run]++;
     job_state->has_run = true;
     job_state->last_run = outcome->run;
@@ -500,6 +427,6 @@ void job_state_attempt_ended(struct pending *pending, const struct outcome *outc
 
 void job_state_finish(struct pending *pending, enum outcome_skip reason)
 {
-    pending->job_state->skips[reason] += !pending->has_run && !pending->has_moved;
+    pending->job_state->skips[reason] += !pending->is_accounted;
     pending_remove(pending->job_state, pending);
 }

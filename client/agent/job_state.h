@@ -68,9 +68,10 @@ void job_state_begin(struct job_state *job_state, const struct moment *now);
 void job_state_switch(struct job_state *job_state, struct job_state *previous, const struct moment *now);
 /* After the timetable changed, or the clock was set back far: what is due begins at `now`. Pending firings stay. */
 void job_state_plan(struct job_state *job_state, const struct moment *now);
-/* The wall clock was set by `by_ms`. What it had been set forward over comes after all, what was dealt with doesn't come again. */
+/* The wall clock was set by `by_ms`. A firing that the step has skipped is still due, and none is due twice. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now);
-void job_state_close(struct job_state *job_state); /* frees what it owns */
+int job_state_compare(const void *one, const void *other); /* by schedule, for tsearch */
+void job_state_close(struct job_state *job_state);         /* frees what it owns */
 
 /* A firing that was not taken up. */
 struct job_state_miss {
@@ -82,17 +83,13 @@ struct job_state_miss {
 /* Makes what is due pending. True: it dropped and counted a firing instead; call it again. */
 bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss);
 
-/* Sets which pending firings are cancelled or held. Of several that are blocked, as by a freeze, only the oldest asks again. */
-void job_state_order(struct job_state *job_state, const struct moment *now);
-
-/* A first request does not queue, so it can get the lock between two runs of a backlog. True: this grant is to be given back,
- * and an older firing has PENDING_PRIORITY_MS to take the lock. */
-bool job_state_yield_grant(struct pending *pending, const struct moment *now);
+/* Cancels the firings of a job that was removed, and the oldest ones beyond JOB_STATE_PENDING_MAX. */
+void job_state_cancel_surplus(struct job_state *job_state);
 
 /* How long the pending firings may still keep their edited line in force; 0: no longer. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now);
 
-/* Until its next firing, the end of its retirement, the end of a firing's priority, or the next request of one that yielded. */
+/* Until its next firing, or the end of its retirement. */
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now);
 
 /* ---- what the service says ---- */
@@ -112,13 +109,14 @@ enum job_state_progress {
 /* Takes up a firing from before the agent's start, if an agent that had stayed up would still ask for it. */
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now);
-/* Takes up a trigger, once. NULL: it was known, or memory ran out. */
-struct pending *job_state_trigger(struct job_state *job_state, const char *occurrence, const struct moment *now);
+/* Takes up a trigger, once. `planned_at_s` is the instant that the job is to work for. */
+void job_state_trigger(struct job_state *job_state, const char *occurrence, int64_t planned_at_s, bool is_rerun,
+                       const struct moment *now);
 
 /* ---- what becomes of a firing ---- */
 
 struct pending *job_state_find(const struct job_state *job_state, const char *occurrence); /* NULL: none */
-int job_state_count(const struct job_state *job_state, enum pending_phase phase);
+int job_state_count(const struct job_state *job_state, bool (*matches)(const struct pending *pending));
 
 void job_state_started(struct pending *pending);
 void job_state_lost(struct job_state *job_state); /* another host has a firing */

@@ -140,13 +140,13 @@ bool launch_start(struct pending *pending, const char *records)
                                       .skip_if = pending->job->skip_if,
                                       .is_directory_optional = pending->job->is_directory_optional,
                                       .checks_expiry = pending->job->checks_expiry,
+                                      .has_yielded = pending->has_yielded,
                                       .records = records};
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
     }
-    bool is_sent = handover_send(ends[0], &handover, &pending->firing) &&
-                   (!pending->child.is_drained || shutdown(ends[0], SHUT_WR) == 0);
+    bool is_sent = handover_send(ends[0], &handover, &pending->firing);
     pid_t pid = is_sent ? start(pending, ends[1]) : -1;
     close_file(ends[1]);
     if (pid < 0) {

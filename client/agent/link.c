@@ -1,8 +1,11 @@
 #include "agent/link.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -14,6 +17,7 @@
 
 enum {
     HURRY_MS = 1000,
+    RETURN_MS = 5000,       /* an unconfirmed grant has lapsed by then */
     UNSUPPORTED_MS = 60000, /* an upgrade of the service is noticed after so long */
     WAITER_STACK_BYTES = 1 << 20,
 };
@@ -271,6 +275,23 @@ static void *waiter_run(void *context)
     return NULL;
 }
 
+/* The reason keeps the ledger from taking it for a failed start. A service that does not know it releases nothing. */
+static void *returner_run(void *context)
+{
+    struct link_request *request = context;
+    struct baton_result result;
+    char path[BATON_NAME_MAX + 96];
+    struct baton_call call = {.method = "DELETE", .path = path, .timeout_ms = RETURN_MS, .may_repeat = true};
+    (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=abandoned&reason=returned",
+                   request->item.schedule, request->token);
+    if (baton_call(request->waiter, &call, NULL, &result) == BATON_REFUSED && result.http_status == 400) {
+        *strrchr(path, '&') = 0;
+        (void)baton_call(request->waiter, &call, NULL, &result);
+    }
+    finish(request->link, request);
+    return NULL;
+}
+
 static void waiter_free(struct link_request *request)
 {
     baton_close(request->waiter);
@@ -280,19 +301,20 @@ static void waiter_free(struct link_request *request)
     }
 }
 
-static bool waiter_start(struct link *link, struct link_request *request)
+/* Takes over `client`, which may be NULL. */
+static bool waiter_start(struct link *link, struct link_request *request, struct baton *client, void *(*run)(void *))
 {
     pthread_attr_t attributes;
-    if (pthread_attr_init(&attributes) != 0) {
-        return false;
-    }
-    (void)pthread_attr_setstacksize(&attributes, WAITER_STACK_BYTES);
     request->link = link;
-    request->waiter = client_copy(link->template);
+    request->waiter = client;
     request->cancel = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    bool is_started = request->waiter != NULL && is_spare_descriptor(request->cancel) &&
-                      pthread_create(&request->thread, &attributes, waiter_run, request) == 0;
-    (void)pthread_attr_destroy(&attributes);
+    bool has_descriptor = run == waiter_run ? is_spare_descriptor(request->cancel) : request->cancel >= 0;
+    bool is_started = client != NULL && has_descriptor && pthread_attr_init(&attributes) == 0;
+    if (is_started) {
+        (void)pthread_attr_setstacksize(&attributes, WAITER_STACK_BYTES);
+        is_started = pthread_create(&request->thread, &attributes, run, request) == 0;
+        (void)pthread_attr_destroy(&attributes);
+    }
     if (!is_started) {
         waiter_free(request);
     }
@@ -371,10 +393,20 @@ void link_ask(struct link *link, struct link_request *request)
     if (request->has_reply) {
         request->item.reply.result = link->failure;
         finish(link, request);
-    } else if (request->item.wait_ms == 0 || link->is_waiting_suspended || !waiter_start(link, request)) {
+    } else if (request->item.wait_ms == 0 || link->is_waiting_suspended ||
+               !waiter_start(link, request, client_copy(link->template), waiter_run)) {
         request->item.wait_ms = 0;
         (void)json_object_del(request->item.body, "standby");
         queue_push(&link->unflushed, request);
+    }
+}
+
+void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token)
+{
+    request->token = token;
+    request->item.reply = (struct acquire_reply){0};
+    if (!waiter_start(link, request, client, returner_run)) {
+        finish(link, request);
     }
 }
 

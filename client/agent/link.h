@@ -1,8 +1,8 @@
 /* link: sends the agent's acquires in the background.
  *
  * One thread sends the queued ones together, over a connection that it keeps. An acquire that waits has a thread and a connection
- * of its own, so it keeps its place in the service's queue. The threads know nothing of jobs and log nothing. All functions here
- * are for the loop's thread. */
+ * of its own, so it keeps its place in the service's queue. So has the return of a grant. The threads know nothing of jobs and log
+ * nothing. All functions here are for the loop's thread. */
 #ifndef BATON_AGENT_LINK_H
 #define BATON_AGENT_LINK_H
 
@@ -19,7 +19,8 @@ struct link_request {
     /* private */
     struct link *link;
     struct link_request *next;
-    struct baton *waiter; /* the client of a request that waits */
+    struct baton *waiter; /* the client of a request that has its own thread */
+    uint64_t token;       /* of the grant that it returns */
     pthread_t thread;
     int cancel; /* eventfd */
 };
@@ -32,6 +33,10 @@ void link_configure(struct link *link, struct baton *client, const struct baton_
 
 /* Queues it. Nothing is sent before link_flush, unless it waits. While descriptors are scarce, it does not wait. */
 void link_ask(struct link *link, struct link_request *request);
+
+/* Gives back the grant that the request has brought, through `client`, which it takes over and which may be NULL. If that fails,
+ * the grant lapses. */
+void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token);
 
 /* While suspended, new requests do not wait in the service, so that link_flush limits their grants too. */
 void link_suspend_waiting(struct link *link, bool is_suspended);

@@ -106,7 +106,7 @@ void agent_loop(struct agent *agent)
         read_time(agent);
         children_read(agent);
         read_signals(agent);
-        ledger_take_notices(agent);
+        agent_read_notices(agent);
         timeout_ms = work(agent);
     }
 }

@@ -2,6 +2,7 @@
 
 #include <sys/param.h>
 
+#include "agent/job_state.h"
 #include "firing/times.h"
 
 enum { SECOND_MS = 1000, ASKING_MS = 2000 };
@@ -32,8 +33,61 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
 
 void pending_cancel(struct pending *pending, const char *reason)
 {
-    pending->cancelled_by = pending->firing.is_cancelled ? pending->cancelled_by : reason;
-    pending->firing.is_cancelled = true;
+    pending->cancelled_by = pending->cancelled_by != NULL ? pending->cancelled_by : reason;
+}
+
+bool pending_is_running(const struct pending *pending)
+{
+    return pending->firing.state == FIRING_RUNNING;
+}
+
+bool pending_is_standby(const struct pending *pending)
+{
+    return !pending_is_running(pending) && (pending->was_refused || pending->is_accounted);
+}
+
+/* Parents and checks are judged for each firing, so one that they keep out must not hold up the next. */
+static bool is_in_backlog(const struct pending *pending)
+{
+    return pending->firing.rules.has_window && !pending->is_trigger && pending->cancelled_by == NULL &&
+           !(pending->was_refused && pending->refusal.is_conditional);
+}
+
+struct pending *pending_predecessor(const struct pending *pending, const struct moment *now)
+{
+    for (struct pending *older = pending->job_state->pendings; older != pending; older = older->next) {
+        if (is_in_backlog(older) && older->firing.is_blocked && firing_left_ms(&older->firing, now->wall_ms) > 0) {
+            return is_in_backlog(pending) ? older : NULL;
+        }
+    }
+    return NULL;
+}
+
+static struct firing_host host_of(const struct pending *pending, const struct moment *now)
+{
+    return (struct firing_host){.now = *now,
+                                .is_cancelled = pending->cancelled_by != NULL,
+                                .is_held = pending->is_catch_up,
+                                .is_behind = pending_predecessor(pending, now) != NULL,
+                                .slot = pending->slot};
+}
+
+struct firing_decision pending_decide(struct pending *pending, const struct firing_response *response,
+                                      const struct moment *now)
+{
+    const struct firing_host host = host_of(pending, now);
+    return firing_decide(&pending->firing, response, &host);
+}
+
+void pending_tell(struct pending *pending, enum firing_event event, const struct moment *now)
+{
+    (void)pending_decide(pending, &(struct firing_response){.event = event}, now);
+}
+
+bool pending_is_due(const struct pending *pending, const struct moment *now)
+{
+    const struct firing_host host = host_of(pending, now);
+    return firing_is_due(&pending->firing, &host);
 }
 
 void pending_drop_key(struct pending *pending)
@@ -43,7 +97,6 @@ void pending_drop_key(struct pending *pending)
     pending->config = NULL;
     pending->job = NULL;
     pending->request.item.body = NULL;
-    pending->is_outdated = false;
 }
 
 /* A random delay alone lets a slightly fast clock win too often, so a host that ran lately draws from the upper part only. */

@@ -1,5 +1,5 @@
-/* pending: a firing that this agent has not finished with: its decision state, its check, its request and its process. At any
- * time it has at most one of the last three. */
+/* pending: a firing that this agent has not finished with, and what its present step needs: a check, a request or a process.
+ * firing/firing.h has the states. */
 #ifndef BATON_AGENT_PENDING_H
 #define BATON_AGENT_PENDING_H
 
@@ -12,40 +12,21 @@
 #include "firing/firing.h"
 
 enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's window for a trigger, unless the job has its own */
-enum { PENDING_PRIORITY_MS = 5000 };
 
-/* For monitoring, in the order of precedence. */
-enum pending_phase {
-    PENDING_DELAYED, /* before its first request */
-    PENDING_STANDBY, /* refused or unanswered so far, or between two attempts */
-    PENDING_ASKING,  /* its first request is under way, or its grant is being confirmed */
-    PENDING_RUNNING,
-};
-
-/* What its job's `limit` allows in this turn of the loop. */
-enum pending_slot {
-    SLOT_FREE,
-    SLOT_RESERVED, /* by other firings, which may not use it after all */
-    SLOT_BUSY,
-};
+/* What the agent's stop has done about a process. */
+enum child_stop { CHILD_LEFT_ALONE, CHILD_AWAITED /* beyond the bound, which was logged */, CHILD_SIGNALLED };
 
 /* One `baton run` process. */
 struct child {
-    pid_t pid;            /* 0: there is none */
-    int channel;          /* -1: closed */
-    struct pending *next; /* of all that have a process */
-    uint64_t launched_ms; /* CLOCK_BOOTTIME */
-    bool may_start;       /* false: it only gives its grant back */
-    bool is_settled;      /* its attempt to confirm the grant has ended */
-    bool has_started;     /* its command */
-    bool has_ended;       /* its attempt, which `attempt` then describes */
-    struct outcome attempt;
-    bool has_exited;        /* its last event has come, … */
-    bool hands_back;        /* … and says that the agent is to ask again */
-    struct decline decline; /* … or that the second check declined */
-    bool is_drained;        /* it is to start nothing more */
-    bool is_stopped;        /* it had its SIGTERM */
-    bool is_awaited;        /* beyond the bound of the agent's stop, which was logged */
+    pid_t pid;                  /* 0: there is none */
+    int channel;                /* -1: closed */
+    struct pending *next;       /* of all that have a process */
+    uint64_t launched_ms;       /* CLOCK_BOOTTIME */
+    bool is_confirming;         /* its grant */
+    struct outcome attempt;     /* since its start; `has_run` once it has ended */
+    enum firing_event farewell; /* what its last event says; FIRING_NOTHING: that has not come */
+    struct decline decline;     /* with FIRING_DECLINED: of the check under the grant */
+    enum child_stop stop;
 };
 
 struct pending {
@@ -55,36 +36,23 @@ struct pending {
     int64_t ends_s;       /* the end of its window if the job has no explicit one */
     int64_t planned_at_s; /* BATON_PLANNED_AT */
     bool is_trigger;
-    bool
-        is_catch_up; /* held until the service has said whether it is a firing of this schedule, and what precedes it */
-    enum pending_phase phase;
-    const char *cancelled_by; /* static; why firing.is_cancelled is set */
-    bool has_run;             /* an attempt was made on this host */
-    bool has_moved;           /* to another schedule of its job, so it was not dropped */
+    bool is_catch_up;         /* held until the service has said whether it is a firing of this schedule */
+    const char *cancelled_by; /* static; NULL: it is wanted */
+    bool is_accounted;        /* an attempt was made here, or it has moved to another schedule: its end is no skip */
+    bool has_yielded;         /* its last process let other hosts go first */
     bool was_refused;
-    struct outcome refusal;     /* the last one */
-    uint64_t priority_until_ms; /* CLOCK_BOOTTIME; 0: no newer firing has yielded to it since its last response */
-    uint64_t asks_again_ms;     /* CLOCK_BOOTTIME; set when it yields a grant; 0 after the next grant or refusal */
+    struct outcome refusal; /* the last one */
+    enum firing_slot slot;  /* in this turn of the loop */
 
     /* The job as it was when request.item.key was drawn. The service requires the same request under one key. */
     struct config *config; /* retained; NULL: there is no key */
     const struct config_job *job;
     struct ttl ttl;
-    bool is_outdated; /* an edit has changed that request or its check, its limit has filled up, or it is out of turn */
-    bool is_asking;   /* the link has `request` */
-    struct link_request request;
 
-    enum pending_slot slot;
-    bool awaits_slot;    /* it asks as soon as one is free */
-    bool was_busy;       /* it has waited for one since its last check */
+    struct link_request request;
     struct check *check; /* NULL: none runs */
     struct child child;
 };
-
-static inline bool pending_is_idle(const struct pending *pending)
-{
-    return pending->check == NULL && !pending->is_asking && pending->child.pid == 0;
-}
 
 /* Derives its window and rules from `job`; again after an edit. */
 void pending_apply_job(struct pending *pending, const struct config_job *job);
@@ -92,11 +60,17 @@ void pending_apply_job(struct pending *pending, const struct config_job *job);
 /* Nothing more of it starts. `reason` is static. */
 void pending_cancel(struct pending *pending, const char *reason);
 
-/* Its present request or grant is to start nothing: the firing was cancelled, or its job was edited. */
-static inline bool pending_is_unwanted(const struct pending *pending)
-{
-    return pending->firing.is_cancelled || pending->is_outdated;
-}
+/* Passes an event to firing_decide, with what is in the firing's way on this host. */
+struct firing_decision pending_decide(struct pending *pending, const struct firing_response *response,
+                                      const struct moment *now);
+void pending_tell(struct pending *pending, enum firing_event event, const struct moment *now);
+bool pending_is_due(const struct pending *pending, const struct moment *now);
+
+/* The older firing of its job that has to run first; NULL: none. */
+struct pending *pending_predecessor(const struct pending *pending, const struct moment *now);
+
+bool pending_is_running(const struct pending *pending);
+bool pending_is_standby(const struct pending *pending); /* refused or unanswered so far, or between two attempts */
 
 /* The next request gets a new key, and is made from the job as it is then. */
 void pending_drop_key(struct pending *pending);

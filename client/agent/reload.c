@@ -10,7 +10,7 @@
 
 static void job_state_free(struct agent *agent, struct job_state *job_state)
 {
-    (void)tdelete(job_state, &agent->job_index, agent_compare_job_states);
+    (void)tdelete(job_state, &agent->job_index, job_state_compare);
     config_close(job_state->former);
     job_state_close(job_state);
     free(job_state);
@@ -29,7 +29,7 @@ static struct job_state *job_state_new(struct agent *agent, const char *schedule
 {
     struct job_state *job_state = calloc(1, sizeof *job_state);
     if (job_state != NULL && ((job_state->schedule = strdup(schedule)) == NULL ||
-                              tsearch(job_state, &agent->job_index, agent_compare_job_states) == NULL)) {
+                              tsearch(job_state, &agent->job_index, job_state_compare) == NULL)) {
         free(job_state->schedule);
         free(job_state);
         return NULL;
@@ -141,7 +141,7 @@ void agent_end_retirements(struct agent *agent)
         }
     }
     if (has_removed) {
-        ledger_declare(agent);
+        agent_declare(agent);
     }
 }
 
@@ -180,9 +180,7 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         pending_apply_job(pending, job);
         if (old != NULL && !request_has_same_checks(old, job) && pending->child.pid == 0) {
-            pending->is_outdated = true;
-            pending->firing.decline = (struct decline){0};
-            pending->firing.ask_ms = pending->refusal.is_conditional ? 0 : pending->firing.ask_ms;
+            pending_tell(pending, FIRING_EDITED, &agent->now);
         }
     }
 }
@@ -260,9 +258,9 @@ bool agent_take_config(struct agent *agent, struct config *config)
         }
     }
     struct baton_result failure;
-    link_configure(agent->link, agent_open_client(agent, &failure), &failure);
+    link_configure(agent->link, agent_open_client(config, &failure), &failure);
     obstacles_reset(agent->obstacles);
-    ledger_declare(agent);
+    agent_declare(agent);
     return true;
 }
 

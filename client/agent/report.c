@@ -10,19 +10,26 @@
 #include "lib/client.h"
 #include "lib/result.h"
 
+/* For monitoring, a firing runs from its first request on, unless that is refused. */
+static bool is_running(const struct pending *pending)
+{
+    return pending != NULL && !pending_is_standby(pending) && pending->firing.state != FIRING_WAITING &&
+           pending->firing.state != FIRING_CHECKING;
+}
+
+static int progress_of(const struct pending *pending)
+{
+    return pending_is_running(pending) ? 3 : is_running(pending) ? 2 : pending_is_standby(pending) ? 1 : 0;
+}
+
 /* The firing that has come farthest; NULL: none. */
 static const struct pending *foremost(const struct job_state *job_state)
 {
     const struct pending *found = job_state->pendings;
     for (const struct pending *pending = found; pending != NULL; pending = pending->next) {
-        found = pending->phase > found->phase ? pending : found;
+        found = progress_of(pending) > progress_of(found) ? pending : found;
     }
     return found;
-}
-
-static bool is_running(const struct pending *pending)
-{
-    return pending != NULL && pending->phase >= PENDING_ASKING;
 }
 
 /* ---- /health ---- */
@@ -41,7 +48,7 @@ static json_t *job_render(const struct job_state *job_state)
     return json_pack("{s:s, s:s, s:s?, s:i, s:o, s:s?, s:o, s:o}", //
                      "schedule", job_state->schedule, "state", state, "occurrence",
                      pending != NULL ? pending->firing.name : NULL, "standbys",
-                     job_state_count(job_state, PENDING_STANDBY), "next_at",
+                     job_state_count(job_state, pending_is_standby), "next_at",
                      instant_or_null(job_state->job != NULL && job_state->has_next, job_state->next_s), "last_outcome",
                      job_state->has_run ? outcome_run_names[job_state->last_run] : NULL, "last_ended_at",
                      instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
@@ -137,7 +144,7 @@ static void print_running(FILE *out, const char *name, const struct job_state *j
 
 static void print_standbys(FILE *out, const char *name, const struct job_state *job_state)
 {
-    print_value(out, name, job_state, job_state_count(job_state, PENDING_STANDBY));
+    print_value(out, name, job_state, job_state_count(job_state, pending_is_standby));
 }
 
 static void print_next(FILE *out, const char *name, const struct job_state *job_state)

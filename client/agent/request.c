@@ -1,5 +1,6 @@
 /* The acquire for a pending firing: its key, its TTL, and what its reply means. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/agent.h"
@@ -7,10 +8,29 @@
 #include "common/run_defaults.h"
 #include "common/text.h"
 #include "lib/acquire_body.h"
+#include "lib/client.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
+#include "time/duration.h"
 
 enum { START_MS = 1000 }; /* a process takes less to start its command */
+
+struct baton *agent_open_client(const struct config *config, struct baton_result *result)
+{
+    struct baton *client;
+    struct baton_options options = config_client_options(config);
+    const char *timeout = getenv("BATON_TIMEOUT");
+    if (timeout != NULL && timeout[0] != 0 && !duration_parse(timeout, &options.timeout_ms)) {
+        (void)result_set(result, BATON_INVALID, "BATON_TIMEOUT requires a duration such as 10s, not \"%.100s\"",
+                         timeout);
+        return NULL;
+    }
+    if (client_open_patient(&options, &client, result) != BATON_OK) {
+        return NULL;
+    }
+    result_clean(client->credentials_hint, sizeof client->credentials_hint, config->client_file.why);
+    return client;
+}
 
 struct baton_timetable request_timetable(const struct config_job *job)
 {
@@ -79,11 +99,14 @@ static bool draw_key(struct agent *agent, struct pending *pending)
     return true;
 }
 
-/* The key stays until a process has had the grant, so that a grant whose response was lost is found again. */
-bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
+/* The key stays until a process has had the grant or the job is edited, so that a grant whose response was lost is found again. */
+void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
 {
     struct acquire_item *item = &pending->request.item;
     struct baton_result failure = {.text = RANDOM_KEY_FAILED};
+    if (pending->job != pending->job_state->job) {
+        pending_drop_key(pending);
+    }
     if (pending->config != NULL || draw_key(agent, pending)) {
         struct baton_timetable timetable;
         item->wait_ms = wait_ms;
@@ -93,30 +116,37 @@ bool request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
         json_decref(item->body);
         item->body = acquire_body_make(pending->config->holder, &request, &failure);
     }
-    pending->is_asking = item->body != NULL;
-    if (pending->is_asking) {
+    if (item->body != NULL) {
         link_ask(agent->link, &pending->request);
-        return true;
+        return;
     }
     struct outcome outcome = {.skip = SKIP_UNAVAILABLE};
     result_clean(outcome.text, sizeof outcome.text, failure.text);
     firing_record_refusal(agent, pending, &outcome);
-    return false;
+    pending_tell(pending, FIRING_ERROR, &agent->now);
+}
+
+/* The grant may be of a service that a reload has replaced since. */
+void request_return_grant(struct agent *agent, struct pending *pending)
+{
+    struct baton_result failure;
+    uint64_t token = 0;
+    (void)result_number(pending->request.item.reply.response, "token", &token);
+    log_event(&agent->log, LOG_DEBUG, "returning the lock", "schedule", pending->job_state->schedule, "occurrence",
+              pending->firing.name, "token", LOG_NUMBER(token), NULL);
+    link_return(agent->link, &pending->request, agent_open_client(pending->config, &failure), token);
 }
 
 /* ---- replies ---- */
 
-struct firing_response request_read(struct pending *pending)
+struct firing_response request_read_refusal(struct pending *pending)
 {
     struct acquire_reply *reply = &pending->request.item.reply;
     struct baton_timetable timetable;
     const struct baton_request request = request_of(pending, &timetable);
     const struct run_options options = options_of(pending->job);
-    if (reply->result.status == BATON_OK) {
-        return (struct firing_response){.event = FIRING_GRANTED};
-    }
     if (ttl_adapt(&pending->ttl, &options, reply)) {
-        return (struct firing_response){.event = FIRING_NOTHING};
+        return (struct firing_response){.event = FIRING_ABORTED};
     }
     acquire_read_facts(&request, reply);
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
@@ -218,12 +248,12 @@ void request_compare(const struct agent *agent, struct pending *pending)
         return;
     }
     if (pending->child.pid != 0) { /* it waits out a retry delay that the service does not enforce */
-        pending->is_outdated = !pending->child.has_started &&
-                               (pending->is_outdated || agent->now.boot_ms > pending->child.launched_ms + START_MS);
-        return;
-    }
-    pending->is_outdated = pending->is_outdated || !is_same_request(pending, config, job);
-    if (!pending->is_outdated) {
+        if (pending->firing.state == FIRING_STARTING && agent->now.boot_ms > pending->child.launched_ms + START_MS) {
+            pending_tell(pending, FIRING_EDITED, &agent->now);
+        }
+    } else if (!is_same_request(pending, config, job)) {
+        pending_tell(pending, FIRING_EDITED, &agent->now);
+    } else {
         struct config *old = pending->config;
         pending->config = config_retain(config);
         pending->job = job;

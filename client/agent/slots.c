@@ -23,7 +23,7 @@ static int64_t count_free(const struct agent *agent, const struct config_limit *
 {
     int64_t count = (int64_t)limit->slots - survivors_count(agent, limit->name);
     for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
-        count -= pending->child.may_start && !pending->child.has_ended && is_same_limit(limit, limit_of(pending));
+        count -= pending->firing.state != FIRING_ENDING && is_same_limit(limit, limit_of(pending));
     }
     return count;
 }
@@ -45,20 +45,18 @@ static int compare_claims(const void *left, const void *right)
     return (order > 0) - (order < 0);
 }
 
-static bool is_queued(const struct pending *pending)
-{
-    return pending->is_asking && pending->request.item.wait_ms > 0;
-}
-
 /* A firing that has waited for its slot keeps it during its check. Otherwise jobs without checks would always overtake it. */
 static bool has_reservation(const struct pending *pending)
 {
-    return pending->is_asking ? !is_queued(pending) && pending->firing.decline.reason == DECLINE_NONE
-                              : pending->check != NULL && pending->was_busy;
+    const struct firing *firing = &pending->firing;
+    if (firing->state == FIRING_ASKING || firing->state == FIRING_QUEUED) {
+        return pending->request.item.wait_ms == 0 && firing->decline.reason == DECLINE_NONE;
+    }
+    return firing->state == FIRING_CHECKING && firing->busy_until_ms != 0;
 }
 
 /* `claims` are the firings of one limit, in their order. */
-static void assign(struct agent *agent, struct pending *const *claims, size_t count)
+static void assign(const struct agent *agent, struct pending *const *claims, size_t count)
 {
     int64_t unused = count_free(agent, limit_of(claims[0]));
     int64_t unreserved = unused;
@@ -66,14 +64,8 @@ static void assign(struct agent *agent, struct pending *const *claims, size_t co
         unreserved -= has_reservation(claims[i]);
     }
     for (size_t i = 0; i < count; i++) {
-        struct pending *pending = claims[i];
-        bool is_due = pending_is_idle(pending) && !pending->firing.is_held &&
-                      (pending->awaits_slot || pending->firing.ask_ms <= agent->now.boot_ms);
-        pending->slot = unused <= 0 ? SLOT_BUSY : is_due && unreserved-- > 0 ? SLOT_FREE : SLOT_RESERVED;
-        if (unused <= 0 && is_queued(pending)) {
-            pending->is_outdated = true;
-            link_cancel(agent->link, &pending->request);
-        }
+        bool is_due = pending_is_due(claims[i], &agent->now);
+        claims[i]->slot = unused <= 0 ? SLOT_BUSY : is_due && unreserved-- > 0 ? SLOT_FREE : SLOT_RESERVED;
     }
 }
 

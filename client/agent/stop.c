@@ -27,10 +27,10 @@ void stop_begin(struct agent *agent, int signal_number)
     }
     int running = 0;
     for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
-        running += pending->phase == PENDING_RUNNING;
+        running += pending_is_running(pending);
         if (agent->stops) { /* each further signal is passed on: `baton run` ends the grace at its second */
             (void)kill(pending->child.pid, SIGTERM);
-            pending->child.is_stopped = true;
+            pending->child.stop = CHILD_SIGNALLED;
         }
     }
     const char *name = signal_number == SIGINT ? "SIGINT" : signal_number == SIGTERM ? "SIGTERM" : "SIGUSR1";
@@ -45,14 +45,15 @@ void stop_begin(struct agent *agent, int signal_number)
 static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
-    return agent->stop_ms + (agent->drains && pending->child.has_started ? job->drain_ms : 0);
+    bool has_started = pending_is_running(pending) || pending->firing.state == FIRING_ENDING;
+    return agent->stop_ms + (agent->drains && has_started ? job->drain_ms : 0);
 }
 
 /* If this report is lost, another host runs the job again. `baton run` bounds it, and ends it on a signal. */
 static bool is_reporting_success(const struct child *child)
 {
-    return child->has_ended && child->attempt.run == RUN_SUCCEEDED && child->attempt.attempts_left != 0 &&
-           !child->is_stopped;
+    return child->attempt.has_run && child->attempt.run == RUN_SUCCEEDED && child->attempt.attempts_left != 0 &&
+           child->stop != CHILD_SIGNALLED;
 }
 
 static void warn(struct agent *agent, const struct pending *pending, const char *message)
@@ -71,9 +72,9 @@ uint64_t stop_tend(struct agent *agent)
         uint64_t stop_ms = drain_end_ms(agent, pending);
         uint64_t grace_ms = pending->job->kill_after_ms != 0 ? pending->job->kill_after_ms : RUN_KILL_AFTER_MS;
         uint64_t leave_ms = stop_ms + grace_ms + REPORT_MS;
-        if (now_ms >= stop_ms && pending->phase == PENDING_RUNNING && !child->is_stopped) {
+        if (now_ms >= stop_ms && pending_is_running(pending) && child->stop != CHILD_SIGNALLED) {
             (void)kill(child->pid, SIGTERM);
-            child->is_stopped = true;
+            child->stop = CHILD_SIGNALLED;
         }
         if (now_ms < leave_ms) {
             uint64_t left_ms = (now_ms < stop_ms ? stop_ms : leave_ms) - now_ms;
@@ -82,9 +83,9 @@ uint64_t stop_tend(struct agent *agent)
             warn(agent, pending, "baton run has not exited, and is left running");
             child_forget(agent, pending);
             job_state_finish(pending, SKIP_OTHER);
-        } else if (!child->is_awaited) {
+        } else if (child->stop != CHILD_AWAITED) {
             warn(agent, pending, "waiting until a success is reported; another signal ends the wait");
-            child->is_awaited = true;
+            child->stop = CHILD_AWAITED;
         }
     }
     return wake_ms;

@@ -24,13 +24,15 @@ enum {
         15000, /* for a known host: its clock may be behind, or it backs off, or a dead standby precedes it */
     YIELD_AGAIN_MS = 2000, /* a host that has missed its first chance is probably down */
     PEER_CHECK_MS = 500,
-    CHECK_FRESH_MS = 2000, /* a grant that takes longer counts as a wait */
+    CHECK_FRESH_MS = 2000, /* a start that takes longer counts as a wait */
+    RESERVED_MS = 50,      /* until the next look at a slot that is reserved */
 };
 
 /* One decision in the making. */
 struct step {
     struct firing *firing;
     const struct firing_rules *rules;
+    const struct firing_host *host;
     const struct moment *now;
     uint64_t left_ms; /* until the last start */
     struct firing_decision decision;
@@ -261,14 +263,17 @@ static void handle_outage(struct step *step, uint64_t retry_after_ms)
 static void handle_check(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
+    uint64_t now_ms = step->now->boot_ms;
     reset_standby(firing);
-    firing->checked_ms = step->now->boot_ms;
-    firing->is_checked = response->event == FIRING_CHECK_PASSED;
-    firing->needs_recheck = false;
-    firing->decline = (struct decline){0};
-    if (!firing->is_checked) {
+    if (response->event == FIRING_CHECK_PASSED) {
+        firing->decline = (struct decline){0};
+        firing->is_checked = true;
+        firing->fresh_until_ms = now_ms + CHECK_FRESH_MS;
+    } else {
         firing->decline = *response->decline;
+        firing->declined_ms = now_ms;
     }
+    firing->busy_until_ms = firing->decline.reason == DECLINE_BUSY ? now_ms + FIRING_RECHECK_MS : 0;
 }
 
 /* A condition may come to hold while the firing waits for a parent or a halt, also within a short window. */
@@ -291,12 +296,17 @@ static bool checks_again(const struct step *step, const struct baton_result *res
     return reason == DECLINE_BUSY || (waits && rules->has_timetable && step->left_ms > recheck_ms(step, result));
 }
 
+/* A firing that lacks a slot goes on as soon as there is one. */
 static void handle_decline_response(const struct step *step, const struct baton_result *result)
 {
     struct firing *firing = step->firing;
     firing->is_settled = !checks_again(step, result);
     firing->is_blocked = true;
-    firing->ask_ms = firing->checked_ms + recheck_ms(step, result);
+    if (firing->decline.reason == DECLINE_BUSY) {
+        firing->busy_until_ms = firing->declined_ms + recheck_ms(step, result);
+    } else {
+        firing->ask_ms = firing->declined_ms + recheck_ms(step, result);
+    }
     firing->decline = (struct decline){0};
 }
 
@@ -331,8 +341,8 @@ static void handle_response(struct step *step, const struct firing_response *res
     bool is_decline = firing->decline.reason != DECLINE_NONE;
     /* During an outage only a standby repeats its decline, and only until the next check is due. */
     bool drops_decline =
-        is_decline && (!step->rules->stands_by || step->now->boot_ms >= firing->checked_ms + FIRING_RECHECK_MS);
-    firing->needs_recheck = true;
+        is_decline && (!step->rules->stands_by || step->now->boot_ms >= firing->declined_ms + FIRING_RECHECK_MS);
+    firing->fresh_until_ms = 0;
     if (result->status == BATON_UNAVAILABLE && !drops_decline) {
         handle_outage(step, result->remaining_ms);
         return;
@@ -381,18 +391,133 @@ static void plan_peer_check(const struct step *step)
     ask_after(step, MIN(MAX(PEER_CHECK_MS, left_ms / 32), left_ms));
 }
 
-static void handle_event(struct step *step, const struct firing_response *response)
+/* ---- the states: each function returns the next one ---- */
+
+static bool is_over(const struct step *step)
+{
+    return step->firing->is_settled || step->host->is_cancelled || step->left_ms == 0;
+}
+
+static enum firing_state withdraw(enum firing_state state)
+{
+    bool is_abortable =
+        state == FIRING_CHECKING || state == FIRING_ASKING || state == FIRING_QUEUED || state == FIRING_STARTING;
+    return is_abortable ? FIRING_WITHDRAWING : state;
+}
+
+static enum firing_state begin_request(struct step *step)
+{
+    struct firing *firing = step->firing;
+    bool is_decline = firing->decline.reason != DECLINE_NONE;
+    if (firing->heard_ms == 0) {
+        firing->heard_ms = step->now->boot_ms;
+        firing->wait_until_ms = step->rules->wait_ms > 0 ? step->now->boot_ms + step->rules->wait_ms : 0;
+        firing->queues = is_plain(step->rules) && step->rules->wait_ms > 0 && !is_decline;
+        firing->standby_until_ms = firing->queues ? firing->wait_until_ms : 0;
+    }
+    step->decision.ms = firing->queues ? MIN(time_until(step, firing->standby_until_ms), FIRING_WAIT_MOST_MS) : 0;
+    firing->busy_until_ms = is_decline ? firing->busy_until_ms : 0;
+    firing->fresh_until_ms = step->decision.ms > 0 ? 0 : firing->fresh_until_ms;
+    return step->decision.ms > 0 ? FIRING_QUEUED : FIRING_ASKING;
+}
+
+static enum firing_state await_slot(struct step *step)
+{
+    bool is_reserved = step->host->slot == SLOT_RESERVED;
+    step->decision.ms = is_reserved ? MIN(RESERVED_MS, step->left_ms) : time_until(step, step->firing->busy_until_ms);
+    step->decision.lacks_slot = step->decision.ms == 0;
+    return step->decision.lacks_slot ? FIRING_CHECKING : FIRING_WAITING;
+}
+
+static bool is_held(const struct firing *firing, const struct firing_host *host)
+{
+    return host->is_held || (host->is_behind && firing->is_blocked);
+}
+
+bool firing_is_due(const struct firing *firing, const struct firing_host *host)
+{
+    return firing->state == FIRING_WAITING && !is_held(firing, host) && firing->ask_ms <= host->now.boot_ms;
+}
+
+/* A decline needs no slot. Nor does the first check, since a firing that is skipped has no reason to wait. */
+static enum firing_state begin_step(struct step *step)
+{
+    const struct firing *firing = step->firing;
+    bool is_decline = firing->decline.reason != DECLINE_NONE;
+    bool needs_check = step->rules->has_checks && !firing->is_checked && !is_decline;
+    if (!firing_is_due(firing, step->host)) {
+        step->decision.ms = time_until(step, is_held(firing, step->host) ? FOREVER : firing->ask_ms);
+        return FIRING_WAITING;
+    }
+    if (firing->yield_until_ms > step->now->boot_ms) {
+        return FIRING_YIELDING;
+    }
+    if (step->host->slot != SLOT_FREE && !is_decline && (!needs_check || firing->busy_until_ms != 0)) {
+        return await_slot(step);
+    }
+    return needs_check ? FIRING_CHECKING : begin_request(step);
+}
+
+/* A queued request reserves no slot, so it gives up its place when the limit fills up. */
+static enum firing_state handle_time(struct step *step)
+{
+    struct firing *firing = step->firing;
+    if (firing->state == FIRING_WAITING) {
+        return is_over(step) ? FIRING_DONE : begin_step(step);
+    }
+    bool has_lost_slot = firing->state == FIRING_QUEUED && step->host->slot == SLOT_BUSY;
+    return step->host->is_cancelled || has_lost_slot ? withdraw(firing->state) : firing->state;
+}
+
+static enum firing_state handle_edit(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    reset_standby(firing);
+    firing->heard_ms = 0;
+    firing->decline = (struct decline){0};
+    firing->ask_ms = firing->is_blocked ? 0 : firing->ask_ms;
+    return withdraw(firing->state);
+}
+
+/* A queued request is not told when its obstacle changes, as to a retry delay. */
+static enum firing_state handle_ask_again(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    firing->ask_ms = 0;
+    if (firing->state != FIRING_QUEUED) {
+        return firing->state;
+    }
+    firing->queues = false;
+    return FIRING_WITHDRAWING;
+}
+
+static enum firing_state handle_grant(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    const struct firing_host *host = step->host;
+    firing->heard_ms = step->now->boot_ms;
+    firing->is_blocked = false;
+    firing->last_attempt_until_ms = 0;
+    if (firing->state != FIRING_WITHDRAWING && !is_over(step) && !host->is_behind && host->slot != SLOT_BUSY) {
+        return FIRING_STARTING;
+    }
+    back_off(step, 0, FOREVER); /* whoever is to have the lock instead needs a moment */
+    return FIRING_RETURNING;
+}
+
+static void record_result(struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
     switch (response->event) {
-    case FIRING_NOTHING:
+    case FIRING_PEER_UNTRIED:
+        plan_peer_check(step);
         return;
-    case FIRING_GRANTED:
-        firing->heard_ms = step->now->boot_ms;
-        firing->is_blocked = false;
-        firing->last_attempt_until_ms = 0;
-        firing->needs_recheck =
-            firing->needs_recheck || (firing->is_checked && step->now->boot_ms > firing->checked_ms + CHECK_FRESH_MS);
+    case FIRING_NO_PEER:
+        firing->yield_until_ms = 0;
+        return;
+    case FIRING_CHECK_PASSED:
+    case FIRING_DECLINED:
+        handle_check(step, response);
         return;
     case FIRING_REFUSED:
         handle_response(step, response);
@@ -405,19 +530,6 @@ static void handle_event(struct step *step, const struct firing_response *respon
     case FIRING_FAILED_EARLIER:
         handle_failure(step, response);
         return;
-    case FIRING_PEER_UNTRIED:
-        plan_peer_check(step);
-        return;
-    case FIRING_NO_PEER:
-        firing->yield_until_ms = 0;
-        return;
-    case FIRING_CHECK_PASSED:
-    case FIRING_DECLINED:
-        handle_check(step, response);
-        return;
-    case FIRING_OUT_OF_TURN:
-        firing->is_blocked = true;
-        return;
     case FIRING_HANDED_BACK:
         reset_standby(firing);
         firing->is_settled = !step->rules->stands_by;
@@ -429,43 +541,48 @@ static void handle_event(struct step *step, const struct firing_response *respon
     case FIRING_FINISHED:
         firing->is_settled = true;
         return;
+    default:
+        return;
     }
 }
 
-static void begin_asking(const struct step *step)
+/* The result of a withdrawn step may be the work of its withdrawal. */
+static enum firing_state handle_result(struct step *step, const struct firing_response *response)
 {
-    struct firing *firing = step->firing;
-    firing->has_asked = true;
-    firing->heard_ms = step->now->boot_ms;
-    firing->wait_until_ms = step->rules->wait_ms > 0 ? step->now->boot_ms + step->rules->wait_ms : 0;
-    firing->queues = is_plain(step->rules) && step->rules->wait_ms > 0 && firing->decline.reason == DECLINE_NONE;
-    firing->standby_until_ms = firing->queues ? firing->wait_until_ms : 0;
+    if (step->firing->state == FIRING_WITHDRAWING) {
+        step->decision.is_silent = true;
+    } else {
+        record_result(step, response);
+    }
+    return is_over(step) ? FIRING_DONE : FIRING_WAITING;
+}
+
+static enum firing_state next_state(struct step *step, const struct firing_response *response)
+{
+    switch (response->event) {
+    case FIRING_NOTHING:
+        return handle_time(step);
+    case FIRING_EDITED:
+        return handle_edit(step);
+    case FIRING_ASK_AGAIN:
+        return handle_ask_again(step);
+    case FIRING_GRANTED:
+        return handle_grant(step);
+    case FIRING_CONFIRMED:
+        return is_over(step) ? FIRING_RETURNING : FIRING_RUNNING;
+    case FIRING_STARTED:
+        return FIRING_RUNNING;
+    case FIRING_ENDED:
+        return FIRING_ENDING;
+    default:
+        return handle_result(step, response);
+    }
 }
 
 struct firing_decision firing_decide(struct firing *firing, const struct firing_response *response,
-                                     const struct moment *now)
+                                     const struct firing_host *host)
 {
-    struct step step = {firing, &firing->rules, now, firing_left_ms(firing, now->wall_ms), {0}};
-    struct firing_decision *decision = &step.decision;
-    handle_event(&step, response);
-    if (firing->is_settled || firing->is_cancelled || step.left_ms == 0) {
-        decision->action = FIRING_GIVE_UP;
-    } else if (response->event == FIRING_GRANTED) {
-        decision->action = FIRING_RUN;
-    } else if (firing->is_held || firing->ask_ms > now->boot_ms) {
-        decision->action = FIRING_WAIT;
-        decision->ms = time_until(&step, firing->is_held ? FOREVER : firing->ask_ms);
-    } else if (firing->yield_until_ms > now->boot_ms) {
-        decision->action = FIRING_CHECK_PEERS;
-    } else if (firing->rules.has_checks && !firing->is_checked && firing->decline.reason == DECLINE_NONE) {
-        decision->action = FIRING_CHECK;
-    } else {
-        if (!firing->has_asked) {
-            begin_asking(&step);
-        }
-        decision->action = FIRING_ASK;
-        decision->ms = firing->queues ? MIN(time_until(&step, firing->standby_until_ms), FIRING_WAIT_MOST_MS) : 0;
-        firing->needs_recheck = firing->needs_recheck || decision->ms > 0;
-    }
-    return *decision;
+    struct step step = {firing, &firing->rules, host, &host->now, firing_left_ms(firing, host->now.wall_ms), {0}};
+    firing->state = next_state(&step, response);
+    return step.decision;
 }

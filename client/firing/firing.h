@@ -1,13 +1,19 @@
-/* firing: one firing as one host sees it, and the decision what to do about it next. `baton run` and `baton agent` both carry
- * out what firing_decide returns, and feed back what came of it. Pure: no clock, no I/O, and no randomness but a hash of `seed`.
+/* firing: one firing as one host sees it, as a state machine. `baton run` and `baton agent` both do what its state says, and
+ * report the result as an event. Pure: no clock, no I/O, and no randomness but a hash of `seed`.
  *
- *          ┌─────────── refused, unavailable, failed ────────────┐
- *          ▼                                                     │
- *     ── WAIT ──▶ CHECK_PEERS (after a failure) ──▶ ASK ──▶ RUN ─┤
- *          │                                                     │
- *          └──── window closed, cancelled ──▶ GIVE_UP ◀── final ─┘
+ *                    ┌──▶ YIELDING ───────────────────────────────────────────┐
+ *                    ├──▶ CHECKING ───────────────────────────────────────────┤
+ *     ──▶ WAITING ───┼──▶ ASKING ─┬─── refused, or no response ───────────────┤
+ *          │  ▲      └──▶ QUEUED ─┤                                           │
+ *          │  │                   ├─ granted ─▶ STARTING ─▶ RUNNING ─▶ ENDING ┤
+ *          ▼  │                   └─ granted, but unwanted ─▶ RETURNING ──────┤
+ *        DONE └───────────────────────────────────────────────────────────────┘
  *
- * With conditions, CHECK precedes the first ASK of each attempt. If the host declines, that ASK only records the reason. */
+ * Each state but WAITING and DONE is one step, and any result of a step leads back to WAITING. From there the firing is DONE once
+ * a response has settled it, it is cancelled, or its window has closed.
+ *
+ * CHECKING, ASKING, QUEUED and STARTING become WITHDRAWING when the step is no longer wanted. Its result is then ignored, except
+ * that a grant leads to RETURNING, and a command that has started anyway to RUNNING. */
 #ifndef BATON_FIRING_FIRING_H
 #define BATON_FIRING_FIRING_H
 
@@ -23,6 +29,45 @@ enum {
     FIRING_LAST_ATTEMPT_MS = 10000, /* to stand by for another host's last attempt: twice a provisional grant's life */
     FIRING_RECHECK_MS = 30000,      /* after a decline */
     FIRING_WAIT_MOST_MS = 3600000,  /* of one request */
+};
+
+enum firing_state {
+    FIRING_WAITING,     /* nothing is under way */
+    FIRING_YIELDING,    /* after a failure here: the host looks for another that has not tried the firing */
+    FIRING_CHECKING,    /* skip_if and only_if run. If the host declines, the next request only records the reason */
+    FIRING_ASKING,      /* a request that the service answers at once */
+    FIRING_QUEUED,      /* a request that may wait in the service's queue */
+    FIRING_STARTING,    /* the grant is being confirmed */
+    FIRING_RUNNING,     /* the command runs */
+    FIRING_ENDING,      /* only in the agent: the command has ended, and its `baton run` has not */
+    FIRING_WITHDRAWING, /* the check, request or start is being aborted */
+    FIRING_RETURNING,   /* a grant is being given back unused */
+    FIRING_DONE,
+};
+
+enum firing_event {
+    /* In any state. */
+    FIRING_NOTHING,   /* time has passed, or the host has changed. Only this event begins a step */
+    FIRING_EDITED,    /* the job's request or checks have changed, so it begins anew */
+    FIRING_ASK_AGAIN, /* what blocked it may be gone */
+    /* Results of a step. */
+    FIRING_ABORTED, /* it has ended without a result */
+    FIRING_PEER_UNTRIED,
+    FIRING_NO_PEER,
+    FIRING_CHECK_PASSED,
+    FIRING_DECLINED, /* `decline`; any grant was given back */
+    FIRING_REFUSED,  /* `result` and `problem`; also for BATON_UNAVAILABLE */
+    FIRING_GRANTED,
+    FIRING_GRANT_LOST,     /* it ended before its confirmation */
+    FIRING_GRANT_LAPSED,   /* the same, because the confirmation came too late */
+    FIRING_CONFIRMED,      /* `baton run` may start the command */
+    FIRING_STARTED,        /* the agent's `baton run` has started it */
+    FIRING_ENDED,          /* … and it has ended */
+    FIRING_FAILED,         /* this host's attempt; `attempts_left` remain */
+    FIRING_FAILED_EARLIER, /* the same in an earlier process, so the grant was given back */
+    FIRING_HANDED_BACK,    /* the lock was given back, and this host may ask again */
+    FIRING_ERROR,          /* on this host, such as a process that was killed or could not be started */
+    FIRING_FINISHED,       /* this host has nothing more to do */
 };
 
 struct moment {
@@ -56,32 +101,28 @@ struct firing_rules {
 };
 
 struct firing {
+    /* The caller's. */
     char name[FIRING_NAME_BYTES]; /* the occurrence; "": none, or the service has yet to name it */
     struct firing_rules rules;
-    uint64_t seed; /* differs between hosts */
-
-    /* Wall-clock times. INT64_MAX: there is no window. */
-    int64_t planned_ms; /* for a name that is no instant: when this host learned of it */
+    uint64_t seed;      /* differs between hosts */
+    int64_t planned_ms; /* wall clock. For a name that is no instant: when this host learned of it */
     int64_t window_end_ms;
-    int64_t last_start_ms; /* nothing starts from then on */
+    int64_t last_start_ms; /* nothing starts from then on. INT64_MAX, in both: there is no window */
 
-    /* Set by the caller at any time. */
-    uint64_t ask_ms;   /* CLOCK_BOOTTIME; no request before then. firing_decide sets it after each response */
-    bool is_held;      /* no request for now */
-    bool is_cancelled; /* nothing more may start */
-    bool is_rerun;     /* a trigger with rerun_of; also set when the service says so */
-
-    /* Set by firing_decide; zero at first. Times are on CLOCK_BOOTTIME. */
-    bool has_asked;
-    bool is_blocked;        /* by something other than its own attempts: see refusal_is_blocked, or by an outage */
-    bool is_settled;        /* a response has ended it, rather than the window or a cancellation */
-    bool has_yielded;       /* to other hosts, after a failure */
-    bool queues;            /* the next request waits in the service's queue */
-    bool is_checked;        /* the checks have passed for the next attempt */
-    bool needs_recheck;     /* it has waited since, so they are repeated under the grant */
-    struct decline decline; /* that the next request records */
-    uint64_t checked_ms;    /* when the checks last ended */
-    uint64_t heard_ms;
+    /* firing_decide's, which alone writes them after its first call. Zero is a valid start. Times are on CLOCK_BOOTTIME. */
+    enum firing_state state;
+    uint64_t ask_ms;         /* it is WAITING until then */
+    bool is_rerun;           /* a trigger with rerun_of */
+    bool is_blocked;         /* by something other than its own attempts: see refusal_is_blocked, or by an outage */
+    bool is_settled;         /* a response has ended it, rather than the window or a cancellation */
+    bool has_yielded;        /* to other hosts, after a failure */
+    bool queues;             /* the next request is QUEUED */
+    struct decline decline;  /* that the next request records */
+    bool is_checked;         /* the checks have passed for the next attempt */
+    uint64_t fresh_until_ms; /* from then on they are repeated under the grant */
+    uint64_t declined_ms;
+    uint64_t busy_until_ms; /* not 0: it has waited for a slot since its last check, and records that again then */
+    uint64_t heard_ms;      /* from the service; 0: it has not asked yet */
     uint64_t wait_until_ms;
     uint64_t standby_until_ms;
     uint64_t poll_until_ms;
@@ -92,24 +133,6 @@ struct firing {
     unsigned unused_grants; /* in a row */
 };
 
-enum firing_event {
-    FIRING_NOTHING,        /* only time has passed */
-    FIRING_GRANTED,        /* or confirmed */
-    FIRING_REFUSED,        /* `result` and `problem`; also for BATON_UNAVAILABLE */
-    FIRING_GRANT_LOST,     /* it ended before its confirmation */
-    FIRING_GRANT_LAPSED,   /* the same, because the confirmation came too late */
-    FIRING_FAILED,         /* this host's attempt; `attempts_left` remain */
-    FIRING_FAILED_EARLIER, /* the same in an earlier process, so a grant was given back */
-    FIRING_PEER_UNTRIED,   /* another host has the job, and has not tried this firing */
-    FIRING_NO_PEER,
-    FIRING_CHECK_PASSED,
-    FIRING_DECLINED,    /* `decline`; any grant was given back */
-    FIRING_OUT_OF_TURN, /* an older firing goes first, so the grant will be given back */
-    FIRING_HANDED_BACK, /* the lock is given back, and this host may ask again at once */
-    FIRING_ERROR,       /* on this host, such as a process that was killed or could not be started */
-    FIRING_FINISHED,    /* this host has nothing more to do */
-};
-
 struct firing_response {
     enum firing_event event;
     const struct baton_result *result; /* with its facts */
@@ -118,28 +141,37 @@ struct firing_response {
     const struct decline *decline;
 };
 
-enum firing_action {
-    FIRING_WAIT,        /* for `ms` */
-    FIRING_CHECK_PEERS, /* respond with FIRING_PEER_UNTRIED or FIRING_NO_PEER */
-    FIRING_CHECK,       /* run the checks; respond with FIRING_CHECK_PASSED or FIRING_DECLINED */
-    FIRING_ASK,         /* the service may hold the request for `ms` */
-    FIRING_RUN,         /* only in response to FIRING_GRANTED */
-    FIRING_GIVE_UP,     /* a grant is to be given back */
+/* What the job's `limit` allows. */
+enum firing_slot {
+    SLOT_FREE,
+    SLOT_RESERVED, /* by other firings, which may not use it after all */
+    SLOT_BUSY,
+};
+
+/* The host at the time of an event. With only `now` set, nothing on it is in the firing's way. */
+struct firing_host {
+    struct moment now;
+    bool is_cancelled; /* nothing more may start */
+    bool is_held;      /* no step may begin for now */
+    bool is_behind; /* an older firing goes first. This one asks until it is refused, so that the ledger has a reason */
+    enum firing_slot slot;
 };
 
 struct firing_decision {
-    enum firing_action action;
-    uint64_t ms;
+    uint64_t ms;        /* WAITING: for how long. QUEUED: for how long the service may hold the request */
+    bool lacks_slot;    /* CHECKING: the result is DECLINE_BUSY, and no check is to run */
     bool needs_new_key; /* the idempotency key belongs to a grant that has ended */
     bool is_silent;     /* the response is no news: it is not logged, and is not the reason for a skip */
 };
 
-/* Updates `firing` with `response`. Calling it again with FIRING_NOTHING at the same moment gives the same action, except for
- * FIRING_RUN. */
+/* Moves the firing to its next state. */
 struct firing_decision firing_decide(struct firing *firing, const struct firing_response *response,
-                                     const struct moment *now);
+                                     const struct firing_host *host);
 
-/* Sets the decline and BATON_RERUNS of the request for FIRING_ASK, which then borrows from `firing`. */
+/* Whether FIRING_NOTHING would begin a step, given a free slot. */
+bool firing_is_due(const struct firing *firing, const struct firing_host *host);
+
+/* Sets the decline and BATON_RERUNS of its next request, which then borrows from `firing`. */
 void firing_amend_request(const struct firing *firing, struct baton_request *request);
 
 /* As the ledger has it; NULL for DECLINE_NONE. */

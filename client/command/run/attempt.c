@@ -208,7 +208,7 @@ static void open_record(struct attempt *attempt)
 static enum firing_event check_again(struct attempt *attempt)
 {
     struct run *run = attempt->run;
-    if (!run->firing.rules.has_checks || !run->firing.needs_recheck) {
+    if (!run->firing.rules.has_checks || run_boot_ms() < run->firing.fresh_until_ms) {
         return FIRING_CHECK_PASSED;
     }
     enum firing_event event = run_recheck_conditions(run);

@@ -35,7 +35,7 @@ enum firing_event run_check_conditions(struct run *run)
     }
     check_close(check);
     if (control_poll(&run->control)) {
-        return FIRING_NOTHING;
+        return FIRING_ABORTED;
     }
     if (decline.is_error) {
         run_warn(run, "schedule %s: declined, because %s", run->options.schedule, decline.message);

@@ -33,13 +33,13 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
 {
     char bytes[HANDOVER_MESSAGE_BYTES];
     json_t *message = json_pack(
-        "{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b}", "grant", handover->grant,
+        "{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I, s:b, s:b, s:I, s:b, s:b}", "grant", handover->grant,
         "timetable", handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
         "records", handover->records, "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms",
         (json_int_t)firing->window_end_ms, "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms",
-        (json_int_t)firing->rules.jitter_ms, "has_yielded", firing->has_yielded, "is_member", firing->rules.is_member,
-        "needs_recheck", firing->needs_recheck || !firing->is_checked, "is_directory_optional",
-        handover->is_directory_optional, "checks_expiry", handover->checks_expiry);
+        (json_int_t)firing->rules.jitter_ms, "has_yielded", handover->has_yielded, "is_member", firing->rules.is_member,
+        "fresh_until_ms", (json_int_t)firing->fresh_until_ms, "is_directory_optional", handover->is_directory_optional,
+        "checks_expiry", handover->checks_expiry);
     bool is_whole =
         put_command(message, "only_if", handover->only_if) && put_command(message, "skip_if", handover->skip_if);
     size_t len = is_whole ? json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT) : 0;
@@ -75,7 +75,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     firing->rules.jitter_ms = (uint64_t)integer_of(message, "jitter_ms");
     firing->has_yielded = json_is_true(json_object_get(message, "has_yielded"));
     firing->rules.is_member = json_is_true(json_object_get(message, "is_member"));
-    firing->needs_recheck = json_is_true(json_object_get(message, "needs_recheck"));
+    firing->fresh_until_ms = (uint64_t)integer_of(message, "fresh_until_ms");
     firing->planned_ms = integer_of(message, "planned_ms");
     firing->window_end_ms = integer_of(message, "window_end_ms");
     firing->last_start_ms = integer_of(message, "last_start_ms");

@@ -23,6 +23,7 @@ struct handover {
     uint64_t sent_ns;                          /* CLOCK_BOOTTIME before the request */
     const char *endpoint;                      /* the address to ask first */
     bool is_directory_optional, checks_expiry; /* as in struct config_job */
+    bool has_yielded;                          /* the firing's last process has; only for handover_send */
     const char *records;                       /* the directory for record.h; NULL: none */
     char **only_if;                            /* the checks, for a grant that took a wait; NULL: none */
     char **skip_if;

@@ -1,4 +1,4 @@
-/* Carries out the decisions of firing_decide, one blocking step at a time, and explains a firing that did not start here. */
+/* Does what the firing's state says, one blocking step at a time, and explains a firing that did not start here. */
 #include <stdio.h>
 #include <string.h>
 
@@ -66,7 +66,7 @@ static struct firing_response respond_refused(const struct loop *loop)
 {
     const struct acquire_reply *reply = &loop->ask.reply;
     if (reply->result.status == BATON_UNAVAILABLE && control_is_stopping(&loop->run->control)) {
-        return respond(FIRING_NOTHING);
+        return respond(FIRING_ABORTED);
     }
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
 }
@@ -143,8 +143,7 @@ static struct firing_response confirm(struct loop *loop)
     control_cancel_calls(&run->control, run->client, CONFIRM_PATIENCE_MS);
     enum confirmation confirmation = acquire_confirm(&loop->ask.reply);
     if (confirmation == CONFIRMATION_DONE) {
-        run->grant.is_confirmed = true;
-        return respond(FIRING_GRANTED);
+        return respond(FIRING_CONFIRMED);
     }
     if (confirmation == CONFIRMATION_FAILED && run_may_give_back(run)) {
         run_abandon(run, NULL);
@@ -154,7 +153,7 @@ static struct firing_response confirm(struct loop *loop)
     }
     run->grant.lock = NULL;
     struct firing_response response =
-        control_is_stopping(&run->control) ? respond(FIRING_NOTHING) : respond_refused(loop);
+        control_is_stopping(&run->control) ? respond(FIRING_ABORTED) : respond_refused(loop);
     if (response.result != NULL && strcmp(response.result->code, "lock_lost") == 0) {
         response.event = confirmation == CONFIRMATION_LAPSED ? FIRING_GRANT_LAPSED : FIRING_GRANT_LOST;
     }
@@ -243,36 +242,30 @@ static void conclude(struct loop *loop)
 
 /* ---- the loop ---- */
 
-static struct firing_response carry_out(struct loop *loop, const struct firing_decision *decision)
+/* The agent's process makes one attempt, and leaves the next check or request to the agent. */
+static struct firing_response take_step(struct loop *loop, uint64_t ms)
 {
     struct run *run = loop->run;
-    switch (decision->action) {
-    case FIRING_WAIT:
-        control_sleep(&run->control, decision->ms);
-        break;
-    case FIRING_CHECK_PEERS:
-        return respond(run_read_peers(run).has_untried ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
-    case FIRING_CHECK:
-    case FIRING_ASK:
-        if (run->handover.grant != NULL) {
-            run->hands_back = true;
-            return respond(FIRING_FINISHED);
-        }
-        if (decision->action == FIRING_CHECK) {
-            return (struct firing_response){.event = run_check_conditions(run), .decline = &run->decline};
-        }
-        return respond_to_request(loop, ask_send(&loop->ask, run, decision->ms));
-    case FIRING_RUN:
-        if (!run->grant.is_confirmed) {
-            const struct firing_response response = confirm(loop);
-            run_progress_settled(run);
-            return response;
-        }
-        return attempt(loop);
-    case FIRING_GIVE_UP:
-        break;
+    struct firing_response response = respond(FIRING_NOTHING);
+    enum firing_state state = run->firing.state;
+    if (state == FIRING_WAITING) {
+        control_sleep(&run->control, ms);
+    } else if (state == FIRING_YIELDING) {
+        response = respond(run_read_peers(run).has_untried ? FIRING_PEER_UNTRIED : FIRING_NO_PEER);
+    } else if (state == FIRING_STARTING) {
+        response = confirm(loop);
+        run_progress_settled(run);
+    } else if (state == FIRING_RUNNING) {
+        response = attempt(loop);
+    } else if (run->handover.grant != NULL) {
+        run->hands_back = true;
+        response = respond(FIRING_FINISHED);
+    } else if (state == FIRING_CHECKING) {
+        response = (struct firing_response){.event = run_check_conditions(run), .decline = &run->decline};
+    } else {
+        response = respond_to_request(loop, ask_send(&loop->ask, run, ms));
     }
-    return respond(FIRING_NOTHING);
+    return response;
 }
 
 void run_loop(struct run *run)
@@ -286,19 +279,18 @@ void run_loop(struct run *run)
         ask_declare(run);
     }
     for (;;) {
-        run->firing.is_cancelled = control_poll(&run->control);
-        const struct moment now = run_now();
-        const struct firing_decision decision = firing_decide(&run->firing, &response, &now);
+        const struct firing_host host = {.is_cancelled = control_poll(&run->control), .now = run_now()};
+        const struct firing_decision decision = firing_decide(&run->firing, &response, &host);
         if (decision.needs_new_key) {
             ask_drop_key(&loop.ask);
         }
         if (response.result != NULL && !decision.is_silent) {
             report_setback(&loop, &response);
         }
-        if (decision.action == FIRING_GIVE_UP) {
+        if (run->firing.state == FIRING_DONE || run->firing.state == FIRING_RETURNING) {
             break;
         }
-        response = carry_out(&loop, &decision);
+        response = take_step(&loop, decision.ms);
     }
     conclude(&loop);
     ask_close(&loop.ask);

@@ -30,7 +30,7 @@ static enum baton_status get(struct run *run, const char *collection, const char
     (void)snprintf(path, sizeof path, "/%s/%s%s", collection, schedule, rest);
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
-    if (run->grant.lock != NULL && !run->grant.is_confirmed) {
+    if (run->firing.state == FIRING_STARTING) {
         call.timeout_ms = GET_WITH_GRANT_MS;
     }
     control_cancel_calls(&run->control, run->client, 0);

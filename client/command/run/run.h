@@ -51,7 +51,6 @@ struct grant {
     struct stop_times stop_times;
     bool is_declared;  /* the service has this host's timetable */
     bool is_unplanned; /* the service plans no such firing */
-    bool is_confirmed;
     bool is_lost;
     bool is_revoked;
 };
@@ -125,7 +124,7 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);
 /* loop.c: asks, stands by and runs until this host is done with the firing, and fills the report. */
 void run_loop(struct run *run);
 
-/* conditions.c: runs the checks, and fills run->decline. FIRING_NOTHING: a stop has cut them short. */
+/* conditions.c: runs the checks, and fills run->decline. FIRING_ABORTED: a stop has cut them short. */
 enum firing_event run_check_conditions(struct run *run);
 /* The same under a grant. It also declines if a halt has begun during the checks. */
 enum firing_event run_recheck_conditions(struct run *run);

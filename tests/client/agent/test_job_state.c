@@ -84,22 +84,23 @@ static bool step(struct scene *scene, struct action *action)
         return true;
     }
     const struct moment later = {scene->now.wall_ms, scene->now.boot_ms + FIRING_SPREAD_MS};
-    job_state_order(&scene->job_state, &later);
+    job_state_cancel_surplus(&scene->job_state);
     for (struct pending *pending = scene->job_state.pendings; pending != NULL; pending = pending->next) {
-        enum firing_action next = pending->phase == PENDING_DELAYED
-                                      ? firing_decide(&pending->firing, &(struct firing_response){0}, &later).action
-                                      : FIRING_WAIT;
-        if (next == FIRING_WAIT) {
+        if (pending->firing.state != FIRING_WAITING) {
+            continue;
+        }
+        pending_tell(pending, FIRING_NOTHING, &later);
+        enum firing_state next = pending->firing.state;
+        if (next == FIRING_WAITING) {
             continue;
         }
         (void)snprintf(action->what, sizeof action->what, "%s",
-                       next == FIRING_ASK             ? "start"
-                       : pending->firing.is_cancelled ? "skip other"
-                                                      : "skip window_over");
+                       next == FIRING_ASKING           ? "start"
+                       : pending->cancelled_by != NULL ? "skip other"
+                                                       : "skip window_over");
         memcpy(action->occurrence, pending->firing.name, FIRING_NAME_BYTES);
-        pending->phase = PENDING_ASKING;
-        scene->firing = next == FIRING_ASK ? pending : NULL;
-        if (next != FIRING_ASK) {
+        scene->firing = next == FIRING_ASKING ? pending : NULL;
+        if (next != FIRING_ASKING) {
             job_state_finish(pending, SKIP_OTHER);
         }
         return true;
@@ -341,10 +342,10 @@ static void test_neither_a_run_nor_a_standby_costs_the_next_firing(void **state)
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "start", 3);
+    pending_tell(scene.firing, FIRING_STARTED, &scene.now);
     job_state_started(scene.firing);
     pass(&scene, DAY_S, 0);
     expect(&scene, "start", 27);
-    scene.firing->phase = PENDING_STANDBY;
     pass(&scene, DAY_S, 0);
     expect(&scene, "start", 51);
     expect(&scene, "", 0);
@@ -360,15 +361,15 @@ static void test_pending_firings_are_bounded_and_the_oldest_goes(void **state)
     scene_begin(&scene);
     expect_at(&scene, "start", 0);
     const struct pending *running = scene.firing;
+    pending_tell(scene.firing, FIRING_STARTED, &scene.now);
     job_state_started(scene.firing);
     for (int i = 1; i <= JOB_STATE_PENDING_MAX + 1; i++) {
-        assert_false(running->next != NULL && running->next->firing.is_cancelled);
+        assert_false(running->next != NULL && running->next->cancelled_by != NULL);
         pass(&scene, 10, 0);
         expect_at(&scene, "start", 10 * i);
-        scene.firing->phase = PENDING_STANDBY;
     }
-    assert_true(!running->firing.is_cancelled && running->next->firing.is_cancelled &&
-                !running->next->next->firing.is_cancelled);
+    assert_true(running->cancelled_by == NULL && running->next->cancelled_by != NULL &&
+                running->next->next->cancelled_by == NULL);
     scene_end(&scene);
 }
 
@@ -524,12 +525,12 @@ static void test_a_trigger_starts_once_and_waits_for_the_lock(void **state)
     scene_make(&scene);
     scene.job.jitter_ms = 3600000;
     scene_begin(&scene);
-    job_state_trigger(&scene.job_state, "trigger-7", &scene.now);
+    job_state_trigger(&scene.job_state, "trigger-7", 0, false, &scene.now);
     assert_true(step(&scene, &action));
     assert_string_equal(scene.firing->firing.name, "trigger-7");
     assert_int_equal(scene.firing->firing.rules.wait_ms, 3600000);
     run_ends(&scene, RUN_FAILED);
-    job_state_trigger(&scene.job_state, "trigger-7", &scene.now);
+    job_state_trigger(&scene.job_state, "trigger-7", 0, false, &scene.now);
     expect(&scene, "", 0);
     scene_end(&scene);
 }
@@ -713,7 +714,7 @@ static void test_a_trigger_keeps_an_edited_line_only_until_its_next_instant(void
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S - 60, 0);
     assert_int_equal(job_state_retirement_ms(&scene.job_state, &scene.now), 0);
-    job_state_trigger(&scene.job_state, "trigger-1", &scene.now);
+    job_state_trigger(&scene.job_state, "trigger-1", 0, false, &scene.now);
     assert_in_range(job_state_retirement_ms(&scene.job_state, &scene.now), 59000, 59999);
     scene_end(&scene);
 }
@@ -741,6 +742,7 @@ static void test_a_host_that_finished_the_last_round_asks_later(void **state)
         pass(&scene, DAY_S, 0);
     }
     expect(&scene, "start", 24 * 10 + 3);
+    pending_tell(scene.firing, FIRING_STARTED, &scene.now);
     job_state_started(scene.firing); /* and it still runs when the next round begins */
     pass(&scene, DAY_S, 0);
     expect(&scene, "start", 24 * 11 + 3);
@@ -775,27 +777,23 @@ static void test_a_firing_whose_parent_failed_holds_up_no_other(void **state)
                           &pending->refusal);
         pending->was_refused = true;
     }
-    job_state_order(&scene.job_state, &scene.now);
-    assert_false(scene.firing->firing.is_held);
+    assert_null(pending_predecessor(scene.firing, &scene.now));
     scene_end(&scene);
 }
 
-static void test_a_queued_firing_that_leaves_the_lock_unused_loses_its_priority(void **state)
+static void test_a_blocked_firing_holds_up_newer_ones_until_its_grant(void **state)
 {
     (void)state;
     struct scene scene;
     scene_begin_with_backlog(&scene);
-    assert_false(job_state_yield_grant(scene.job_state.pendings, &scene.now));
-    assert_true(job_state_yield_grant(scene.firing, &scene.now));
-    pass_ms(&scene, PENDING_PRIORITY_MS - 1);
-    job_state_order(&scene.job_state, &scene.now);
-    assert_true(scene.firing->firing.is_held);
-    assert_true(job_state_yield_grant(scene.firing, &scene.now));
-    assert_int_equal(job_state_wake_ms(&scene.job_state, &scene.now), 1);
-    pass_ms(&scene, 1);
-    job_state_order(&scene.job_state, &scene.now);
-    assert_false(scene.firing->firing.is_held);
-    assert_false(job_state_yield_grant(scene.firing, &scene.now));
+    struct pending *older = scene.job_state.pendings;
+    assert_null(pending_predecessor(older, &scene.now));
+    assert_ptr_equal(pending_predecessor(scene.firing, &scene.now), older);
+    pending_tell(scene.firing, FIRING_ABORTED, &scene.now);
+    pass(&scene, 1, 0);
+    assert_false(pending_is_due(scene.firing, &scene.now));
+    pending_tell(older, FIRING_GRANTED, &scene.now);
+    assert_true(pending_is_due(scene.firing, &scene.now));
     scene_end(&scene);
 }
 
@@ -803,7 +801,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_firing_whose_parent_failed_holds_up_no_other),
-        cmocka_unit_test(test_a_queued_firing_that_leaves_the_lock_unused_loses_its_priority),
+        cmocka_unit_test(test_a_blocked_firing_holds_up_newer_ones_until_its_grant),
         cmocka_unit_test(test_a_host_that_finished_the_last_round_asks_later),
         cmocka_unit_test(test_it_starts_on_time_with_the_whole_window),
         cmocka_unit_test(test_a_shorter_ttl_and_what_is_left_of_the_window),

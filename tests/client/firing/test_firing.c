@@ -22,13 +22,32 @@ static struct firing firing_with(struct firing_rules rules, int64_t window_ms)
     return (struct firing){.rules = rules, .planned_ms = PLANNED_MS, .last_start_ms = PLANNED_MS + window_ms};
 }
 
-/* `ms` after the planned instant. */
-static struct firing_decision decide(struct firing *firing, uint64_t ms, struct firing_response response)
+/* A state, with the `ms` and `is_silent` of its decision. */
+struct step {
+    enum firing_state state;
+    uint64_t ms;
+    bool is_silent;
+};
+
+/* As both callers do: the response, and then the next step. */
+static struct step step_after(struct firing *firing, const struct firing_response *response,
+                              const struct firing_host *host)
 {
-    return firing_decide(firing, &response, &(struct moment){PLANNED_MS + (int64_t)ms, BOOT_MS + ms});
+    struct firing_decision decision = firing_decide(firing, response, host);
+    bool is_silent = decision.is_silent;
+    if (firing->state == FIRING_WAITING && response->event != FIRING_NOTHING) {
+        decision = firing_decide(firing, &(struct firing_response){.event = FIRING_NOTHING}, host);
+    }
+    return (struct step){firing->state, decision.ms, is_silent};
 }
 
-static struct firing_decision on(struct firing *firing, uint64_t ms, enum firing_event event)
+/* `ms` after the planned instant. */
+static struct step decide(struct firing *firing, uint64_t ms, struct firing_response response)
+{
+    return step_after(firing, &response, &(struct firing_host){.now = {PLANNED_MS + (int64_t)ms, BOOT_MS + ms}});
+}
+
+static struct step on(struct firing *firing, uint64_t ms, enum firing_event event)
 {
     return decide(firing, ms, (struct firing_response){.event = event});
 }
@@ -56,9 +75,9 @@ static uint64_t persistence_s(struct firing_rules rules, const struct refusal *r
     (void)snprintf(result.blocked_by, sizeof result.blocked_by, "%s", result_string(problem, "blocked_by"));
     uint64_t ms = 0;
     unsigned requests = 0;
-    for (struct firing_decision next = on(&firing, 0, FIRING_NOTHING); next.action != FIRING_GIVE_UP;) {
-        bool asks = next.action == FIRING_ASK;
-        assert_true(asks || (next.action == FIRING_WAIT && next.ms > 0));
+    for (struct step next = on(&firing, 0, FIRING_NOTHING); next.state != FIRING_DONE;) {
+        bool asks = next.state == FIRING_ASKING || next.state == FIRING_QUEUED;
+        assert_true(asks || (next.state == FIRING_WAITING && next.ms > 0));
         assert_true((requests += asks) <= 10 + ms / 100);
         ms += next.ms;
         next = asks ? decide(&firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL})
@@ -145,7 +164,7 @@ static void test_constraints_are_awaited_without_a_window(void **state)
     }
 }
 
-static struct firing_decision block(struct firing *firing, uint64_t ms, const char *code, const char *blocked_by)
+static struct step block(struct firing *firing, uint64_t ms, const char *code, const char *blocked_by)
 {
     struct baton_result result = {.status = BATON_REFUSED, .http_status = 409};
     (void)snprintf(result.code, sizeof result.code, "%s", code);
@@ -163,20 +182,21 @@ static void test_a_member_queues_at_once_and_retries_without_yielding(void **sta
                                        .has_constraints = true,
                                        .has_checks = true};
     struct firing firing = firing_with(rules, WINDOW_MS);
-    assert_int_equal(on(&firing, 0, FIRING_NOTHING).action, FIRING_CHECK);
-    assert_int_equal(on(&firing, 0, FIRING_CHECK_PASSED).action, FIRING_ASK);
-    struct firing_decision next = block(&firing, 0, "group_full", "parallel");
-    assert_true(next.action == FIRING_ASK && next.ms == WINDOW_MS);
-    assert_int_equal(block(&firing, 0, "lock_held", "").action, FIRING_WAIT); /* by its turn of the last round */
-    assert_int_equal(block(&firing, 0, "frozen", "").action, FIRING_WAIT);    /* a pause in mid-round */
+    assert_int_equal(on(&firing, 0, FIRING_NOTHING).state, FIRING_CHECKING);
+    assert_int_equal(on(&firing, 0, FIRING_CHECK_PASSED).state, FIRING_ASKING);
+    struct step next = block(&firing, 0, "group_full", "parallel");
+    assert_true(next.state == FIRING_QUEUED && next.ms == WINDOW_MS);
+    assert_int_equal(block(&firing, 0, "lock_held", "").state, FIRING_WAITING); /* by its turn of the last round */
+    assert_int_equal(block(&firing, 0, "frozen", "").state, FIRING_WAITING);    /* a pause in mid-round */
     assert_in_range(block(&firing, 0, "frozen", "halt").ms, 375, 500);
     assert_in_range(block(&firing, 90000, "frozen", "halt").ms, 3750, 5000);
-    assert_int_equal(on(&firing, 95000, FIRING_NOTHING).action, FIRING_ASK); /* no check while it waits */
-    assert_true(on(&firing, 95000, FIRING_GRANTED).action == FIRING_RUN && firing.needs_recheck);
+    assert_int_equal(on(&firing, 95000, FIRING_NOTHING).state, FIRING_ASKING); /* no check while it waits */
+    assert_true(on(&firing, 95000, FIRING_GRANTED).state == FIRING_STARTING &&
+                firing.fresh_until_ms <= BOOT_MS + 95000);
     next = decide(&firing, 96000, (struct firing_response){.event = FIRING_FAILED, .attempts_left = 1});
-    assert_int_equal(next.action, FIRING_CHECK);
-    assert_int_equal(on(&firing, 96000, FIRING_CHECK_PASSED).action, FIRING_ASK);
-    assert_true(on(&firing, 96000, FIRING_GRANTED).action == FIRING_RUN && !firing.needs_recheck);
+    assert_int_equal(next.state, FIRING_CHECKING);
+    assert_int_equal(on(&firing, 96000, FIRING_CHECK_PASSED).state, FIRING_ASKING);
+    assert_true(on(&firing, 96000, FIRING_GRANTED).state == FIRING_STARTING && firing.fresh_until_ms > BOOT_MS + 96000);
 }
 
 static void test_a_decline_is_recorded_and_then_checked_again(void **state)
@@ -195,20 +215,18 @@ static void test_a_decline_is_recorded_and_then_checked_again(void **state)
         {{.has_window = true}, "occurrence_done", "", DECLINE_CONDITION, false},
         {{.has_constraints = true}, "frozen", "dependency", DECLINE_CONDITION, true},
         {{.has_window = true}, "frozen", "declined", DECLINE_SKIP, false},
-        {{.stands_by = true}, "frozen", "declined", DECLINE_BUSY, true},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct firing firing = firing_with(rows[i].rules, WINDOW_MS);
         struct baton_request request = {0};
         const struct decline decline = {.reason = rows[i].reason};
         firing.rules.has_timetable = firing.rules.has_checks = true;
-        struct firing_decision next =
-            decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
+        struct step next = decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
         firing_amend_request(&firing, &request);
-        assert_true(next.action == FIRING_ASK && next.ms == 0 && request.decline != NULL);
+        assert_true(next.state == FIRING_ASKING && next.ms == 0 && request.decline != NULL);
         assert_int_equal(block(&firing, 0, rows[i].code, rows[i].blocked_by).ms, rows[i].checks_again ? 30000 : 0);
-        assert_int_equal(on(&firing, 30000, FIRING_NOTHING).action,
-                         rows[i].checks_again ? FIRING_CHECK : FIRING_GIVE_UP);
+        assert_int_equal(on(&firing, 30000, FIRING_NOTHING).state,
+                         rows[i].checks_again ? FIRING_CHECKING : FIRING_DONE);
     }
 }
 
@@ -220,16 +238,15 @@ static void test_a_check_is_repeated_within_a_short_wait_for_a_parent(void **sta
     const struct decline decline = {.reason = DECLINE_CONDITION};
     (void)decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
     assert_int_equal(block(&firing, 0, "frozen", "dependency").ms, 2500);
-    assert_int_equal(on(&firing, 2500, FIRING_NOTHING).action, FIRING_CHECK);
+    assert_int_equal(on(&firing, 2500, FIRING_NOTHING).state, FIRING_CHECKING);
 }
 
-static struct firing_decision refuse(struct firing *firing, uint64_t ms, uint64_t facts, const char *problem_text)
+static struct step refuse(struct firing *firing, uint64_t ms, uint64_t facts, const char *problem_text)
 {
     const struct baton_result result = {
         .status = BATON_HELD, .http_status = 409, .code = "lock_held", .facts = facts, .remaining_ms = 4000};
     json_t *problem = json_loads(problem_text, 0, NULL);
-    struct firing_decision decision =
-        decide(firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL});
+    struct step decision = decide(firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL});
     json_decref(problem);
     return decision;
 }
@@ -240,10 +257,10 @@ static void test_the_last_attempt_is_awaited_once_for_each_holder(void **state)
     struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
     (void)on(&firing, 0, FIRING_NOTHING);
     assert_int_equal(refuse(&firing, 0, SAME, "{\"token\": 7}").ms, 10000);
-    assert_int_equal(refuse(&firing, 10000, SAME, "{\"token\": 8}").action, FIRING_WAIT);
+    assert_int_equal(refuse(&firing, 10000, SAME, "{\"token\": 8}").state, FIRING_WAITING);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE};
     assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL}).is_silent);
-    assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").action, FIRING_GIVE_UP);
+    assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").state, FIRING_DONE);
 }
 
 static void test_a_standby_honours_retry_after(void **state)
@@ -252,9 +269,9 @@ static void test_a_standby_honours_retry_after(void **state)
     struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE, .remaining_ms = 30000};
     (void)on(&firing, 0, FIRING_NOTHING);
-    struct firing_decision next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL});
-    assert_true(next.action == FIRING_WAIT && next.ms == 30000);
-    assert_int_equal(on(&firing, 30000, FIRING_NOTHING).action, FIRING_ASK);
+    struct step next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL});
+    assert_true(next.state == FIRING_WAITING && next.ms == 30000);
+    assert_int_equal(on(&firing, 30000, FIRING_NOTHING).state, FIRING_ASKING);
 }
 
 static void test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing(void **state)
@@ -262,19 +279,87 @@ static void test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing(void
     (void)state;
     struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
     (void)on(&firing, 0, FIRING_NOTHING);
-    struct firing_decision next =
-        refuse(&firing, 0, 0, "{\"holders\": [{\"occurrence\": \"a\", \"provisional\": true}]}");
-    assert_true(next.action == FIRING_ASK && next.ms > 4000);
+    struct step next = refuse(&firing, 0, 0, "{\"holders\": [{\"occurrence\": \"a\", \"provisional\": true}]}");
+    assert_true(next.state == FIRING_QUEUED && next.ms > 4000);
+}
+
+/* ---- what is in the way on the host ---- */
+
+static struct firing standby(void)
+{
+    return firing_with((struct firing_rules){.has_timetable = true, .has_window = true, .stands_by = true}, WINDOW_MS);
+}
+
+static struct step on_host(struct firing *firing, enum firing_event event, struct firing_host host)
+{
+    const struct decline busy = {.reason = DECLINE_BUSY};
+    host.now = (struct moment){PLANNED_MS + host.now.wall_ms, BOOT_MS + (uint64_t)host.now.wall_ms};
+    return step_after(firing, &(struct firing_response){.event = event, .decline = &busy}, &host);
 }
 
 static void test_a_grant_runs_only_while_it_is_wanted(void **state)
 {
     (void)state;
-    struct firing firing = firing_with((struct firing_rules){.has_timetable = true}, WINDOW_MS);
-    assert_int_equal(on(&firing, WINDOW_MS - 1, FIRING_GRANTED).action, FIRING_RUN);
-    assert_int_equal(on(&firing, WINDOW_MS, FIRING_GRANTED).action, FIRING_GIVE_UP);
-    firing.is_cancelled = true;
-    assert_int_equal(on(&firing, 0, FIRING_GRANTED).action, FIRING_GIVE_UP);
+    static const struct {
+        struct firing_host host;
+        enum firing_state wanted;
+    } rows[] = {
+        {{.now.wall_ms = WINDOW_MS - 1}, FIRING_STARTING}, {{.slot = SLOT_RESERVED}, FIRING_STARTING},
+        {{.now.wall_ms = WINDOW_MS}, FIRING_RETURNING},    {{.is_cancelled = true}, FIRING_RETURNING},
+        {{.is_behind = true}, FIRING_RETURNING},           {{.slot = SLOT_BUSY}, FIRING_RETURNING},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct firing firing = standby();
+        assert_int_equal(on(&firing, 0, FIRING_NOTHING).state, FIRING_ASKING);
+        assert_int_equal(on_host(&firing, FIRING_GRANTED, rows[i].host).state, rows[i].wanted);
+    }
+}
+
+static void test_the_result_of_a_withdrawn_step_is_ignored(void **state)
+{
+    (void)state;
+    static const struct {
+        enum firing_event result;
+        enum firing_state wanted;
+    } rows[] = {{FIRING_FINISHED, FIRING_ASKING}, {FIRING_GRANTED, FIRING_RETURNING}, {FIRING_STARTED, FIRING_RUNNING}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct firing firing = standby();
+        (void)on(&firing, 0, FIRING_NOTHING);
+        assert_int_equal(on(&firing, 0, FIRING_EDITED).state, FIRING_WITHDRAWING);
+        assert_int_equal(on(&firing, 0, rows[i].result).state, rows[i].wanted);
+    }
+}
+
+static void test_a_running_command_is_never_withdrawn(void **state)
+{
+    (void)state;
+    struct firing firing = standby();
+    const struct firing_host cancelled = {.is_cancelled = true};
+    (void)on(&firing, 0, FIRING_STARTED);
+    assert_int_equal(on(&firing, 0, FIRING_EDITED).state, FIRING_RUNNING);
+    assert_int_equal(on_host(&firing, FIRING_NOTHING, cancelled).state, FIRING_RUNNING);
+    assert_int_equal(on_host(&firing, FIRING_ENDED, cancelled).state, FIRING_ENDING);
+    assert_int_equal(on_host(&firing, FIRING_HANDED_BACK, cancelled).state, FIRING_DONE);
+}
+
+static void test_a_full_limit_ends_the_wait_and_is_recorded_every_30_s(void **state)
+{
+    (void)state;
+    struct firing firing = standby();
+    const struct baton_result declined = {.status = BATON_REFUSED, .code = "frozen", .blocked_by = "declined"};
+    const struct firing_host busy = {.now = {PLANNED_MS, BOOT_MS}, .slot = SLOT_BUSY};
+    const struct firing_host full = {.slot = SLOT_BUSY};
+    (void)on(&firing, 0, FIRING_NOTHING);
+    assert_int_equal(block(&firing, 0, "lock_held", "").state, FIRING_QUEUED);
+    assert_int_equal(on_host(&firing, FIRING_NOTHING, full).state, FIRING_WITHDRAWING);
+    assert_int_equal(on_host(&firing, FIRING_ABORTED, full).state, FIRING_CHECKING);
+    assert_int_equal(on_host(&firing, FIRING_DECLINED, full).state, FIRING_ASKING);
+    struct step next = step_after(&firing, &(struct firing_response){FIRING_REFUSED, &declined, NULL, 0, NULL}, &busy);
+    assert_true(next.state == FIRING_WAITING && next.ms == 30000);
+    struct firing later = firing;
+    assert_int_equal(on_host(&later, FIRING_NOTHING, (struct firing_host){{30000, 0}, .slot = SLOT_BUSY}).state,
+                     FIRING_CHECKING);
+    assert_int_equal(on(&firing, 1, FIRING_NOTHING).state, FIRING_ASKING);
 }
 
 /* ---- seeded runs ---- */
@@ -367,18 +452,18 @@ static void step(struct world *world, struct host *host)
         world->free_ms = world->now_ms + world->retry_delay_ms;
     }
     const struct moment now = {PLANNED_MS - 20000 + (int64_t)world->now_ms + host->ahead_ms, BOOT_MS + world->now_ms};
-    struct firing_decision next = firing_decide(&host->firing, &host->response, &now);
-    assert_true(next.action == FIRING_GIVE_UP || now.wall_ms + (int64_t)next.ms <= host->firing.last_start_ms);
+    struct step next = step_after(&host->firing, &host->response, &(struct firing_host){.now = now});
+    assert_true(next.state == FIRING_DONE || now.wall_ms + (int64_t)next.ms <= host->firing.last_start_ms);
     host->response = (struct firing_response){0};
     host->due_ms = world->now_ms + next.ms;
-    host->is_over = next.action == FIRING_GIVE_UP;
-    if (next.action == FIRING_CHECK_PEERS) {
+    host->is_over = next.state == FIRING_DONE;
+    if (next.state == FIRING_YIELDING) {
         host->response.event = has_untried_peer(world) ? FIRING_PEER_UNTRIED : FIRING_NO_PEER;
-    } else if (next.action == FIRING_ASK && next.ms > 0) {
+    } else if (next.state == FIRING_QUEUED) {
         host->queued = ++world->arrivals;
-    } else if (next.action == FIRING_ASK) {
+    } else if (next.state == FIRING_ASKING) {
         serve(world, host);
-    } else if (next.action == FIRING_RUN) {
+    } else if (next.state == FIRING_STARTING) {
         assert_false(host->has_tried && has_untried_peer(world));
         host->has_tried = true;
         host->due_ms += draw(world, 2) * draw(world, 3000);
@@ -440,13 +525,12 @@ static void test_a_dead_peer_leaves_time_for_all_attempts(void **state)
         struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, window_ms);
         uint64_t ms = 0;
         for (uint64_t left = 4; left > 0; left--) {
-            struct firing_decision next =
-                decide(&firing, ms, (struct firing_response){FIRING_FAILED, NULL, NULL, left, NULL});
-            while (next.action == FIRING_WAIT || next.action == FIRING_CHECK_PEERS) {
+            struct step next = decide(&firing, ms, (struct firing_response){FIRING_FAILED, NULL, NULL, left, NULL});
+            while (next.state == FIRING_WAITING || next.state == FIRING_YIELDING) {
                 ms += next.ms;
-                next = on(&firing, ms, next.action == FIRING_WAIT ? FIRING_NOTHING : FIRING_PEER_UNTRIED);
+                next = on(&firing, ms, next.state == FIRING_WAITING ? FIRING_NOTHING : FIRING_PEER_UNTRIED);
             }
-            assert_int_equal(next.action, FIRING_ASK);
+            assert_int_equal(next.state, FIRING_ASKING);
         }
         assert_true(ms <= 21000);
     }
@@ -490,6 +574,9 @@ int main(void)
         cmocka_unit_test(test_a_standby_honours_retry_after),
         cmocka_unit_test(test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing),
         cmocka_unit_test(test_a_grant_runs_only_while_it_is_wanted),
+        cmocka_unit_test(test_the_result_of_a_withdrawn_step_is_ignored),
+        cmocka_unit_test(test_a_running_command_is_never_withdrawn),
+        cmocka_unit_test(test_a_full_limit_ends_the_wait_and_is_recorded_every_30_s),
         cmocka_unit_test(test_broken_hosts_let_the_others_go_first),
         cmocka_unit_test(test_a_dead_peer_leaves_time_for_all_attempts),
         cmocka_unit_test(test_the_fastest_clock_does_not_win_every_firing),

@@ -1,0 +1,102 @@
+/* What the agent tells the service of its configuration: a timetable for each job, and the list of jobs in its heartbeat. */
+#include <string.h>
+
+#include "agent/agent.h"
+#include "lib/acquire_body.h"
+#include "lib/result.h"
+
+/* The service's limits. */
+enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };
+
+/* Without an answer to wait for, catch-ups go on. */
+static void give_up(struct agent *agent, const char *why)
+{
+    log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, NULL);
+    for (int i = 0; i < agent->job_state_count; i++) {
+        job_state_declared(agent->job_states[i], 0);
+    }
+}
+
+/* "FILE:LINE". A long path loses its beginning. */
+static json_t *source_render(const struct config_job *job)
+{
+    enum { PATH_BYTES_MAX = SOURCE_BYTES_MAX - sizeof ":2147483647" };
+    char path[PATH_BYTES_MAX + 1];
+    size_t len = strlen(job->file->absolute);
+    result_clean(path, sizeof path, job->file->absolute + (len > PATH_BYTES_MAX ? len - PATH_BYTES_MAX : 0));
+    result_make_utf8(path);
+    return job->line > 0 ? json_sprintf("%s:%d", path, job->line) : json_string(path);
+}
+
+/* An entry of sync_configure's `timetables`. Its details are always there, so that one that left the file is cleared. */
+static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
+{
+    const struct config_job *job = job_state->job;
+    const struct baton_timetable timetable = request_timetable(job);
+    const char *description = job->description != NULL ? job->description : "";
+    size_t len = strlen(description);
+    while (len > 0 && description[len - 1] == '\n') { /* of a YAML block */
+        len--;
+    }
+    json_t *entry =
+        json_pack("{s:o, s:I, s:{s:I, s:s%, s:o}}", "body", acquire_body_timetable(&timetable, agent->config->holder),
+                  "since_s", (json_int_t)job_state->since_s, "details", "estimated_duration_ms",
+                  (json_int_t)job->estimate_ms, "description", description, len, "source", source_render(job));
+    /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
+    json_t *part = json_object_get(entry, config_job_has_constraints(job) ? "body" : "details");
+    if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->constraints)) != 0) {
+        json_decref(entry);
+        return NULL;
+    }
+    return entry;
+}
+
+/* NULL: no memory. */
+static json_t *timetables_render(const struct agent *agent)
+{
+    json_t *timetables = json_object();
+    for (int i = 0; i < agent->job_state_count; i++) {
+        const struct job_state *job_state = agent->job_states[i];
+        if (job_state->job != NULL &&
+            json_object_set_new(timetables, job_state->schedule, declaration_render(agent, job_state)) != 0) {
+            json_decref(timetables);
+            return NULL;
+        }
+    }
+    return timetables;
+}
+
+/* The full form of a heartbeat, with as many jobs as fit. */
+static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
+{
+    const struct config *config = agent->config;
+    json_t *ids = json_array();
+    size_t bytes = 0;
+    for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
+        bytes += strlen(json_object_iter_key(at)) + 1;
+        if (bytes > HEARTBEAT_ID_BYTES_MAX || json_array_size(ids) == HEARTBEAT_JOBS_MAX) {
+            log_event(&agent->log, LOG_WARNING, "too many jobs for a heartbeat", "listed",
+                      LOG_NUMBER((int64_t)json_array_size(ids)), "reason",
+                      "all jobs run, but baton hosts and the state no_host leave out the others: split the file", NULL);
+            break;
+        }
+        (void)json_array_append_new(ids, json_string(json_object_iter_key(at)));
+    }
+    return json_pack("{s:s, s:s, s:s, s:I, s:o, s:o}", "host", config->holder, "agent", config->name, "version",
+                     BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs", ids, "cannot_start",
+                     obstacles_list(agent));
+}
+
+void agent_declare(struct agent *agent)
+{
+    struct baton_result result;
+    struct baton *client = agent_open_client(agent->config, &result);
+    if (client == NULL) {
+        give_up(agent, result.text);
+        return;
+    }
+    json_t *timetables = timetables_render(agent);
+    if (!sync_configure(agent->sync, client, timetables, heartbeat_render(agent, timetables))) {
+        give_up(agent, "out of memory");
+    }
+}

@@ -1,0 +1,112 @@
+/* What the sync thread's notices mean for the jobs: accepted declarations, open and closed firings, and triggers. */
+#include <string.h>
+
+#include "agent/agent.h"
+#include "lib/result.h"
+
+enum { NOTICES_PER_TURN = 256 };
+
+static void handle_declared(struct agent *agent, struct job_state *job_state, const struct sync_notice *notice)
+{
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (pending->is_catch_up) {
+            job_state->lacks_service = pending->was_refused = false;
+        }
+    }
+    job_state_declared(job_state, notice->changed_age_ms >= 0 ? agent->now.wall_ms - notice->changed_age_ms : 0);
+    if (notice->text[0] != 0) {
+        firing_log_timetable(agent, job_state, notice->text);
+    } else {
+        job_state->has_timetable_warning = false;
+    }
+}
+
+static void handle_unavailable(struct agent *agent, const struct sync_notice *notice)
+{
+    log_event(&agent->log, LOG_DEBUG, "timetables not declared yet", "reason", notice->text, NULL);
+    struct outcome outage = {.skip = SKIP_UNAVAILABLE};
+    result_clean(outage.text, sizeof outage.text, notice->text);
+    memcpy(outage.endpoint_error, notice->endpoint_error, sizeof outage.endpoint_error);
+    for (int i = 0; i < agent->job_state_count; i++) {
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+            if (pending->is_catch_up) {
+                firing_record_refusal(agent, pending, &outage);
+            }
+        }
+    }
+}
+
+static enum job_state_progress progress_of(const struct sync_notice *notice)
+{
+    if (notice->attempts > 0 || strcmp(notice->state, "running") == 0 ||
+        strcmp(notice->reason, "could_not_start") == 0) {
+        return JOB_STATE_ATTEMPTED;
+    }
+    if (strcmp(notice->reason, "service_down") == 0) {
+        return JOB_STATE_SERVICE_DOWN;
+    }
+    if (strcmp(notice->reason, "skipped") == 0) {
+        return JOB_STATE_SKIPPED;
+    }
+    bool is_unasked = strcmp(notice->reason, "nobody_asked") == 0 || notice->reason[0] == 0;
+    return is_unasked ? JOB_STATE_UNASKED : JOB_STATE_REFUSED;
+}
+
+static void handle_closed(struct agent *agent, struct job_state *job_state, const struct sync_notice *notice)
+{
+    bool is_missed = strcmp(notice->state, "missed") == 0;
+    bool is_skipped = strcmp(notice->reason, "skipped") == 0;
+    log_event(&agent->log, is_skipped ? LOG_DEBUG : LOG_WARNING,
+              is_skipped  ? "firing skipped"
+              : is_missed ? "firing missed"
+                          : "firing failed",
+              "schedule", notice->schedule, "occurrence", notice->occurrence, "reason", notice->reason, "holder",
+              notice->holder[0] != 0 ? notice->holder : NULL, "count",
+              notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, "hint",
+              strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : NULL, NULL);
+    /* Only the service knows when a trigger's window began. That of a planned firing is for this host's clock. */
+    struct pending *pending = job_state_find(job_state, notice->occurrence);
+    if (pending != NULL && pending->is_trigger) {
+        pending_cancel(pending, "the service closed it");
+    }
+}
+
+static void handle_notice(struct agent *agent, const struct sync_notice *notice)
+{
+    struct job_state *job_state = agent_find_job_state(agent, notice->schedule);
+    if (notice->kind == SYNC_WARNING || notice->kind == SYNC_INFO) {
+        log_event(&agent->log, notice->kind == SYNC_INFO ? LOG_INFO : LOG_WARNING, notice->message, "schedule",
+                  result_nonempty(notice->schedule), "reason", result_nonempty(notice->text), NULL);
+    } else if (notice->kind == SYNC_UNAVAILABLE) {
+        handle_unavailable(agent, notice);
+    } else if (notice->kind == SYNC_RESTORED) {
+        log_event(&agent->log, LOG_INFO, "the service was restored, declaring timetables again", NULL);
+        for (int i = 0; i < agent->job_state_count; i++) {
+            memset(agent->job_states[i]->triggers, 0, sizeof agent->job_states[i]->triggers);
+        }
+    } else if (job_state == NULL || job_state->job == NULL) {
+        return;
+    } else if (notice->kind == SYNC_DECLARED) {
+        handle_declared(agent, job_state, notice);
+    } else if (notice->kind == SYNC_HISTORY) {
+        job_state->known_since_s = notice->planned_s;
+    } else if (notice->kind == SYNC_FINISHED && job_state->job->is_rolling) {
+        job_state->recent_runs |= 1;
+    } else if (notice->kind == SYNC_CLOSED) {
+        handle_closed(agent, job_state, notice);
+    } else if (notice->kind == SYNC_OPEN && !agent->stops) {
+        job_state_resume(job_state, notice->planned_s, progress_of(notice), &agent->now);
+    } else if (notice->kind == SYNC_TRIGGERED && !agent->stops) {
+        bool is_rerun = notice->rerun_of_s != 0;
+        job_state_trigger(job_state, notice->occurrence, is_rerun ? notice->rerun_of_s : notice->planned_s, is_rerun,
+                          &agent->now);
+    }
+}
+
+void agent_read_notices(struct agent *agent)
+{
+    struct sync_notice notice;
+    for (int i = 0; i < NOTICES_PER_TURN && sync_read(agent->sync, &notice); i++) {
+        handle_notice(agent, &notice);
+    }
+}
