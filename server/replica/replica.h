@@ -115,7 +115,7 @@ bool replica_join_is_open(const struct storage_identity *identity);
 
 struct operation {
     struct command command; /* the slices stay valid until `done` */
-    /* An acquire's: so long it waits out lock_held, group_full and cooling_down, in order of arrival, before that is its
+    /* An acquire's: so long it waits out lock_held, group_full and cooling_down, in the order of wait/queue.h, before that is its
      * outcome; 0: not at all. Needs rules 2. */
     uint64_t wait_ms;
     /* Of the client's token, valid until `done`; NULL: this node asks for none. Whoever submits has asked permit_refuse; a

@@ -257,6 +257,10 @@ static void take_place(struct waiter *waiter)
         waiter->planned_s = waiters->last != NULL ? OWNER_OF(waiters->last, struct waiter, place)->planned_s : 0;
     }
     chain_insert_sorted(waiters, &waiter->place, waiter_precedes);
+    waiter->has_overtaken = waiter->place.next != NULL;
+    if (waiter->has_overtaken) { /* the job keeps its place in its group */
+        waiter->arrival = OWNER_OF(waiter->place.next, struct waiter, place)->arrival;
+    }
 }
 
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)

@@ -103,6 +103,7 @@ struct waiter {
     bool is_cancelled;        /* its client or its member has gone, or the node stops; a grant is still an answer */
     bool is_surplus;          /* it wants to stand by, but enough others do: it is tried once */
     bool has_declared;        /* an earlier try installed its timetable */
+    bool has_overtaken;       /* it was put before a later firing */
     bool is_member;           /* its queue is named after its job, not its schedule */
     struct operation *own;    /* NULL: another member's */
     struct chain_link origin; /* in `own` or `foreign` */

@@ -132,8 +132,7 @@ void waiter_park(struct waiters *waiters, struct waiter *waiter)
         waiters->n_waiting++;
     }
     waiter_move(waiters, waiter, WAITER_PARKED);
-    bool has_overtaken = after(waiter) != NULL && after(waiter)->arrival < waiter->arrival;
-    if (was_proposed || has_overtaken) {
+    if (was_proposed || waiter->has_overtaken) {
         wait_queue_mark(waiters, queue);
     } else if (!queue->is_blocked && queue->next == NULL) {
         queue->next = waiter;
