@@ -127,7 +127,7 @@ static void tend_step(struct agent *agent, struct pending *pending)
     pending_tell(pending, FIRING_NOTHING, &agent->now);
     enum firing_state state = pending->firing.state;
     if (state == FIRING_WITHDRAWING || (state == FIRING_ENDING && pending->cancelled_by != NULL) ||
-        (state == FIRING_RUNNING && agent->stops)) {
+        (agent->stops && (state == FIRING_RUNNING || state == FIRING_RETURNING))) {
         abort_step(agent, pending);
     }
 }

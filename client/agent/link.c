@@ -17,7 +17,7 @@
 
 enum {
     HURRY_MS = 1000,
-    RETURN_MS = 5000,       /* an unconfirmed grant has lapsed by then */
+    RETURN_MS = 5000,       /* of one try, which a stop awaits */
     UNSUPPORTED_MS = 60000, /* an upgrade of the service is noticed after so long */
     WAITER_STACK_BYTES = 1 << 20,
 };
@@ -276,9 +276,8 @@ static void *waiter_run(void *context)
 }
 
 /* The reason keeps the ledger from taking it for a failed start. A service that does not know it releases nothing. */
-static void *returner_run(void *context)
+static enum baton_status return_grant(const struct link_request *request)
 {
-    struct link_request *request = context;
     struct baton_result result;
     char path[BATON_NAME_MAX + 96];
     struct baton_call call = {.method = "DELETE", .path = path, .timeout_ms = RETURN_MS, .may_repeat = true};
@@ -287,6 +286,15 @@ static void *returner_run(void *context)
     if (baton_call(request->waiter, &call, NULL, &result) == BATON_REFUSED && result.http_status == 400) {
         *strrchr(path, '&') = 0;
         (void)baton_call(request->waiter, &call, NULL, &result);
+    }
+    return result.status;
+}
+
+static void *returner_run(void *context)
+{
+    struct link_request *request = context;
+    struct pollfd cancel = {.fd = request->cancel, .events = POLLIN};
+    while (return_grant(request) == BATON_UNAVAILABLE && is_in_time(request) && poll(&cancel, 1, HURRY_MS) == 0) {
     }
     finish(request->link, request);
     return NULL;
@@ -308,7 +316,7 @@ static bool waiter_start(struct link *link, struct link_request *request, struct
     request->link = link;
     request->waiter = client;
     request->cancel = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    bool has_descriptor = run == waiter_run ? is_spare_descriptor(request->cancel) : request->cancel >= 0;
+    bool has_descriptor = request->item.wait_ms > 0 ? is_spare_descriptor(request->cancel) : request->cancel >= 0;
     bool is_started = client != NULL && has_descriptor && pthread_attr_init(&attributes) == 0;
     if (is_started) {
         (void)pthread_attr_setstacksize(&attributes, WAITER_STACK_BYTES);
@@ -404,6 +412,7 @@ void link_ask(struct link *link, struct link_request *request)
 void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token)
 {
     request->token = token;
+    request->item.wait_ms = 0;
     request->item.reply = (struct acquire_reply){0};
     if (!waiter_start(link, request, client, returner_run)) {
         finish(link, request);

@@ -34,8 +34,8 @@ void link_configure(struct link *link, struct baton *client, const struct baton_
 /* Queues it. Nothing is sent before link_flush, unless it waits. While descriptors are scarce, it does not wait. */
 void link_ask(struct link *link, struct link_request *request);
 
-/* Gives back the grant that the request has brought, through `client`, which it takes over and which may be NULL. If that fails,
- * the grant lapses. */
+/* Gives back the grant that the request has brought, through `client`, which it takes over and which may be NULL. It tries until
+ * `item.repeat_until_ns`, or until link_cancel, but at least once. */
 void link_return(struct link *link, struct link_request *request, struct baton *client, uint64_t token);
 
 /* While suspended, new requests do not wait in the service, so that link_flush limits their grants too. */

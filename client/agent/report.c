@@ -13,8 +13,8 @@
 /* For monitoring, a firing runs from its first request on, unless that is refused. */
 static bool is_running(const struct pending *pending)
 {
-    return pending != NULL && !pending_is_standby(pending) && pending->firing.state != FIRING_WAITING &&
-           pending->firing.state != FIRING_CHECKING;
+    enum firing_state state = pending != NULL && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;
+    return state == FIRING_ASKING || state == FIRING_STARTING || state == FIRING_RUNNING;
 }
 
 static int progress_of(const struct pending *pending)

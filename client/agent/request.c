@@ -99,7 +99,7 @@ static bool draw_key(struct agent *agent, struct pending *pending)
     return true;
 }
 
-/* The key stays until a process has had the grant or the job is edited, so that a grant whose response was lost is found again. */
+/* The key stays until its grant is used or returned, or the job is edited, so that a grant whose response was lost is found again. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
 {
     struct acquire_item *item = &pending->request.item;
@@ -126,15 +126,23 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
     pending_tell(pending, FIRING_ERROR, &agent->now);
 }
 
-/* The grant may be of a service that a reload has replaced since. */
+/* The grant may be of a service that a reload has replaced since. One of 0.3.0 is not provisional, and lasts for its TTL. */
 void request_return_grant(struct agent *agent, struct pending *pending)
 {
+    struct acquire_item *item = &pending->request.item;
     struct baton_result failure;
+    struct baton *client = agent_open_client(pending->config, &failure);
     uint64_t token = 0;
-    (void)result_number(pending->request.item.reply.response, "token", &token);
+    uint64_t remaining_ms = 0;
+    (void)result_number(item->reply.response, "token", &token);
+    (void)result_number(item->reply.response, "remaining_ms", &remaining_ms);
+    item->repeat_until_ns = (agent->now.boot_ms + remaining_ms) * NS_PER_MS;
+    if (client != NULL) {
+        endpoints_follow(client, item->endpoint);
+    }
     log_event(&agent->log, LOG_DEBUG, "returning the lock", "schedule", pending->job_state->schedule, "occurrence",
               pending->firing.name, "token", LOG_NUMBER(token), NULL);
-    link_return(agent->link, &pending->request, agent_open_client(pending->config, &failure), token);
+    link_return(agent->link, &pending->request, client, token);
 }
 
 /* ---- replies ---- */
@@ -146,7 +154,8 @@ struct firing_response request_read_refusal(struct pending *pending)
     const struct baton_request request = request_of(pending, &timetable);
     const struct run_options options = options_of(pending->job);
     if (ttl_adapt(&pending->ttl, &options, reply)) {
-        return (struct firing_response){.event = FIRING_ABORTED};
+        return (struct firing_response){.event =
+                                            FIRING_ABORTED}; /* to ask again, with the TTL that the policy allows */
     }
     acquire_read_facts(&request, reply);
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};

@@ -52,7 +52,7 @@ static bool has_reservation(const struct pending *pending)
     if (firing->state == FIRING_ASKING || firing->state == FIRING_QUEUED) {
         return pending->request.item.wait_ms == 0 && firing->decline.reason == DECLINE_NONE;
     }
-    return firing->state == FIRING_CHECKING && firing->busy_until_ms != 0;
+    return firing->state == FIRING_CHECKING && firing_awaits_slot(firing);
 }
 
 /* `claims` are the firings of one limit, in their order. */

@@ -434,6 +434,11 @@ static bool is_held(const struct firing *firing, const struct firing_host *host)
     return host->is_held || (host->is_behind && firing->is_blocked);
 }
 
+bool firing_awaits_slot(const struct firing *firing)
+{
+    return firing->busy_until_ms != 0;
+}
+
 bool firing_is_due(const struct firing *firing, const struct firing_host *host)
 {
     return firing->state == FIRING_WAITING && !is_held(firing, host) && firing->ask_ms <= host->now.boot_ms;
@@ -452,13 +457,13 @@ static enum firing_state begin_step(struct step *step)
     if (firing->yield_until_ms > step->now->boot_ms) {
         return FIRING_YIELDING;
     }
-    if (step->host->slot != SLOT_FREE && !is_decline && (!needs_check || firing->busy_until_ms != 0)) {
+    if (step->host->slot != SLOT_FREE && !is_decline && (!needs_check || firing_awaits_slot(firing))) {
         return await_slot(step);
     }
     return needs_check ? FIRING_CHECKING : begin_request(step);
 }
 
-/* A queued request reserves no slot, so it gives up its place when the limit fills up. */
+/* A queued request reserves no slot, so it gives up its place when the limit fills up, and its `wait` begins anew. */
 static enum firing_state handle_time(struct step *step)
 {
     struct firing *firing = step->firing;
@@ -466,6 +471,9 @@ static enum firing_state handle_time(struct step *step)
         return is_over(step) ? FIRING_DONE : begin_step(step);
     }
     bool has_lost_slot = firing->state == FIRING_QUEUED && step->host->slot == SLOT_BUSY;
+    if (has_lost_slot && step->rules->wait_ms > 0) {
+        firing->wait_until_ms = step->now->boot_ms + step->rules->wait_ms;
+    }
     return step->host->is_cancelled || has_lost_slot ? withdraw(firing->state) : firing->state;
 }
 
@@ -491,18 +499,19 @@ static enum firing_state handle_ask_again(const struct step *step)
     return FIRING_WITHDRAWING;
 }
 
+/* After an edit, a grant is for the old request. Other reasons for a withdrawal are judged anew. */
 static enum firing_state handle_grant(const struct step *step)
 {
     struct firing *firing = step->firing;
-    const struct firing_host *host = step->host;
+    bool is_edited = firing->state == FIRING_WITHDRAWING && firing->heard_ms == 0;
+    firing->last_attempt_until_ms = 0;
+    if (is_edited || is_over(step) || step->host->is_behind || step->host->slot == SLOT_BUSY) {
+        back_off(step, firing->unused_grants++, FOREVER); /* whoever is to have the lock instead needs a moment */
+        return FIRING_RETURNING;
+    }
     firing->heard_ms = step->now->boot_ms;
     firing->is_blocked = false;
-    firing->last_attempt_until_ms = 0;
-    if (firing->state != FIRING_WITHDRAWING && !is_over(step) && !host->is_behind && host->slot != SLOT_BUSY) {
-        return FIRING_STARTING;
-    }
-    back_off(step, 0, FOREVER); /* whoever is to have the lock instead needs a moment */
-    return FIRING_RETURNING;
+    return FIRING_STARTING;
 }
 
 static void record_result(struct step *step, const struct firing_response *response)

@@ -1,19 +1,25 @@
 /* firing: one firing as one host sees it, as a state machine. `baton run` and `baton agent` both do what its state says, and
  * report the result as an event. Pure: no clock, no I/O, and no randomness but a hash of `seed`.
  *
- *                    ┌──▶ YIELDING ───────────────────────────────────────────┐
- *                    ├──▶ CHECKING ───────────────────────────────────────────┤
- *     ──▶ WAITING ───┼──▶ ASKING ─┬─── refused, or no response ───────────────┤
- *          │  ▲      └──▶ QUEUED ─┤                                           │
- *          │  │                   ├─ granted ─▶ STARTING ─▶ RUNNING ─▶ ENDING ┤
- *          ▼  │                   └─ granted, but unwanted ─▶ RETURNING ──────┤
- *        DONE └───────────────────────────────────────────────────────────────┘
+ *                   ┌──▶ YIELDING ──────────────────────────────────────────────────┐
+ *                   ├──▶ CHECKING ──────────────────────────────────────────────────┤
+ *     ──▶ WAITING ──┼──▶ ASKING ─┬─ refused, or no response ────────────────────────┤
+ *          │  ▲     └──▶ QUEUED ─┤                  ┌─ the grant is lost ───────────┤
+ *          │  │                  ├─ granted ─▶ STARTING ─▶ RUNNING ─▶ (ENDING) ─────┤
+ *          │  │                  └─ granted, but unwanted ─▶ RETURNING ─────────────┤
+ *          ▼  └─────────────────────────────────────────────────────────────────────┤
+ *        DONE ◀───────────────────────── if it is over ─────────────────────────────┘
  *
- * Each state but WAITING and DONE is one step, and any result of a step leads back to WAITING. From there the firing is DONE once
- * a response has settled it, it is cancelled, or its window has closed.
+ * A firing is *over* once a response has settled it, it is cancelled, or its window has closed. A grant is *unwanted* if the firing
+ * is over or behind another, its limit is full, or its job was edited after the request. `baton run` also goes from STARTING to
+ * RETURNING if the firing is over by the time of the confirmation, and ends in RETURNING.
  *
- * CHECKING, ASKING, QUEUED and STARTING become WITHDRAWING when the step is no longer wanted. Its result is then ignored, except
- * that a grant leads to RETURNING, and a command that has started anyway to RUNNING. */
+ * A step is aborted in WITHDRAWING. CHECKING, ASKING, QUEUED and STARTING lead there on a cancellation or an edit; QUEUED also when
+ * the limit fills up, or on FIRING_ASK_AGAIN. The step's result is then ignored. But a grant is handled as after ASKING, and a
+ * command that has started anyway leads to RUNNING.
+ *
+ * The agent's `baton run` has a firing of its own, which begins with FIRING_GRANTED. It does the yielding, and the agent sees that
+ * as ENDING. */
 #ifndef BATON_FIRING_FIRING_H
 #define BATON_FIRING_FIRING_H
 
@@ -32,8 +38,8 @@ enum {
 };
 
 enum firing_state {
-    FIRING_WAITING,     /* nothing is under way */
-    FIRING_YIELDING,    /* after a failure here: the host looks for another that has not tried the firing */
+    FIRING_WAITING,  /* nothing is under way */
+    FIRING_YIELDING, /* only in `baton run`: after a failure, the host looks for another that has not tried the firing */
     FIRING_CHECKING,    /* skip_if and only_if run. If the host declines, the next request only records the reason */
     FIRING_ASKING,      /* a request that the service answers at once */
     FIRING_QUEUED,      /* a request that may wait in the service's queue */
@@ -47,11 +53,11 @@ enum firing_state {
 
 enum firing_event {
     /* In any state. */
-    FIRING_NOTHING,   /* time has passed, or the host has changed. Only this event begins a step */
+    FIRING_NOTHING,   /* time has passed, or the host has changed. Only this event leaves WAITING */
     FIRING_EDITED,    /* the job's request or checks have changed, so it begins anew */
     FIRING_ASK_AGAIN, /* what blocked it may be gone */
-    /* Results of a step. */
-    FIRING_ABORTED, /* it has ended without a result */
+    /* From the present step. */
+    FIRING_ABORTED, /* it has ended without news, and may be repeated at once */
     FIRING_PEER_UNTRIED,
     FIRING_NO_PEER,
     FIRING_CHECK_PASSED,
@@ -121,8 +127,8 @@ struct firing {
     bool is_checked;         /* the checks have passed for the next attempt */
     uint64_t fresh_until_ms; /* from then on they are repeated under the grant */
     uint64_t declined_ms;
-    uint64_t busy_until_ms; /* not 0: it has waited for a slot since its last check, and records that again then */
-    uint64_t heard_ms;      /* from the service; 0: it has not asked yet */
+    uint64_t busy_until_ms; /* when DECLINE_BUSY is recorded again; 0: it awaits no slot */
+    uint64_t heard_ms;      /* from the service; 0: it has not asked since its start or its last edit */
     uint64_t wait_until_ms;
     uint64_t standby_until_ms;
     uint64_t poll_until_ms;
@@ -158,7 +164,7 @@ struct firing_host {
 };
 
 struct firing_decision {
-    uint64_t ms;        /* WAITING: for how long. QUEUED: for how long the service may hold the request */
+    uint64_t ms;        /* after FIRING_NOTHING: how long it stays WAITING, or may stay QUEUED */
     bool lacks_slot;    /* CHECKING: the result is DECLINE_BUSY, and no check is to run */
     bool needs_new_key; /* the idempotency key belongs to a grant that has ended */
     bool is_silent;     /* the response is no news: it is not logged, and is not the reason for a skip */
@@ -168,7 +174,10 @@ struct firing_decision {
 struct firing_decision firing_decide(struct firing *firing, const struct firing_response *response,
                                      const struct firing_host *host);
 
-/* Whether FIRING_NOTHING would begin a step, given a free slot. */
+/* Whether it has lacked a slot since its last check or request. */
+bool firing_awaits_slot(const struct firing *firing);
+
+/* Whether it is WAITING, and neither a pause nor the host holds it there. The slot is not considered. */
 bool firing_is_due(const struct firing *firing, const struct firing_host *host);
 
 /* Sets the decline and BATON_RERUNS of its next request, which then borrows from `firing`. */

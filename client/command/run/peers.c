@@ -23,12 +23,11 @@ struct peers run_read_peers(struct run *run)
     const char *self = baton_holder(run->client);
     json_t *timetable = NULL;
     json_t *runs;
-    if (run_get(run, "/runs", &runs) == BATON_UNAVAILABLE ||
-        run_get(run, "/timetable", &timetable) == BATON_UNAVAILABLE) {
-        json_decref(runs);
+    if (run_get(run, "/runs", &runs) == BATON_UNAVAILABLE) {
         return (struct peers){.has_untried = true, .has_tried_here = true}; /* in doubt, the others go first */
     }
     struct peers peers = {.has_tried_here = has_attempt(run->firing.name, runs, "holder", self)};
+    peers.has_untried = run_get(run, "/timetable", &timetable) == BATON_UNAVAILABLE;
     const json_t *declarers = json_object_get(timetable, "declarers");
     for (size_t i = 0; runs != NULL && !peers.has_untried && i < json_array_size(declarers); i++) {
         const char *host = json_string_value(json_array_get(declarers, i));

@@ -330,6 +330,19 @@ static void test_the_result_of_a_withdrawn_step_is_ignored(void **state)
     }
 }
 
+/* Or the newer firing that has prompted it could take the lock after all. */
+static void test_a_firing_that_is_told_to_ask_again_keeps_its_grant(void **state)
+{
+    (void)state;
+    struct firing firing = standby();
+    (void)on(&firing, 0, FIRING_NOTHING);
+    assert_int_equal(block(&firing, 0, "lock_held", "").state, FIRING_QUEUED);
+    assert_int_equal(on(&firing, 0, FIRING_ASK_AGAIN).state, FIRING_WITHDRAWING);
+    struct firing aborted = firing;
+    assert_int_equal(on(&aborted, 0, FIRING_ABORTED).state, FIRING_ASKING);
+    assert_int_equal(on(&firing, 0, FIRING_GRANTED).state, FIRING_STARTING);
+}
+
 static void test_a_running_command_is_never_withdrawn(void **state)
 {
     (void)state;
@@ -575,6 +588,7 @@ int main(void)
         cmocka_unit_test(test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing),
         cmocka_unit_test(test_a_grant_runs_only_while_it_is_wanted),
         cmocka_unit_test(test_the_result_of_a_withdrawn_step_is_ignored),
+        cmocka_unit_test(test_a_firing_that_is_told_to_ask_again_keeps_its_grant),
         cmocka_unit_test(test_a_running_command_is_never_withdrawn),
         cmocka_unit_test(test_a_full_limit_ends_the_wait_and_is_recorded_every_30_s),
         cmocka_unit_test(test_broken_hosts_let_the_others_go_first),
