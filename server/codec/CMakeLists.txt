@@ -16,9 +16,8 @@ add_custom_command(
     VERBATIM)
 
 baton_room(codec
-    SOURCES backup.c command.c command_rules.c constraints_wire.c entry.c fleet_decode.c fleet_encode.c
-            frame.c frame_operations.c frame_raft.c outcome_decode.c
-            outcome_encode.c outcome_rules.c snapshot_decoder.c snapshot_encoder.c timetable_decode.c
-            timetable_encode.c timetable_rules.c wire.c ${WIRE_SOURCES} ${WIRE_HEADERS}
+    SOURCES backup.c command_layouts.c copy.c entry.c field_rules.c frame.c frame_operations.c frame_raft.c
+            layout_decode.c layout_encode.c outcome_layouts.c outcome_rules.c part_layouts.c snapshot_decoder.c
+            snapshot_encoder.c snapshot_layouts.c wire.c ${WIRE_SOURCES} ${WIRE_HEADERS}
     LINK baton_core baton_base PkgConfig::PROTOBUF_C)
 target_include_directories(baton_codec SYSTEM PRIVATE ${WIRE_DIR})

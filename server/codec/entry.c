@@ -14,7 +14,7 @@
 
 #include "base/limits.h"
 #include "codec/entry.pb-c.h"
-#include "codec/wire.h"
+#include "codec/layouts.h"
 #include "core/model/feature_version.h"
 
 #define ENTRY_MAGIC        "BTNE"
@@ -50,15 +50,18 @@ static void entry_append_header(const struct entry *entry, struct buffer *bytes)
 /* One command as an Entry of its own, which joins those before it. */
 bool entry_commands_add(struct entry_commands *commands, const struct command *command)
 {
-    struct command_wire wire;
-    command_to_wire(command, &wire);
-    Wire__Command *one[] = {&wire.command};
+    struct wire_writer writer;
+    wire_writer_init(&writer, true);
+    Wire__Command wire;
+    command_to_wire(command, &writer, &wire);
+    Wire__Command *one[] = {&wire};
     Wire__Entry part;
     wire__entry__init(&part);
     part.n_commands = 1;
     part.commands = one;
     size_t before = commands->bytes.len;
     wire_append(&part.base, &commands->bytes);
+    wire_writer_close(&writer);
     size_t len = entry_overhead() + commands->bytes.len;
     if (len > LIMIT_ENTRY_BYTES || (commands->limit_bytes != 0 && before > 0 && len > commands->limit_bytes)) {
         commands->bytes.len = before;

@@ -1,6 +1,7 @@
 /* Operations on their way to the leader, outcomes on their way back, what is taken back, and read indexes. These run once
  * for each batch of requests: items are packed one by one straight into the frame's bytes. */
 #include "codec/frame_wire.h"
+#include "codec/layouts.h"
 
 _Static_assert(OPERATION_APPLIED == (int)WIRE__OPERATION_STATUS__OPERATION_APPLIED, "number on the wire");
 _Static_assert(OPERATION_NO_LEADER == (int)WIRE__OPERATION_STATUS__OPERATION_NO_LEADER, "number on the wire");
@@ -26,6 +27,17 @@ static bool wait_is_valid(const struct frame_operation *operation)
 {
     return operation->wait_ms <= LIMIT_WAIT_MS &&
            (operation->wait_ms == 0 || operation->command.kind == COMMAND_ACQUIRE);
+}
+
+/* Appends the part to `body`, or returns its size if that is NULL. Closes the writer. */
+static size_t part_finish(const ProtobufCMessage *part, struct wire_writer *writer, struct buffer *body)
+{
+    size_t size = body == NULL ? wire_size(part) : 0;
+    if (body != NULL) {
+        wire_append(part, body);
+    }
+    wire_writer_close(writer);
+    return size;
 }
 
 /* ---- permits ---- */
@@ -99,14 +111,16 @@ static bool permit_from_wire(const Wire__Permit *wire, struct arena *arena, cons
 static size_t operation_pack(const struct frame_operation *operation, struct buffer *body)
 {
     CHECK(wait_is_valid(operation));
-    struct command_wire command;
-    command_to_wire(&operation->command, &command);
+    struct wire_writer writer;
+    wire_writer_init(&writer, true);
+    Wire__Command command;
+    command_to_wire(&operation->command, &writer, &command);
     Wire__Operation wire;
     wire__operation__init(&wire);
     wire.number = operation->number;
     wire.has_wait_ms = operation->wait_ms != 0;
     wire.wait_ms = operation->wait_ms;
-    wire.command = &command.command;
+    wire.command = &command;
     struct permit_wire permit;
     if (operation->permit != NULL) {
         permit_to_wire(operation->permit, &permit);
@@ -117,11 +131,7 @@ static size_t operation_pack(const struct frame_operation *operation, struct buf
     wire__operations__init(&part);
     part.n_operations = 1;
     part.operations = operations;
-    if (body == NULL) {
-        return wire_size(&part.base);
-    }
-    wire_append(&part.base, body);
-    return 0;
+    return part_finish(&part.base, &writer, body);
 }
 
 size_t frame_operation_size(const struct frame_operation *operation)
@@ -180,16 +190,14 @@ static size_t operation_result_pack(const struct frame_operation_result *result,
                                     struct buffer *body)
 {
     CHECK(status_is_valid((int)result->status));
-    struct outcome_wire outcome;
-    struct arena arena; /* takes memory only for the results of a batch */
-    arena_init(&arena, 0);
+    struct wire_writer writer;
+    wire_writer_init(&writer, true);
     Wire__OperationResult wire;
     wire__operation_result__init(&wire);
     wire.number = result->number;
     wire.status = (Wire__OperationStatus)result->status;
     if (result->status == OPERATION_APPLIED) {
-        outcome_to_wire(&result->outcome, shared, &arena, &outcome);
-        wire.outcome = &outcome.outcome;
+        wire.outcome = outcome_to_wire(&result->outcome, shared, &writer);
     }
     wire.has_holders_of = result->holders_of != 0;
     wire.holders_of = result->holders_of;
@@ -198,12 +206,7 @@ static size_t operation_result_pack(const struct frame_operation_result *result,
     wire__outcomes__init(&part);
     part.n_results = 1;
     part.results = results;
-    size_t size = body == NULL ? wire_size(&part.base) : 0;
-    if (body != NULL) {
-        wire_append(&part.base, body);
-    }
-    arena_close(&arena);
-    return size;
+    return part_finish(&part.base, &writer, body);
 }
 
 /* What a renewal's outcome counts in a batch at least. The shortest has five bytes and takes most of a KiB decoded, so that a

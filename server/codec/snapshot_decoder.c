@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "codec/layouts.h"
 #include "codec/snapshot.pb-c.h"
-#include "codec/wire.h"
 #include "core/model/feature_version.h"
 
 enum { PART_GROUPS, PART_FREEZES, PART_FLEET, PART_SCHEDULES, PARTS }; /* in the order in which they come */
@@ -87,17 +87,11 @@ static enum error change_from_wire(const Wire__MemberChange *wire, struct member
     return ERROR_NONE;
 }
 
-static enum error snapshot_error(const struct wire_reader *reader)
+static enum error decode_image(struct snapshot_decoder *decoder, const struct layout *layout, const void *message,
+                               void *image)
 {
-    return reader->error == ERROR_INVALID ? ERROR_CORRUPT : reader->error;
-}
-
-static enum error clocks_from_wire(const Wire__TableImage *wire, struct arena *arena, struct table_image *image)
-{
-    struct wire_reader reader = {.arena = arena};
-    image->wall_is_agreed = wire->wall_is_agreed != 0;
-    downtime_from_wire(&reader, wire->downtime, &image->downtime);
-    return snapshot_error(&reader);
+    enum error error = layout_decode(layout, message, &decoder->arena, image);
+    return error == ERROR_INVALID ? ERROR_CORRUPT : error;
 }
 
 static enum error decode_table(struct snapshot_decoder *decoder, const Wire__TableImage *wire, struct error_text *text)
@@ -128,14 +122,15 @@ static enum error decode_table(struct snapshot_decoder *decoder, const Wire__Tab
         .next_token = wire->next_token,
         .next_member_id = wire->next_member_id,
         .rules_version = wire->rules_version,
+        .wall_is_agreed = wire->wall_is_agreed != 0,
     };
     decoder->parts[PART_GROUPS].announced = wire->groups;
     decoder->parts[PART_FREEZES].announced = wire->freezes;
     decoder->parts[PART_FLEET].announced = wire->fleet_items;
     decoder->parts[PART_SCHEDULES].announced = wire->schedules;
     enum error error = wire->change == NULL ? ERROR_NONE : change_from_wire(wire->change, &image.change);
-    if (error == ERROR_NONE) {
-        error = clocks_from_wire(wire, &decoder->arena, &image);
+    if (error == ERROR_NONE && wire->downtime != NULL) {
+        error = decode_image(decoder, &downtime_layout, wire->downtime, &image.downtime);
     }
     if (error == ERROR_VERSION) {
         return refuse_newer(text);
@@ -146,247 +141,52 @@ static enum error decode_table(struct snapshot_decoder *decoder, const Wire__Tab
     return error == ERROR_NONE ? error : error_set(text, error, "the snapshot's counters are invalid");
 }
 
-static enum error grants_from_wire(const Wire__ScheduleImage *wire, struct arena *arena, struct schedule_image *image)
-{
-    struct grant_image *grants = arena_alloc(arena, wire->n_grants * sizeof *grants);
-    if (grants == NULL) {
-        return ERROR_CORRUPT;
-    }
-    for (size_t i = 0; i < wire->n_grants; i++) {
-        const Wire__GrantImage *grant = wire->grants[i];
-        if (!wire_is_known(&grant->base)) {
-            return ERROR_VERSION;
-        }
-        grants[i] = (struct grant_image){
-            .token = grant->token,
-            .granted_ms = grant->granted_ms,
-            .deadline_ms = grant->deadline_ms,
-            .ttl_ms = grant->ttl_ms,
-            .granted_ttl_ms = grant->granted_ttl_ms,
-            .estimate_ms = grant->estimate_ms,
-            .margin_ms = grant->margin_ms,
-            .max_ttl_ms = grant->max_ttl_ms,
-            .metadata = wire_optional(grant->has_metadata, grant->metadata),
-            .is_revoking = grant->is_revoking != 0,
-            .group = wire_optional(grant->has_group, grant->group),
-        };
-        if ((slice_is_present(grants[i].metadata) && !metadata_is_valid(grants[i].metadata)) ||
-            (slice_is_present(grants[i].group) && !name_is_valid(grants[i].group))) {
-            return ERROR_CORRUPT;
-        }
-    }
-    image->grants = grants;
-    image->n_grants = wire->n_grants;
-    return ERROR_NONE;
-}
-
-/* What is loaded here goes into outcomes and answers later, where it is taken to be good. */
-static bool run_strings_are_valid(const struct run_image *run)
-{
-    return printable_is_valid(run->holder, LIMIT_NAME_BYTES) &&
-           optional_printable_is_valid(run->occurrence, LIMIT_OCCURRENCE_BYTES) &&
-           optional_printable_is_valid(run->idempotency_key, LIMIT_OCCURRENCE_BYTES) &&
-           optional_printable_is_valid(run->actor, LIMIT_NAME_BYTES) &&
-           (!slice_is_present(run->reason) || sentence_is_valid(run->reason, LIMIT_REASON_BYTES));
-}
-
-static enum error run_from_wire(const Wire__RunImage *wire, struct run_image *run)
-{
-    *run = (struct run_image){
-        .token = wire->token,
-        .granted_ms = wire->granted_ms,
-        .ended_ms = wire->ended_ms,
-        .acquired_wall_ms = wire->acquired_wall_ms,
-        .ended_wall_ms = wire->ended_wall_ms,
-        .holder = wire_slice(wire->holder),
-        .occurrence = wire_optional(wire->has_occurrence, wire->occurrence),
-        .idempotency_key = wire_optional(wire->has_idempotency_key, wire->idempotency_key),
-        .actor = wire_optional(wire->has_actor, wire->actor),
-        .reason = wire_optional(wire->has_reason, wire->reason),
-        .outcome = (int)wire->outcome,
-        .late_outcome = wire->has_late_outcome ? (int)wire->late_outcome : RUN_OUTCOME_NONE,
-        .attempt = wire->attempt,
-        .is_released = wire->is_released != 0,
-        .is_unconfirmed = wire->is_unconfirmed != 0,
-        .is_named = wire->is_named != 0,
-        .may_overlap = wire->may_overlap != 0,
-    };
-    if (!report_from_wire(wire->report, &run->report) || !wire_is_known(&wire->base)) {
-        return ERROR_VERSION;
-    }
-    bool late_is_valid = !wire->has_late_outcome || run_outcome_is_valid((int)wire->late_outcome);
-    bool valid = run_outcome_is_valid((int)wire->outcome) && late_is_valid && run_strings_are_valid(run) &&
-                 report_is_valid(&run->report) &&
-                 wire_take_fixed(wire->fingerprint, run->fingerprint.bytes, sizeof run->fingerprint.bytes);
-    return valid ? ERROR_NONE : ERROR_CORRUPT;
-}
-
-static enum error runs_from_wire(const Wire__ScheduleImage *wire, struct arena *arena, struct schedule_image *image)
-{
-    struct run_image *runs = arena_alloc(arena, wire->n_runs * sizeof *runs);
-    if (runs == NULL) {
-        return ERROR_CORRUPT;
-    }
-    for (size_t i = 0; i < wire->n_runs; i++) {
-        enum error error = run_from_wire(wire->runs[i], &runs[i]);
-        if (error != ERROR_NONE) {
-            return error;
-        }
-    }
-    image->runs = runs;
-    image->n_runs = wire->n_runs;
-    return ERROR_NONE;
-}
-
-static enum error occurrences_from_wire(const Wire__ScheduleImage *wire, struct arena *arena,
-                                        struct schedule_image *image)
-{
-    struct occurrence_image *occurrences = arena_alloc(arena, wire->n_occurrences * sizeof *occurrences);
-    if (occurrences == NULL) {
-        return ERROR_CORRUPT;
-    }
-    for (size_t i = 0; i < wire->n_occurrences; i++) {
-        const Wire__OccurrenceImage *occurrence = wire->occurrences[i];
-        const Wire__Instant *instant = occurrence->instant;
-        if (!wire_is_known(&occurrence->base) || (instant != NULL && !wire_is_known(&instant->base))) {
-            return ERROR_VERSION;
-        }
-        occurrences[i] = (struct occurrence_image){
-            .name = wire_slice(occurrence->name),
-            .is_instant = instant != NULL,
-            .instant_s = instant == NULL ? 0 : instant->seconds,
-            .instant_ns = instant == NULL ? 0 : instant->nanoseconds,
-            .attempts = occurrence->attempts,
-            .succeeded = occurrence->succeeded != 0,
-            .is_barred = occurrence->is_barred != 0,
-            .run_token = occurrence->run_token,
-            .order = occurrence->order,
-        };
-        if (!printable_is_valid(occurrences[i].name, LIMIT_OCCURRENCE_BYTES)) {
-            return ERROR_CORRUPT;
-        }
-    }
-    image->occurrences = occurrences;
-    image->n_occurrences = wire->n_occurrences;
-    return ERROR_NONE;
-}
-
-static enum error policy_image_from_wire(const Wire__PolicyImage *wire, struct policy_image *image)
-{
-    image->created_ms = wire->created_ms;
-    if (!policy_from_wire(wire->policy, &image->policy) || !wire_is_known(&wire->base)) {
-        return ERROR_VERSION;
-    }
-    return policy_is_valid(&image->policy) ? ERROR_NONE : ERROR_CORRUPT;
-}
-
-/* What lasts longer than any of its runs. */
-static enum error lasting_from_wire(const Wire__ScheduleImage *wire, struct schedule_image *image)
-{
-    const Wire__Success *success = wire->last_success;
-    if (success != NULL) {
-        image->has_success = true;
-        image->last_success_ms = success->ended_ms;
-        image->last_success_wall_ms = success->ended_wall_ms;
-        if (!wire_is_known(&success->base)) {
-            return ERROR_VERSION;
-        }
-    }
-    image->has_policy = wire->policy != NULL;
-    return wire->policy == NULL ? ERROR_NONE : policy_image_from_wire(wire->policy, &image->policy);
-}
-
-static enum error ledger_from_wire(const Wire__ScheduleImage *wire, struct arena *arena, struct schedule_image *image)
-{
-    struct wire_reader reader = {.arena = arena};
-    image->has_timetable = wire->timetable != NULL;
-    timetable_image_from_wire(&reader, wire->timetable, &image->timetable);
-    image->firings = firings_from_wire(&reader, wire->firings, wire->n_firings);
-    image->n_firings = wire->n_firings;
-    image->rolling = rolling_from_wire(&reader, wire->rolling);
-    if (reader.error != ERROR_NONE) {
-        return snapshot_error(&reader);
-    }
-    bool valid = !image->has_timetable || timetable_image_is_valid(&image->timetable);
-    for (size_t i = 0; valid && i < image->n_firings; i++) {
-        valid = firing_is_valid(&image->firings[i]);
-    }
-    return valid ? ERROR_NONE : ERROR_CORRUPT;
-}
-
-static enum error schedule_from_wire(const Wire__ScheduleImage *wire, struct arena *arena, struct schedule_image *image)
-{
-    if (!wire_is_known(&wire->base) || (wire->floor != NULL && !wire_is_known(&wire->floor->base))) {
-        return ERROR_VERSION;
-    }
-    *image = (struct schedule_image){
-        .id = wire_slice(wire->id),
-        .has_floor = wire->floor != NULL,
-        .floor_s = wire->floor == NULL ? 0 : wire->floor->seconds,
-        .floor_ns = wire->floor == NULL ? 0 : wire->floor->nanoseconds,
-        .next_order = wire->next_order,
-        .forget_ms = wire->forget_ms,
-        .is_notifier = wire->is_notifier != 0,
-        .notifier_state = wire_optional(wire->has_notifier_state, wire->notifier_state),
-    };
-    bool valid = name_is_valid(image->id) && optional_sentence_is_valid(image->notifier_state, LIMIT_NOTIFIER_BYTES);
-    enum error error = valid ? lasting_from_wire(wire, image) : ERROR_CORRUPT;
-    if (error == ERROR_NONE) {
-        error = grants_from_wire(wire, arena, image);
-    }
-    if (error == ERROR_NONE) {
-        error = runs_from_wire(wire, arena, image);
-    }
-    if (error == ERROR_NONE) {
-        error = occurrences_from_wire(wire, arena, image);
-    }
-    return error == ERROR_NONE ? ledger_from_wire(wire, arena, image) : error;
-}
-
 /* ---- items: each function loads the one at `i` ---- */
 
 static enum error load_group(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
-    const Wire__GroupImage *wire = chunk->groups[i];
-    struct group_image image = {
-        .name = wire_slice(wire->name), .slots = wire->slots, .is_implicit = wire->is_implicit != 0};
-    if (!wire_is_known(&wire->base)) {
-        return ERROR_VERSION;
-    }
-    return name_is_valid(image.name) ? lock_table_load_group(decoder->table, &image) : ERROR_CORRUPT;
+    struct group_image image;
+    enum error error = decode_image(decoder, &group_image_layout, chunk->groups[i], &image);
+    return error == ERROR_NONE ? lock_table_load_group(decoder->table, &image) : error;
 }
 
 static enum error load_freeze(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
-    const Wire__FreezeImage *wire = chunk->freezes[i];
-    struct freeze_image image = {
-        .scope = wire_slice(wire->scope),
-        .actor = wire_slice(wire->actor),
-        .reason = wire_slice(wire->reason),
-        .ttl_ms = wire->ttl_ms,
-        .deadline_ms = wire->deadline_ms,
-        .created_wall_ms = wire->created_wall_ms,
-    };
-    struct put_freeze_command put = {
-        .scope = image.scope, .actor = image.actor, .reason = image.reason, .ttl_ms = image.ttl_ms};
-    if (!wire_is_known(&wire->base)) {
-        return ERROR_VERSION;
+    struct freeze_image image;
+    enum error error = decode_image(decoder, &freeze_image_layout, chunk->freezes[i], &image);
+    return error == ERROR_NONE ? lock_table_load_freeze(decoder->table, &image) : error;
+}
+
+static enum error fleet_item_from_wire(struct snapshot_decoder *decoder, const Wire__FleetItem *wire,
+                                       struct fleet_item *item)
+{
+    switch (wire->kind_case) {
+    case WIRE__FLEET_ITEM__KIND_DRAIN:
+        item->kind = FLEET_DRAIN;
+        return decode_image(decoder, &drain_image_layout, wire->drain, &item->drain);
+    case WIRE__FLEET_ITEM__KIND_LIST:
+        item->kind = FLEET_JOB_LIST;
+        return decode_image(decoder, &job_list_image_layout, wire->list, &item->list);
+    case WIRE__FLEET_ITEM__KIND_AGENT:
+        item->kind = FLEET_AGENT;
+        return decode_image(decoder, &agent_image_layout, wire->agent, &item->agent);
+    default:
+        return ERROR_CORRUPT;
     }
-    return put_freeze_is_valid(&put) ? lock_table_load_freeze(decoder->table, &image) : ERROR_CORRUPT;
 }
 
 static enum error load_fleet_item(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
-    struct wire_reader reader = {.arena = &decoder->arena};
+    const Wire__FleetItem *wire = chunk->fleet_items[i];
     struct fleet_item item;
-    fleet_item_from_wire(&reader, chunk->fleet_items[i], &item);
-    return reader.error == ERROR_NONE ? lock_table_load_fleet_item(decoder->table, &item) : snapshot_error(&reader);
+    enum error error = wire_is_known(&wire->base) ? fleet_item_from_wire(decoder, wire, &item) : ERROR_VERSION;
+    return error == ERROR_NONE ? lock_table_load_fleet_item(decoder->table, &item) : error;
 }
 
 static enum error load_schedule(struct snapshot_decoder *decoder, const Wire__Snapshot *chunk, size_t i)
 {
     struct schedule_image image;
-    enum error error = schedule_from_wire(chunk->schedules[i], &decoder->arena, &image);
+    enum error error = decode_image(decoder, &schedule_image_layout, chunk->schedules[i], &image);
     return error == ERROR_NONE ? lock_table_load_schedule(decoder->table, &image) : error;
 }
 

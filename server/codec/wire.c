@@ -34,12 +34,6 @@ size_t wire_size(const ProtobufCMessage *message)
     return protobuf_c_message_get_packed_size(message);
 }
 
-struct slice wire_slice(ProtobufCBinaryData bytes)
-{
-    static const uint8_t nothing[1];
-    return (struct slice){.base = bytes.data == NULL ? nothing : bytes.data, .len = bytes.len};
-}
-
 bool wire_take_fixed(ProtobufCBinaryData bytes, uint8_t *target, size_t len)
 {
     if (bytes.len != len) {
@@ -49,27 +43,26 @@ bool wire_take_fixed(ProtobufCBinaryData bytes, uint8_t *target, size_t len)
     return true;
 }
 
-/* ---- rules of the contract ---- */
+/* ---- syntax ---- */
 
 bool name_is_valid(struct slice name)
 {
     return node_name_is_valid(name);
 }
 
-bool freeze_scope_is_valid(struct slice scope)
+/* A host's name or address has none of the characters that stand between the words of libraft's addresses. */
+bool address_is_valid(struct slice address)
 {
-    if (scope.len == 0 || scope.len > LIMIT_NAME_BYTES || scope.base[scope.len - 1] != '*') {
-        return name_is_valid(scope);
-    }
-    scope.len--;
-    return scope.len == 0 || name_is_valid(scope);
+    return printable_is_valid(address, ADDRESS_MAX_BYTES);
 }
 
 bool printable_is_valid(struct slice text, size_t limit)
 {
-    if (text.len == 0 || text.len > limit) {
-        return false;
-    }
+    return text.len > 0 && text.len <= limit && text_is_printable(text);
+}
+
+bool text_is_printable(struct slice text)
+{
     for (size_t i = 0; i < text.len; i++) {
         if (text.base[i] <= ' ' || text.base[i] >= 0x7f) {
             return false;
@@ -97,11 +90,8 @@ static size_t utf8_measure(const uint8_t *p, size_t left)
     return overlong || surrogate || beyond ? 0 : len;
 }
 
-bool sentence_is_valid(struct slice text, size_t limit)
+bool text_is_utf8(struct slice text)
 {
-    if (text.len > limit) {
-        return false;
-    }
     for (size_t i = 0; i < text.len;) {
         size_t len = utf8_measure(text.base + i, text.len - i);
         if (len == 0) {
@@ -110,15 +100,4 @@ bool sentence_is_valid(struct slice text, size_t limit)
         i += len;
     }
     return true;
-}
-
-bool metadata_is_valid(struct slice metadata)
-{
-    return metadata.len >= 2 && metadata.base[0] == '{' && metadata.base[metadata.len - 1] == '}' &&
-           sentence_is_valid(metadata, LIMIT_METADATA_BYTES);
-}
-
-bool run_outcome_is_valid(int outcome)
-{
-    return outcome >= RUN_RUNNING && outcome <= RUN_ENDED;
 }

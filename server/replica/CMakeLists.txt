@@ -38,7 +38,6 @@ baton_room(replica
         startup.c
         state/address.c
         state/cluster_time.c
-        state/command_copy.c
         state/feature_version.c
         state/member.c
         state/state.c

@@ -10,10 +10,10 @@
 #include <cmocka.h>
 
 #include "cluster.h"
+#include "codec/copy.h"
 #include "replica/cluster/outbox.h"
 #include "replica/requests/forward.h"
 #include "replica/requests/operations.h"
-#include "replica/state/command_copy.h"
 
 struct crowd {
     struct cluster *cluster;

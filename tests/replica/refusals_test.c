@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "cluster.h"
-#include "replica/state/command_copy.h"
+#include "codec/copy.h"
 
 #define ASKS 1000u
 

@@ -11,9 +11,9 @@
 #include <cmocka.h>
 
 #include "asks.h"
+#include "codec/copy.h"
 #include "replica/requests/read_index.h"
 #include "replica/state/cluster_time.h"
-#include "replica/state/command_copy.h"
 
 #define HOUR 3600000u
 

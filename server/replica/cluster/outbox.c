@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "replica/state/command_copy.h"
+#include "codec/copy.h"
 #include "replica/state/state.h"
 
 static void outbox_clear(struct outbox *outbox)

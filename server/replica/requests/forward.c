@@ -12,11 +12,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "codec/copy.h"
 #include "replica/cluster/outbox.h"
 #include "replica/requests/operations.h"
 #include "replica/requests/wait_cancel.h"
 #include "replica/requests/wait_ops.h"
-#include "replica/state/command_copy.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"

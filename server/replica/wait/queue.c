@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
+#include "codec/copy.h"
 
 void waiters_close(struct waiters *waiters)
 {
@@ -169,41 +170,12 @@ struct waiter *waiter_new_own(struct waiters *waiters, struct operation *operati
     return waiter;
 }
 
-/* Returns the size of all texts. Unless `to` is NULL, it copies them there and points the slices to the copies. */
-static size_t move_texts(struct acquire_command *command, struct declaration *declaration, char *to)
-{
-    struct slice *const texts[] = {
-        &command->schedule_id,
-        &command->holder,
-        &command->occurrence,
-        &command->idempotency_key,
-        &command->metadata,
-        &command->quota_prefixes,
-        &command->decline_message,
-        &command->constraints.job,
-        &command->constraints.group,
-        &command->constraints.after,
-        &declaration->definition.cron,
-        &declaration->definition.timezone,
-        &declaration->info.description,
-        &declaration->info.source,
-    };
-    size_t size = 0;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if (to != NULL && slice_is_present(*texts[i])) {
-            texts[i]->base = memcpy(to + size, texts[i]->base, texts[i]->len);
-        }
-        size += texts[i]->len;
-    }
-    return size;
-}
-
 struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_command *command)
 {
     struct acquire_command measured = *command;
     struct declaration declaration = command->declaration != NULL ? *command->declaration : (struct declaration){0};
-    struct waiter *waiter = waiter_new(waiters, command, move_texts(&measured, &declaration, NULL));
-    (void)move_texts(&waiter->command, &waiter->declaration, waiter->bytes);
+    struct waiter *waiter = waiter_new(waiters, command, acquire_move_texts(&measured, &declaration, NULL));
+    (void)acquire_move_texts(&waiter->command, &waiter->declaration, waiter->bytes);
     chain_append(&waiters->foreign, &waiter->origin);
     return waiter;
 }

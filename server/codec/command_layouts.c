@@ -1,0 +1,615 @@
+/* The layout of each kind of command, and the rules between its fields. */
+#include "codec/layouts.h"
+#include "core/model/feature_version.h"
+
+SAME_NUMBER(OBJECTION_NONE, WIRE__OBJECTION__OBJECTION_NONE);
+SAME_NUMBER(OBJECTION_UNKNOWN, WIRE__OBJECTION__OBJECTION_UNKNOWN);
+SAME_NUMBER(OBJECTION_NAME_IN_USE, WIRE__OBJECTION__OBJECTION_NAME_IN_USE);
+SAME_NUMBER(OBJECTION_FULL, WIRE__OBJECTION__OBJECTION_FULL);
+SAME_NUMBER(OBJECTION_LAST_VOTER, WIRE__OBJECTION__OBJECTION_LAST_VOTER);
+SAME_NUMBER(OBJECTION_QUORUM, WIRE__OBJECTION__OBJECTION_QUORUM);
+
+static const struct rule ttl_rule = {.least = 1, .most = LIMIT_NUMBER_MAX};
+static const struct rule estimate_rule = {.most = LIMIT_NUMBER_MAX};
+static const struct rule address_rule = {1, ADDRESS_MAX_BYTES, text_is_printable};
+static const struct rule objection_rule = {.most = OBJECTION_QUORUM};
+
+/* ---- what the leader resolved ---- */
+
+static bool firing_facts_are_empty(const void *record)
+{
+    const struct firing_facts *facts = record;
+    return facts->hash == 0;
+}
+
+static bool firing_facts_are_valid(const void *facts)
+{
+    return !firing_facts_are_empty(facts);
+}
+
+static const struct field firing_facts_fields[] = {
+    {"hash", .value = MEMBER(firing_facts, hash)},
+    {"instant_s", .value = MEMBER(firing_facts, instant_s), .rule = &seconds_rule},
+    {"is_planned", .value = MEMBER(firing_facts, is_planned)},
+    {"previous_s", .value = MEMBER(firing_facts, previous_s), .rule = &seconds_rule},
+    {"next_s", .value = MEMBER(firing_facts, next_s), .rule = &seconds_rule},
+    {"local_s", .value = MEMBER(firing_facts, local_s), .rule = &seconds_rule},
+};
+static const struct layout firing_facts_layout = {&wire__firing_facts__descriptor, sizeof(struct firing_facts),
+                                                  FIELDS(firing_facts_fields), .is_empty = firing_facts_are_empty,
+                                                  .is_valid = firing_facts_are_valid};
+
+/* The facts about a declaration are in the declaration's message. */
+static void declared_facts_to_wire(const struct firing_facts *facts, Wire__Declaration *wire)
+{
+    if (wire != NULL) {
+        WIRE_SET(wire, hash, facts->declared_hash);
+        WIRE_SET(wire, next_s, facts->declared_next_s);
+    }
+}
+
+static void declared_facts_from_wire(const Wire__Declaration *wire, struct firing_facts *facts)
+{
+    if (wire != NULL) {
+        facts->declared_hash = wire->hash;
+        facts->declared_next_s = wire->next_s;
+    }
+}
+
+static bool parent_facts_are_empty(const void *record)
+{
+    const struct parent_facts *facts = record;
+    return facts->hash == 0;
+}
+
+static bool parent_facts_are_valid(const void *record)
+{
+    const struct parent_facts *facts = record;
+    bool valid = facts->hash != 0;
+    for (size_t i = 0; valid && i < LIMIT_PARENTS; i++) {
+        valid = number_keeps_rule(facts->instants_s[i], &seconds_rule);
+    }
+    return valid;
+}
+
+static void parent_facts_to_wire(const void *record, void *message)
+{
+    const struct parent_facts *facts = record;
+    Wire__ParentFacts *wire = message;
+    wire->instants_s = (int64_t *)facts->instants_s; /* only read */
+    wire->n_instants_s = LIMIT_PARENTS;
+    while (wire->n_instants_s > 0 && facts->instants_s[wire->n_instants_s - 1] == 0) {
+        wire->n_instants_s--;
+    }
+}
+
+static void parent_facts_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    const Wire__ParentFacts *wire = message;
+    struct parent_facts *facts = record;
+    if (reader_expect(reader, wire->n_instants_s <= LIMIT_PARENTS, ERROR_INVALID) && wire->n_instants_s > 0) {
+        memcpy(facts->instants_s, wire->instants_s, wire->n_instants_s * sizeof *wire->instants_s);
+    }
+}
+
+static const struct field parent_facts_fields[] = {
+    {"hash", .value = MEMBER(parent_facts, hash)},
+    {"at_s", .value = MEMBER(parent_facts, at_s), .rule = &seconds_rule},
+    {"instants_s", .is_custom = true},
+};
+static const struct layout parent_facts_layout = {
+    &wire__parent_facts__descriptor,    sizeof(struct parent_facts),        FIELDS(parent_facts_fields),
+    .is_empty = parent_facts_are_empty, .is_valid = parent_facts_are_valid, .to_wire = parent_facts_to_wire,
+    .from_wire = parent_facts_from_wire};
+
+/* ---- acquire ---- */
+
+static bool endless_acquire_is_valid(const struct acquire_command *acquire)
+{
+    return !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence) &&
+           !acquire->wants_firing && !acquire->is_provisional && !acquire->is_standby && acquire->declaration == NULL;
+}
+
+static bool decline_is_valid(const struct acquire_command *acquire)
+{
+    if (acquire->decline == FIRING_REASON_NONE) {
+        return !slice_is_present(acquire->decline_message);
+    }
+    return firing_reason_is_decline(acquire->decline);
+}
+
+static bool acquire_is_valid(const void *record)
+{
+    const struct acquire_command *acquire = record;
+    if (slice_is_present(acquire->occurrence) ? acquire->wants_firing : acquire->occurrence_period_s != 0) {
+        return false;
+    }
+    if (acquire->declaration != NULL &&
+        (acquire->declaration->is_admin || !number_keeps_rule(acquire->facts.declared_next_s, &seconds_rule))) {
+        return false;
+    }
+    return (!acquire->is_endless || endless_acquire_is_valid(acquire)) && decline_is_valid(acquire) &&
+           quota_is_valid(acquire->quota_prefixes, acquire->max_schedules);
+}
+
+static void acquire_to_wire(const void *record, void *message)
+{
+    const struct acquire_command *acquire = record;
+    Wire__Acquire *wire = message;
+    wire->has_max_schedules = wire->has_quota_prefixes; /* also when it is 0 */
+    wire->max_schedules = acquire->max_schedules;
+    declared_facts_to_wire(&acquire->facts, wire->declaration);
+}
+
+static void acquire_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    (void)reader;
+    const Wire__Acquire *wire = message;
+    struct acquire_command *acquire = record;
+    acquire->max_schedules = wire->max_schedules;
+    declared_facts_from_wire(wire->declaration, &acquire->facts);
+}
+
+static const struct field acquire_fields[] = {
+    {"schedule_id", .value = MEMBER(acquire_command, schedule_id), .rule = &name_rule},
+    {"holder", .value = MEMBER(acquire_command, holder), .rule = &holder_rule},
+    {"idempotency_key", .value = MEMBER(acquire_command, idempotency_key), .rule = &occurrence_rule},
+    {"occurrence", .value = MEMBER(acquire_command, occurrence), .rule = &occurrence_rule},
+    {"metadata", .value = MEMBER(acquire_command, metadata), .rule = &metadata_rule},
+    {"ttl_ms", .value = MEMBER(acquire_command, ttl_ms), .flag = MEMBER(acquire_command, has_ttl), .rule = &ttl_rule},
+    {"estimate_ms", .value = MEMBER(acquire_command, estimate_ms), .flag = MEMBER(acquire_command, has_estimate),
+     .rule = &estimate_rule},
+    {"is_endless", .value = MEMBER(acquire_command, is_endless)},
+    {"needs_policy", .value = MEMBER(acquire_command, needs_policy)},
+    {"quota_prefixes", .value = MEMBER(acquire_command, quota_prefixes)},
+    {"max_schedules", .is_custom = true},
+    {"occurrence_period_s", .value = MEMBER(acquire_command, occurrence_period_s)},
+    {"wants_firing", .value = MEMBER(acquire_command, wants_firing)},
+    {"is_provisional", .value = MEMBER(acquire_command, is_provisional)},
+    {"is_standby", .value = MEMBER(acquire_command, is_standby)},
+    {"declaration", .value = MEMBER(acquire_command, declaration), .is_pointer = true, .layout = &declaration_layout},
+    {"facts", .value = MEMBER(acquire_command, facts), .layout = &firing_facts_layout},
+    {"constraints", .value = MEMBER(acquire_command, constraints), .flag = MEMBER(acquire_command, has_constraints),
+     .layout = &constraints_layout},
+    {"parents", .value = MEMBER(acquire_command, parents), .layout = &parent_facts_layout},
+    {"knows_reruns", .value = MEMBER(acquire_command, knows_reruns)},
+    {"decline", .value = MEMBER(acquire_command, decline)},
+    {"decline_message", .value = MEMBER(acquire_command, decline_message), .rule = &message_rule},
+    {"may_overlap", .value = MEMBER(acquire_command, may_overlap)},
+};
+const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
+                                      FIELDS(acquire_fields),     .is_valid = acquire_is_valid,
+                                      .to_wire = acquire_to_wire, .from_wire = acquire_from_wire};
+
+/* ---- renew, release and revoke ---- */
+
+static const struct field renew_fields[] = {
+    {"schedule_id", .value = MEMBER(renew_command, schedule_id), .rule = &name_rule},
+    {"token", .value = MEMBER(renew_command, token)},
+    {"ttl_ms", .value = MEMBER(renew_command, ttl_ms), .flag = MEMBER(renew_command, has_ttl), .rule = &ttl_rule},
+    {"bound_holder", .value = MEMBER(renew_command, bound_holder), .rule = &holder_rule},
+};
+static const struct layout renew_layout = {&wire__renew__descriptor, sizeof(struct renew_command),
+                                           FIELDS(renew_fields)};
+
+static bool renew_batch_is_valid(const void *record)
+{
+    const struct renew_batch_command *batch = record;
+    for (size_t i = 0; i < batch->n_renewals; i++) {
+        if (slice_is_present(batch->renewals[i].bound_holder)) {
+            return false;
+        }
+    }
+    size_t first;
+    size_t second;
+    return batch->n_renewals > 0 && !renew_batch_find_repeat(batch, &first, &second);
+}
+
+static const struct field renew_batch_fields[] = {
+    {"renewals", .value = MEMBER(renew_batch_command, renewals), .is_pointer = true,
+     .count = MEMBER(renew_batch_command, n_renewals), .most_items = LIMIT_RENEWALS, .layout = &renew_layout},
+    {"bound_holder", .value = MEMBER(renew_batch_command, bound_holder), .rule = &holder_rule},
+};
+static const struct layout renew_batch_layout = {&wire__renew_batch__descriptor, sizeof(struct renew_batch_command),
+                                                 FIELDS(renew_batch_fields), .is_valid = renew_batch_is_valid};
+
+static bool release_is_valid(const void *record)
+{
+    const struct release_command *release = record;
+    bool is_reportable = release->outcome == RUN_SUCCEEDED || release->outcome == RUN_FAILED ||
+                         release->outcome == RUN_ABANDONED || release->outcome == RUN_ENDED;
+    return (!release->has_outcome || is_reportable) &&
+           (!release->is_endless ||
+            (release->token == 0 && !release->has_outcome && slice_is_present(release->bound_holder)));
+}
+
+static const struct field release_fields[] = {
+    {"schedule_id", .value = MEMBER(release_command, schedule_id), .rule = &name_rule},
+    {"token", .value = MEMBER(release_command, token)},
+    {"outcome", .value = MEMBER(release_command, outcome), .flag = MEMBER(release_command, has_outcome)},
+    {"bound_holder", .value = MEMBER(release_command, bound_holder), .rule = &holder_rule},
+    {"is_endless", .value = MEMBER(release_command, is_endless)},
+    {"report", .value = MEMBER(release_command, report), .layout = &report_layout},
+};
+static const struct layout release_layout = {&wire__release__descriptor, sizeof(struct release_command),
+                                             FIELDS(release_fields), .is_valid = release_is_valid};
+
+static const struct field revoke_fields[] = {
+    {"schedule_id", .value = MEMBER(revoke_command, schedule_id), .rule = &name_rule},
+    {"actor", .value = MEMBER(revoke_command, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(revoke_command, reason), .rule = &reason_rule},
+    {"token", .value = MEMBER(revoke_command, token)},
+    {"force", .value = MEMBER(revoke_command, force)},
+    {"is_stop", .value = MEMBER(revoke_command, is_stop)},
+};
+static const struct layout revoke_layout = {&wire__revoke__descriptor, sizeof(struct revoke_command),
+                                            FIELDS(revoke_fields)};
+
+/* ---- policies, groups and freezes ---- */
+
+static const struct field put_schedule_fields[] = {
+    {"schedule_id", .value = MEMBER(put_schedule_command, schedule_id), .rule = &name_rule},
+    {"policy", .value = MEMBER(put_schedule_command, policy), .layout = &policy_layout},
+};
+static const struct layout put_schedule_layout = {&wire__put_schedule__descriptor, sizeof(struct put_schedule_command),
+                                                  FIELDS(put_schedule_fields)};
+
+static const struct field delete_schedule_fields[] = {
+    {"schedule_id", .value = MEMBER(delete_schedule_command, schedule_id), .rule = &name_rule},
+};
+static const struct layout delete_schedule_layout = {
+    &wire__delete_schedule__descriptor, sizeof(struct delete_schedule_command), FIELDS(delete_schedule_fields)};
+
+static const struct field put_group_fields[] = {
+    {"name", .value = MEMBER(put_group_command, name), .rule = &name_rule},
+    {"slots", .value = MEMBER(put_group_command, slots), .rule = &group_slots_rule},
+};
+static const struct layout put_group_layout = {&wire__put_group__descriptor, sizeof(struct put_group_command),
+                                               FIELDS(put_group_fields)};
+
+static const struct field delete_group_fields[] = {
+    {"name", .value = MEMBER(delete_group_command, name), .rule = &name_rule},
+};
+static const struct layout delete_group_layout = {&wire__delete_group__descriptor, sizeof(struct delete_group_command),
+                                                  FIELDS(delete_group_fields)};
+
+static const struct field put_freeze_fields[] = {
+    {"scope", .value = MEMBER(put_freeze_command, scope), .rule = &scope_rule},
+    {"actor", .value = MEMBER(put_freeze_command, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(put_freeze_command, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = MEMBER(put_freeze_command, ttl_ms), .rule = &freeze_ttl_rule},
+};
+static const struct layout put_freeze_layout = {&wire__put_freeze__descriptor, sizeof(struct put_freeze_command),
+                                                FIELDS(put_freeze_fields)};
+
+static const struct field delete_freeze_fields[] = {
+    {"scope", .value = MEMBER(delete_freeze_command, scope), .rule = &scope_rule},
+};
+static const struct layout delete_freeze_layout = {&wire__delete_freeze__descriptor,
+                                                   sizeof(struct delete_freeze_command), FIELDS(delete_freeze_fields)};
+
+/* ---- the cluster ---- */
+
+static const struct field leader_fields[] = {
+    {"member_id_floor", .value = MEMBER(leader_command, member_id_floor)},
+};
+static const struct layout leader_layout = {&wire__leader__descriptor, sizeof(struct leader_command),
+                                            FIELDS(leader_fields)};
+
+static bool rules_are_valid(const void *record)
+{
+    const struct rules_command *rules = record;
+    return rules->version >= RULES_VERSION_FIRST && rules->version <= rules_version_newest();
+}
+
+static void rules_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    (void)record;
+    const Wire__Rules *wire = message;
+    reader_expect(reader, wire->version <= rules_version_newest(), ERROR_VERSION);
+}
+
+static const struct field rules_fields[] = {
+    {"version", .value = MEMBER(rules_command, version)},
+};
+static const struct layout rules_layout = {&wire__rules__descriptor, sizeof(struct rules_command), FIELDS(rules_fields),
+                                           .is_valid = rules_are_valid, .from_wire = rules_from_wire};
+
+static bool member_facts_are_empty(const void *record)
+{
+    const struct member_facts *facts = record;
+    return facts->id == 0 && !facts->is_same && facts->objection == OBJECTION_NONE;
+}
+
+static const struct field member_facts_fields[] = {
+    {"id", .value = MEMBER(member_facts, id)},
+    {"is_same", .value = MEMBER(member_facts, is_same)},
+    {"objection", .value = MEMBER(member_facts, objection), .rule = &objection_rule},
+};
+static const struct layout member_facts_layout = {&wire__member_facts__descriptor, sizeof(struct member_facts),
+                                                  FIELDS(member_facts_fields), .is_empty = member_facts_are_empty};
+
+static const struct field add_member_fields[] = {
+    {"name", .value = MEMBER(add_member_command, name), .rule = &name_rule},
+    {"incarnation", .value = MEMBER(add_member_command, incarnation), .is_fixed = true},
+    {"http", .value = MEMBER(add_member_command, http), .rule = &address_rule},
+    {"raft", .value = MEMBER(add_member_command, raft), .rule = &address_rule},
+    {"facts", .value = MEMBER(add_member_command, facts), .layout = &member_facts_layout},
+};
+static const struct layout add_member_layout = {&wire__add_member__descriptor, sizeof(struct add_member_command),
+                                                FIELDS(add_member_fields)};
+
+static const struct field remove_member_fields[] = {
+    {"name", .value = MEMBER(remove_member_command, name), .rule = &name_rule},
+    {"facts", .value = MEMBER(remove_member_command, facts), .layout = &member_facts_layout},
+};
+static const struct layout remove_member_layout = {&wire__remove_member__descriptor,
+                                                   sizeof(struct remove_member_command), FIELDS(remove_member_fields)};
+
+static bool end_change_is_valid(const void *record)
+{
+    const struct end_change_command *end = record;
+    return end->id != 0;
+}
+
+static const struct field end_change_fields[] = {
+    {"id", .value = MEMBER(end_change_command, id)},
+    {"removes", .value = MEMBER(end_change_command, removes)},
+};
+static const struct layout end_change_layout = {&wire__end_change__descriptor, sizeof(struct end_change_command),
+                                                FIELDS(end_change_fields), .is_valid = end_change_is_valid};
+
+static const struct field transfer_fields[] = {
+    {"to", .value = MEMBER(transfer_command, to), .rule = &name_rule},
+    {"facts", .value = MEMBER(transfer_command, facts), .layout = &member_facts_layout},
+};
+static const struct layout transfer_layout = {&wire__transfer__descriptor, sizeof(struct transfer_command),
+                                              FIELDS(transfer_fields)};
+
+/* ---- timetables ---- */
+
+static bool put_timetable_is_valid(const void *record)
+{
+    const struct put_timetable_command *put = record;
+    return number_keeps_rule(put->facts.declared_next_s, &seconds_rule) &&
+           quota_is_valid(put->quota_prefixes, put->max_schedules);
+}
+
+static void put_timetable_to_wire(const void *record, void *message)
+{
+    const struct put_timetable_command *put = record;
+    Wire__PutTimetable *wire = message;
+    declared_facts_to_wire(&put->facts, wire->declaration);
+}
+
+static void put_timetable_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    (void)reader;
+    const Wire__PutTimetable *wire = message;
+    struct put_timetable_command *put = record;
+    declared_facts_from_wire(wire->declaration, &put->facts);
+}
+
+static const struct field put_timetable_fields[] = {
+    {"schedule_id", .value = MEMBER(put_timetable_command, schedule_id), .rule = &name_rule},
+    {"holder", .value = MEMBER(put_timetable_command, holder), .rule = &holder_rule},
+    {"declaration", .value = MEMBER(put_timetable_command, declaration), .layout = &declaration_layout},
+    {"needs_policy", .value = MEMBER(put_timetable_command, needs_policy)},
+    {"quota_prefixes", .value = MEMBER(put_timetable_command, quota_prefixes)},
+    {"max_schedules", .value = MEMBER(put_timetable_command, max_schedules)},
+    {"constraints", .value = MEMBER(put_timetable_command, constraints),
+     .flag = MEMBER(put_timetable_command, has_constraints), .layout = &constraints_layout},
+};
+static const struct layout put_timetable_layout = {
+    &wire__put_timetable__descriptor,   sizeof(struct put_timetable_command), FIELDS(put_timetable_fields),
+    .is_valid = put_timetable_is_valid, .to_wire = put_timetable_to_wire,     .from_wire = put_timetable_from_wire};
+
+static const struct field delete_timetable_fields[] = {
+    {"schedule_id", .value = MEMBER(delete_timetable_command, schedule_id), .rule = &name_rule},
+    {"holder", .value = MEMBER(delete_timetable_command, holder), .rule = &holder_rule},
+    {"is_admin", .value = MEMBER(delete_timetable_command, is_admin)},
+    {"agent", .value = MEMBER(delete_timetable_command, agent), .rule = &holder_rule},
+};
+static const struct layout delete_timetable_layout = {
+    &wire__delete_timetable__descriptor, sizeof(struct delete_timetable_command), FIELDS(delete_timetable_fields)};
+
+/* Both lists of a tick share one count. */
+static void tick_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    (void)record;
+    const Wire__Tick *wire = message;
+    reader_expect(reader, wire->n_locals_s == 0 || wire->n_locals_s == wire->n_instants_s, ERROR_INVALID);
+}
+
+static const struct field tick_fields[] = {
+    {"schedule_id", .value = MEMBER(tick_command, schedule_id), .rule = &name_rule},
+    {"hash", .value = MEMBER(tick_command, hash)},
+    {"expected_next_s", .value = MEMBER(tick_command, expected_next_s), .rule = &seconds_rule},
+    {"next_s", .value = MEMBER(tick_command, next_s), .rule = &seconds_rule},
+    {"gap_count", .value = MEMBER(tick_command, gap_count), .rule = &gap_count_rule},
+    {"gap_first_s", .value = MEMBER(tick_command, gap_first_s), .rule = &seconds_rule},
+    {"gap_last_s", .value = MEMBER(tick_command, gap_last_s), .rule = &seconds_rule},
+    {"instants_s", .value = MEMBER(tick_command, instants_s), .is_pointer = true,
+     .count = MEMBER(tick_command, n_instants), .most_items = LIMIT_TICK_INSTANTS, .rule = &seconds_rule},
+    {"outage_from_ms", .value = MEMBER(tick_command, outage_from_ms)},
+    {"outage_to_ms", .value = MEMBER(tick_command, outage_to_ms)},
+    {"locals_s", .value = MEMBER(tick_command, locals_s), .is_pointer = true, .count = MEMBER(tick_command, n_instants),
+     .most_items = LIMIT_TICK_INSTANTS, .rule = &seconds_rule},
+};
+static const struct layout tick_layout = {&wire__tick__descriptor, sizeof(struct tick_command), FIELDS(tick_fields),
+                                          .from_wire = tick_from_wire};
+
+static const struct field trigger_fields[] = {
+    {"schedule_id", .value = MEMBER(trigger_command, schedule_id), .rule = &name_rule},
+    {"idempotency_key", .value = MEMBER(trigger_command, idempotency_key), .rule = &occurrence_rule},
+    {"actor", .value = MEMBER(trigger_command, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(trigger_command, reason), .rule = &message_rule},
+    {"rerun_of_s", .value = MEMBER(trigger_command, rerun_of_s), .rule = &seconds_rule},
+    {"is_forced", .value = MEMBER(trigger_command, is_forced)},
+};
+static const struct layout trigger_layout = {&wire__trigger__descriptor, sizeof(struct trigger_command),
+                                             FIELDS(trigger_fields)};
+
+/* ---- agents, drains and notifiers ---- */
+
+static bool heartbeat_is_short(const void *record)
+{
+    const struct heartbeat_command *heartbeat = record;
+    return heartbeat->revision != 0;
+}
+
+static const struct field agent_report_fields[] = {
+    {"version", .value = MEMBER(heartbeat_command, report.version), .rule = &agent_version_rule},
+    {"forget_after_ms", .value = MEMBER(heartbeat_command, report.forget_after_ms)},
+    {"jobs", .value = MEMBER(heartbeat_command, report.jobs), .rule = &job_list_rule},
+    {"cannot_start", .value = MEMBER(heartbeat_command, report.cannot_start), .rule = &cannot_start_rule},
+};
+static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
+                                                  FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};
+
+static bool heartbeat_is_valid(const void *record)
+{
+    const struct heartbeat_command *heartbeat = record;
+    return quota_is_valid(heartbeat->prefixes, heartbeat->max_agents) &&
+           (heartbeat_is_short(heartbeat) || agent_report_field_out_of_range(&heartbeat->report) == NULL);
+}
+
+static void heartbeat_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    const Wire__Heartbeat *wire = message;
+    reader_expect(reader, heartbeat_is_short(record) == (wire->report == NULL), ERROR_INVALID);
+}
+
+static const struct field heartbeat_fields[] = {
+    {"host", .value = MEMBER(heartbeat_command, host), .rule = &holder_rule},
+    {"agent", .value = MEMBER(heartbeat_command, agent), .rule = &name_rule},
+    {"revision", .value = MEMBER(heartbeat_command, revision)},
+    {"report", .layout = &agent_report_layout},
+    {"is_stopping", .value = MEMBER(heartbeat_command, is_stopping)},
+    {"prefixes", .value = MEMBER(heartbeat_command, prefixes)},
+    {"max_agents", .value = MEMBER(heartbeat_command, max_agents)},
+};
+static const struct layout heartbeat_layout = {&wire__heartbeat__descriptor, sizeof(struct heartbeat_command),
+                                               FIELDS(heartbeat_fields), .is_valid = heartbeat_is_valid,
+                                               .from_wire = heartbeat_from_wire};
+
+static const struct field agent_timeout_fields[] = {
+    {"host", .value = MEMBER(agent_timeout_command, host), .rule = &holder_rule},
+    {"agent", .value = MEMBER(agent_timeout_command, agent), .rule = &name_rule},
+    {"forgets", .value = MEMBER(agent_timeout_command, forgets)},
+    {"last_seen_wall_ms", .value = MEMBER(agent_timeout_command, last_seen_wall_ms)},
+};
+static const struct layout agent_timeout_layout = {&wire__agent_timeout__descriptor,
+                                                   sizeof(struct agent_timeout_command), FIELDS(agent_timeout_fields)};
+
+static const struct field host_fields[] = {
+    {"host", .value = MEMBER(host_command, host), .rule = &holder_rule},
+};
+static const struct layout host_layout = {&wire__host__descriptor, sizeof(struct host_command), FIELDS(host_fields)};
+
+static const struct field put_drain_fields[] = {
+    {"host", .value = MEMBER(put_drain_command, host), .rule = &holder_rule},
+    {"actor", .value = MEMBER(put_drain_command, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(put_drain_command, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = MEMBER(put_drain_command, ttl_ms), .rule = &drain_ttl_rule},
+};
+static const struct layout put_drain_layout = {&wire__put_drain__descriptor, sizeof(struct put_drain_command),
+                                               FIELDS(put_drain_fields)};
+
+static bool put_notifier_is_valid(const void *record)
+{
+    const struct put_notifier_command *put = record;
+    return quota_is_valid(put->quota_prefixes, put->max_schedules);
+}
+
+static const struct field put_notifier_fields[] = {
+    {"schedule_id", .value = MEMBER(put_notifier_command, schedule_id), .rule = &name_rule},
+    {"token", .value = MEMBER(put_notifier_command, token)},
+    {"state", .value = MEMBER(put_notifier_command, state), .rule = &notifier_state_rule},
+    {"bound_holder", .value = MEMBER(put_notifier_command, bound_holder), .rule = &holder_rule},
+    {"needs_policy", .value = MEMBER(put_notifier_command, needs_policy)},
+    {"quota_prefixes", .value = MEMBER(put_notifier_command, quota_prefixes)},
+    {"max_schedules", .value = MEMBER(put_notifier_command, max_schedules)},
+};
+static const struct layout put_notifier_layout = {&wire__put_notifier__descriptor, sizeof(struct put_notifier_command),
+                                                  FIELDS(put_notifier_fields), .is_valid = put_notifier_is_valid};
+
+/* ---- any command ---- */
+
+static const struct {
+    Wire__Command__KindCase number;
+    const struct layout *layout;
+} kinds[] = {
+    [COMMAND_NOOP] = {WIRE__COMMAND__KIND_NOOP, NULL},
+    [COMMAND_LEADER] = {WIRE__COMMAND__KIND_LEADER, &leader_layout},
+    [COMMAND_ACQUIRE] = {WIRE__COMMAND__KIND_ACQUIRE, &acquire_layout},
+    [COMMAND_RENEW] = {WIRE__COMMAND__KIND_RENEW, &renew_layout},
+    [COMMAND_RELEASE] = {WIRE__COMMAND__KIND_RELEASE, &release_layout},
+    [COMMAND_RULES] = {WIRE__COMMAND__KIND_RULES, &rules_layout},
+    [COMMAND_PUT_SCHEDULE] = {WIRE__COMMAND__KIND_PUT_SCHEDULE, &put_schedule_layout},
+    [COMMAND_DELETE_SCHEDULE] = {WIRE__COMMAND__KIND_DELETE_SCHEDULE, &delete_schedule_layout},
+    [COMMAND_REVOKE] = {WIRE__COMMAND__KIND_REVOKE, &revoke_layout},
+    [COMMAND_RENEW_BATCH] = {WIRE__COMMAND__KIND_RENEW_BATCH, &renew_batch_layout},
+    [COMMAND_PUT_GROUP] = {WIRE__COMMAND__KIND_PUT_GROUP, &put_group_layout},
+    [COMMAND_DELETE_GROUP] = {WIRE__COMMAND__KIND_DELETE_GROUP, &delete_group_layout},
+    [COMMAND_PUT_FREEZE] = {WIRE__COMMAND__KIND_PUT_FREEZE, &put_freeze_layout},
+    [COMMAND_DELETE_FREEZE] = {WIRE__COMMAND__KIND_DELETE_FREEZE, &delete_freeze_layout},
+    [COMMAND_ADD_MEMBER] = {WIRE__COMMAND__KIND_ADD_MEMBER, &add_member_layout},
+    [COMMAND_REMOVE_MEMBER] = {WIRE__COMMAND__KIND_REMOVE_MEMBER, &remove_member_layout},
+    [COMMAND_END_CHANGE] = {WIRE__COMMAND__KIND_END_CHANGE, &end_change_layout},
+    [COMMAND_TRANSFER] = {WIRE__COMMAND__KIND_TRANSFER, &transfer_layout},
+    [COMMAND_PUT_TIMETABLE] = {WIRE__COMMAND__KIND_PUT_TIMETABLE, &put_timetable_layout},
+    [COMMAND_DELETE_TIMETABLE] = {WIRE__COMMAND__KIND_DELETE_TIMETABLE, &delete_timetable_layout},
+    [COMMAND_TICK] = {WIRE__COMMAND__KIND_TICK, &tick_layout},
+    [COMMAND_TRIGGER] = {WIRE__COMMAND__KIND_TRIGGER, &trigger_layout},
+    [COMMAND_CLEAR_OCCURRENCES] = {WIRE__COMMAND__KIND_CLEAR_OCCURRENCES, &delete_schedule_layout},
+    [COMMAND_PURGE_SCHEDULE] = {WIRE__COMMAND__KIND_PURGE_SCHEDULE, &delete_schedule_layout},
+    [COMMAND_HEARTBEAT] = {WIRE__COMMAND__KIND_HEARTBEAT, &heartbeat_layout},
+    [COMMAND_AGENT_TIMEOUT] = {WIRE__COMMAND__KIND_AGENT_TIMEOUT, &agent_timeout_layout},
+    [COMMAND_FORGET_HOST] = {WIRE__COMMAND__KIND_FORGET_HOST, &host_layout},
+    [COMMAND_PUT_DRAIN] = {WIRE__COMMAND__KIND_PUT_DRAIN, &put_drain_layout},
+    [COMMAND_DELETE_DRAIN] = {WIRE__COMMAND__KIND_DELETE_DRAIN, &host_layout},
+    [COMMAND_PUT_NOTIFIER] = {WIRE__COMMAND__KIND_PUT_NOTIFIER, &put_notifier_layout},
+    [COMMAND_RESUME] = {WIRE__COMMAND__KIND_RESUME, &delete_schedule_layout},
+};
+#define KINDS (sizeof kinds / sizeof kinds[0])
+
+const struct layout *command_layout(enum command_kind kind)
+{
+    CHECK(kind >= COMMAND_NOOP && (size_t)kind < KINDS);
+    return kinds[kind].layout;
+}
+
+/* The pointers to the kinds' messages share one place in Wire__Command, so `acquire` stands for all of them. */
+void command_to_wire(const struct command *command, struct wire_writer *writer, Wire__Command *wire)
+{
+    CHECK(writer->validates);
+    const struct layout *layout = command_layout(command->kind);
+    wire__command__init(wire);
+    wire->kind_case = kinds[command->kind].number;
+    wire_writer_narrow(writer, &wire->base, wire->kind_case - 1, 1); /* the numbers have no gap */
+    if (command->kind == COMMAND_NOOP) {
+        wire->noop = true;
+    } else {
+        wire->acquire = layout_encode(layout, command_body(command), writer);
+    }
+}
+
+enum error command_from_wire(const Wire__Command *wire, struct arena *arena, struct command *command)
+{
+    if (!wire_is_known(&wire->base)) {
+        return ERROR_VERSION; /* an unknown kind is an unknown field, too */
+    }
+    size_t kind = COMMAND_NOOP;
+    while (kind < KINDS && kinds[kind].number != wire->kind_case) {
+        kind++;
+    }
+    if (kind == KINDS) {
+        return ERROR_INVALID;
+    }
+    command->kind = (enum command_kind)kind;
+    if (kind == COMMAND_NOOP) {
+        return wire->noop ? ERROR_NONE : ERROR_INVALID;
+    }
+    return layout_decode(kinds[kind].layout, wire->acquire, arena, command_body(command));
+}

@@ -1,0 +1,19 @@
+/* copy: deep copies of commands and outcomes that must outlive the memory that they point into. A copy owns what would be encoded:
+ * a part that is absent, such as the grant without `has_grant`, is not followed. */
+#ifndef BATON_CODEC_COPY_H
+#define BATON_CODEC_COPY_H
+
+#include "core/model/command.h"
+#include "core/model/outcome.h"
+
+/* False: the arena's limit was reached. */
+bool copy_command(struct arena *arena, const struct command *from, struct command *to) MUST_CHECK;
+/* `arena` has no limit. `shared`: an outcome that shows the same holders and lends them to the copy; NULL: none. */
+void copy_outcome(struct arena *arena, const struct outcome *from, const struct outcome *shared, struct outcome *to);
+bool outcomes_show_same_holders(const struct outcome *a, const struct outcome *b);
+
+/* Returns the size of all texts of an acquire and of `declaration`, which stands in for its own. Unless `to` is NULL, it copies the
+ * texts there and points the slices to the copies. */
+size_t acquire_move_texts(struct acquire_command *acquire, struct declaration *declaration, char *to);
+
+#endif

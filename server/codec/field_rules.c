@@ -1,0 +1,58 @@
+/* The rules of the contract for single values that appear in several messages. */
+#include "codec/layouts.h"
+
+/* A client may name any year from 0000 to 9999 with any offset. Within this bound, milliseconds cannot overflow. */
+#define SECONDS_MAX (INT64_C(1) << 40)
+
+/* Only the braces are checked here, because api has parsed it. */
+static bool is_json_object(struct slice text)
+{
+    return text.base[0] == '{' && text.base[text.len - 1] == '}' && text_is_utf8(text);
+}
+
+/* "*", a schedule id, or the beginning of one followed by '*'. */
+static bool is_scope(struct slice scope)
+{
+    if (scope.base[scope.len - 1] == '*') {
+        scope.len--;
+    }
+    return scope.len == 0 || name_is_valid(scope);
+}
+
+static bool is_job_list(struct slice jobs)
+{
+    bool valid = true;
+    for (struct slice id; valid && lines_next(&jobs, &id);) {
+        valid = name_is_valid(id);
+    }
+    return valid;
+}
+
+const struct rule name_rule = {1, LIMIT_NAME_BYTES, name_is_valid};
+const struct rule holder_rule = {1, LIMIT_NAME_BYTES, text_is_printable};
+const struct rule declarer_rule = {0, LIMIT_NAME_BYTES, text_is_printable};
+const struct rule occurrence_rule = {1, LIMIT_OCCURRENCE_BYTES, text_is_printable};
+const struct rule metadata_rule = {2, LIMIT_METADATA_BYTES, is_json_object};
+const struct rule message_rule = {0, LIMIT_REASON_BYTES, text_is_utf8};
+const struct rule reason_rule = {1, LIMIT_REASON_BYTES, text_is_utf8};
+const struct rule scope_rule = {1, LIMIT_NAME_BYTES, is_scope};
+const struct rule freeze_ttl_rule = {.least = 1, .most = LIMIT_FREEZE_MS};
+const struct rule drain_ttl_rule = {.most = LIMIT_FREEZE_MS};
+const struct rule group_slots_rule = {.most = LIMIT_GROUP_SLOTS};
+const struct rule seconds_rule = {.least = -SECONDS_MAX, .most = SECONDS_MAX};
+const struct rule run_outcome_rule = {.least = RUN_RUNNING, .most = RUN_ENDED};
+const struct rule firing_reason_rule = {.most = FIRING_REASONS - 1};
+const struct rule gap_count_rule = {.most = SECONDS_MAX};
+const struct rule job_list_rule = {0, INT64_MAX, is_job_list}; /* core limits this text and the next */
+const struct rule cannot_start_rule = {0, INT64_MAX, text_is_utf8};
+const struct rule agent_version_rule = {0, LIMIT_AGENT_VERSION_BYTES, text_is_utf8};
+const struct rule notifier_state_rule = {0, LIMIT_NOTIFIER_BYTES, text_is_utf8};
+
+bool quota_is_valid(struct slice prefixes, uint64_t most)
+{
+    if (!slice_is_present(prefixes)) {
+        return most == 0;
+    }
+    return printable_is_valid(prefixes, (size_t)LIMIT_TOKEN_PREFIXES * (LIMIT_NAME_BYTES + 1)) &&
+           prefixes.base[prefixes.len - 1] == '*';
+}

@@ -1,0 +1,232 @@
+/* The layouts of the parts that commands, outcomes and snapshots share. */
+#include "codec/layouts.h"
+
+SAME_NUMBER(RUN_RUNNING, WIRE__RUN_OUTCOME__RUN_RUNNING);
+SAME_NUMBER(RUN_SUCCEEDED, WIRE__RUN_OUTCOME__RUN_SUCCEEDED);
+SAME_NUMBER(RUN_FAILED, WIRE__RUN_OUTCOME__RUN_FAILED);
+SAME_NUMBER(RUN_ABANDONED, WIRE__RUN_OUTCOME__RUN_ABANDONED);
+SAME_NUMBER(RUN_EXPIRED, WIRE__RUN_OUTCOME__RUN_EXPIRED);
+SAME_NUMBER(RUN_REVOKED, WIRE__RUN_OUTCOME__RUN_REVOKED);
+SAME_NUMBER(RUN_ENDED, WIRE__RUN_OUTCOME__RUN_ENDED);
+SAME_NUMBER(FIRING_OPEN, WIRE__FIRING_STATE__STATE_OPEN);
+SAME_NUMBER(FIRING_RUNNING, WIRE__FIRING_STATE__STATE_RUNNING);
+SAME_NUMBER(FIRING_SUCCEEDED, WIRE__FIRING_STATE__STATE_SUCCEEDED);
+SAME_NUMBER(FIRING_FAILED, WIRE__FIRING_STATE__STATE_FAILED);
+SAME_NUMBER(FIRING_MISSED, WIRE__FIRING_STATE__STATE_MISSED);
+SAME_NUMBER(FIRING_REASON_NONE, WIRE__FIRING_REASON__REASON_NONE);
+SAME_NUMBER(FIRING_REASON_EXIT_CODE, WIRE__FIRING_REASON__REASON_EXIT_CODE);
+SAME_NUMBER(FIRING_REASON_HOLDER_LOST, WIRE__FIRING_REASON__REASON_HOLDER_LOST);
+SAME_NUMBER(FIRING_REASON_REVOKED, WIRE__FIRING_REASON__REASON_REVOKED);
+SAME_NUMBER(FIRING_REASON_INTERRUPTED, WIRE__FIRING_REASON__REASON_INTERRUPTED);
+SAME_NUMBER(FIRING_REASON_MAX_RUNTIME, WIRE__FIRING_REASON__REASON_MAX_RUNTIME);
+SAME_NUMBER(FIRING_REASON_NOBODY_ASKED, WIRE__FIRING_REASON__REASON_NOBODY_ASKED);
+SAME_NUMBER(FIRING_REASON_PREVIOUS_RUNNING, WIRE__FIRING_REASON__REASON_PREVIOUS_RUNNING);
+SAME_NUMBER(FIRING_REASON_FROZEN, WIRE__FIRING_REASON__REASON_FROZEN);
+SAME_NUMBER(FIRING_REASON_GROUP_FULL, WIRE__FIRING_REASON__REASON_GROUP_FULL);
+SAME_NUMBER(FIRING_REASON_COOLING_DOWN, WIRE__FIRING_REASON__REASON_COOLING_DOWN);
+SAME_NUMBER(FIRING_REASON_COULD_NOT_START, WIRE__FIRING_REASON__REASON_COULD_NOT_START);
+SAME_NUMBER(FIRING_REASON_SERVICE_DOWN, WIRE__FIRING_REASON__REASON_SERVICE_DOWN);
+SAME_NUMBER(FIRING_REASON_DRAINED, WIRE__FIRING_REASON__REASON_DRAINED);
+SAME_NUMBER(FIRING_REASON_HALTED, WIRE__FIRING_REASON__REASON_HALTED);
+SAME_NUMBER(FIRING_REASON_DECLINED, WIRE__FIRING_REASON__REASON_DECLINED);
+SAME_NUMBER(FIRING_REASON_SKIPPED, WIRE__FIRING_REASON__REASON_SKIPPED);
+SAME_NUMBER(FIRING_REASON_HOSTS_BUSY, WIRE__FIRING_REASON__REASON_HOSTS_BUSY);
+SAME_NUMBER(FIRING_REASON_DEPENDENCY, WIRE__FIRING_REASON__REASON_DEPENDENCY);
+SAME_NUMBER(FIRING_REASON_CANCELLED, WIRE__FIRING_REASON__REASON_CANCELLED);
+SAME_NUMBER(FIRING_REASON_STOPPED, WIRE__FIRING_REASON__REASON_STOPPED);
+
+/* ---- policies ---- */
+
+static bool policy_is_valid(const void *policy)
+{
+    return policy_field_out_of_range(policy) == NULL;
+}
+
+static const struct field policy_fields[] = {
+    {"estimate_ms", .value = MEMBER(policy, estimate_ms)},
+    {"margin_ms", .value = MEMBER(policy, margin_ms)},
+    {"max_ttl_ms", .value = MEMBER(policy, max_ttl_ms)},
+    {"min_hold_ms", .value = MEMBER(policy, min_hold_ms)},
+    {"slots", .value = MEMBER(policy, slots)},
+    {"max_attempts", .value = MEMBER(policy, max_attempts)},
+    {"description", .value = MEMBER(policy, description), .rule = &message_rule},
+    {"group", .value = MEMBER(policy, group), .rule = &name_rule},
+    {"expected_every_ms", .value = MEMBER(policy, expected_every_ms)},
+};
+const struct layout policy_layout = {&wire__policy__descriptor, sizeof(struct policy), FIELDS(policy_fields),
+                                     .is_valid = policy_is_valid};
+
+/* ---- constraints: only the names are checked here, and the lock table checks the rest ---- */
+
+static bool is_parent_list(struct slice lines)
+{
+    bool valid = true;
+    struct slice parent;
+    for (size_t n = 0; valid && lines.len > 0; n++) {
+        valid = n < LIMIT_PARENTS && lines_next(&lines, &parent) && name_is_valid(parent);
+    }
+    return valid;
+}
+
+static const struct rule parents_rule = {0, INT64_MAX, is_parent_list};
+
+static bool has_no_constraints(const void *constraints)
+{
+    return constraints_are_empty(constraints);
+}
+
+static const struct field constraints_fields[] = {
+    {"job", .value = MEMBER(constraints, job), .rule = &name_rule},
+    {"group", .value = MEMBER(constraints, group), .rule = &name_rule},
+    {"after", .value = MEMBER(constraints, after), .rule = &parents_rule},
+    {"pause_ms", .value = MEMBER(constraints, pause_ms)},
+    {"parallel", .value = MEMBER(constraints, parallel)},
+    {"halts", .value = MEMBER(constraints, halts)},
+};
+const struct layout constraints_layout = {&wire__constraints__descriptor, sizeof(struct constraints),
+                                          FIELDS(constraints_fields), .is_empty = has_no_constraints};
+
+/* ---- the report of a release ---- */
+
+static bool report_is_empty(const void *report)
+{
+    return run_report_is_empty(report);
+}
+
+static bool report_is_valid(const void *record)
+{
+    const struct run_report *report = record;
+    return report->failure == FIRING_REASON_NONE || firing_reason_is_failure(report->failure) ||
+           firing_reason_is_decline(report->failure);
+}
+
+static const struct field report_fields[] = {
+    {"message", .value = MEMBER(run_report, message), .rule = &message_rule},
+    {"exit_code", .value = MEMBER(run_report, exit_code), .flag = MEMBER(run_report, has_exit_code)},
+    {"failure", .value = MEMBER(run_report, failure)},
+};
+const struct layout report_layout = {&wire__report__descriptor, sizeof(struct run_report), FIELDS(report_fields),
+                                     .is_empty = report_is_empty, .is_valid = report_is_valid};
+
+/* ---- timetables ---- */
+
+static const struct rule cron_rule = {0, LIMIT_CRON_BYTES, text_is_utf8};
+static const struct rule timezone_rule = {0, LIMIT_TIMEZONE_BYTES, text_is_utf8};
+static const struct rule source_rule = {0, LIMIT_NAME_BYTES, text_is_utf8};
+
+/* Only the texts are checked. The lock table refuses a definition that is out of range, because that must not stop an acquire. */
+static const struct field definition_fields[] = {
+    {"cron", .value = MEMBER(timetable_definition, cron), .rule = &cron_rule},
+    {"every_ms", .value = MEMBER(timetable_definition, every_ms)},
+    {"timezone", .value = MEMBER(timetable_definition, timezone), .rule = &timezone_rule},
+    {"window_ms", .value = MEMBER(timetable_definition, window_ms)},
+    {"retry_delay_ms", .value = MEMBER(timetable_definition, retry_delay_ms)},
+    {"max_attempts", .value = MEMBER(timetable_definition, max_attempts)},
+    {"is_enforced", .value = MEMBER(timetable_definition, is_enforced)},
+};
+const struct layout definition_layout = {&wire__definition__descriptor, sizeof(struct timetable_definition),
+                                         FIELDS(definition_fields)};
+
+static bool job_info_is_empty(const void *record)
+{
+    const struct job_info *info = record;
+    return info->estimate_ms == 0 && !slice_is_present(info->description) && !slice_is_present(info->source);
+}
+
+static const struct field job_info_fields[] = {
+    {"estimate_ms", .value = MEMBER(job_info, estimate_ms)},
+    {"description", .value = MEMBER(job_info, description), .rule = &message_rule},
+    {"source", .value = MEMBER(job_info, source), .rule = &source_rule},
+};
+const struct layout job_info_layout = {&wire__job_info__descriptor, sizeof(struct job_info), FIELDS(job_info_fields),
+                                       .is_empty = job_info_is_empty};
+
+static bool declared_info_is_empty(const void *declaration)
+{
+    return !declaration_informs(declaration);
+}
+
+/* In a declaration, an estimate of 0 differs from none. */
+static const struct field declared_info_fields[] = {
+    {"estimate_ms", .value = MEMBER(declaration, info.estimate_ms), .flag = MEMBER(declaration, has_estimate)},
+    {"description", .value = MEMBER(declaration, info.description), .rule = &message_rule},
+    {"source", .value = MEMBER(declaration, info.source), .rule = &source_rule},
+};
+static const struct layout declared_info_layout = {&wire__job_info__descriptor, sizeof(struct declaration),
+                                                   FIELDS(declared_info_fields), .is_empty = declared_info_is_empty};
+
+static const struct field declaration_fields[] = {
+    {"definition", .value = MEMBER(declaration, definition), .layout = &definition_layout},
+    {"keeps_existing", .value = MEMBER(declaration, keeps_existing)},
+    {"is_admin", .value = MEMBER(declaration, is_admin)},
+    {"hash", .is_custom = true}, /* this and the next are in the command's firing_facts */
+    {"next_s", .is_custom = true},
+    {"info", .layout = &declared_info_layout},
+};
+const struct layout declaration_layout = {&wire__declaration__descriptor, sizeof(struct declaration),
+                                          FIELDS(declaration_fields)};
+
+/* ---- firings ---- */
+
+static const struct rule firing_state_rule = {.most = FIRING_MISSED};
+
+/* Only a range has first_s and count in its message. */
+static void firing_to_wire(const void *record, void *message)
+{
+    const struct firing_image *firing = record;
+    Wire__Firing *wire = message;
+    wire->has_first_s = firing->first_s != firing->planned_s;
+    wire->first_s = firing->first_s;
+    wire->has_count = firing->count != 1;
+    wire->count = firing->count;
+}
+
+static void firing_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    (void)reader;
+    const Wire__Firing *wire = message;
+    struct firing_image *firing = record;
+    firing->first_s = wire->has_first_s ? wire->first_s : wire->planned_s;
+    firing->count = wire->has_count ? wire->count : 1;
+}
+
+static bool firing_is_valid(const void *record)
+{
+    const struct firing_image *firing = record;
+    return firing->first_s >= 0 && firing->first_s <= firing->planned_s && firing->planned_s < FIRING_NEVER_S &&
+           firing->count >= 1;
+}
+
+static const struct field firing_fields[] = {
+    {"planned_s", .value = MEMBER(firing_image, planned_s)},
+    {"first_s", .is_custom = true},
+    {"count", .is_custom = true},
+    {"window_end_ms", .value = MEMBER(firing_image, window_end_ms)},
+    {"trigger", .value = MEMBER(firing_image, trigger)},
+    {"trigger_key", .value = MEMBER(firing_image, trigger_key)},
+    {"state", .value = MEMBER(firing_image, state), .rule = &firing_state_rule},
+    {"reason", .value = MEMBER(firing_image, reason), .rule = &firing_reason_rule},
+    {"attempts", .value = MEMBER(firing_image, attempts)},
+    {"is_ahead", .value = MEMBER(firing_image, is_ahead)},
+    {"is_unplanned", .value = MEMBER(firing_image, is_unplanned)},
+    {"is_claimed", .value = MEMBER(firing_image, is_claimed)},
+    {"exit_code", .value = MEMBER(firing_image, exit_code), .flag = MEMBER(firing_image, has_exit_code)},
+    {"token", .value = MEMBER(firing_image, token)},
+    {"holder", .value = MEMBER(firing_image, holder), .rule = &holder_rule},
+    {"started_wall_ms", .value = MEMBER(firing_image, started_wall_ms)},
+    {"ended_wall_ms", .value = MEMBER(firing_image, ended_wall_ms)},
+    {"was_missed", .value = MEMBER(firing_image, was_missed)},
+    {"local_s", .value = MEMBER(firing_image, local_s)},
+    {"rerun_of_s", .value = MEMBER(firing_image, rerun_of_s), .rule = &seconds_rule},
+    {"is_forced", .value = MEMBER(firing_image, is_forced)},
+};
+const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
+                                     FIELDS(firing_fields),     .is_valid = firing_is_valid,
+                                     .to_wire = firing_to_wire, .from_wire = firing_from_wire};
+
+bool stored_timetable_is_valid(const struct timetable_definition *definition, struct slice unplanned_occurrence,
+                               struct slice unplanned_holder)
+{
+    return timetable_field_out_of_range(definition) == NULL &&
+           slice_is_present(unplanned_occurrence) == slice_is_present(unplanned_holder);
+}

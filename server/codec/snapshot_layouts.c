@@ -1,0 +1,317 @@
+/* The layouts of what a snapshot holds. The rules check what later goes into outcomes and responses. Core checks whether the records
+ * fit together. */
+#include "codec/layouts.h"
+#include "codec/snapshot.pb-c.h"
+
+SAME_NUMBER(MEMBERSHIP_NONE, WIRE__MEMBERSHIP__MEMBERSHIP_NONE);
+SAME_NUMBER(MEMBERSHIP_ACTIVE, WIRE__MEMBERSHIP__MEMBERSHIP_ACTIVE);
+SAME_NUMBER(MEMBERSHIP_GHOST, WIRE__MEMBERSHIP__MEMBERSHIP_GHOST);
+SAME_NUMBER(AGENT_UP, WIRE__AGENT_STATE__AGENT_UP);
+SAME_NUMBER(AGENT_STOPPED, WIRE__AGENT_STATE__AGENT_STOPPED);
+SAME_NUMBER(AGENT_DOWN, WIRE__AGENT_STATE__AGENT_DOWN);
+
+/* ---- downtime, groups and freezes ---- */
+
+static const struct field outage_fields[] = {
+    {"at_ms", .value = MEMBER(outage, at_ms)},
+    {"lost_ms", .value = MEMBER(outage, lost_ms)},
+};
+static const struct layout outage_layout = {&wire__outage__descriptor, sizeof(struct outage), FIELDS(outage_fields)};
+
+static const struct field downtime_fields[] = {
+    {"anchor_ms", .value = MEMBER(downtime, anchor_ms), .flag = MEMBER(downtime, has_anchor)},
+    {"anchor_wall_ms", .value = MEMBER(downtime, anchor_wall_ms)},
+    {"has_new_leader", .value = MEMBER(downtime, has_new_leader)},
+    {"outages", .value = MEMBER(downtime, outages), .count = MEMBER(downtime, n_outages), .most_items = LIMIT_OUTAGES,
+     .layout = &outage_layout},
+};
+const struct layout downtime_layout = {&wire__downtime__descriptor, sizeof(struct downtime), FIELDS(downtime_fields)};
+
+static const struct field group_image_fields[] = {
+    {"name", .value = MEMBER(group_image, name), .rule = &name_rule},
+    {"slots", .value = MEMBER(group_image, slots)},
+    {"is_implicit", .value = MEMBER(group_image, is_implicit)},
+};
+const struct layout group_image_layout = {&wire__group_image__descriptor, sizeof(struct group_image),
+                                          FIELDS(group_image_fields)};
+
+static const struct field freeze_image_fields[] = {
+    {"scope", .value = MEMBER(freeze_image, scope), .rule = &scope_rule},
+    {"actor", .value = MEMBER(freeze_image, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(freeze_image, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = MEMBER(freeze_image, ttl_ms), .rule = &freeze_ttl_rule},
+    {"deadline_ms", .value = MEMBER(freeze_image, deadline_ms)},
+    {"created_wall_ms", .value = MEMBER(freeze_image, created_wall_ms)},
+};
+const struct layout freeze_image_layout = {&wire__freeze_image__descriptor, sizeof(struct freeze_image),
+                                           FIELDS(freeze_image_fields)};
+
+/* ---- drains, job lists and agents ---- */
+
+static const struct field drain_terms_fields[] = {
+    {"host", .value = MEMBER(drain_image, host), .rule = &holder_rule},
+    {"actor", .value = MEMBER(drain_image, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(drain_image, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = MEMBER(drain_image, ttl_ms), .rule = &drain_ttl_rule},
+};
+static const struct layout drain_terms_layout = {&wire__put_drain__descriptor, sizeof(struct drain_image),
+                                                 FIELDS(drain_terms_fields)};
+
+static const struct field drain_image_fields[] = {
+    {"drain", .layout = &drain_terms_layout},
+    {"deadline_ms", .value = MEMBER(drain_image, deadline_ms)},
+    {"created_wall_ms", .value = MEMBER(drain_image, created_wall_ms)},
+};
+const struct layout drain_image_layout = {&wire__drain_image__descriptor, sizeof(struct drain_image),
+                                          FIELDS(drain_image_fields)};
+
+static const struct field job_list_image_fields[] = {
+    {"jobs", .value = MEMBER(job_list_image, jobs), .rule = &job_list_rule},
+    {"lost_wall_ms", .value = MEMBER(job_list_image, lost_wall_ms)},
+    {"orphan_index", .value = MEMBER(job_list_image, orphan_index)},
+};
+const struct layout job_list_image_layout = {&wire__job_list_image__descriptor, sizeof(struct job_list_image),
+                                             FIELDS(job_list_image_fields)};
+
+static void agent_report_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    (void)record;
+    const Wire__AgentReport *wire = message;
+    reader_expect(reader, wire->jobs.len == 0, ERROR_INVALID);
+}
+
+static const struct field agent_report_fields[] = {
+    {"version", .value = MEMBER(agent_image, version), .rule = &agent_version_rule},
+    {"forget_after_ms", .value = MEMBER(agent_image, forget_after_ms)},
+    {"jobs", .is_custom = true}, /* empty: an image refers to its jobs by jobs_hash */
+    {"cannot_start", .value = MEMBER(agent_image, cannot_start), .rule = &cannot_start_rule},
+};
+static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
+                                                  FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};
+
+static bool agent_image_is_valid(const void *image)
+{
+    const struct agent_report report = agent_report_of(image);
+    return agent_report_field_out_of_range(&report) == NULL;
+}
+
+static const struct field agent_image_fields[] = {
+    {"host", .value = MEMBER(agent_image, host), .rule = &holder_rule},
+    {"name", .value = MEMBER(agent_image, name), .rule = &name_rule},
+    {"report", .layout = &agent_report_layout},
+    {"jobs_hash", .value = MEMBER(agent_image, jobs_hash)},
+    {"state", .value = MEMBER(agent_image, state)},
+    {"up_index", .value = MEMBER(agent_image, up_index)},
+    {"since_wall_ms", .value = MEMBER(agent_image, since_wall_ms)},
+    {"seen_wall_ms", .value = MEMBER(agent_image, seen_wall_ms)},
+    {"last_down_wall_ms", .value = MEMBER(agent_image, last_down_wall_ms)},
+};
+const struct layout agent_image_layout = {&wire__agent_image__descriptor, sizeof(struct agent_image),
+                                          FIELDS(agent_image_fields), .is_valid = agent_image_is_valid};
+
+/* ---- a schedule's grants, runs and occurrences ---- */
+
+static const struct field grant_image_fields[] = {
+    {"token", .value = MEMBER(grant_image, token)},
+    {"granted_ms", .value = MEMBER(grant_image, granted_ms)},
+    {"deadline_ms", .value = MEMBER(grant_image, deadline_ms)},
+    {"ttl_ms", .value = MEMBER(grant_image, ttl_ms)},
+    {"granted_ttl_ms", .value = MEMBER(grant_image, granted_ttl_ms)},
+    {"estimate_ms", .value = MEMBER(grant_image, estimate_ms)},
+    {"margin_ms", .value = MEMBER(grant_image, margin_ms)},
+    {"max_ttl_ms", .value = MEMBER(grant_image, max_ttl_ms)},
+    {"metadata", .value = MEMBER(grant_image, metadata), .rule = &metadata_rule},
+    {"is_revoking", .value = MEMBER(grant_image, is_revoking)},
+    {"group", .value = MEMBER(grant_image, group), .rule = &name_rule},
+};
+static const struct layout grant_image_layout = {&wire__grant_image__descriptor, sizeof(struct grant_image),
+                                                 FIELDS(grant_image_fields)};
+
+static void run_image_to_wire(const void *record, void *message)
+{
+    const struct run_image *run = record;
+    Wire__RunImage *wire = message;
+    wire->has_late_outcome = run->late_outcome != RUN_OUTCOME_NONE;
+    wire->late_outcome = (Wire__RunOutcome)run->late_outcome;
+}
+
+static void run_image_from_wire(struct wire_reader *reader, const void *message, void *record)
+{
+    const Wire__RunImage *wire = message;
+    struct run_image *run = record;
+    reader_expect(reader, number_keeps_rule(wire->late_outcome, &run_outcome_rule), ERROR_INVALID);
+    run->late_outcome = wire->has_late_outcome ? (int)wire->late_outcome : RUN_OUTCOME_NONE;
+}
+
+static const struct field run_image_fields[] = {
+    {"token", .value = MEMBER(run_image, token)},
+    {"granted_ms", .value = MEMBER(run_image, granted_ms)},
+    {"ended_ms", .value = MEMBER(run_image, ended_ms)},
+    {"acquired_wall_ms", .value = MEMBER(run_image, acquired_wall_ms)},
+    {"ended_wall_ms", .value = MEMBER(run_image, ended_wall_ms)},
+    {"holder", .value = MEMBER(run_image, holder), .rule = &holder_rule},
+    {"occurrence", .value = MEMBER(run_image, occurrence), .rule = &occurrence_rule},
+    {"idempotency_key", .value = MEMBER(run_image, idempotency_key), .rule = &occurrence_rule},
+    {"actor", .value = MEMBER(run_image, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(run_image, reason), .rule = &message_rule},
+    {"fingerprint", .value = MEMBER(run_image, fingerprint.bytes), .is_fixed = true},
+    {"outcome", .value = MEMBER(run_image, outcome), .rule = &run_outcome_rule},
+    {"late_outcome", .is_custom = true},
+    {"attempt", .value = MEMBER(run_image, attempt)},
+    {"is_released", .value = MEMBER(run_image, is_released)},
+    {"is_unconfirmed", .value = MEMBER(run_image, is_unconfirmed)},
+    {"is_named", .value = MEMBER(run_image, is_named)},
+    {"report", .value = MEMBER(run_image, report), .layout = &report_layout},
+    {"may_overlap", .value = MEMBER(run_image, may_overlap)},
+};
+static const struct layout run_image_layout = {&wire__run_image__descriptor, sizeof(struct run_image),
+                                               FIELDS(run_image_fields), .to_wire = run_image_to_wire,
+                                               .from_wire = run_image_from_wire};
+
+static const struct field instant_fields[] = {
+    {"seconds", .value = MEMBER(occurrence_image, instant_s)},
+    {"nanoseconds", .value = MEMBER(occurrence_image, instant_ns)},
+};
+static const struct layout instant_layout = {&wire__instant__descriptor, sizeof(struct occurrence_image),
+                                             FIELDS(instant_fields)};
+
+static const struct field occurrence_image_fields[] = {
+    {"name", .value = MEMBER(occurrence_image, name), .rule = &occurrence_rule},
+    {"instant", .flag = MEMBER(occurrence_image, is_instant), .layout = &instant_layout},
+    {"attempts", .value = MEMBER(occurrence_image, attempts)},
+    {"succeeded", .value = MEMBER(occurrence_image, succeeded)},
+    {"run_token", .value = MEMBER(occurrence_image, run_token)},
+    {"order", .value = MEMBER(occurrence_image, order)},
+    {"is_barred", .value = MEMBER(occurrence_image, is_barred)},
+};
+static const struct layout occurrence_image_layout = {&wire__occurrence_image__descriptor,
+                                                      sizeof(struct occurrence_image), FIELDS(occurrence_image_fields)};
+
+/* ---- its timetable ---- */
+
+static const struct field declarer_image_fields[] = {
+    {"name", .value = MEMBER(declarer_image, name), .rule = &declarer_rule},
+    {"hash", .value = MEMBER(declarer_image, hash)},
+    {"seen_wall_ms", .value = MEMBER(declarer_image, seen_wall_ms)},
+    {"is_agent", .value = MEMBER(declarer_image, is_agent)},
+    {"is_superseded", .value = MEMBER(declarer_image, is_superseded)},
+    {"constraints_hash", .value = MEMBER(declarer_image, constraints_hash)},
+};
+static const struct layout declarer_image_layout = {&wire__declarer_image__descriptor, sizeof(struct declarer_image),
+                                                    FIELDS(declarer_image_fields)};
+
+static bool timetable_image_is_valid(const void *record)
+{
+    const struct timetable_image *image = record;
+    return stored_timetable_is_valid(&image->definition, image->unplanned_occurrence, image->unplanned_holder);
+}
+
+static const struct field timetable_image_fields[] = {
+    {"definition", .value = MEMBER(timetable_image, definition), .layout = &definition_layout},
+    {"next_s", .value = MEMBER(timetable_image, next_s), .rule = &seconds_rule},
+    {"changed_ms", .value = MEMBER(timetable_image, changed_ms), .flag = MEMBER(timetable_image, has_changed)},
+    {"changed_wall_ms", .value = MEMBER(timetable_image, changed_wall_ms)},
+    {"last_closed_s", .value = MEMBER(timetable_image, last_closed_s)},
+    {"idle_since_s", .value = MEMBER(timetable_image, idle_since_s)},
+    {"unplanned_occurrence", .value = MEMBER(timetable_image, unplanned_occurrence), .rule = &occurrence_rule},
+    {"unplanned_holder", .value = MEMBER(timetable_image, unplanned_holder), .rule = &holder_rule},
+    {"declarers", .value = MEMBER(timetable_image, declarers), .is_pointer = true,
+     .count = MEMBER(timetable_image, n_declarers), .most_items = LIMIT_DECLARERS, .layout = &declarer_image_layout},
+    {"unlisted", .value = MEMBER(timetable_image, unlisted)},
+    {"hostless_wall_ms", .value = MEMBER(timetable_image, hostless_wall_ms)},
+    {"info", .value = MEMBER(timetable_image, info), .layout = &job_info_layout},
+    {"note_message", .value = MEMBER(timetable_image, note.message), .rule = &message_rule},
+    {"note_planned_s", .value = MEMBER(timetable_image, note.planned_s)},
+    {"note_trigger", .value = MEMBER(timetable_image, note.trigger)},
+    {"note_reason", .value = MEMBER(timetable_image, note.reason), .rule = &firing_reason_rule},
+};
+static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
+                                                     FIELDS(timetable_image_fields),
+                                                     .is_valid = timetable_image_is_valid};
+
+/* ---- its constraints, and their state ---- */
+
+static const struct rule membership_rule = {.most = MEMBERSHIP_GHOST};
+
+static bool halt_is_valid(const struct halt_image *halt)
+{
+    if (halt->token == 0) {
+        return !slice_is_present(halt->holder) && !slice_is_present(halt->group) && halt->since_wall_ms == 0 &&
+               halt->reason == FIRING_REASON_NONE;
+    }
+    return slice_is_present(halt->holder) && firing_reason_is_failure(halt->reason);
+}
+
+static bool rolling_image_is_empty(const void *image)
+{
+    return !rolling_is_used(image);
+}
+
+static bool rolling_image_is_valid(const void *record)
+{
+    const struct rolling_image *image = record;
+    return rolling_is_used(image) && halt_is_valid(&image->halt);
+}
+
+static const struct field rolling_image_fields[] = {
+    {"constraints", .value = MEMBER(rolling_image, constraints), .layout = &constraints_layout},
+    {"membership", .value = MEMBER(rolling_image, membership), .rule = &membership_rule},
+    {"rest_end_ms", .value = MEMBER(rolling_image, rest_end_ms)},
+    {"rest_group", .value = MEMBER(rolling_image, rest_group), .rule = &name_rule},
+    {"halt_token", .value = MEMBER(rolling_image, halt.token)},
+    {"halt_holder", .value = MEMBER(rolling_image, halt.holder), .rule = &holder_rule},
+    {"halt_group", .value = MEMBER(rolling_image, halt.group), .rule = &name_rule},
+    {"halt_since_wall_ms", .value = MEMBER(rolling_image, halt.since_wall_ms)},
+    {"halt_reason", .value = MEMBER(rolling_image, halt.reason)},
+};
+static const struct layout rolling_image_layout = {&wire__rolling_image__descriptor, sizeof(struct rolling_image),
+                                                   FIELDS(rolling_image_fields), .is_empty = rolling_image_is_empty,
+                                                   .is_valid = rolling_image_is_valid};
+
+/* ---- the schedule ---- */
+
+static const struct field floor_fields[] = {
+    {"seconds", .value = MEMBER(schedule_image, floor_s)},
+    {"nanoseconds", .value = MEMBER(schedule_image, floor_ns)},
+};
+static const struct layout floor_layout = {&wire__instant__descriptor, sizeof(struct schedule_image),
+                                           FIELDS(floor_fields)};
+
+static const struct field policy_image_fields[] = {
+    {"policy", .value = MEMBER(policy_image, policy), .layout = &policy_layout},
+    {"created_ms", .value = MEMBER(policy_image, created_ms)},
+};
+static const struct layout policy_image_layout = {&wire__policy_image__descriptor, sizeof(struct policy_image),
+                                                  FIELDS(policy_image_fields)};
+
+static const struct field success_fields[] = {
+    {"ended_ms", .value = MEMBER(schedule_image, last_success_ms)},
+    {"ended_wall_ms", .value = MEMBER(schedule_image, last_success_wall_ms)},
+};
+static const struct layout success_layout = {&wire__success__descriptor, sizeof(struct schedule_image),
+                                             FIELDS(success_fields)};
+
+static const struct field schedule_image_fields[] = {
+    {"id", .value = MEMBER(schedule_image, id), .rule = &name_rule},
+    {"floor", .flag = MEMBER(schedule_image, has_floor), .layout = &floor_layout},
+    {"next_order", .value = MEMBER(schedule_image, next_order)},
+    {"forget_ms", .value = MEMBER(schedule_image, forget_ms)},
+    {"grants", .value = MEMBER(schedule_image, grants), .is_pointer = true, .count = MEMBER(schedule_image, n_grants),
+     .layout = &grant_image_layout},
+    {"runs", .value = MEMBER(schedule_image, runs), .is_pointer = true, .count = MEMBER(schedule_image, n_runs),
+     .layout = &run_image_layout},
+    {"occurrences", .value = MEMBER(schedule_image, occurrences), .is_pointer = true,
+     .count = MEMBER(schedule_image, n_occurrences), .layout = &occurrence_image_layout},
+    {"policy", .value = MEMBER(schedule_image, policy), .flag = MEMBER(schedule_image, has_policy),
+     .layout = &policy_image_layout},
+    {"last_success", .flag = MEMBER(schedule_image, has_success), .layout = &success_layout},
+    {"timetable", .value = MEMBER(schedule_image, timetable), .flag = MEMBER(schedule_image, has_timetable),
+     .layout = &timetable_image_layout},
+    {"firings", .value = MEMBER(schedule_image, firings), .is_pointer = true,
+     .count = MEMBER(schedule_image, n_firings), .most_items = FIRINGS_MAX, .layout = &firing_layout},
+    {"is_notifier", .value = MEMBER(schedule_image, is_notifier)},
+    {"notifier_state", .value = MEMBER(schedule_image, notifier_state), .rule = &notifier_state_rule},
+    {"rolling", .value = MEMBER(schedule_image, rolling), .layout = &rolling_image_layout},
+};
+const struct layout schedule_image_layout = {&wire__schedule_image__descriptor, sizeof(struct schedule_image),
+                                             FIELDS(schedule_image_fields)};
