@@ -30,6 +30,7 @@ baton_room(core
         ledger/local_time.c
         ledger/members.c
         ledger/parents.c
+        ledger/precedence.c
         ledger/settle.c
         ledger/soundness.c
         ledger/view.c

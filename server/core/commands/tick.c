@@ -2,6 +2,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/cursor.h"
 #include "core/ledger/local_time.h"
+#include "core/ledger/precedence.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
@@ -76,9 +77,7 @@ static void close_record(struct ticking *ticking, size_t position)
         timetable->idle_since_s = timetable->idle_since_s != 0 ? timetable->idle_since_s : record->planned_s;
         ticking->is_abandoned |= (record->planned_s - timetable->idle_since_s) * 1000 >= (int64_t)LIMIT_FORGET_MS;
     }
-    if (record->reason == FIRING_REASON_NOBODY_ASKED) {
-        record->reason = reason_of_silence(ticking->table);
-    }
+    (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, reason_of_silence(ticking->table));
     ticking->has_closed = true;
     firing_close(ticking->table, position);
 }
@@ -124,15 +123,14 @@ static void note_outage(const struct tick_command *command, struct firing_image 
     int64_t from_ms = record->planned_s * 1000;
     int64_t until_ms = from_ms + DOWN_AT_LEAST_MS;
     if (was_down(command, from_ms, record->window_end_ms < until_ms ? record->window_end_ms : until_ms)) {
-        record->reason = FIRING_REASON_SERVICE_DOWN;
+        (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_SERVICE_DOWN);
     }
 }
 
 /* For a record that was made before its tick. If it fails from now on, that is a problem like any other. */
 static void mark_due(const struct ticking *ticking, struct firing_image *record)
 {
-    if (ticking->table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS &&
-        record->reason == FIRING_REASON_NOBODY_ASKED && !firing_has_been_missed(record)) {
+    if (ticking->table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS && !firing_has_been_missed(record)) {
         note_outage(ticking->command, record);
     }
     record->is_unplanned = false;

@@ -3,6 +3,7 @@
 #include "core/ledger/settle.h"
 
 #include "core/ledger/local_time.h"
+#include "core/ledger/precedence.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -124,8 +125,9 @@ static void settle_barred(struct lock_table *table, size_t position, const struc
     }
     if (record->attempts > 0) {
         record->reason = FIRING_REASON_STOPPED;
-    } else if (record->reason != FIRING_REASON_SKIPPED) {
-        record->reason = job_member_is_drained(table) ? FIRING_REASON_DRAINED : FIRING_REASON_CANCELLED;
+    } else {
+        (void)firing_offer_reason(record, SOURCE_STOP,
+                                  job_member_is_drained(table) ? FIRING_REASON_DRAINED : FIRING_REASON_CANCELLED);
     }
     firing_close(table, position);
 }
@@ -137,24 +139,13 @@ static bool is_skip_final(const struct lock_table *table, const struct firing_im
            table->draft.image.rolling.membership != MEMBERSHIP_NONE;
 }
 
-/* Sets the reason of a record that has no attempt. */
-static void explain(struct lock_table *table, struct firing_image *record, enum firing_reason reason,
-                    struct slice message)
+/* Stores the message that came with the record's new reason. A timetable has room for one, so the newest wins. */
+static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message)
 {
-    record->reason = reason;
     if (slice_is_present(message) && table->draft.image.has_timetable &&
         table_has_room(table, (struct table_growth){.bytes = message.len})) {
-        table->draft.image.timetable.note = (struct refusal_note){message, record->planned_s, record->trigger, reason};
-    }
-}
-
-/* The host had its turn, so whatever it waited for is no longer the reason. But a skip hides no problem of another host. */
-static void explain_decline(struct lock_table *table, struct firing_image *record, const struct run_report *report)
-{
-    bool hides_problem = report->failure == FIRING_REASON_SKIPPED &&
-                         (record->reason == FIRING_REASON_DECLINED || record->reason == FIRING_REASON_SERVICE_DOWN);
-    if (!hides_problem && record->reason != FIRING_REASON_COULD_NOT_START) {
-        explain(table, record, report->failure, report->message);
+        table->draft.image.timetable.note =
+            (struct refusal_note){message, record->planned_s, record->trigger, record->reason};
     }
 }
 
@@ -165,18 +156,22 @@ static bool outage_outlasted_window(const struct firing_image *record, const str
     return outage_ms >= OUTAGE_MIN_MS && run->acquired_wall_ms + outage_ms >= record->window_end_ms;
 }
 
-/* After a grant that came in time and was abandoned. */
-static enum firing_reason reason_of_abandonment(const struct firing_image *record, const struct run_image *run)
+/* Before feature version 5 every abandoned grant is a failed start. So is one whose record has no reason for a miss to keep. */
+static void explain_abandonment(struct lock_table *table, struct firing_image *record, const struct run_image *run)
 {
-    if (!firing_reason_is_miss(record->reason) || (run != NULL && !run_report_is_empty(&run->report))) {
-        return FIRING_REASON_COULD_NOT_START;
+    const struct run_report report = run != NULL ? run->report : (struct run_report){0};
+    if (firing_reason_is_decline(report.failure)) {
+        enum reason_source source = report.failure == FIRING_REASON_SKIPPED ? SOURCE_SKIP_AFTER_GRANT : SOURCE_DECLINE;
+        if (firing_offer_reason(record, source, report.failure)) {
+            keep_note(table, record, report.message);
+        }
+    } else if (!keeps_reasons(table) || !firing_reason_is_miss(record->reason) || !run_report_is_empty(&report)) {
+        (void)firing_offer_reason(record, SOURCE_FAILED_START, FIRING_REASON_COULD_NOT_START);
+    } else {
+        bool was_down = run != NULL && outage_outlasted_window(record, run);
+        (void)firing_offer_reason(record, SOURCE_UNUSED_GRANT,
+                                  was_down ? FIRING_REASON_SERVICE_DOWN : FIRING_REASON_COULD_NOT_START);
     }
-    if (record->reason != FIRING_REASON_NOBODY_ASKED && record->reason != FIRING_REASON_DRAINED &&
-        record->reason != FIRING_REASON_SKIPPED) {
-        return record->reason;
-    }
-    return run != NULL && outage_outlasted_window(record, run) ? FIRING_REASON_SERVICE_DOWN
-                                                               : FIRING_REASON_COULD_NOT_START;
 }
 
 /* `run` is the newest one. */
@@ -192,11 +187,7 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
         move(table, position, was_missed || !draft->image.has_timetable ? FIRING_MISSED : FIRING_OPEN);
         return;
     }
-    if (run != NULL && firing_reason_is_decline(run->report.failure)) {
-        explain_decline(table, record, &run->report);
-    } else {
-        record->reason = keeps_reasons(table) ? reason_of_abandonment(record, run) : FIRING_REASON_COULD_NOT_START;
-    }
+    explain_abandonment(table, record, run);
     bool is_over = was_missed || window_is_over(table, record) || is_skip_final(table, record);
     move(table, position, is_over ? FIRING_MISSED : FIRING_OPEN);
 }
@@ -375,15 +366,6 @@ static bool open_for_refusal(struct lock_table *table, const struct firing_reque
     return true;
 }
 
-static bool refusal_replaces(const struct firing_request *request, enum firing_reason reason,
-                             enum firing_reason pending)
-{
-    if (reason == FIRING_REASON_DRAINED || reason == FIRING_REASON_SKIPPED) {
-        return pending == FIRING_REASON_NOBODY_ASKED || (request->is_of_parent && pending == FIRING_REASON_DEPENDENCY);
-    }
-    return reason != pending && !(firing_reason_is_decline(reason) && pending == FIRING_REASON_COULD_NOT_START);
-}
-
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -392,9 +374,10 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     bool has_changed = position == LEDGER_NONE && open_for_refusal(table, request);
     position = has_changed ? ledger_find(draft, request->key) : position;
     struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
-    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
-        refusal_replaces(request, reason, record->reason) && !(keeps_reasons(table) && window_is_over(table, record))) {
-        explain(table, record, reason, request->message);
+    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason &&
+        !(keeps_reasons(table) && window_is_over(table, record)) &&
+        firing_offer_reason(record, reason_source_of_refusal(reason, request->is_of_parent), reason)) {
+        keep_note(table, record, request->message);
         has_changed = true;
     }
     if (has_changed) {

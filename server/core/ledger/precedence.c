@@ -1,0 +1,43 @@
+#include "core/ledger/precedence.h"
+
+#include <assert.h>
+
+#define REASON(name) (1u << FIRING_REASON_##name)
+#define ANY_REASON   UINT32_MAX
+static_assert(FIRING_REASONS <= 32, "a set of reasons has one bit for each");
+
+/* The reasons that each source replaces. Old logs are replayed with this table, so a row can change only under a new feature version. */
+static const uint32_t replaces[] = {
+    [SOURCE_REFUSAL] = ANY_REASON,
+    [SOURCE_FAILED_START] = ANY_REASON,
+    [SOURCE_STOP] = ANY_REASON & ~REASON(SKIPPED),
+    [SOURCE_DECLINE] = ANY_REASON & ~REASON(COULD_NOT_START),
+    /* The host had its turn, so what it waited for is no longer the reason. But a skip raises no alert, so it must not hide a problem. */
+    [SOURCE_SKIP_AFTER_GRANT] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED) | REASON(SERVICE_DOWN)),
+    [SOURCE_UNUSED_GRANT] = REASON(NOBODY_ASKED) | REASON(DRAINED) | REASON(SKIPPED),
+    [SOURCE_SKIPPED_PARENT] = REASON(NOBODY_ASKED) | REASON(DEPENDENCY),
+    [SOURCE_NO_CANDIDATE] = REASON(NOBODY_ASKED),
+};
+
+enum reason_source reason_source_of_refusal(enum firing_reason reason, bool is_of_parent)
+{
+    switch (reason) {
+    case FIRING_REASON_DRAINED:
+    case FIRING_REASON_SKIPPED:
+        return is_of_parent ? SOURCE_SKIPPED_PARENT : SOURCE_NO_CANDIDATE;
+    case FIRING_REASON_DECLINED:
+    case FIRING_REASON_HOSTS_BUSY:
+        return SOURCE_DECLINE;
+    default:
+        return SOURCE_REFUSAL;
+    }
+}
+
+bool firing_offer_reason(struct firing_image *record, enum reason_source source, enum firing_reason reason)
+{
+    bool takes_precedence = (replaces[source] & 1u << record->reason) != 0;
+    if (takes_precedence) {
+        record->reason = reason;
+    }
+    return takes_precedence;
+}
