@@ -437,10 +437,12 @@ paths:
           in: query
           description: >-
             The reason in the ledger. The first four values require `outcome=failed`, whose default is `exit_code`. The others
-            require `outcome=abandoned`, and are ignored below cluster feature version 5.
+            require `outcome=abandoned`, and are ignored below cluster feature version 5. `returned` withdraws the request and
+            leaves the firing's reason as it was; it is ignored below version 6. Without a reason, an abandoned grant counts as a
+            failed start (`could_not_start`).
           schema:
             type: string
-            enum: [exit_code, interrupted, max_runtime, holder_lost, declined, skipped, hosts_busy]
+            enum: [exit_code, interrupted, max_runtime, holder_lost, declined, skipped, hosts_busy, returned]
           example: max_runtime
       responses:
         "200":
@@ -5632,7 +5634,9 @@ components:
           description: Only if `count` is above 1. The oldest of these firings; `planned_at` is the newest.
           $ref: "#/components/schemas/Instant"
         pending_reason:
-          description: Only while it is open. The `reason` that it gets if its window ends now.
+          description: >-
+            Only while it is open. The `reason` that it gets if its window ends now. Without an attempt it starts as `nobody_asked`,
+            and refusals, declines and abandoned grants replace it by a fixed precedence.
           type: string
           enum:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped,

@@ -61,17 +61,21 @@ static bool parse_message(const struct api_pair *pair, struct api_request *reque
 static bool parse_reason(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     enum firing_reason *reason = &request->command.release.report.failure;
+    if (slice_equal(pair->value, slice_of("returned"))) {
+        *reason = FIRING_REASON_RETURNED;
+        return true;
+    }
     return (firing_reason_parse(pair->value, reason) &&
             (firing_reason_is_failure(*reason) || firing_reason_is_decline(*reason)) &&
             *reason != FIRING_REASON_REVOKED && *reason != FIRING_REASON_STOPPED) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
                   "The query parameter reason must be exit_code, interrupted, max_runtime or holder_lost. With "
-                  "outcome=abandoned, it must be declined, skipped or hosts_busy.");
+                  "outcome=abandoned, it must be declined, skipped, hosts_busy or returned.");
 }
 
 static bool check_report(const struct release_command *release, struct api_answer *answer)
 {
-    enum run_outcome needed = firing_reason_is_decline(release->report.failure) ? RUN_ABANDONED : RUN_FAILED;
+    enum run_outcome needed = firing_reason_is_voluntary(release->report.failure) ? RUN_ABANDONED : RUN_FAILED;
     return release->report.failure == FIRING_REASON_NONE || (release->has_outcome && release->outcome == needed) ||
            refuse(answer, API_INVALID_FIELD, slice_of("reason"),
                   "The query parameter reason requires outcome=%s. Send free text as message.",

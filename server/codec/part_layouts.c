@@ -97,7 +97,7 @@ static bool report_is_valid(const void *record)
 {
     const struct run_report *report = record;
     return report->failure == FIRING_REASON_NONE || firing_reason_is_failure(report->failure) ||
-           firing_reason_is_decline(report->failure);
+           firing_reason_is_voluntary(report->failure);
 }
 
 static const struct field report_fields[] = {

@@ -151,7 +151,8 @@ static void prepare_acquire(struct request *request)
 static void prepare_release(struct request *request)
 {
     struct release_command *release = &request->parsed.command.release;
-    if (firing_reason_is_decline(release->report.failure) && cluster_lacks_fleet(request)) {
+    if (firing_reason_is_voluntary(release->report.failure) &&
+        replica_rules_wait_for(request->service->replica, rules_version_needed(&request->parsed.command)) != NULL) {
         release->report.failure = FIRING_REASON_NONE;
     }
     if (rules_version_needed(&request->parsed.command) >= RULES_VERSION_FIRINGS && cluster_is_too_old(request)) {

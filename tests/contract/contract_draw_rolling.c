@@ -168,7 +168,8 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
         step->granted_by[0] = step_of(model, granted_by, command->token);
     }
     if (command->outcome == CONTRACT_ABANDONED && percent(draw, 60)) {
-        command->report.failure = PICK(draw, DECLINES);
+        static const char *const reasons[] = {"declined", "skipped", "hosts_busy", "nobody_asked" /* returned */};
+        command->report.failure = draw->rules >= 6 ? PICK(draw, reasons) : PICK(draw, DECLINES);
     } else if (command->report.failure == NULL && percent(draw, 50)) {
         command->outcome = CONTRACT_SUCCEEDED;
     }

@@ -286,6 +286,12 @@ static bool is_miss(const char *reason)
     return reason != NULL && !is_failure(reason);
 }
 
+/* The log spells `reason=returned` as nobody_asked. */
+static bool was_returned(const struct contract_run *run)
+{
+    return run != NULL && run->report.failure != NULL && model_text_equal(run->report.failure, "nobody_asked");
+}
+
 static bool is_any(const struct contract_run *run)
 {
     (void)run;
@@ -340,7 +346,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     attribute(firing, &(struct contract_run){0});
     bool was_missed = model_firing_is(firing, "missed") || firing->was_missed;
     bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
-    bool has_declined = newest != NULL && is_miss(newest->report.failure);
+    bool has_declined = newest != NULL && is_miss(newest->report.failure) && !was_returned(newest);
     if (is_barred) {
         firing->reason = is_skipped(firing)                         ? "skipped"
                          : model_is_drained_member(model, schedule) ? "drained"
@@ -356,7 +362,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     } else if (has_declined) {
         record_decline(schedule, firing, &newest->report);
         is_missed |= model_ledger_skip_closes(schedule, firing);
-    } else {
+    } else if (!was_returned(newest)) {
         firing->reason = reason_after(firing, newest);
     }
     model_ledger_enter(model, schedule, firing, is_missed ? "missed" : "open");

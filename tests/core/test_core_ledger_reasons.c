@@ -112,6 +112,49 @@ static void only_a_report_replaces_a_pending_reason(void **state)
     }
 }
 
+static void a_returned_grant_leaves_the_reason_as_it_was(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct run_report returned = {.failure = FIRING_REASON_RETURNED, .message = slice_of("not its turn")};
+    for (int was_down = 0; was_down <= 1; was_down++) {
+        firings_open_with(&f, hourly);
+        if (was_down) {
+            firings_at(&f, 2);
+            tick_after_outage(&f);
+        }
+        uint64_t token = grant(&f, GIVEN_BACK);
+        expect_code(firings_report(&f, token, RUN_SUCCEEDED, returned), OUTCOME_INVALID_FIELD);
+        expect_code(firings_report(&f, token, RUN_ABANDONED, returned), OUTCOME_DONE);
+        expect_ledger(&f, was_down ? "0 open service_down" : "0 open nobody_asked");
+        firings_tick_at(&f, 60);
+        expect_firing_events(was_down ? "missed 0 service_down" : "missed 0 nobody_asked");
+        fixture_close(&f);
+    }
+}
+
+static void a_grant_that_has_lapsed_cannot_be_returned(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, hourly);
+    uint64_t token = grant(&f, LAPSES);
+    abandon(&f, token, LAPSES);
+    const struct run_report returned = {.failure = FIRING_REASON_RETURNED};
+    assert_true(firings_report(&f, token, RUN_ABANDONED, returned)->repeated);
+    expect_ledger(&f, "0 open could_not_start");
+    fixture_close(&f);
+}
+
+static void only_version_6_applies_a_return(void **state)
+{
+    (void)state;
+    const struct command command = {
+        COMMAND_RELEASE,
+        .release = {.has_outcome = true, .outcome = RUN_ABANDONED, .report.failure = FIRING_REASON_RETURNED}};
+    assert_int_equal(rules_version_needed(&command), 6);
+}
+
 /* Cluster time stands still without a leader, and the wall clock goes on. */
 static void an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window(void **state)
 {
@@ -161,6 +204,9 @@ int main(void)
         cmocka_unit_test(a_late_grant_leaves_the_record_as_it_was),
         cmocka_unit_test(a_late_grant_before_the_tick_does_not_hide_the_outage),
         cmocka_unit_test(only_a_report_replaces_a_pending_reason),
+        cmocka_unit_test(a_returned_grant_leaves_the_reason_as_it_was),
+        cmocka_unit_test(a_grant_that_has_lapsed_cannot_be_returned),
+        cmocka_unit_test(only_version_6_applies_a_return),
         cmocka_unit_test(an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window),
         cmocka_unit_test(a_refusal_after_the_window_is_no_reason),
         cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),

@@ -277,6 +277,21 @@ static void agents_that_cannot_start_a_job_warn_before_its_firing(void **state)
     fixture_close(&f);
 }
 
+static void a_returned_grant_is_no_failed_start(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct run_report report = {.message = slice_of("not its turn"), .failure = FIRING_REASON_RETURNED};
+    firings_open(&f);
+    firings_at(&f, 0);
+    expect_code(firings_report(&f, grant_for_an_hour(&f, "h1"), RUN_ABANDONED, report), OUTCOME_DONE);
+    expect_state(&f, "new");
+    report.failure = FIRING_REASON_NONE;
+    expect_code(firings_report(&f, grant_for_an_hour(&f, "h1"), RUN_ABANDONED, report), OUTCOME_DONE);
+    expect_state(&f, "failing");
+    fixture_close(&f);
+}
+
 static void without_a_timetable_the_last_run_decides(void **state)
 {
     (void)state;
@@ -988,6 +1003,7 @@ int main(void)
         cmocka_unit_test(since_stays_when_misses_become_a_range),
         cmocka_unit_test(an_open_firing_fails_when_it_can_start_nowhere),
         cmocka_unit_test(agents_that_cannot_start_a_job_warn_before_its_firing),
+        cmocka_unit_test(a_returned_grant_is_no_failed_start),
         cmocka_unit_test(without_a_timetable_the_last_run_decides),
         cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
         cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),

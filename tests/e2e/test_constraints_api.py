@@ -98,7 +98,8 @@ def test_invalid_constraints_are_refused_and_change_nothing() -> None:
         ("decline", ask(node, job, "h", decline="halted")),
         ("message", ask(node, job, "h", message="without a decline")),
         *(("reason", node.request("DELETE", f"/locks/{member}?token=1&outcome={outcome}&reason={reason}"))
-          for outcome, reason in (("failed", "skipped"), ("failed", "stopped"), ("abandoned", "exit_code"))),
+          for outcome, reason in (("failed", "skipped"), ("failed", "stopped"), ("abandoned", "exit_code"),
+                                  ("failed", "returned"), ("abandoned", "nobody_asked"))),
     ):  # fmt: skip
         equal(problem(answer, 400, "invalid_field")["field"], field, repr(answer))
     for method, verb in (("POST", "stop"), ("DELETE", "halt")):
@@ -140,6 +141,9 @@ def test_a_decline_is_recorded_and_reaches_the_dependent_job() -> None:
     record = firing(node, parent, TODAY) or {}
     equal((record["pending_reason"], record["message"]), ("skipped", "a holiday"), "the record")
     blocked(node.acquire(child, occurrence=TODAY), "frozen", "parent_skipped")
+
+    done(release(node, granted(node.acquire(parent, occurrence=TODAY)), outcome="abandoned", reason="returned"))
+    equal((firing(node, parent, TODAY) or {})["pending_reason"], "skipped", "after a returned grant")
 
     lock = granted(node.acquire(parent, occurrence=TODAY))
     problem(node.acquire(parent, holder="other", occurrence=TODAY, decline="hosts_busy", wait_ms=600000), 409, "lock_held")

@@ -133,7 +133,7 @@ class Players:
         if "outcome" not in dict(request.query):  # needed where there is an occurrence
             request.query.append(("outcome", "succeeded"))
         if "reason" in dict(request.query):
-            outcome = "abandoned" if dict(request.query)["reason"] in ("declined", "skipped", "hosts_busy") else "failed"
+            outcome = "abandoned" if dict(request.query)["reason"] in ("declined", "skipped", "hosts_busy", "returned") else "failed"
             request.query = [(name, outcome if name == "outcome" else text) for name, text in request.query]
 
     def mend_renewLocks(self, request):  # noqa: N802

@@ -112,7 +112,7 @@ static const char *malformed_field(const struct release_command *command, const 
     if (command->has_outcome ? !outcome_can_be_reported(command->outcome) : needs_outcome) {
         return "outcome";
     }
-    if (firing_reason_is_decline(command->report.failure) && reported_by(command) != RUN_ABANDONED) {
+    if (firing_reason_is_voluntary(command->report.failure) && reported_by(command) != RUN_ABANDONED) {
         return "reason";
     }
     return run_report_field_out_of_range(&command->report, reported_by(command) == RUN_FAILED);

@@ -156,18 +156,21 @@ static bool outage_outlasted_window(const struct firing_image *record, const str
     return outage_ms >= OUTAGE_MIN_MS && run->acquired_wall_ms + outage_ms >= record->window_end_ms;
 }
 
-/* Before feature version 5 every abandoned grant is a failed start. So is one whose record has no reason for a miss to keep. */
+/* A returned grant offers no reason. But any abandoned grant that is no decline counts as a failed start before feature
+ * version 5, and if its record has no reason for a miss that could stay. */
 static void explain_abandonment(struct lock_table *table, struct firing_image *record, const struct run_image *run)
 {
     const struct run_report report = run != NULL ? run->report : (struct run_report){0};
+    bool is_returned = report.failure == FIRING_REASON_RETURNED;
     if (firing_reason_is_decline(report.failure)) {
         enum reason_source source = report.failure == FIRING_REASON_SKIPPED ? SOURCE_SKIP_AFTER_GRANT : SOURCE_DECLINE;
         if (firing_offer_reason(record, source, report.failure)) {
             keep_note(table, record, report.message);
         }
-    } else if (!keeps_reasons(table) || !firing_reason_is_miss(record->reason) || !run_report_is_empty(&report)) {
+    } else if (!keeps_reasons(table) || !firing_reason_is_miss(record->reason) ||
+               (!is_returned && !run_report_is_empty(&report))) {
         (void)firing_offer_reason(record, SOURCE_FAILED_START, FIRING_REASON_COULD_NOT_START);
-    } else {
+    } else if (!is_returned) {
         bool was_down = run != NULL && outage_outlasted_window(record, run);
         (void)firing_offer_reason(record, SOURCE_UNUSED_GRANT,
                                   was_down ? FIRING_REASON_SERVICE_DOWN : FIRING_REASON_COULD_NOT_START);

@@ -15,7 +15,7 @@
  * identify a firing by its local time across different rules of a time zone, and ignore the letter case of a zone's name. They add
  * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
  *
- * Rules 6 are not released yet, so they may still change. */
+ * Rules 6 are not released yet, so they may still change. They let a holder return a grant without a reason. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -85,6 +85,9 @@ static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 
 static uint32_t version_needed_by_release(const struct release_command *release)
 {
+    if (release->report.failure == FIRING_REASON_RETURNED) {
+        return RULES_VERSION_RETURNED_GRANTS;
+    }
     if (firing_reason_is_decline(release->report.failure)) {
         return RULES_VERSION_ROLLING;
     }

@@ -42,6 +42,8 @@
 #define RULES_VERSION_ESTIMATED_WALL     5u
 /* A range of misses that began under an earlier timetable keeps its ends when one of its firings runs. */
 #define RULES_VERSION_KEPT_RANGES        5u
+/* A grant can be returned without changing the reason of its firing. */
+#define RULES_VERSION_RETURNED_GRANTS    6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

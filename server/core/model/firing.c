@@ -64,7 +64,7 @@ const char *run_report_field_out_of_range(const struct run_report *report, bool 
     }
     bool may_be_reported =
         has_failed ? report->failure <= FIRING_REASON_MAX_RUNTIME && report->failure != FIRING_REASON_REVOKED
-                   : firing_reason_is_decline(report->failure);
+                   : firing_reason_is_voluntary(report->failure);
     return report->failure == FIRING_REASON_NONE || may_be_reported ? NULL : "reason";
 }
 

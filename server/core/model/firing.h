@@ -159,13 +159,22 @@ static inline bool firing_reason_is_decline(enum firing_reason reason)
     return reason >= FIRING_REASON_DECLINED && reason <= FIRING_REASON_HOSTS_BUSY;
 }
 
+/* In a release, `reason=returned`: the holder withdraws its request, and leaves the firing as if it had not asked. */
+#define FIRING_REASON_RETURNED FIRING_REASON_NOBODY_ASKED
+
+/* In a release: the holder chose not to start the job, so the abandoned grant is no failed start. */
+static inline bool firing_reason_is_voluntary(enum firing_reason reason)
+{
+    return firing_reason_is_decline(reason) || reason == FIRING_REASON_RETURNED;
+}
+
 /* What a release says besides its outcome. All zero: nothing. */
 struct run_report {
     struct slice message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     int32_t exit_code;    /* 0 unless has_exit_code */
     bool has_exit_code;
-    /* NONE. With the outcome `failed` also a reason of failure other than REVOKED and STOPPED; with `abandoned`, since rules 5, a
-     * decline. */
+    /* NONE. With the outcome `failed` also a reason of failure other than REVOKED and STOPPED; with `abandoned`, a decline
+     * (since rules 5) or RETURNED (since rules 6). */
     enum firing_reason failure;
 };
 
@@ -174,8 +183,8 @@ static inline bool run_report_is_empty(const struct run_report *report)
     return !slice_is_present(report->message) && !report->has_exit_code && report->failure == FIRING_REASON_NONE;
 }
 
-/* The first field, by its name in the contract, that is out of its range; NULL: none is. That a decline comes with `abandoned` is left
- * to apply. */
+/* The first field, by its name in the contract, that is out of its range; NULL: none is. That a voluntary reason comes with
+ * `abandoned` is left to apply. */
 const char *run_report_field_out_of_range(const struct run_report *report, bool has_failed);
 
 /* One record, as it is stored. A range stands for `count` missed firings from first_s to planned_s. */

@@ -13,7 +13,7 @@ enum verdict { VERDICT_NONE, VERDICT_SUCCESS, VERDICT_PROBLEM };
 static bool run_could_not_start(const struct run_image *run)
 {
     return run->outcome != RUN_RUNNING && !run_counts(run) && !run_report_is_empty(&run->report) &&
-           !firing_reason_is_decline(run->report.failure);
+           !firing_reason_is_voluntary(run->report.failure);
 }
 
 /* A run that was revoked, given back, or ended with an unknown result says nothing about the job. */
@@ -42,7 +42,7 @@ static struct job_firing firing_of_run(const struct run_image *run)
     if (run->outcome != RUN_RUNNING && !run_closes_occurrence(run)) {
         record.state = run_counts(run) ? FIRING_FAILED : FIRING_MISSED;
         record.reason = run_counts(run) ? firing_reason_of_failure(run) : FIRING_REASON_COULD_NOT_START;
-        record.reason = firing_reason_is_decline(run->report.failure) ? run->report.failure : record.reason;
+        record.reason = firing_reason_is_voluntary(run->report.failure) ? run->report.failure : record.reason;
     }
     return (struct job_firing){.view = {.record = record, .message = run->report.message},
                                .is_run = true,
@@ -93,7 +93,7 @@ struct start_attempts {
 
 static bool run_was_abandoned_for(const struct run_image *run, struct slice occurrence)
 {
-    return run->outcome != RUN_RUNNING && !run_counts(run) && !firing_reason_is_decline(run->report.failure) &&
+    return run->outcome != RUN_RUNNING && !run_counts(run) && !firing_reason_is_voluntary(run->report.failure) &&
            slice_is_present(run->occurrence) && occurrence_is_same(run->occurrence, occurrence);
 }
 
