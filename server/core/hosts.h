@@ -1,4 +1,4 @@
-/* hosts: reading the lock table's agents and drains. The rules are in model/fleet.h. Everything is valid until the table's next
+/* hosts: reading the lock table's agents and drains. Everything is valid until the table's next
  * change. */
 #ifndef BATON_CORE_HOSTS_H
 #define BATON_CORE_HOSTS_H

@@ -139,7 +139,7 @@ struct probe {
     /* PARALLEL and PAUSE hold back the whole job, except a PAUSE with `is_own_rest`. GROUP_FULL without one, the whole group. */
     enum obstacle obstacle;
     bool is_own_rest;
-    /* So many grants could follow one another in the whole job, by `parallel`, group and rests. UINT64_MAX: it is not rolling. */
+    /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* in force; absent: none; valid until the table's next change */
     /* Applying it would record something even if it is refused: its declaration, the reason of its firing, or a mismatch. The

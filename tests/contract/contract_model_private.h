@@ -332,7 +332,7 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
                                      const char *occurrence, struct contract_answer *answer);
 const char *model_refuse_turn(const struct contract_model *model, const struct contract_command *command,
                               const char *group, struct contract_answer *answer);
-/* The run has lost its slot, which may start a rest and a halt. */
+/* The run has lost its slot, which may start a pause and a halt. */
 void model_end_turn(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
 void model_end_halt(struct contract_model *model, struct contract_schedule *schedule);
 /* The run has closed its occurrence, which may end its holder's halt in one schedule, or in any of its job. */

@@ -1,4 +1,4 @@
-/* Whose turn it is in a job or a group: slots, rests and halts. */
+/* Whose turn it is in a job or a group: slots, pauses and halts. */
 #include "contract_model_private.h"
 
 #include <string.h>

@@ -159,7 +159,8 @@ static bool is_same_request(const struct acquire_command *command, const struct 
     return digest128_equal(&run->fingerprint, &fingerprint);
 }
 
-/* True when a kept run has the key, and so the request is answered. */
+/* True when a kept run has the key, and so the request is answered. A decline is never a repeat, since it must not be
+ * granted. */
 static bool acquire_is_repeat(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
@@ -184,6 +185,7 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
 
 /* ---- frozen ---- */
 
+/* A freeze over the schedule or its job refuses. A forced trigger passes all but the freeze of a restore. */
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
 {
     if (schedule_is_notifier(&acquisition->draft->image)) {

@@ -1,5 +1,5 @@
-/* The checks of an acquire that look beyond its own schedule: halts, parents, and the slots of its job and group. The rules are in
- * model/constraints.h. */
+/* The checks of an acquire that look beyond its own schedule: halts, parents, and the slots of its job and group.
+ * acquire_decide has their order. */
 #include <stdio.h>
 
 #include "core/commands/acquire.h"
@@ -37,6 +37,8 @@ bool acquire_refuses_halt(struct acquisition *acquisition)
 
 /* ---- parents ---- */
 
+/* The parents are judged at the instant that is asked for, or at that of the trigger. Without either, `at_s` is 0 and
+ * the leader's choice in the facts holds. */
 bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query)
 {
     if (!slice_is_present(acquisition->in_force.after)) {
@@ -67,6 +69,7 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
 
 /* ---- slots ---- */
 
+/* A slot of a job or group is occupied by a grant, or by the pause after it. */
 struct slots {
     uint64_t limit;
     uint64_t held;
@@ -137,7 +140,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
     if (slice_is_present(in_force->job) && refuses_slots(acquisition, slots_of_job(acquisition), OBSTACLE_PARALLEL)) {
         return true;
     }
-    if (acquisition->has_two_groups) {
+    if (acquisition->has_two_groups) { /* of the policy and of the constraints; a grant can take a slot of only one */
         acquisition->code = OUTCOME_INVALID_FIELD;
         acquisition->field = "group";
         return true;

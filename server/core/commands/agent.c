@@ -1,4 +1,5 @@
-/* Heartbeats, time-outs, and forgetting agents. The rules are in model/fleet.h. */
+/* Heartbeats, time-outs, and forgetting agents. EVENT_HOST tells when an agent is new, changes its state or is
+ * forgotten. */
 #include "core/commands/apply.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/members.h"
@@ -77,6 +78,7 @@ static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *he
     if (agent != NULL && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
         outcome->code = OUTCOME_FORBIDDEN;
     } else if (command->revision != 0) {
+        /* The short form does not revive an agent that has stopped, since it may have been delayed. */
         bool is_known = agent != NULL && agent->revision == command->revision &&
                         (agent->image.state != AGENT_STOPPED || command->is_stopping);
         outcome->code = is_known ? OUTCOME_DONE : OUTCOME_UNKNOWN_REVISION;
@@ -167,6 +169,8 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     return true;
 }
 
+/* If there is no room for the new report of a known agent, the outcome is CAPACITY and the old report stays, but its
+ * state still changes. */
 void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
                      struct outcome *outcome)
 {
@@ -199,6 +203,8 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
 
 /* ---- forgetting ---- */
 
+/* Withdraws the host as a declarer unless another of its agents lists the job. That never deletes the timetable, so a
+ * job that has lost all its hosts still shows as a problem. */
 static void withdraw_job(struct lock_table *table, const struct table_agent *agent, struct slice id)
 {
     struct timetable_image *timetable = &table->draft.image.timetable;
@@ -277,6 +283,7 @@ static struct table_agent *first_absent_agent(const struct lock_table *table, st
     return agent;
 }
 
+/* Forgets the host's agents that are not up. If none is left, its members leave their jobs and its drain ends. */
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != NULL;) {

@@ -1,4 +1,8 @@
-/* Stopping a job, and ending its halts. The rules are in model/constraints.h. */
+/* Stopping a job, and ending its halts. Both apply to all schedules of the job.
+ *
+ * A stop revokes a schedule's live grants, or without any ends its open firings. It also marks their occurrences as
+ * stopped, and acquires for those get ATTEMPTS_EXHAUSTED. The mark is in the occurrence memory because the ledger
+ * decides no grant. */
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
@@ -23,7 +27,7 @@ static uint32_t bar_running(struct lock_table *table)
     return n;
 }
 
-/* False: there is no room. */
+/* An occurrence that was never granted needs a new entry, which uses up a token. False: there is no room. */
 static bool bar(struct lock_table *table, const struct occurrence_key *key)
 {
     struct schedule_draft *draft = &table->draft;
@@ -55,7 +59,8 @@ static struct slice find_round(struct lock_table *table, struct slice job, uint8
     return (struct slice){0};
 }
 
-/* A host must not start the stopped firing even if it has no record of it, or is paused or drained for now. */
+/* A host must not start the stopped firing even if it has no record of it, or is paused or drained for now. This alone
+ * closes no record, and is not counted in the outcome. */
 static void bar_round(struct lock_table *table, struct table_node *node, struct slice round)
 {
     const struct occurrence_key key = occurrence_key_of(round, table->numbers.rules_version);
@@ -67,6 +72,7 @@ static void bar_round(struct lock_table *table, struct table_node *node, struct 
     }
 }
 
+/* A planned firing that is left out on purpose stays as it is. */
 static bool is_to_be_barred(const struct firing_image *record)
 {
     bool is_excused = record->reason == FIRING_REASON_SKIPPED || record->reason == FIRING_REASON_FROZEN ||
@@ -74,7 +80,7 @@ static bool is_to_be_barred(const struct firing_image *record)
     return firing_is_waiting(record) && !record->is_ahead && (record->trigger != 0 || !is_excused);
 }
 
-/* Bars the oldest open firing, and keeps the draft. False: there is none, or no room. */
+/* Stops the oldest open firing, and keeps the draft. False: there is none, or no room. */
 static bool bar_oldest_open(struct lock_table *table, struct table_node *node)
 {
     struct schedule_draft *draft = &table->draft;

@@ -1,4 +1,11 @@
-/* tick: the leader tells one timetable which of its instants have come. The rules are in firing.h. */
+/* tick: the leader tells one timetable which of its instants have come.
+ *
+ * A tick opens a record for each of these instants, records a gap of older ones as one range of misses, moves the
+ * cursor, and closes the open records whose window ended FIRING_GRACE_MS ago. An instant at or below the floor may have
+ * run, so it gets a record only if its occurrence is remembered, and a gap that begins there gets no range.
+ *
+ * A schedule with a timetable is never evicted. Instead, a tick may delete it once nobody has asked for its firings for
+ * LIMIT_FORGET_MS. */
 #include "core/commands/apply.h"
 #include "core/ledger/cursor.h"
 #include "core/ledger/local_time.h"

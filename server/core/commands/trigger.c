@@ -1,4 +1,7 @@
-/* trigger: an extra firing, planned now. Its number is a token, so no name is given twice, not even after a purge or a restore. */
+/* trigger: an extra firing, planned now. Its number is a token, so no name is given twice, not even after a purge or a
+ * restore.
+ *
+ * The members of a rolling job all get the trigger under one number, or none does if one of them refuses it. */
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"

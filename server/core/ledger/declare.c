@@ -91,7 +91,8 @@ static bool is_marker_shared(const struct timetable_image *timetable, struct sli
     return timetable->n_declarers == LIMIT_DECLARERS && !retracts;
 }
 
-/* For a host whose definition differs from the one in force only in the marker. */
+/* For a host whose definition differs from the one in force only in the DST marker (since rules 5). Such hosts share a
+ * timetable, which has the marker while one of them declares it, whatever `keeps_existing` says. */
 static enum declaration_status judge_marker(const struct timetable_image *timetable, struct slice holder)
 {
     bool stays = timetable->definition.is_enforced ||
@@ -120,6 +121,7 @@ enum declaration_status timetable_judge(const struct lock_table *table, struct s
     if (in_force->is_enforced && !declaration->is_admin) {
         return DECLARATION_ENFORCED;
     }
+    /* An agent may replace a definition that no declarer has any more. */
     bool keeps = declaration->keeps_existing &&
                  !(timetable_is_orphaned(&image->timetable) && declarer_of(table, holder, hash, 0).is_agent);
     return keeps ? DECLARATION_DIFFERS : DECLARATION_DECLARED;

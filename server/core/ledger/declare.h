@@ -1,4 +1,8 @@
-/* declare: installs, replaces and deletes timetables. Private to core. The rules are in timetable.h. */
+/* declare: installs, replaces and deletes timetables. Private to core.
+ *
+ * A declaration comes with a PUT_TIMETABLE, or with an acquire before that is decided. The latest one wins, unless it
+ * asks to keep an existing timetable, or the timetable is enforced and the declarer is no admin. Even then the declarer
+ * is recorded, so that the conflict shows. EVENT_TIMETABLE precedes the EVENT_MISMATCH of a conflict. */
 #ifndef BATON_CORE_LEDGER_DECLARE_H
 #define BATON_CORE_LEDGER_DECLARE_H
 
@@ -36,6 +40,7 @@ bool timetable_inform(struct lock_table *table, struct table_node *node, bool no
 /* Installs the command's definition in `node` (NULL: new). False: there is no room, and the draft must not be kept. */
 bool timetable_install(struct lock_table *table, const struct table_node *node, bool no_growth,
                        const struct put_timetable_command *command);
+/* Drops the recent firings that nobody has asked for, and closes the other open ones. */
 void timetable_delete(struct lock_table *table);
 void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, enum declaration_status status);
 

@@ -67,6 +67,9 @@ static bool is_active(const struct lock_table *table, const struct schedule_imag
 
 /* ---- the unlisted ---- */
 
+/* A declarer that is no agent and finds no place in the list is unlisted: only the hash of its name and the day are
+ * kept, so that it still keeps the timetable from being deleted. Those beyond LIMIT_UNLISTED share one hash, which
+ * nobody can withdraw. */
 struct unlisted {
     uint32_t hash;
     uint32_t day;
@@ -170,7 +173,8 @@ static bool was_seen_long_ago(const struct declarer_image *declarer, int64_t wal
     return llabs(wall_ms - declarer->seen_wall_ms) >= DAY_MS;
 }
 
-/* The entry that a full list gives up for `declarer`. */
+/* The entry that a full list gives up for `declarer`. The last one with the definition in force is not given up for
+ * another definition, which would orphan the timetable. */
 static size_t longest_unseen(const struct lock_table *table, const struct declarer_image *declarer)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
@@ -246,6 +250,8 @@ static enum recorded write_declarer(struct lock_table *table, size_t place, cons
     return is_own && before.hash == declarer->hash && !before.is_superseded ? RECORDED_SEEN : RECORDED_DEFINITION;
 }
 
+/* A host that changes its definition supersedes the declarers that are no agents, until they declare again. So a change
+ * that is being rolled out is no conflict, but two hosts that keep overwriting each other are. */
 static void supersede_others(struct schedule_draft *draft, const struct declarer_image *author)
 {
     const struct declarer_image *own = declarers_find(&draft->image.timetable, author->name);
@@ -315,6 +321,8 @@ static bool is_outlived(const struct lock_table *table, uint64_t hash)
     return has_successor;
 }
 
+/* If only inactive declarers are left with the definition in force, their entries go too, so that an active agent can
+ * replace it. */
 bool declarers_withdraw(struct lock_table *table, struct slice holder)
 {
     struct schedule_draft *draft = &table->draft;
@@ -350,6 +358,7 @@ bool timetable_is_abandoned(const struct lock_table *table, struct slice holder)
     for (const struct job_list *list; n_up <= n_own && (list = job_lists_next(&at)) != NULL;) {
         n_up += list->n_up;
     }
+    /* A member may withdraw its copy of the job's enforced timetable. */
     bool stays = image->timetable.definition.is_enforced && image->rolling.membership == MEMBERSHIP_NONE;
     return !stays && n_up == n_own && unlisted_count_fresh(&image->timetable) == 0;
 }

@@ -25,6 +25,7 @@ bool halt_end_by_run(struct lock_table *table, const struct run_image *run)
     return ends;
 }
 
+/* A schedule stores one halt. A further failure of that host updates it, and another host's is not stored. */
 static void halt_begin(struct lock_table *table, const struct run_image *run, struct slice group)
 {
     struct halt_image *halt = &table->draft.image.rolling.halt;
@@ -44,6 +45,7 @@ static void halt_begin(struct lock_table *table, const struct run_image *run, st
     }
 }
 
+/* The pause is the longest that the job has in force, or that any member declares together with the grant's group. */
 static void end_attempt(struct lock_table *table, const struct run_image *run, struct slice group)
 {
     struct rolling_image *rolling = &table->draft.image.rolling;
@@ -71,7 +73,8 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
     table_free_slot(table, &table->draft, grant);
 }
 
-/* A host moves between JOB and JOB@HOST when its file gains or loses `hosts: each`. */
+/* A host moves between JOB and JOB@HOST when its file gains or loses `hosts: each`, so a success in one ends its halt
+ * in the other. A member's success also counts as the last success of JOB, if that has a policy. */
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;

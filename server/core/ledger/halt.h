@@ -1,4 +1,11 @@
-/* halt: the rest and the halt that a run leaves behind. Private to core. The rules are in model/constraints.h.
+/* halt: the pause and the halt that a run leaves behind. Private to core.
+ *
+ * A run that counts as an attempt keeps its slot of the job and of the group occupied for the pause. With `on_error:
+ * stop`, one that does not succeed also halts the other hosts of both. The halt ends when that host succeeds in the
+ * same or a later run, even if it reports late, or by a resume or a purge. A halted schedule is never evicted.
+ *
+ * EVENT_HALT follows the event of the run and precedes those of its firing. For the host's other schedule of the job it
+ * comes last.
  *
  * All but the last function work on the table's draft, and leave it to the caller to keep it. */
 #ifndef BATON_CORE_LEDGER_HALT_H

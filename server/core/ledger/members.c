@@ -113,10 +113,12 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
         return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
     const char *field = constraints_field_out_of_range(&stated, command->schedule_id, command->holder);
+    /* A member ignores empty constraints, and refuses others that don't name its job. */
     bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
     if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
         return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
     }
+    /* A host that lacks a group or parents does not lift those that another active host has stated. */
     if (declarers_want_other_constraints(table, command->holder, constraints_hash(&stated)) &&
         !slice_is_present(stated.job)) {
         stated.group = slice_is_present(stated.group) ? stated.group : stored->group;
@@ -149,7 +151,8 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
     return needs_group && table->groups.by_name.count >= LIMIT_GROUPS ? "groups" : NULL;
 }
 
-/* Provides the group and the timetable that the draft's constraints need. False: there is no room. */
+/* Provides the group and the timetable that the draft's constraints need. A missing group gets one slot, and no event
+ * tells of it. False: there is no room. */
 static bool provide(struct lock_table *table, const struct table_node *node, bool no_growth)
 {
     const struct constraints *constraints = &table->draft.image.rolling.constraints;

@@ -1,6 +1,8 @@
-/* members: stores constraints, and lets schedules join and leave rolling jobs. Private to core. The rules are in model/constraints.h.
+/* members: stores constraints, and lets schedules join and leave rolling jobs. Private to core.
  *
- * An acquire states its constraints as a PUT_TIMETABLE does. The declaration of that command is not looked at. */
+ * An acquire or a PUT_TIMETABLE may carry constraints, which are stored before its declaration is applied. If they
+ * cannot be stored, the whole command is refused, so that no host runs without them. A schedule joins a job by naming
+ * it, and can never name another. */
 #ifndef BATON_CORE_LEDGER_MEMBERS_H
 #define BATON_CORE_LEDGER_MEMBERS_H
 
@@ -10,7 +12,7 @@ struct statement {
     const char *bad_field;          /* NULL: it is valid */
     struct constraints constraints; /* that the schedule has afterwards */
     bool is_change;                 /* of these, of the membership or of the timetable */
-    bool has_no_effect;             /* it is valid and no change, and no declarer or ghost changes either */
+    bool has_no_effect;             /* it is valid and no change, and no declarer or placeholder changes either */
 };
 /* What the command's constraints come to in the open draft, room aside. */
 struct statement statement_judge(const struct lock_table *table, const struct put_timetable_command *command);
@@ -20,13 +22,18 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
 /* Returns whether anything changed. A refusal is put into `outcome`. */
 bool statement_apply(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
                      struct outcome *outcome);
-/* After the command's declaration. Returns whether anything changed. */
+/* Stores the hash of the constraints in the holder's declarer entry, which the command's declaration has just written.
+ * Returns whether anything changed. */
 bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command);
 
-/* The timetable of `job` has changed, and is enforced or has been until now. */
+/* The timetable of `job` has changed, and is enforced or has been until now. Each member has a copy of an enforced one,
+ * with the job's cursor. A copy stays when the job's is deleted or no longer enforced, but ceases to be enforced. */
 void members_follow_timetable(struct lock_table *table, bool no_growth, struct slice job);
-/* The host of this active member is forgotten. */
+/* The host of this active member is forgotten, so the member leaves and loses its timetable. The job's last member
+ * stays as a placeholder unless an agent lists plain JOB: its missed firings raise the alarm that the job has no
+ * host. */
 void member_forget(struct lock_table *table, struct slice schedule_id);
-bool members_drop_ghost(struct lock_table *table, struct slice job); /* false: it has none */
+/* For when a member or plain JOB states its constraints, or the job is purged. False: the job has no placeholder. */
+bool members_drop_ghost(struct lock_table *table, struct slice job);
 
 #endif

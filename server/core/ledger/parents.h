@@ -1,4 +1,8 @@
-/* parents: whether the jobs that a job runs after have succeeded. Private to core. The rules are in model/constraints.h. */
+/* parents: whether the jobs that a job runs after have succeeded. Private to core.
+ *
+ * Each parent is judged by its last planned firing up to the instant of the child's firing. The leader resolves that
+ * firing (struct parent_facts) from the timetable of the parent's first member that has one, or else from the parent's
+ * own. */
 #ifndef BATON_CORE_LEDGER_PARENTS_H
 #define BATON_CORE_LEDGER_PARENTS_H
 
@@ -6,7 +10,9 @@
 
 /* Fills all but `at_s`. Each plan has the id of its parent. */
 void parents_find_plans(const struct lock_table *table, struct slice after, struct parent_query *query);
-/* NONE: all have succeeded; otherwise `parent` names the one that refuses. Overwrites table->other. */
+/* NONE: all have succeeded. Otherwise `parent` names the first one that may still succeed (DEPENDENCY), or else the
+ * first that was skipped or frozen. A parent without a timetable, or with only drained members, may still succeed.
+ * Overwrites table->other. */
 enum obstacle parents_judge(struct lock_table *table, const struct parent_query *query,
                             const struct parent_facts *facts, struct slice *parent);
 

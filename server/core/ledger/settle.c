@@ -26,6 +26,7 @@ struct firing_image firing_new(int64_t planned_s, int64_t window_end_ms)
                                  .reason = FIRING_REASON_NOBODY_ASKED};
 }
 
+/* Without an agreed wall clock no window ends. Without a timetable all have ended. */
 static bool window_is_over(const struct lock_table *table, const struct firing_image *record)
 {
     return !table->draft.image.has_timetable ||
@@ -39,7 +40,8 @@ static bool keeps_reasons(const struct lock_table *table)
 
 /* ---- states ---- */
 
-/* The one door through which a record changes its state. */
+/* The only function that changes a record's state. It sends EVENT_FAILED and EVENT_MISSED; since rules 5 the latter
+ * only once, even if a late grant reopens the record. */
 static void move(struct lock_table *table, size_t position, enum firing_state state)
 {
     struct schedule_draft *draft = &table->draft;
@@ -88,7 +90,8 @@ enum firing_reason firing_reason_of_failure(const struct run_image *run)
     return run->report.failure != FIRING_REASON_NONE ? run->report.failure : FIRING_REASON_EXIT_CODE;
 }
 
-/* `run` NULL: it isn't kept. So below. */
+/* `run` is NULL if it is no longer kept, here and below. Since rules 5 a running record keeps its reason for a miss, in
+ * case the grant is abandoned. */
 static void settle_started(struct lock_table *table, size_t position, const struct run_image *run,
                            enum firing_state state)
 {
@@ -177,7 +180,7 @@ static void explain_abandonment(struct lock_table *table, struct firing_image *r
     }
 }
 
-/* `run` is the newest one. */
+/* `run` is the newest one. Since rules 5 a grant that came too late changes no reason. */
 static void settle_never_started(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct schedule_draft *draft = &table->draft;
@@ -354,7 +357,7 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
     }
 }
 
-/* False: the refusal makes no record. */
+/* A refusal may come before the firing's tick, and then opens the record. False: it opens none. */
 static bool open_for_refusal(struct lock_table *table, const struct firing_request *request)
 {
     struct schedule_draft *draft = &table->draft;

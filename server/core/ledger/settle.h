@@ -1,4 +1,4 @@
-/* settle: keeps the ledger in the table's draft in step with its runs and requests. Private to core. The rules are in firing.h.
+/* settle: keeps the ledger in the table's draft in step with its runs and requests. Private to core.
  *
  * Nothing here keeps the draft: that is left to the command. */
 #ifndef BATON_CORE_LEDGER_SETTLE_H
@@ -44,7 +44,8 @@ const struct firing_image *firing_waiting_trigger(const struct lock_table *table
 
 /* The draft has the new run already. */
 void firing_note_grant(struct lock_table *table, const struct firing_request *request);
-/* Both need a timetable, send no event, and return whether the draft has changed. */
+/* Both need a timetable, send no event, and return whether the draft has changed. A refusal offers its reason to an
+ * open record that has no attempt and no live grant; since rules 5, only until the window is over. */
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason);
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request);
 /* After firing_note_refusal has recorded a decline: closes a trigger that a member has skipped, with an event. */

@@ -52,7 +52,7 @@ enum command_kind {
     COMMAND_TRIGGER,
     COMMAND_CLEAR_OCCURRENCES,
     COMMAND_PURGE_SCHEDULE,
-    /* Since rules 5. See fleet.h for the first five, and constraints.h for the last. */
+    /* Since rules 5. */
     COMMAND_HEARTBEAT,
     COMMAND_AGENT_TIMEOUT,
     COMMAND_FORGET_HOST,
@@ -111,7 +111,7 @@ struct acquire_command {
     const struct declaration *declaration; /* by `holder`; NULL: none */
     struct firing_facts facts;
 
-    /* Since rules 5, and no part of the fingerprint. See constraints.h. */
+    /* Since rules 5, and no part of the fingerprint. */
     bool has_constraints; /* false: the stored ones stay */
     bool knows_reruns;
     bool may_overlap;             /* with other grants that may, also of its own holder; see acquire_count_own_slots */
@@ -143,7 +143,7 @@ struct release_command {
      *
      * Since then, too, any outcome is kept as the late one of a run that expired, was revoked or ended unconfirmed; of the last
      * only succeeded and ended. A late outcome is replaced only by one of these two, and that is final. The attempt is given back
-     * or counted again as the run then counts (firing.h). A late succeeded or ended closes the occurrence even if it was granted
+     * or counted again as the run then counts (run_counts). A late succeeded or ended closes the occurrence even if it was granted
      * again, and ends an unconfirmed grant of it as abandoned. The answer is LOCK_LOST all the same. */
     struct run_report report;
 };
@@ -186,7 +186,7 @@ struct revoke_command {
     struct slice reason; /* why; 1 to LIMIT_REASON_BYTES of UTF-8 */
     uint64_t token;      /* 0: every live grant of the schedule */
     bool force;          /* free the slot now: the caller states that the job is dead */
-    bool is_stop;        /* see constraints.h; token and force are ignored. Since rules 5 */
+    bool is_stop;        /* see commands/stop.c; token and force are ignored. Since rules 5 */
 };
 
 /* At most `slots` grants at once over all schedules whose policies name the group. */
@@ -252,7 +252,7 @@ struct end_change_command {
     bool removes; /* … and whether it was its removal: who joins may be given up meanwhile, under the same id */
 };
 
-/* See timetable.h. INVALID is answered INVALID_FIELD, CAPACITY as such, and ENFORCED as FORBIDDEN. So is `is_enforced` from
+/* See ledger/declare.h. INVALID is answered INVALID_FIELD, CAPACITY as such, and ENFORCED as FORBIDDEN. So is `is_enforced` from
  * anybody but an admin, unless the timetable in force says the same. */
 struct put_timetable_command {
     struct slice schedule_id;
@@ -274,7 +274,7 @@ struct delete_timetable_command {
     struct slice agent;  /* the holder's agent that withdraws; absent: the whole host does. Since rules 5 */
 };
 
-/* See firing.h. The gap comes before the instants, these ascend, and next_s lies behind them all; a tick that breaks this, or has
+/* See commands/tick.c. The gap comes before the instants, these ascend, and next_s lies behind them all; a tick that breaks this, or has
  * an instant before expected_next_s, does nothing. A window without window_ms ends at the next instant of the tick, or at next_s.
  * With neither gap nor instants it only closes records and moves the cursor. Always DONE; `repeated` when it did nothing. */
 struct tick_command {

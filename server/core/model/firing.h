@@ -1,88 +1,11 @@
-/* firing: a record of a schedule's ledger, and the rules by which records change. Since rules 4.
+/* firing: one record of a schedule's ledger. Since rules 4.
  *
- * A record is about an instant in whole seconds or about a trigger. The ledger is sorted newest first, by planned_s and then
- * by trigger number. "Wall" is the wall clock of the entry. A window ends at planned + window_ms, or else at the next instant.
- * It is *over* when the wall is agreed and has reached that end, or when the schedule has no timetable any more.
+ * A record stands for a planned instant in whole seconds, a range of missed instants, or a trigger. Its window ends
+ * window_ms after the planned instant, or else at the next instant. "Wall" is the wall clock of the log entry.
  *
- * A run *counts* as an attempt if it succeeded or `ended`, be it late. Otherwise it counts unless it was abandoned, be it late,
- * or ended unconfirmed. A release of a live grant with an outcome other than abandoned confirms it.
- *
- * Records are created, only while there is a timetable,
- *  - by a tick, for each of its instants that has none and is remembered or above the floor: open, with the
- *    reason service_down if outage_from ≤ planned and outage_to ≥ min(planned + 1 s, end of window), else nobody_asked;
- *  - by a grant whose facts have the timetable's hash. It is marked `unplanned` by the facts, and `ahead` when it lies more than
- *    LIMIT_AHEAD_MS after the wall; since rules 5, while the wall is not agreed, only if it also lies that far after the cursor.
- *    A planned instant within a range takes one off its count, and starts as missed;
- *  - by a recorded refusal (below) of a planned instant that is not ahead, lies in no range and whose window is not over, while
- *    fewer than LIMIT_OPEN_FIRINGS are open;
- *  - by a trigger. Its number is the table's next token, which is used up. Since rules 5 so are the tokens before it whose
- *    names, trigger-N, the occurrence memory has.
- *
- * A record is *settled* when it is created, and whenever a run of its occurrence is granted, confirmed, ends, loses its slot or
- * gets a late outcome. A succeeded record stays so. Otherwise, by the occurrence memory and the kept runs:
- *  1. It succeeded or `ended`: succeeded.
- *  2. It is not remembered: no change.
- *  3. A confirmed run of it is running: running.
- *  4. An unconfirmed one is running: the record is *claimed*. It keeps its state, and no tick closes it.
- *  5. It has attempts: the reason is that of the newest run that counts (revoked; what a failure reported, be it late, or else
- *     exit_code; holder_lost). It is failed if no attempt is left or the window is over, else open.
- *  6. It has none: the reason is could_not_start. It is missed if it was or if the window is over, else open. But if it is
- *     unplanned, or ahead and not yet reached by the cursor, it is removed.
- * `attempts` leaves out an unconfirmed run. Holder, token, times and exit code are those of the run that decided.
- *
- * Since rules 5 a running record keeps the reason of a miss that it had, which views hide. If a record has such a reason in case
- * 6, the first of these applies to the newest run:
- *  a. The record has been missed, or the run was granted at or after the window's end: the reason stays. The record is missed if
- *     it has been or if there is no timetable, else open.
- *  b. The run reported an exit code or a message: could_not_start.
- *  c. The reason is not nobody_asked: it stays.
- *  d. During the run the wall gained OUTAGE_MIN_MS or more over cluster time, and as much as was left of the window at the grant:
- *     service_down.
- *  e. Otherwise: could_not_start.
- *
- * A refusal is *recorded* as the reason of an open record without attempts or claim: frozen, group_full, cooling_down, and
- * previous_running for lock_held while that occurrence itself is not running. The last one wins. Since rules 5 none is
- * recorded once the window is over; and a drain is recorded as drained, which replaces only nobody_asked and counts as that in c.
- *
- * A tick does nothing unless the wall is agreed, and its hash and expected cursor are the timetable's. In this order it
- *  - places the cursor if that was 0, or rewinds if its cursor is below the old one;
- *  - records its gap as one missed range, less its records that are not `unplanned` and its remembered instants (these get a
- *    record). The reason is service_down if the outage overlaps the gap, else nobody_asked. A gap that begins at or
- *    below the floor gets no range, since its firings may have run;
- *  - opens its instants. One that has a record already is no longer `unplanned`;
- *  - since rules 5, replaces nobody_asked by service_down in the records that its instants and its gap had already, by the same
- *    condition as for a new record, unless they have been missed;
- *  - takes the mark `ahead` off the open and running records of those instants, and of those that its gap left out;
- *  - closes, oldest first, each open unclaimed record whose window ended FIRING_GRACE_MS ago, and the oldest ones beyond
- *    LIMIT_OPEN_FIRINGS (triggers and ahead ones aside): failed if it has attempts, else missed.
- *
- * A *rewind* changes the records that reach the new cursor. Unclaimed ones without attempts are dropped, except triggers. Of the
- * rest, those more than LIMIT_AHEAD_MS after the wall are marked `ahead`; such a trigger keeps its state, and its instant and
- * window start at the wall instead. *Placing* the cursor is a rewind that keeps single records up to FIRING_EARLY_MS after the
- * wall, and marks the remaining later ones, except triggers, `unplanned`.
- *
- * Since rules 5 the leader may give a planned instant its *local time*: the time of day and the date that the expression matched,
- * counted like Unix time. It stays the same when other rules of the zone move the instant. A record gets it from the tick or the
- * facts that create it, or from its tick if it has none, and loses it in a range or when a timetable with another expression or
- * zone is installed. The following looks at the other records with a local time that are not `unplanned`, newest first, down to
- * the first whose instant and local time are both earlier. Under one set of rules it finds none.
- *  - A record *supersedes* an instant if it has the same local time, or a later one although it lies before the next instant. A
- *    tick creates no record for such an instant. An acquire that the service names asks for the first superseding record that is
- *    *granted*: it has attempts or is claimed.
- *  - A record is the *twin* of an instant if it has the same local time, and the instant cannot be a firing by its rules too: the
- *    shift between the two, applied once more, stays between the instant's neighbors. An acquire that names the instant asks for
- *    the twin if that is granted. Otherwise, if the instant has no record, a refusal is recorded in the twin; and a grant, unless a
- *    range covers the instant, moves the twin there.
- *
- * EVENT_FAILED and EVENT_MISSED are sent when a record enters that state, after the event of the run that caused it; since
- * rules 5 EVENT_MISSED only the first time. Then, and when a tick passes them,
- * adjacent unmarked, unclaimed misses with one reason become one range if their counts add up to more than LIMIT_SINGLE_MISSES.
- * Only misses before the cursor of a timetable are merged.
- *
- * At the end of a command the oldest closed records are dropped (the oldest of any state if none is closed) while more than
- * LIMIT_FIRINGS are not ahead. If the state is at half of LIMIT_STATE_BYTES that bound is their number before the command, or
- * LIMIT_FIRINGS_ASSURED; and a ledger never grows beyond the room that is left. Of more than LIMIT_AHEAD_FIRINGS that are ahead
- * the one with the lowest token other than 0 goes. */
+ * Ticks (commands/tick.c), acquires (ledger/settle.c) and triggers (commands/trigger.c) create records, and only while
+ * the schedule has a timetable. ledger/settle.c derives a record's state from its runs, and ledger/precedence.c decides
+ * between its reasons. */
 #ifndef BATON_CORE_MODEL_FIRING_H
 #define BATON_CORE_MODEL_FIRING_H
 
@@ -126,7 +49,7 @@ enum firing_reason {
     FIRING_REASON_COOLING_DOWN,
     FIRING_REASON_COULD_NOT_START,
     FIRING_REASON_SERVICE_DOWN,
-    FIRING_REASON_DRAINED, /* from here on since rules 5; see constraints.h for the others */
+    FIRING_REASON_DRAINED, /* from here on since rules 5 */
     FIRING_REASON_HALTED,
     FIRING_REASON_DECLINED,
     FIRING_REASON_SKIPPED,
@@ -193,18 +116,18 @@ struct firing_image {
     int64_t first_s;       /* planned_s unless it is a range */
     uint64_t count;        /* 1 unless it is a range */
     int64_t window_end_ms; /* wall clock */
-    int64_t local_s;       /* since rules 5; 0: none */
+    int64_t local_s;       /* see ledger/local_time.h; since rules 5; 0: none */
     uint64_t trigger;      /* its number; 0: it is about an instant */
     uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; else 0 */
     int64_t rerun_of_s;    /* of a trigger, since rules 5; 0: none */
     enum firing_state state;
     enum firing_reason reason; /* while it is open or running: the pending one */
-    uint32_t attempts;
-    bool is_ahead;
-    bool is_unplanned;
-    bool is_claimed;
-    bool is_forced;  /* of a trigger, since rules 5: it passes freezes */
-    bool was_missed; /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
+    uint32_t attempts;         /* without an unconfirmed grant */
+    bool is_ahead;     /* it was granted more than LIMIT_AHEAD_MS before its instant, or the wall clock went back */
+    bool is_unplanned; /* its instant is no firing of the timetable, unless a tick opens it later */
+    bool is_claimed;   /* an unconfirmed grant is live: the state stays, and no tick closes the record */
+    bool is_forced;    /* of a trigger, since rules 5: it passes freezes */
+    bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
     bool has_exit_code;
     int32_t exit_code;

@@ -1,26 +1,11 @@
-/* fleet: agents, their job lists, and drains. Since rules 5. timetable.h says how declarers follow them.
+/* fleet: agents, their job lists, and drains. Since rules 5.
  *
- * An agent is identified by its host and its name. The table stores only its transitions; the leader keeps the time of the last
- * heartbeat in memory (replica/presence). Presence never grants or ends a lock. "Wall" is the wall clock of the entry.
+ * An agent is identified by its host and its name. The table stores only its transitions (commands/agent.c); the leader
+ * keeps the time of the last heartbeat in memory (replica/presence). Presence never grants or ends a lock. "Wall" is
+ * the wall clock of the entry.
  *
- * HEARTBEAT:
- *  1. FORBIDDEN if the agent exists and has a job outside the command's prefixes.
- *  2. The short form is UNKNOWN_REVISION unless the agent exists and has that revision; and also if it has stopped and the command
- *     is not `is_stopping`, so that a delayed heartbeat doesn't revive it.
- *  3. CAPACITY for a new agent at LIMIT_AGENTS (field "agents") or at LIMIT_HOST_AGENTS ("host_agents"); for an agent that would
- *     join max_agents others with a job under the prefixes, or max_agents others without jobs ("max_agents");
- *     for a new job list beyond LIMIT_LISTED_JOBS ("jobs"); and for growth without room.
- *     An agent that exists keeps its old report then, but step 4 applies to it.
- *  4. The state becomes `up`, or `stopped`. If neither state nor revision changes, nothing does (`repeated`).
- *
- * AGENT_TIMEOUT marks an agent that is up as down. With `forgets` it forgets one that has not been up for its forget_after_ms.
- * FORGET_HOST forgets the host's agents that are not up, and then its drain if no agent is left. NOT_FOUND if it has neither, nor members;
- * HOST_IS_UP if all of its agents are up.
- *
- * A drain refuses new grants to a holder as FROZEN, after the freezes were checked. It needs no agent, and ends like a freeze, in
- * the order of deadline, then host.
- *
- * Events: HOST when an agent is new, changes its state or is forgotten; DRAIN when a drain is put or ends. */
+ * A drain refuses new grants to a holder as FROZEN. It needs no agent, and ends like a freeze, in the order of
+ * deadline, then host. */
 #ifndef BATON_CORE_MODEL_FLEET_H
 #define BATON_CORE_MODEL_FLEET_H
 

@@ -1,4 +1,5 @@
-/* ledger: the records of a draft as a sorted, bounded list. Private to core. The rules are in firing.h.
+/* ledger: the records of a draft as a sorted, bounded list. Private to core. The newest planned instant comes first,
+ * and of equal ones the highest trigger number.
  *
  * Unpacking a schedule unpacks its records up to the last one that is open, running or claimed: mostly one or none. The others
  * stay packed in draft->cold and are unpacked on demand, from the newest, so that a command doesn't pay for a long ledger.
@@ -68,12 +69,15 @@ size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *ke
 size_t ledger_insert(struct schedule_draft *draft, const struct firing_image *record);
 void ledger_remove(struct schedule_draft *draft, size_t position);
 
-/* Merges the row of equal misses around a record, if it is too long. Misses from the cursor on are left alone. */
+/* Merges the adjacent misses with the reason of this record into one range, if they stand for more than
+ * LIMIT_SINGLE_MISSES firings. Misses from the cursor on are left alone. */
 void ledger_collapse(struct schedule_draft *draft, size_t position);
 /* Takes the instant of `facts` out of the range at `position`. */
 void ledger_split(struct schedule_draft *draft, size_t position, const struct firing_facts *facts, uint32_t rules);
 
 struct ledger_size ledger_size_of(const struct schedule_draft *draft);
+/* Drops the oldest closed records beyond `most`, or the oldest of any state if none is closed. Records that are ahead
+ * have their own limit, LIMIT_AHEAD_FIRINGS, beyond which the one that was granted first goes. */
 void ledger_trim(struct schedule_draft *draft, struct ledger_size most);
 
 #endif

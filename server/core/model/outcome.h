@@ -199,7 +199,7 @@ struct outcome {
     size_t n_results;
 
     uint64_t remaining_ms; /* COOLING_DOWN */
-    /* DONE: the firings that a stop has barred, the halts that RESUME has ended, the schedules of a rolling job's trigger. */
+    /* DONE: the firings that a stop has ended, the halts that RESUME has ended, the schedules of a rolling job's trigger. */
     uint32_t n_affected;
 
     struct acquire_notes notes;

@@ -1,6 +1,6 @@
 /* schedule: all that the table remembers of one schedule, in two forms. Private to core.
  *
- * Packed (`struct schedule`) is how it rests: one block of memory, never changed after it was made, so that a snapshot
+ * Packed (`struct schedule`) is how it is stored: one block of memory, never changed after it was made, so that a snapshot
  * can read it on another thread. Unpacked (`struct schedule_draft`) is how it is worked on: the structs of image.h
  * in arrays with room for what one command adds. A change is unpack, edit, pack, and swap the pointer. With a full
  * memory (16 runs, 64 occurrences) that is a few microseconds, with all slots taken some tens; it buys that nothing in the
@@ -140,7 +140,9 @@ static inline bool run_closes_occurrence(const struct run_image *run)
     return run->outcome == RUN_SUCCEEDED || run->outcome == RUN_ENDED || run->late_outcome == RUN_SUCCEEDED ||
            run->late_outcome == RUN_ENDED;
 }
-bool run_counts(const struct run_image *run); /* as an attempt, under rules 4: see firing.h */
+/* Whether the run counts as an attempt, since rules 4. It does unless it was abandoned or ended unconfirmed; a late
+ * success always does. */
+bool run_counts(const struct run_image *run);
 
 /* What all the records of one occurrence say together. */
 struct occurrence_history {

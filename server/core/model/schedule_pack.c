@@ -287,7 +287,7 @@ static void pack_rest(struct packing *out, struct schedule_draft *draft)
 /* More than the fields of one item of a schedule can take, but for its strings: at most thirteen numbers of at
  * most ten bytes, a fingerprint, and the lengths. */
 #define PACKED_ITEM_BYTES    160u
-#define UNCOUNTED_TEXT_BYTES ((size_t)3 * LIMIT_NAME_BYTES) /* of a halt and a rest */
+#define UNCOUNTED_TEXT_BYTES ((size_t)3 * LIMIT_NAME_BYTES) /* of a halt and a pause */
 
 struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch)
 {

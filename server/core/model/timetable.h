@@ -5,62 +5,7 @@
  *
  * Instants that end in _s are Unix seconds within 0 … FIRING_NEVER_S. "Wall" is the wall clock of the entry.
  *
- * Declaring (PUT_TIMETABLE, or acquire_command.declaration before the acquire is decided):
- *  1. A definition out of range, or facts without its hash in `declared_hash`: INVALID. Nothing changes.
- *  2. There is no timetable: it is installed (DECLARED), with the cursor at `declared_next_s`. CAPACITY at LIMIT_TIMETABLES,
- *     at the quota, or without room.
- *  3. There is one. An equal definition is UNCHANGED; `is_enforced` is compared for an admin only. Otherwise: ENFORCED if
- *     the one in force is enforced and the declarer is no admin; DIFFERS if `keeps_existing`; else it is replaced (DECLARED).
- *  4. When expression or zone change, the cursor moves to `declared_next_s`, the change is dated, the last unplanned instant
- *     is cleared, and open planned records that nobody asked for are dropped if planned later than 60 s before now.
- *  5. Except after INVALID and CAPACITY the declarer is recorded with the hash of its definition. `seen` is set when the entry
- *     is new, its hash changes, or it is a day old. A full list replaces its longest unseen entry if that is a day old.
- *     Without room for it a new declarer is not recorded.
- *  6. A declarer is stale when it was last seen more than two days before the newest closed planned firing. A conflict is a
- *     declarer that is not stale and whose hash is not that of the definition in force.
- *  7. Events: TIMETABLE when DECLARED; then MISMATCH (conflict) if the definition or this declarer's hash changed and there is
- *     a conflict.
- *
- * The DST marker (since rules 5) selects cron's rule for clock changes. Hosts with and without it share a timetable, which
- * has the marker while one of them declares it. For two definitions that differ in nothing else:
- *  - In 3, unless the declarer is an admin: UNCHANGED if the one in force is enforced. UNCHANGED if it has the marker, and
- *    another declarer that is not stale has it too; or may have it, because the list is full and this declarer isn't
- *    retracting its own. Otherwise DECLARED, even with `keeps_existing`.
- *  - In 6 they are no conflict.
- * In 4, an expression that only gains or loses the marker moves the cursor and nothing else.
- *
- * Since rules 5, after 1, a zone that differs from the one in force only in letter case is replaced by that one.
- *
- * In 2 and 4 the cursor is placed as firing.h describes; by the first tick if `declared_next_s` is 0.
- *
- * Withdrawing a declarer deletes the timetable if it is not enforced and all remaining declarers are stale. Deleting it drops
- * open records as in 4 and closes the other open ones.
- *
- * Since rules 5 declarers follow presence (fleet.h). A declarer is an *agent* if, when it last declared, an agent of that host was
- * up and listed the schedule. An agent is *active* while that holds, and any other declarer while it is not stale.
- *  - In 3, an agent's `keeps_existing` is ignored if the timetable is *orphaned*: it is not enforced, and no declarer, stale or not,
- *    has the definition in force. When a withdrawal or a forgotten agent leaves it so, its job lists get a new orphan_index.
- *    When a declarer with the definition in force, which is not enforced, withdraws or is forgotten, the others with that definition lose
- *    their entries too if none of them is active and an active agent has an entry with another.
- *  - In 5, an entry is also rewritten when it becomes or ceases to be an agent, or is superseded. The author of a new definition always
- *    gets an entry. A full list gives up its longest unseen one, but not the last with the definition in force to a declarer with
- *    another. A declarer that is no agent and gets no entry, or loses it and is not stale, is *unlisted*: its name's hash is kept with
- *    the day on which it was seen. It is stale like a declarer that was seen at the end of that day, and is dropped then when
- *    the unlisted are next written. Beyond LIMIT_UNLISTED they share the hash 0, which nobody can withdraw. An unlisted declarer that
- *    declares as an agent is no longer unlisted, even if it gets no entry.
- *  - An author that is new or had declared something else *supersedes* all other declarers that are no agents. In 6, a conflict is
- *    active and not superseded. So two hosts that keep overwriting each other conflict, and a change that is being rolled out does not.
- *  - A withdrawal with `agent` does nothing while another agent of that host is up and lists the schedule. Otherwise it counts even
- *    if the holder has no entry. It deletes a timetable that is not enforced if no declarer is active, all unlisted ones are stale, and
- *    no agent of another host is up and lists the schedule.
- *  - Forgetting an agent withdraws its host where that is an agent and no other agent of it lists the schedule. It deletes no timetable.
- *    If its job list goes with it, `hostless_wall_ms` keeps the list's lost_wall_ms, until a declarer that is no agent is recorded.
- *  - The description of a job (struct job_info) is updated by every PUT that is not INVALID or CAPACITY, and by an acquire that is
- *    granted; in both cases only if there is room.
- *
- * A schedule with a timetable is not forgotten. `idle_since_s` is the first firing that was missed as nobody_asked since the
- * last grant, trigger, recorded refusal or change by a declaration. A tick that closes such a miss LIMIT_FORGET_MS or more
- * after it deletes the whole schedule, unless that has a policy, a live grant or an enforced timetable. */
+ * ledger/declare.c installs, replaces and deletes timetables, and ledger/declarers.c records which hosts have declared them. */
 #ifndef BATON_CORE_MODEL_TIMETABLE_H
 #define BATON_CORE_MODEL_TIMETABLE_H
 
@@ -148,7 +93,7 @@ struct firing_facts {
     bool is_planned;    /* false with naming: no instant has come yet */
     int64_t previous_s; /* the planned instants before and after instant_s; 0 and FIRING_NEVER_S: none */
     int64_t next_s;
-    int64_t local_s; /* of a planned instant, as firing.h describes; 0: it has none. Since rules 5 */
+    int64_t local_s; /* of a planned instant, see ledger/local_time.h; 0: it has none. Since rules 5 */
 };
 
 /* What the leader needs of a timetable, for facts and ticks. Also the subject of EVENT_TIMETABLE. */
@@ -187,11 +132,12 @@ struct timetable_view {
 /* ---- in a snapshot ---- */
 
 struct declarer_image {
-    struct slice name; /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
-    uint64_t hash;     /* timetable_definition_hash */
-    int64_t seen_wall_ms;
-    bool is_agent; /* from here on since rules 5 */
-    bool is_superseded;
+    struct slice name;    /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
+    uint64_t hash;        /* timetable_definition_hash */
+    int64_t seen_wall_ms; /* renewed once a day, so that a repeated declaration writes nothing */
+    /* Since rules 5. */
+    bool is_agent;             /* when it last declared, an agent of that host was up and listed the schedule */
+    bool is_superseded;        /* another host has changed the definition since it last declared */
     uint32_t constraints_hash; /* of what it last stated */
 };
 
@@ -215,13 +161,16 @@ struct timetable_image {
      * has_changed, when a timetable inherits the ledger of a deleted one. */
     int64_t changed_wall_ms;
     int64_t last_closed_s; /* the newest closed planned firing that isn't ahead; 0: none */
-    int64_t idle_since_s;  /* 0: not idle */
+    /* The first firing that was missed as nobody_asked since the last grant, trigger, recorded refusal or change by a
+     * declaration; 0: none. */
+    int64_t idle_since_s;
     struct slice unplanned_occurrence;
     struct slice unplanned_holder;          /* both present or both absent */
     const struct declarer_image *declarers; /* in the order in which they came */
     size_t n_declarers;
     /* Since rules 5. */
     struct slice unlisted; /* up to LIMIT_UNLISTED + 1 entries, in the order in which they were written; absent: none */
+    /* The lost_wall_ms of a job list that was forgotten with its last agent; 0 once a declarer that is no agent is recorded. */
     int64_t hostless_wall_ms;
     struct job_info info;
     struct refusal_note note;

@@ -61,7 +61,8 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
 /* Since when the holder's host has been down, or its agents that list the job; 0: it is not. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
-int64_t member_down_wall_ms(const struct lock_table *table, struct slice id, struct slice host); /* by constraints.h */
+/* Since when the member has been down, as POOL_DOWN defines it; 0: it is not. */
+int64_t member_down_wall_ms(const struct lock_table *table, struct slice id, struct slice host);
 
 /* The job's available agents. */
 struct job_starters {

@@ -1,4 +1,4 @@
-/* job: what holds for all schedules of one job, read from the pools. Private to core. The rules are in model/constraints.h.
+/* job: what holds for all schedules of one job, read from the pools. Private to core.
  *
  * Slices are valid until the table's next change. */
 #ifndef BATON_CORE_STORE_JOB_H
@@ -6,17 +6,22 @@
 
 #include "core/store/pools.h"
 
-/* The constraints in force for a schedule of `job` that has `own`. Their `job` is present if the job is rolling. */
+/* The constraints in force for a schedule of `job` that has `own`. Where hosts disagree, the most careful value wins:
+ * the lowest `parallel`, the longest pause, and `halts` if any member has it. A former member counts for `parallel`
+ * while it has a grant. A schedule without a group or parents takes those of the first member by id that has some. The
+ * result's `job` is present if the job is rolling. */
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own);
 uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses);
 
-/* The policy of the schedule `job` (may be absent), or else that of the table's draft. False: neither has one. */
+/* The policy of the schedule `job` (may be absent), or else that of the table's draft. Its limits count for each member
+ * separately. False: neither has one. */
 bool job_policy(const struct lock_table *table, struct slice job, struct policy *policy);
 /* Starts of one occurrence that policy and timetable allow in the table's draft. */
 uint32_t job_max_attempts(const struct lock_table *table);
 
 uint64_t job_count_grants(const struct lock_table *table, struct slice job); /* those of plain JOB included */
-/* Whether the schedule only carries the policy or timetable of a rolling job: it has members, and no agent lists it. */
+/* Whether plain JOB only carries the policy or timetable of a rolling job: it has members with a timetable, and no
+ * agent lists it. */
 bool job_runs_only_on_members(const struct lock_table *table, struct slice job);
 /* Whether the open draft is a member whose host is drained. */
 bool job_member_is_drained(const struct lock_table *table);
@@ -26,11 +31,14 @@ struct job_halt {
     struct slice host;
     const struct pool_entry *entry; /* of the schedule that causes it */
 };
-/* What halts `holder` (absent: anybody else) in `job`. `in_force` has the group in force, which may be the policy's. */
+/* What halts `holder` (absent: anybody else): a failed host or a member that is down, first in `job` and then in its
+ * group. A member that is down halts its job if `halts` is in force, and its group if its own constraints have `halts`
+ * and name that group. `in_force` has the group in force, which may be the policy's. */
 struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
                               struct slice holder);
 
-/* A walk through the schedule `job` and those whose constraints name it. The table may change meanwhile. */
+/* A walk through the schedule `job` and then, by id, those whose constraints name it. A trigger, a stop and a resume
+ * apply to all of these. The table may change meanwhile. */
 struct job_walk {
     struct pool_walk named;
     bool has_begun;

@@ -1,10 +1,10 @@
-/* pools: the index over schedules that have constraints, a halt or a rest. Private to core.
+/* pools: the index over schedules that have constraints, a halt or a pause. Private to core.
  *
  * Each such schedule has an entry, and the entry has marks. All marks are in one ordered set:
  *
- *     (facet, name of a job, group or host, value, schedule id)
+ *     (kind, name of a job, group or host, value, schedule id)
  *
- * A pool is the marks with one facet and name. Its size and its lowest value cost O(log n), so no acquire walks through the members
+ * A pool is the marks with one kind and name. Its size and its lowest value cost O(log n), so no acquire walks through the members
  * of its job. The index is derived from schedules, agents and drains, and is in no snapshot. An entry is replaced whenever its
  * schedule or its host changes. */
 #ifndef BATON_CORE_STORE_POOLS_H
@@ -17,7 +17,7 @@
 enum facet {
     /* By job. */
     FACET_NAMED,     /* its constraints name the job: members and former members */
-    FACET_MEMBER,    /* the ghost included, as in the next seven */
+    FACET_MEMBER,    /* a placeholder included, as in the next seven */
     FACET_PARALLEL,  /* parallel; also of former members with a grant */
     FACET_PAUSE,     /* LIMIT_TTL_MS − pause_ms, of members with a pause */
     FACET_HALTING,   /* members with `halts` … */
@@ -26,9 +26,9 @@ enum facet {
     FACET_TIMED,     /* … with a timetable */
     FACET_PROGRESS,  /* pool_progress of a member's newest planned firing */
     FACET_GHOST,
-    FACET_DOWN,
+    FACET_DOWN,  /* members whose host is not drained, has an agent down that lists them, and none up */
     FACET_GRANT, /* the token; not those of plain JOB */
-    FACET_REST,  /* its end, which may have passed */
+    FACET_REST,  /* the end of the pause after a run, which may have passed */
     FACET_HALT,
     /* By group. */
     FACET_GROUP_PAUSE,
@@ -67,7 +67,7 @@ static inline uint64_t pool_progress(int64_t instant_s, enum parent_verdict verd
     return (uint64_t)instant_s * PARENT_VERDICTS + verdict;
 }
 
-/* True for most tables, and then nothing of constraints.h applies. */
+/* True for most tables, and then no constraint, halt or pause applies. */
 static inline bool pools_are_empty(const struct lock_table *table)
 {
     return table->pools.entries.count == 0;
@@ -94,7 +94,7 @@ struct pool_cursor pool_seek(const struct lock_table *table, struct pool pool, u
 const struct pool_mark *pool_next(struct pool_cursor *cursor); /* NULL: no more; so below */
 const struct pool_mark *pool_first(const struct lock_table *table, struct pool pool, uint64_t least_value);
 uint64_t pool_count(const struct lock_table *table, struct pool pool, uint64_t least_value);
-/* The first mark of the facet whose name is `pool.name` or a later one; with `is_exclusive`, only a later one. */
+/* The first mark of the kind whose name is `pool.name` or a later one; with `is_exclusive`, only a later one. */
 const struct pool_mark *pools_first_from(const struct lock_table *table, struct pool pool, bool is_exclusive);
 
 /* A walk through a pool without values, during which the table may change. Set `pool`, whose name must outlive it, and zero the rest. */

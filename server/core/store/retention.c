@@ -88,7 +88,8 @@ bool forgetting_has(const struct lock_table *table, const struct table_node *nod
     return ordered_find(&table->forgetting, &waiting, &waiting);
 }
 
-/* Nothing refuses a command for the sake of a ledger. So a ledger takes only the room that the rest of its schedule leaves. */
+/* Nothing refuses a command for the sake of a ledger. So a ledger takes only the room that the rest of its schedule
+ * leaves, and once the state is half full it grows only up to LIMIT_FIRINGS_ASSURED records. */
 static void trim_ledger(const struct lock_table *table, const struct table_node *node, struct schedule_draft *draft)
 {
     const struct ledger_size before = draft->ledger_before;

@@ -47,7 +47,7 @@ bool timetables_recheck_unusable(struct replica *replica, int64_t now_ms);
 int64_t timetables_next_s(const struct timetable *timetable, int64_t after_s);
 /* The last instant before `before_s`; 0: none. */
 int64_t timetables_previous_s(const struct timetable *timetable, int64_t before_s);
-/* The local time of a firing (firing.h). 0: the timetable has none that other zone rules could move to another instant. */
+/* The local time of a firing (core/ledger/local_time.h). 0: the timetable has none that other zone rules could move to another instant. */
 int64_t timetables_local_s(const struct timetable *timetable, int64_t instant_s);
 bool timetables_have_local_times(const struct replica *replica); /* by the feature version in force */
 
