@@ -5,7 +5,7 @@
 
 SAME_NUMBER(MEMBERSHIP_NONE, WIRE__MEMBERSHIP__MEMBERSHIP_NONE);
 SAME_NUMBER(MEMBERSHIP_ACTIVE, WIRE__MEMBERSHIP__MEMBERSHIP_ACTIVE);
-SAME_NUMBER(MEMBERSHIP_GHOST, WIRE__MEMBERSHIP__MEMBERSHIP_GHOST);
+SAME_NUMBER(MEMBERSHIP_PLACEHOLDER, WIRE__MEMBERSHIP__MEMBERSHIP_PLACEHOLDER);
 SAME_NUMBER(AGENT_UP, WIRE__AGENT_STATE__AGENT_UP);
 SAME_NUMBER(AGENT_STOPPED, WIRE__AGENT_STATE__AGENT_STOPPED);
 SAME_NUMBER(AGENT_DOWN, WIRE__AGENT_STATE__AGENT_DOWN);
@@ -182,7 +182,7 @@ static const struct field occurrence_image_fields[] = {
     {"succeeded", .value = MEMBER(occurrence_image, succeeded)},
     {"run_token", .value = MEMBER(occurrence_image, run_token)},
     {"order", .value = MEMBER(occurrence_image, order)},
-    {"is_barred", .value = MEMBER(occurrence_image, is_barred)},
+    {"is_stopped", .value = MEMBER(occurrence_image, is_stopped)},
 };
 static const struct layout occurrence_image_layout = {&wire__occurrence_image__descriptor,
                                                       sizeof(struct occurrence_image), FIELDS(occurrence_image_fields)};
@@ -231,7 +231,7 @@ static const struct layout timetable_image_layout = {&wire__timetable_image__des
 
 /* ---- its constraints, and their state ---- */
 
-static const struct rule membership_rule = {.most = MEMBERSHIP_GHOST};
+static const struct rule membership_rule = {.most = MEMBERSHIP_PLACEHOLDER};
 
 static bool halt_is_valid(const struct halt_image *halt)
 {
@@ -256,8 +256,8 @@ static bool rolling_image_is_valid(const void *record)
 static const struct field rolling_image_fields[] = {
     {"constraints", .value = MEMBER(rolling_image, constraints), .layout = &constraints_layout},
     {"membership", .value = MEMBER(rolling_image, membership), .rule = &membership_rule},
-    {"rest_end_ms", .value = MEMBER(rolling_image, rest_end_ms)},
-    {"rest_group", .value = MEMBER(rolling_image, rest_group), .rule = &name_rule},
+    {"pause_end_ms", .value = MEMBER(rolling_image, pause_end_ms)},
+    {"pause_group", .value = MEMBER(rolling_image, pause_group), .rule = &name_rule},
     {"halt_token", .value = MEMBER(rolling_image, halt.token)},
     {"halt_holder", .value = MEMBER(rolling_image, halt.holder), .rule = &holder_rule},
     {"halt_group", .value = MEMBER(rolling_image, halt.group), .rule = &name_rule},

@@ -57,11 +57,12 @@ baton_room(core
         status/history.c
         status/job.c
         status/job_hosts.c
-        status/parts.c
+        status/member_walk.c
+        status/rolling_state.c
+        status/rolling_summary.c
         status/rounds.c
         status/scan.c
         status/state.c
-        status/survey.c
         store/agents.c
         store/deadline_heap.c
         store/downtime.c

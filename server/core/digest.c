@@ -143,7 +143,7 @@ static void add_occurrence(struct buffer *bytes, const struct occurrence_image *
     add_number(bytes, (uint64_t)occurrence->instant_s);
     add_number(bytes, occurrence->instant_ns);
     add_number(bytes, occurrence->attempts);
-    add_number(bytes, (occurrence->succeeded ? 1u : 0u) | (occurrence->is_barred ? 2u : 0u));
+    add_number(bytes, (occurrence->succeeded ? 1u : 0u) | (occurrence->is_stopped ? 2u : 0u));
     add_number(bytes, occurrence->run_token);
     add_number(bytes, occurrence->order);
 }
@@ -252,7 +252,7 @@ static void add_rolling(struct buffer *bytes, const struct rolling_image *rollin
     add_number(bytes, rolling->halt.token);
     add_number(bytes, (uint64_t)rolling->halt.since_wall_ms);
     add_number(bytes, rolling->halt.reason);
-    add_number(bytes, rolling->rest_end_ms);
+    add_number(bytes, rolling->pause_end_ms);
 }
 
 static void add_schedule(struct buffer *bytes, const struct lock_table *table, const struct schedule_image *image)

@@ -187,7 +187,7 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
 {
     if (!is_within(occurrence->name, LIMIT_OCCURRENCE_BYTES) || occurrence->order >= image->next_order ||
         occurrence->run_token >= numbers->next_token || occurrence->attempts >= numbers->next_token ||
-        (occurrence->is_barred && numbers->rules_version < RULES_VERSION_ROLLING)) {
+        (occurrence->is_stopped && numbers->rules_version < RULES_VERSION_ROLLING)) {
         return false;
     }
     /* A string may have been stored under any earlier rules. */

@@ -136,9 +136,9 @@ struct probe {
     uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
     bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
     bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
-    /* PARALLEL and PAUSE hold back the whole job, except a PAUSE with `is_own_rest`. GROUP_FULL without one, the whole group. */
+    /* PARALLEL and PAUSE hold back the whole job, except a PAUSE with `is_own_pause`. GROUP_FULL without one, the whole group. */
     enum obstacle obstacle;
-    bool is_own_rest;
+    bool is_own_pause;
     /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* in force; absent: none; valid until the table's next change */

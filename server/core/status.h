@@ -99,7 +99,7 @@ struct job_status {
     int64_t usual_ms;               /* -1: unknown */
     struct constraints constraints; /* in force */
     struct halt_status halt;
-    const struct round *round; /* these two point into the survey */
+    const struct round *round; /* these two point into the summary */
     const struct round *problem_round;
     struct freeze_view freeze; /* while it is paused */
     size_t n_holders;
@@ -129,7 +129,7 @@ struct part_problem {
 };
 
 /* Reads one job, in steps if it is rolling. Its members are private, and its slices point into itself. */
-struct job_survey {
+struct job_summary {
     struct member_walk walk;
     const struct permit *permit; /* a halt by a job outside of it shows no names */
     bool is_rolling;
@@ -166,16 +166,16 @@ struct job_survey {
         unsigned weight;
     } shown[STATUS_DETAILS];
 };
-void job_survey_begin(struct job_survey *survey, const struct lock_table *table, const struct permit *permit,
-                      struct slice id);
-bool job_survey_step(struct job_survey *survey, struct lock_table *table,
-                     struct status_time now); /* true: it is complete */
+void job_summary_begin(struct job_summary *summary, const struct lock_table *table, const struct permit *permit,
+                       struct slice id);
+bool job_summary_step(struct job_summary *summary, struct lock_table *table,
+                      struct status_time now); /* true: it is complete */
 
-bool status_of_job(struct lock_table *table, const struct job_survey *survey, struct status_time now,
+bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status); /* false: it is no job */
 
 /* Newest first; the runs if there are no firings. Returns how many. */
-size_t status_recent_firings(struct lock_table *table, const struct job_survey *survey,
+size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,
                              struct job_firing firings[STATUS_RECENT]);
 
 /* Of two agents of a host, the one that gives it its state: the one that has been up longest, or else the one that left last.
@@ -190,7 +190,7 @@ struct job_host {
     struct slice cannot_start; /* the message; absent: it can */
 };
 /* The first hosts by name that list the job; of a rolling job preferably those with a problem. Returns how many. */
-size_t status_job_hosts(struct lock_table *table, const struct job_survey *survey,
+size_t status_job_hosts(struct lock_table *table, const struct job_summary *summary,
                         struct job_host hosts[STATUS_DETAILS]);
 
 bool status_is_restored(const struct lock_table *table); /* the freeze after a restore is in force */

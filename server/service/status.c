@@ -16,8 +16,8 @@
 /* The response that is being made, for the first request of the queue. */
 struct job_page {
     struct status_scan scan;
-    struct job_survey survey;
-    bool is_surveying;
+    struct job_summary summary;
+    bool is_summarizing;
     struct round_reader rounds;
     struct api_answer answer;
     int64_t wall_ms; /* when it began: no problem that was recorded before is left out */
@@ -52,25 +52,25 @@ static size_t find_upcoming(struct service *service, const struct job_status *jo
                : cron_definition_continue(service->cron_cache, &definition, wall_ms, upcoming_s, STATUS_DETAILS);
 }
 
-static void find_detail(struct service *service, const struct job_survey *survey, const struct job_status *job,
+static void find_detail(struct service *service, const struct job_summary *summary, const struct job_status *job,
                         int64_t wall_ms, struct api_job_detail *detail)
 {
     struct lock_table *table = replica_table(service->replica);
-    detail->n_recent = status_recent_firings(table, survey, detail->recent);
+    detail->n_recent = status_recent_firings(table, summary, detail->recent);
     detail->n_upcoming = find_upcoming(service, job, wall_ms, detail->upcoming_s);
-    detail->n_hosts = status_job_hosts(table, survey, detail->hosts);
+    detail->n_hosts = status_job_hosts(table, summary, detail->hosts);
 }
 
-static void show_job(const struct request *request, const struct job_survey *survey, struct status_time now,
+static void show_job(const struct request *request, const struct job_summary *summary, struct status_time now,
                      struct api_answer *answer)
 {
     struct job_status job;
     struct api_job_detail detail;
-    if (!status_of_job(replica_table(request->service->replica), survey, now, &job)) {
+    if (!status_of_job(replica_table(request->service->replica), summary, now, &job)) {
         api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
         return;
     }
-    find_detail(request->service, survey, &job, now.wall_ms, &detail);
+    find_detail(request->service, summary, &job, now.wall_ms, &detail);
     api_render_job(&job, &detail, answer);
 }
 
@@ -131,13 +131,13 @@ static void page_add(struct job_page *page, const struct request *request, struc
 {
     struct job_status job;
     struct api_job_detail detail;
-    if (!status_of_job(replica_table(request->service->replica), &page->survey, now, &job) ||
+    if (!status_of_job(replica_table(request->service->replica), &page->summary, now, &job) ||
         (page->scan.filter.states & JOB_STATE_BIT(job.state)) == 0) {
         return;
     }
     bool wants_detail = request->parsed.filter.wants_detail;
     if (wants_detail) {
-        find_detail(request->service, &page->survey, &job, now.wall_ms, &detail);
+        find_detail(request->service, &page->summary, &job, now.wall_ms, &detail);
     }
     api_render_jobs_item(&job, wants_detail ? &detail : NULL, &page->answer);
     name_copy_set(&page->last, job.id);
@@ -148,17 +148,17 @@ static bool page_step(struct job_page *page, const struct request *request, stru
                       struct status_time now)
 {
     struct status_match match;
-    if (!page->is_surveying && status_scan_step(table, &page->scan, now, &match)) {
+    if (!page->is_summarizing && status_scan_step(table, &page->scan, now, &match)) {
         page->has_more = page->room == 0 || page->answer.body.len >= LIMIT_JOB_PAGE_BYTES;
         if (page->has_more) {
             page->scan.filter.states = 0;
         } else {
-            job_survey_begin(&page->survey, table, token_permit(request->token), match.id);
-            page->is_surveying = true;
+            job_summary_begin(&page->summary, table, token_permit(request->token), match.id);
+            page->is_summarizing = true;
         }
     }
-    if (page->is_surveying && job_survey_step(&page->survey, table, now)) {
-        page->is_surveying = false;
+    if (page->is_summarizing && job_summary_step(&page->summary, table, now)) {
+        page->is_summarizing = false;
         page_add(page, request, now);
     }
     if (page->scan.is_done) {
@@ -183,7 +183,7 @@ static void response_begin(struct job_page *page, const struct request *request,
     } else if (request->parsed.route == API_ROUNDS) {
         rounds_begin(page, &request->parsed);
     } else {
-        job_survey_begin(&page->survey, table, token_permit(request->token), request->parsed.schedule_id);
+        job_summary_begin(&page->summary, table, token_permit(request->token), request->parsed.schedule_id);
     }
 }
 
@@ -194,9 +194,9 @@ static bool response_step(struct job_page *page, const struct request *request, 
     if (request->parsed.route != API_JOB_GET) {
         return request->parsed.route == API_ROUNDS ? rounds_step(page, table) : page_step(page, request, table, now);
     }
-    bool is_complete = job_survey_step(&page->survey, table, now);
+    bool is_complete = job_summary_step(&page->summary, table, now);
     if (is_complete) {
-        show_job(request, &page->survey, now, &page->answer);
+        show_job(request, &page->summary, now, &page->answer);
     }
     return is_complete;
 }

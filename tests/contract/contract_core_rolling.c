@@ -42,12 +42,12 @@ void core_look_at_rolling(struct lock_table *table, const char *id, struct contr
                                                        .parallel = image->constraints.parallel,
                                                        .halts = image->constraints.halts},
                                        .is_member = image->membership != MEMBERSHIP_NONE,
-                                       .is_ghost = image->membership == MEMBERSHIP_GHOST,
+                                       .is_placeholder = image->membership == MEMBERSHIP_PLACEHOLDER,
                                        .halt = core_halt(&image->halt),
-                                       .rest_end_ms = image->rest_end_ms};
+                                       .pause_end_ms = image->pause_end_ms};
     core_take_text(rolling.constraints.job, image->constraints.job);
     core_take_text(rolling.constraints.group, image->constraints.group);
     core_take_text(rolling.constraints.after, image->constraints.after);
-    core_take_text(rolling.rest_group, image->rest_group);
+    core_take_text(rolling.pause_group, image->pause_group);
     show_rolling(text, &rolling);
 }

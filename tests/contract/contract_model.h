@@ -359,7 +359,7 @@ struct contract_counts {
     uint64_t halts;
     uint64_t recoveries; /* halts that a success ended */
     uint64_t members_forgotten;
-    uint64_t ghosts;
+    uint64_t placeholders;
     uint64_t groups_dropped; /* implicit ones */
     uint64_t followed;       /* copies of an enforced timetable */
 };

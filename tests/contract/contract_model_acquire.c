@@ -175,9 +175,9 @@ static const char *refuse_occurrence(struct contract_model *model, struct contra
         answer->notes.is_same_occurrence = model->rules >= 4;
         return refuse_held(model, schedule->id, answer);
     }
-    if (occurrence->is_barred || occurrence->attempts >= model_attempts_allowed(model, schedule)) {
+    if (occurrence->is_stopped || occurrence->attempts >= model_attempts_allowed(model, schedule)) {
         show_run(schedule, text, false, answer);
-        answer->has_run = answer->has_run && (!occurrence->is_barred || answer->run.token == occurrence->run_token);
+        answer->has_run = answer->has_run && (!occurrence->is_stopped || answer->run.token == occurrence->run_token);
         return "attempts_exhausted";
     }
     return NULL;
@@ -373,7 +373,7 @@ static void note_occurrence(struct contract_model *model, const struct contract_
         model_text_equal(code, "done") || model_text_equal(code, "lock_held") || model_text_equal(code, "cooling_down");
     const struct contract_occurrence *occurrence = model_occurrence(schedule, text);
     uint32_t attempts = occurrence == NULL ? 0 : occurrence->attempts;
-    if (notes->has_attempts_left && (occurrence == NULL || !occurrence->is_barred) &&
+    if (notes->has_attempts_left && (occurrence == NULL || !occurrence->is_stopped) &&
         attempts < model_attempts_allowed(model, schedule)) {
         notes->attempts_left = model_attempts_allowed(model, schedule) - attempts;
     }
@@ -565,8 +565,8 @@ static void grant(struct contract_model *model, const struct contract_command *c
                                  .acquired_wall_ms = model->wall_ms,
                                  .outcome = CONTRACT_RUNNING,
                                  .has_slot = true};
-    schedule->rolling.rest_end_ms = 0;
-    model_text(schedule->rolling.rest_group, "");
+    schedule->rolling.pause_end_ms = 0;
+    model_text(schedule->rolling.pause_group, "");
     model_text(run->schedule, command->name);
     model_text(run->key, command->key);
     model_text(run->asked, command->body.occurrence);

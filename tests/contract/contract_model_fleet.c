@@ -279,7 +279,7 @@ static size_t forget_members(struct contract_model *model, const char *host, con
     size_t n = 0;
     for (size_t i = 0; i < n_ids; i++) {
         struct contract_schedule *schedule = model_schedule(model, ids[i]);
-        if (schedule->rolling.is_member && !schedule->rolling.is_ghost &&
+        if (schedule->rolling.is_member && !schedule->rolling.is_placeholder &&
             model_text_equal(model_host_of(schedule), host) && (jobs == NULL || has_job(jobs, ids[i])) &&
             model_count_agents(model, (struct agent_filter){.job = ids[i], .host = host}) == 0) {
             model_forget_member(model, schedule);

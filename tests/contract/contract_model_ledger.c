@@ -337,7 +337,7 @@ bool model_ledger_skip_closes(const struct contract_schedule *schedule, const st
 }
 
 static void settle_unattempted(struct contract_model *model, struct contract_schedule *schedule,
-                               struct contract_firing *firing, const struct contract_run *newest, bool is_barred)
+                               struct contract_firing *firing, const struct contract_run *newest, bool is_stopped)
 {
     if (firing->is_unplanned || (firing->is_ahead && firing->planned_s >= schedule->timetable.next_s)) {
         model_ledger_remove(schedule, firing);
@@ -347,7 +347,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     bool was_missed = model_firing_is(firing, "missed") || firing->was_missed;
     bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
     bool has_declined = newest != NULL && is_miss(newest->report.failure) && !was_returned(newest);
-    if (is_barred) {
+    if (is_stopped) {
         firing->reason = is_skipped(firing)                         ? "skipped"
                          : model_is_drained_member(model, schedule) ? "drained"
                                                                     : "cancelled";
@@ -407,13 +407,13 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     } else if (firing->attempts > 0) {
         const struct contract_run *last = newest_run(schedule, name, model_run_counts);
         firing->reason = last != NULL || !is_failure(firing->reason) ? model_reason_of(last) : firing->reason;
-        firing->reason = occurrence->is_barred ? "stopped" : firing->reason;
+        firing->reason = occurrence->is_stopped ? "stopped" : firing->reason;
         attribute(firing, last);
-        bool is_failed = occurrence->is_barred || firing->attempts >= model_attempts_allowed(model, schedule) ||
+        bool is_failed = occurrence->is_stopped || firing->attempts >= model_attempts_allowed(model, schedule) ||
                          model_ledger_is_over(model, schedule, firing);
         model_ledger_enter(model, schedule, firing, is_failed ? "failed" : "open");
     } else {
-        settle_unattempted(model, schedule, firing, newest_run(schedule, name, is_any), occurrence->is_barred);
+        settle_unattempted(model, schedule, firing, newest_run(schedule, name, is_any), occurrence->is_stopped);
     }
 }
 

@@ -134,7 +134,7 @@ void contract_model_group_of(const struct contract_model *model, const char *id,
 
 static void leave(struct contract_model *model, struct contract_schedule *member)
 {
-    member->rolling.is_member = member->rolling.is_ghost = false;
+    member->rolling.is_member = member->rolling.is_placeholder = false;
     member->unused_since_ms = model->now_ms;
     if (member->has_timetable) {
         model_remove_timetable(model, member);
@@ -145,19 +145,19 @@ void model_forget_member(struct contract_model *model, struct contract_schedule 
 {
     const char *job = member->rolling.constraints.job;
     if (model_is_idle_job(model, job) && model_members(model, job).n == 1) {
-        model->counts.ghosts++;
-        member->rolling.is_ghost = true;
+        model->counts.placeholders++;
+        member->rolling.is_placeholder = true;
     } else {
         model->counts.members_forgotten++;
         leave(model, member);
     }
 }
 
-bool model_drop_ghost(struct contract_model *model, const char *job)
+bool model_drop_placeholder(struct contract_model *model, const char *job)
 {
     const struct model_schedules members = model_members(model, job);
     for (size_t i = 0; i < members.n; i++) {
-        if (members.at[i]->rolling.is_ghost) {
+        if (members.at[i]->rolling.is_placeholder) {
             leave(model, members.at[i]);
             return true;
         }
@@ -233,12 +233,12 @@ static void store(struct contract_model *model, const char *id, const struct con
     schedule->unused_since_ms = model->now_ms;
     schedule->rolling.constraints = *constraints;
     schedule->rolling.is_member = constraints->job[0] != '\0';
-    schedule->rolling.is_ghost = false;
+    schedule->rolling.is_placeholder = false;
     bool has_followed = schedule->rolling.is_member && model_follow(model, schedule);
     if (schedule->has_timetable && !has_followed) {
         (void)model_tell(model, CONTRACT_EVENT_TIMETABLE, id);
     }
-    (void)model_drop_ghost(model, model_job_of(model, id));
+    (void)model_drop_placeholder(model, model_job_of(model, id));
     model_forget_if_empty(schedule);
     model_drop_unused_groups(model);
 }
@@ -264,8 +264,8 @@ bool model_state_constraints(struct contract_model *model, const struct contract
     if (!has_job && schedule != NULL && model_others_state_otherwise(model, schedule, command)) {
         fill_gaps(&wanted, &stored.constraints);
     }
-    if (are_equal(&wanted, &stored.constraints) && stored.is_member == has_job && !stored.is_ghost) {
-        return has_job ? model_follow(model, schedule) : model_drop_ghost(model, command->name);
+    if (are_equal(&wanted, &stored.constraints) && stored.is_member == has_job && !stored.is_placeholder) {
+        return has_job ? model_follow(model, schedule) : model_drop_placeholder(model, command->name);
     }
     bool needs_group = wanted.group[0] != '\0' && model_group(model, wanted.group) == NULL;
     if (model->no_growth && (needs_group || length_of_texts(&wanted) > length_of_texts(&stored.constraints))) {

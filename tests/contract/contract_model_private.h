@@ -84,7 +84,7 @@ struct contract_occurrence {
     struct contract_instant instant;
     uint32_t attempts; /* that count */
     bool has_succeeded;
-    bool is_barred;
+    bool is_stopped;
     uint64_t run_token; /* of the last grant for it */
 };
 
@@ -316,7 +316,7 @@ bool model_record_statement(struct contract_model *model, const struct contract_
 /* Copies the job's timetable if that is enforced. False: nothing changed. */
 bool model_follow(struct contract_model *model, struct contract_schedule *member);
 void model_forget_member(struct contract_model *model, struct contract_schedule *member);
-bool model_drop_ghost(struct contract_model *model, const char *job); /* false: it has none */
+bool model_drop_placeholder(struct contract_model *model, const char *job); /* false: it has none */
 void model_drop_unused_groups(struct contract_model *model);
 
 struct model_obstacle {

@@ -35,10 +35,10 @@ struct contract_halt {
 struct contract_rolling {
     struct contract_constraints constraints;
     bool is_member;
-    bool is_ghost; /* then it is a member, too */
+    bool is_placeholder; /* then it is a member, too */
     struct contract_halt halt;
-    uint64_t rest_end_ms;
-    char rest_group[CONTRACT_TEXT];
+    uint64_t pause_end_ms;
+    char pause_group[CONTRACT_TEXT];
 };
 
 /* All zero for an unknown schedule. */

@@ -290,7 +290,7 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
 void model_remove_timetable(struct contract_model *model, struct contract_schedule *schedule)
 {
     bool was_enforced = schedule->timetable.definition.is_enforced;
-    schedule->rolling.is_member = schedule->rolling.is_ghost = false;
+    schedule->rolling.is_member = schedule->rolling.is_placeholder = false;
     schedule->has_timetable = false;
     memset(&schedule->timetable, 0, sizeof schedule->timetable);
     schedule->unused_since_ms = model->now_ms;
@@ -343,14 +343,14 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
     if (schedule == NULL) {
-        answer->code = model_drop_ghost(model, command->name) ? "done" : "not_found";
+        answer->code = model_drop_placeholder(model, command->name) ? "done" : "not_found";
     } else if (model_live(schedule) > 0) {
         answer->code = "lock_held";
         answer->n_holders = contract_model_holders(model, command->name, answer->holders);
     } else {
         bool was_enforced = schedule->timetable.definition.is_enforced;
         model_purge(model, schedule);
-        (void)model_drop_ghost(model, command->name);
+        (void)model_drop_placeholder(model, command->name);
         update_copies(model, command->name, was_enforced);
     }
 }

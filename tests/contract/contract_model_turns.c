@@ -129,7 +129,7 @@ static void begin_halt(struct contract_model *model, struct contract_schedule *s
     }
     const struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
     halt->token = run->token;
-    halt->reason = occurrence != NULL && occurrence->is_barred ? "stopped" : model_reason_of(run);
+    halt->reason = occurrence != NULL && occurrence->is_stopped ? "stopped" : model_reason_of(run);
     model_text(halt->holder, run->body.holder);
     model_text(halt->group, run->group);
     if (begins) {
@@ -154,8 +154,8 @@ void model_end_turn(struct contract_model *model, struct contract_schedule *sche
         }
     }
     if (pause_ms > 0) {
-        schedule->rolling.rest_end_ms = model->now_ms + pause_ms;
-        model_text(schedule->rolling.rest_group, run->group);
+        schedule->rolling.pause_end_ms = model->now_ms + pause_ms;
+        model_text(schedule->rolling.pause_group, run->group);
     }
     if (in_force.halts && !model_run_has_closed(run)) {
         begin_halt(model, schedule, run);
@@ -167,8 +167,8 @@ void model_end_turn(struct contract_model *model, struct contract_schedule *sche
 struct usage {
     const struct contract_run *grants[CONTRACT_GRANTS];
     size_t n_grants;
-    size_t n_rests;
-    uint64_t first_rest_end_ms;
+    size_t n_pauses;
+    uint64_t first_pause_end_ms;
 };
 
 /* The grants of plain JOB come first, then the oldest. */
@@ -180,13 +180,13 @@ static bool is_listed_before(struct pool pool, const struct contract_run *a, con
 
 static void measure(const struct contract_model *model, struct pool pool, struct usage *usage)
 {
-    usage->n_grants = usage->n_rests = 0;
-    usage->first_rest_end_ms = UINT64_MAX;
+    usage->n_grants = usage->n_pauses = 0;
+    usage->first_pause_end_ms = UINT64_MAX;
     for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
-        uint64_t end_ms = at->rolling.rest_end_ms;
-        if (end_ms > model->now_ms && counts_in(pool, at, at->rolling.rest_group)) {
-            usage->n_rests++;
-            usage->first_rest_end_ms = end_ms < usage->first_rest_end_ms ? end_ms : usage->first_rest_end_ms;
+        uint64_t end_ms = at->rolling.pause_end_ms;
+        if (end_ms > model->now_ms && counts_in(pool, at, at->rolling.pause_group)) {
+            usage->n_pauses++;
+            usage->first_pause_end_ms = end_ms < usage->first_pause_end_ms ? end_ms : usage->first_pause_end_ms;
         }
         for (const struct contract_run *run = at->runs; run < at->runs + at->n_runs; run++) {
             if (!run->has_slot || !counts_in(pool, at, run->group)) {
@@ -208,7 +208,7 @@ size_t model_group_held(const struct contract_model *model, const char *name)
     return usage.n_grants;
 }
 
-static const char *refuse_resting(uint64_t left_ms, struct contract_answer *answer)
+static const char *refuse_pause(uint64_t left_ms, struct contract_answer *answer)
 {
     answer->notes.blocked_by = "pause";
     answer->cool_ms = left_ms;
@@ -221,8 +221,8 @@ static const char *refuse_full(const struct contract_model *model, struct pool p
     struct usage usage;
     measure(model, pool, &usage);
     if (usage.n_grants < limit->group.slots) {
-        bool is_free = usage.n_grants + usage.n_rests < limit->group.slots;
-        return is_free ? NULL : refuse_resting(usage.first_rest_end_ms - model->now_ms, answer);
+        bool is_free = usage.n_grants + usage.n_pauses < limit->group.slots;
+        return is_free ? NULL : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
     }
     answer->notes.blocked_by = pool.is_group ? NULL : "parallel";
     answer->has_group = true;
@@ -237,9 +237,9 @@ static const char *refuse_full(const struct contract_model *model, struct pool p
 const char *model_refuse_turn(const struct contract_model *model, const struct contract_command *command,
                               const char *group, struct contract_answer *answer)
 {
-    uint64_t rest_end_ms = contract_model_rolling(model, command->name).rest_end_ms;
-    if (rest_end_ms > model->now_ms) {
-        return refuse_resting(rest_end_ms - model->now_ms, answer);
+    uint64_t pause_end_ms = contract_model_rolling(model, command->name).pause_end_ms;
+    if (pause_end_ms > model->now_ms) {
+        return refuse_pause(pause_end_ms - model->now_ms, answer);
     }
     const struct contract_constraints in_force = contract_model_in_force(model, command->name);
     struct contract_group_answer limit = {.group = {.slots = in_force.parallel},
@@ -261,7 +261,7 @@ static uint64_t free_in(const struct contract_model *model, struct pool pool, ui
 {
     struct usage usage;
     measure(model, pool, &usage);
-    return slots > usage.n_grants + usage.n_rests ? slots - usage.n_grants - usage.n_rests : 0;
+    return slots > usage.n_grants + usage.n_pauses ? slots - usage.n_grants - usage.n_pauses : 0;
 }
 
 uint64_t contract_model_own_slots(const struct contract_model *model, const char *schedule, bool may_overlap)

@@ -126,12 +126,12 @@ void model_trigger(struct contract_model *model, const struct contract_command *
 
 /* ---- stop ---- */
 
-static void bar(struct contract_model *model, struct contract_schedule *schedule, const char *name)
+static void mark_stopped(struct contract_model *model, struct contract_schedule *schedule, const char *name)
 {
     if (model_occurrence(schedule, name) == NULL) {
         model_remember(schedule, name)->run_token = model->next_token++;
     }
-    model_occurrence(schedule, name)->is_barred = true;
+    model_occurrence(schedule, name)->is_stopped = true;
 }
 
 /* The occurrence of the first live grant that has one; "": none. */
@@ -147,11 +147,11 @@ static const char *running_round(const struct model_schedules *all)
     return "";
 }
 
-static void bar_round(struct contract_model *model, struct contract_schedule *schedule, const char *round)
+static void stop_round(struct contract_model *model, struct contract_schedule *schedule, const char *round)
 {
     const struct contract_occurrence *known = model_occurrence(schedule, round);
     if (round[0] != '\0' && (known == NULL || (!known->has_succeeded && !model_runs_now(schedule, known)))) {
-        bar(model, schedule, round);
+        mark_stopped(model, schedule, round);
         model_trim_occurrences(model, schedule);
     }
 }
@@ -161,8 +161,8 @@ static void stop_grants(struct contract_model *model, struct contract_schedule *
 {
     for (const struct contract_run *run = schedule->runs; run < schedule->runs + schedule->n_runs; run++) {
         if (run->has_slot && run->body.occurrence[0] != '\0' &&
-            !model_occurrence(schedule, run->body.occurrence)->is_barred) {
-            bar(model, schedule, run->body.occurrence);
+            !model_occurrence(schedule, run->body.occurrence)->is_stopped) {
+            mark_stopped(model, schedule, run->body.occurrence);
             model_ledger_settle_occurrence(model, schedule, run->body.occurrence);
             answer->n_affected++;
         }
@@ -192,7 +192,7 @@ static void cancel_firings(struct contract_model *model, struct contract_schedul
             continue;
         }
         contract_firing_name(&schedule->firings[i - 1], name);
-        bar(model, schedule, name);
+        mark_stopped(model, schedule, name);
         model_ledger_settle_occurrence(model, schedule, name);
         answer->n_affected++;
         model_trim_occurrences(model, schedule);
@@ -206,7 +206,7 @@ void model_stop(struct contract_model *model, const struct contract_command *com
     answer->code = all.n == 0 ? "not_found" : "done";
     const char *round = running_round(&all);
     for (size_t i = 0; i < all.n; i++) {
-        bar_round(model, all.at[i], round);
+        stop_round(model, all.at[i], round);
         if (model_live(all.at[i]) > 0) {
             stop_grants(model, all.at[i], command, answer);
         } else if (!model_is_idle_job(model, all.at[i]->id)) {

@@ -57,9 +57,9 @@ void show_rolling(struct contract_text *text, const struct contract_rolling *rol
     text_add(text, "  constraints");
     show_constraints(text, &rolling->constraints);
     text_flag(text, "member", rolling->is_member);
-    text_flag(text, "ghost", rolling->is_ghost);
+    text_flag(text, "placeholder", rolling->is_placeholder);
     show_halt(text, &rolling->halt);
-    text_number(text, "rest_end_ms", rolling->rest_end_ms);
-    text_piece(text, "rest_group", piece_of(rolling->rest_group));
+    text_number(text, "pause_end_ms", rolling->pause_end_ms);
+    text_piece(text, "pause_group", piece_of(rolling->pause_group));
     text_add(text, "\n");
 }

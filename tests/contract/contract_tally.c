@@ -152,7 +152,7 @@ void contract_tally_run(struct contract_tally *tally, const struct contract_mode
     add(tally, CONTRACT_TALLY_HALTS, counts.halts);
     add(tally, CONTRACT_TALLY_RECOVERIES, counts.recoveries);
     add(tally, CONTRACT_TALLY_MEMBERS_FORGOTTEN, counts.members_forgotten);
-    add(tally, CONTRACT_TALLY_GHOSTS, counts.ghosts);
+    add(tally, CONTRACT_TALLY_PLACEHOLDERS, counts.placeholders);
     add(tally, CONTRACT_TALLY_GROUPS_DROPPED, counts.groups_dropped);
     add(tally, CONTRACT_TALLY_FOLLOWED, counts.followed);
 }

@@ -80,7 +80,7 @@
     X(STOPPED, "stopped firings", 900, CONTRACT_TALLY_ROLLING)                                                         \
     X(ROUNDS_TRIGGERED, "triggers of several members", 180, CONTRACT_TALLY_ROLLING)                                    \
     X(MEMBERS_FORGOTTEN, "forgotten members", 90, CONTRACT_TALLY_ROLLING)                                              \
-    X(GHOSTS, "ghosts", 2, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(PLACEHOLDERS, "placeholders", 2, CONTRACT_TALLY_ROLLING)                                                         \
     X(GROUPS_DROPPED, "implicit groups that went", 170, CONTRACT_TALLY_ROLLING)                                        \
     X(FOLLOWED, "copies of an enforced timetable", 70, CONTRACT_TALLY_ROLLING)                                         \
     X(LOOKED, "looks at everything", 2000, 3)                                                                          \

@@ -51,7 +51,7 @@ static void open_halted(struct specimen *specimen)
 
 #define TOO_NEW(X)                                                                                                     \
     X(overlap, runs[0].may_overlap = true)                                                                             \
-    X(barred, occurrences[0].is_barred = true)                                                                         \
+    X(stopped_occurrence, occurrences[0].is_stopped = true)                                                            \
     X(notifier, image->is_notifier = true)                                                                             \
     X(memory_without_runs, image->n_runs = 0)                                                                          \
     X(halt, image->rolling.halt = HALT)                                                                                \
@@ -110,9 +110,9 @@ TOO_NEW(CHANGE_DEFINE)
     X(empty_parent, image->rolling.constraints.after = TEXT("\n"))                                                     \
     X(own_parent, image->rolling.constraints.after = TEXT("job\n"))                                                    \
     X(unended_parent, image->rolling.constraints.after = TEXT("a\nb"))                                                 \
-    X(long_rest, image->rolling.rest_end_ms = specimen->numbers.now_ms + LIMIT_TTL_MS + 1)                             \
-    X(group_of_no_rest, image->rolling.rest_group = TEXT("g"))                                                         \
-    X(long_rest_group, (image->rolling.rest_end_ms = 1, image->rolling.rest_group = LONG_NAME))
+    X(long_pause, image->rolling.pause_end_ms = specimen->numbers.now_ms + LIMIT_TTL_MS + 1)                           \
+    X(group_of_no_pause, image->rolling.pause_group = TEXT("g"))                                                       \
+    X(long_pause_group, (image->rolling.pause_end_ms = 1, image->rolling.pause_group = LONG_NAME))
 UNSOUND(CHANGE_DEFINE)
 
 #define UNSOUND_HALTED(X)                                                                                              \

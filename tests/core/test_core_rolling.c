@@ -130,7 +130,7 @@ static void only_a_success_of_the_same_firing_releases_a_child(void **state)
     fixture_close(&f);
 }
 
-static void a_stop_bars_the_remaining_attempts_but_not_the_next_firing(void **state)
+static void a_stop_prevents_the_remaining_attempts_but_not_the_next_firing(void **state)
 {
     (void)state;
     const struct command stop = {.kind = COMMAND_REVOKE,
@@ -240,7 +240,7 @@ static const struct outcome *ask_without_halts(struct fixture *f, const char *ho
     return apply(f, command);
 }
 
-static void a_stop_bars_the_running_firing_on_hosts_that_have_no_record_of_it(void **state)
+static void a_stop_prevents_the_running_firing_on_hosts_that_have_no_record_of_it(void **state)
 {
     (void)state;
     const struct command stop = {.kind = COMMAND_REVOKE,
@@ -488,12 +488,12 @@ int main(void)
         cmocka_unit_test(the_parents_of_a_job_are_bounded),
         cmocka_unit_test(a_halt_needs_no_room_and_is_never_forgotten),
         cmocka_unit_test(only_a_success_of_the_same_firing_releases_a_child),
-        cmocka_unit_test(a_stop_bars_the_remaining_attempts_but_not_the_next_firing),
+        cmocka_unit_test(a_stop_prevents_the_remaining_attempts_but_not_the_next_firing),
         cmocka_unit_test(a_member_is_granted_only_to_its_host),
         cmocka_unit_test(a_member_that_leaves_keeps_its_slot_until_its_run_ends),
         cmocka_unit_test(a_forgotten_member_blocks_no_child_of_a_job_that_now_runs_on_one_host),
         cmocka_unit_test(a_purge_removes_a_rolling_job_that_has_lost_all_hosts),
-        cmocka_unit_test(a_stop_bars_the_running_firing_on_hosts_that_have_no_record_of_it),
+        cmocka_unit_test(a_stop_prevents_the_running_firing_on_hosts_that_have_no_record_of_it),
         cmocka_unit_test(the_record_of_a_parent_overrides_a_range_that_ends_at_it),
         cmocka_unit_test(a_refusal_and_a_stop_name_a_bounded_number_of_holders),
         cmocka_unit_test(a_halt_of_the_plain_job_keeps_its_first_holder),

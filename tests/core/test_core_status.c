@@ -12,7 +12,7 @@
 
 #define HOURLY ((struct timetable_definition){.every_ms = HOUR_MS, .window_ms = 10 * MINUTE_MS})
 
-static struct job_survey survey; /* both of the last look */
+static struct job_summary summary; /* both of the last look */
 static struct job_status job;
 
 static struct status_time now_of(const struct fixture *f)
@@ -49,10 +49,10 @@ static const char *look(struct fixture *f)
         assert_false(status_count_step(f->table, &count, now_of(f), &match));
     }
     assert_memory_equal(count.counts, scan.counts, sizeof scan.counts);
-    job_survey_begin(&survey, f->table, NULL, slice_of("job"));
-    while (!job_survey_step(&survey, f->table, now_of(f))) {
+    job_summary_begin(&summary, f->table, NULL, slice_of("job"));
+    while (!job_summary_step(&summary, f->table, now_of(f))) {
     }
-    bool is_job = status_of_job(f->table, &survey, now_of(f), &job);
+    bool is_job = status_of_job(f->table, &summary, now_of(f), &job);
     assert_string_equal(ids, is_job ? "job " : "");
     assert_true(!is_job || scan.counts[job.state] == 1);
     return is_job ? job_state_names[job.state] : "no job";
@@ -735,11 +735,11 @@ static void a_large_job_is_read_in_steps(void **state)
     expect_state(&f, "failing");
     expect_text(job.cause.holder, "h140");
     expect_text(name_copy_get(&job.round->notes[0].host), "h140");
-    assert_int_equal(status_job_hosts(f.table, &survey, hosts), STATUS_DETAILS);
+    assert_int_equal(status_job_hosts(f.table, &summary, hosts), STATUS_DETAILS);
     expect_text(hosts[STATUS_DETAILS - 1].name, "h140");
 
     size_t n_missed = 0;
-    struct round_reader reader = {.walk.job = survey.walk.job, .on_host = count_host, .arg = &n_missed};
+    struct round_reader reader = {.walk.job = summary.walk.job, .on_host = count_host, .arg = &n_missed};
     for (size_t n_before = 0; !reader.is_done; n_before = reader.n_read) {
         (void)round_reader_step(f.table, &reader);
         assert_in_range(reader.n_read - n_before, 1, 149);
@@ -872,7 +872,7 @@ static void an_unlisted_declarer_without_an_agent_is_a_host(void **state)
     }
     firings_at(&f, 200);
     expect_state(&f, "no_host");
-    assert_int_equal(status_job_hosts(f.table, &survey, hosts), STATUS_DETAILS);
+    assert_int_equal(status_job_hosts(f.table, &summary, hosts), STATUS_DETAILS);
     expect_text(hosts[STATUS_DETAILS - 1].name, "y");
     declare(&f, "cron-host", 0);
     expect_state(&f, "new");
@@ -899,7 +899,7 @@ static void the_shown_runs_and_holders_are_bounded(void **state)
     fixture_slots(&f, LIMIT_SLOTS);
     (void)fixture_take_many(&f, LIMIT_SLOTS);
     expect_state(&f, "new");
-    assert_int_equal(status_recent_firings(f.table, &survey, firings), STATUS_DETAILS);
+    assert_int_equal(status_recent_firings(f.table, &summary, firings), STATUS_DETAILS);
     join_until(&f, "m", T0_S);
     expect_code(member_ask(&f, "m", FIRING_REASON_NONE), OUTCOME_DONE);
     expect_state(&f, "new");
@@ -968,16 +968,16 @@ static void a_freeze_or_the_job_may_end_between_two_steps(void **state)
     (void)fixture_put_freeze(&f, "job@h1", HOUR_MS);
     expect_state(&f, "paused");
     (void)fixture_delete_freeze(&f, "job@h1");
-    assert_true(status_of_job(f.table, &survey, now_of(&f), &job));
+    assert_true(status_of_job(f.table, &summary, now_of(&f), &job));
     assert_int_equal(job.state, JOB_NEW);
 
     assert_false(status_scan_step(f.table, &scan, now_of(&f), &match));
-    job_survey_begin(&survey, f.table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f.table, NULL, slice_of("job"));
     (void)fixture_apply(&f, &(struct command){COMMAND_PURGE_SCHEDULE, .purge_schedule = {slice_of("job@h1")}});
     assert_string_equal(scan_all(&f, &scan), "");
-    while (!job_survey_step(&survey, f.table, now_of(&f))) {
+    while (!job_summary_step(&summary, f.table, now_of(&f))) {
     }
-    assert_false(status_of_job(f.table, &survey, now_of(&f), &job));
+    assert_false(status_of_job(f.table, &summary, now_of(&f), &job));
     fixture_close(&f);
 }
 

@@ -13,7 +13,7 @@
 #define STEPS  150u
 #define NO_JOB JOB_STATES
 
-static struct job_survey survey;
+static struct job_summary summary;
 static struct job_status job;
 static unsigned seed;
 static unsigned step;
@@ -64,7 +64,7 @@ static void check_filters(struct traffic *t, const struct permit *permit)
     expect(listed_state(&t->f, scan) == (is_selected ? job.state : NO_JOB));
 
     struct policy_view policy;
-    bool is_declared = survey.is_rolling || job.has_timetable || lock_table_policy(t->f.table, job.id, &policy);
+    bool is_declared = summary.is_rolling || job.has_timetable || lock_table_policy(t->f.table, job.id, &policy);
     scan = (struct status_scan){.filter = {.states = JOB_STATES_ALL, .only_declared = true}};
     expect(listed_state(&t->f, scan) == (is_declared ? job.state : NO_JOB));
 
@@ -81,12 +81,12 @@ static void check_detail(struct lock_table *table)
     expect((job.state == JOB_STUCK) == (job.cause.kind == CAUSE_HOST_DOWN || job.cause.kind == CAUSE_OVERRUN));
     expect(job.state != JOB_FAILING || job.cause.kind != CAUSE_NONE);
     expect(job.state != JOB_STUCK || job.n_holders > 0);
-    for (size_t i = 0, n = status_recent_firings(table, &survey, firings); i < n; i++) {
-        expect(slice_is_present(firings[i].host) == survey.is_rolling);
+    for (size_t i = 0, n = status_recent_firings(table, &summary, firings); i < n; i++) {
+        expect(slice_is_present(firings[i].host) == summary.is_rolling);
         expect(i == 0 || firings[i - 1].view.record.planned_s >= firings[i].view.record.planned_s);
     }
-    for (size_t i = 0, n = status_job_hosts(table, &survey, hosts); i < n; i++) {
-        bool may_be_plain = survey.is_rolling && i == n - 1;
+    for (size_t i = 0, n = status_job_hosts(table, &summary, hosts); i < n; i++) {
+        bool may_be_plain = summary.is_rolling && i == n - 1;
         expect(i == 0 || may_be_plain || slice_compare(hosts[i - 1].name, hosts[i].name) < 0);
     }
 }
@@ -119,11 +119,11 @@ static bool rounds_agree(const struct round *a, const struct round *b)
 
 static void check_rounds(struct lock_table *table)
 {
-    struct round_reader all = {.walk.job = survey.walk.job};
+    struct round_reader all = {.walk.job = summary.walk.job};
     int64_t newer_s = INT64_MAX;
     for (int i = 0; i < 4 && next_round(table, &all); i++) {
         const struct round *round = &all.round;
-        expect(survey.is_rolling && round->key.planned_s <= newer_s);
+        expect(summary.is_rolling && round->key.planned_s <= newer_s);
         newer_s = round->key.planned_s;
         expect(memcmp(&round->key, &job.round->key, sizeof round->key) != 0 || rounds_agree(round, job.round));
         expect(round_state(round) != FIRING_SUCCEEDED ||
@@ -131,7 +131,7 @@ static void check_rounds(struct lock_table *table)
 
         char name[FIRING_NAME_BYTES];
         const struct firing_image record = {.planned_s = round->key.planned_s, .trigger = round->key.trigger};
-        struct round_reader one = {.walk.job = survey.walk.job, .occurrence = firing_name(&record, name)};
+        struct round_reader one = {.walk.job = summary.walk.job, .occurrence = firing_name(&record, name)};
         expect(next_round(table, &one) && rounds_agree(round, &one.round));
     }
 }
@@ -143,13 +143,13 @@ static unsigned check_job(struct traffic *t, const char *id)
     const struct permit narrow = {.role = PERMIT_READ, .prefixes = prefixes, .n_prefixes = 2};
     const struct permit *permit = traffic_below(t, 2) == 0 ? &narrow : NULL;
     struct fixture *f = &t->f;
-    job_survey_begin(&survey, f->table, permit, slice_of(id));
-    while (!job_survey_step(&survey, f->table, now_of(f))) {
+    job_summary_begin(&summary, f->table, permit, slice_of(id));
+    while (!job_summary_step(&summary, f->table, now_of(f))) {
     }
-    unsigned state = status_of_job(f->table, &survey, now_of(f), &job) ? job.state : NO_JOB;
+    unsigned state = status_of_job(f->table, &summary, now_of(f), &job) ? job.state : NO_JOB;
     unsigned listed = listed_state(f, (struct status_scan){.filter.states = JOB_STATES_ALL});
     bool is_member =
-        state != NO_JOB && !survey.is_rolling && slice_is_present(member_host(job.id, job.constraints.job));
+        state != NO_JOB && !summary.is_rolling && slice_is_present(member_host(job.id, job.constraints.job));
     expect(listed == (is_member ? NO_JOB : state));
     if (listed != NO_JOB && step % 8 == 0) {
         expect(permit == NULL || !slice_begins(job.halt.job, slice_of("job")));

@@ -108,7 +108,7 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
     if (!slice_is_present(key.name)) {
         return notes;
     }
-    uint32_t allowed = acquisition->history.is_barred ? 0 : job_max_attempts(acquisition->table);
+    uint32_t allowed = acquisition->history.is_stopped ? 0 : job_max_attempts(acquisition->table);
     notes.has_attempts_left = code == OUTCOME_DONE || code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN;
     notes.attempts_left = notes.has_attempts_left && allowed > attempts ? allowed - attempts : 0;
     notes.is_same_occurrence = code == OUTCOME_LOCK_HELD && acquisition->history.is_running;
@@ -176,8 +176,8 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
         .metadata = command->metadata,
         .group = acquisition->in_force.group,
     };
-    draft->image.rolling.rest_end_ms = 0;
-    draft->image.rolling.rest_group = (struct slice){0};
+    draft->image.rolling.pause_end_ms = 0;
+    draft->image.rolling.pause_group = (struct slice){0};
     draft_add_run(draft, &run);
     draft_add_grant(draft, &grant);
     draft_set_forgetting(draft, table->numbers.now_ms);

@@ -29,7 +29,7 @@ struct acquisition {
     enum obstacle obstacle;
     struct slice obstacle_job; /* FROZEN by an obstacle: scope and actor of the freeze that stands for it */
     struct slice obstacle_host;
-    bool is_own_rest;
+    bool is_own_pause;
     bool restates;         /* the previewed constraints are invalid, or would change something */
     uint64_t minimum_ms;   /* TTL_TOO_SHORT, TTL_TOO_LONG */
     uint64_t remaining_ms; /* COOLING_DOWN */

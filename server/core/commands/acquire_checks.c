@@ -302,7 +302,7 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
         return false;
     }
     acquisition->run = draft_find_run(draft, history->newest->run_token);
-    return refuse_if(history->is_barred || history->attempts >= job_max_attempts(acquisition->table), acquisition,
+    return refuse_if(history->is_stopped || history->attempts >= job_max_attempts(acquisition->table), acquisition,
                      OUTCOME_ATTEMPTS_EXHAUSTED);
 }
 

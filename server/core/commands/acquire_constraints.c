@@ -73,14 +73,14 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
 struct slots {
     uint64_t limit;
     uint64_t held;
-    struct pool rests;
+    struct pool pauses;
 };
 
 static struct slots slots_of_job(const struct acquisition *acquisition)
 {
     const struct constraints *in_force = &acquisition->in_force;
     return (struct slots){
-        in_force->parallel, job_count_grants(acquisition->table, in_force->job), {FACET_REST, in_force->job}};
+        in_force->parallel, job_count_grants(acquisition->table, in_force->job), {POOL_PAUSE_END, in_force->job}};
 }
 
 /* Only a preview can name a group that doesn't exist yet. */
@@ -90,12 +90,12 @@ static struct slots slots_of_group(const struct acquisition *acquisition)
     CHECK(group != NULL || acquisition->is_preview);
     return (struct slots){group == NULL ? 1 : group->slots,
                           group == NULL ? 0 : group->use->held,
-                          {FACET_GROUP_REST, acquisition->in_force.group}};
+                          {POOL_GROUP_PAUSE_END, acquisition->in_force.group}};
 }
 
 static uint64_t count_free(const struct lock_table *table, struct slots slots)
 {
-    uint64_t taken = slots.held + pool_count(table, slots.rests, table->numbers.now_ms + 1);
+    uint64_t taken = slots.held + pool_count(table, slots.pauses, table->numbers.now_ms + 1);
     return slots.limit > taken ? slots.limit - taken : 0;
 }
 
@@ -126,16 +126,16 @@ static bool refuses_slots(struct acquisition *acquisition, struct slots slots, e
         return true;
     }
     return count_free(table, slots) == 0 &&
-           refuse_pause(acquisition, pool_first(table, slots.rests, table->numbers.now_ms + 1)->value);
+           refuse_pause(acquisition, pool_first(table, slots.pauses, table->numbers.now_ms + 1)->value);
 }
 
 bool acquire_refuses_shared_slots(struct acquisition *acquisition)
 {
     const struct constraints *in_force = &acquisition->in_force;
-    uint64_t rest_end_ms = acquisition->draft->image.rolling.rest_end_ms;
-    if (rest_end_ms > acquisition->table->numbers.now_ms) {
-        acquisition->is_own_rest = true;
-        return refuse_pause(acquisition, rest_end_ms);
+    uint64_t pause_end_ms = acquisition->draft->image.rolling.pause_end_ms;
+    if (pause_end_ms > acquisition->table->numbers.now_ms) {
+        acquisition->is_own_pause = true;
+        return refuse_pause(acquisition, pause_end_ms);
     }
     if (slice_is_present(in_force->job) && refuses_slots(acquisition, slots_of_job(acquisition), OBSTACLE_PARALLEL)) {
         return true;
@@ -204,7 +204,7 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
     outcome->group = (struct group_view){.name = job,
                                          .slots = acquisition->in_force.parallel,
                                          .held = job_count_grants(table, job),
-                                         .schedules = pool_count(table, (struct pool){FACET_MEMBER, job}, 0)};
+                                         .schedules = pool_count(table, (struct pool){POOL_MEMBER, job}, 0)};
     const struct table_node *plain = table_find(table, job);
     if (plain != NULL) {
         schedule_unpack(table_schedule(table, plain), &table->other);
@@ -212,7 +212,7 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
             outcome_add_group_holder(outcome, table, table->other.grants[i].token);
         }
     }
-    struct pool_cursor at = pool_seek(table, (struct pool){FACET_GRANT, job}, 0);
+    struct pool_cursor at = pool_seek(table, (struct pool){POOL_GRANT, job}, 0);
     for (const struct pool_mark *mark; outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != NULL;) {
         schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
         outcome_add_group_holder(outcome, table, mark->value);

@@ -35,7 +35,7 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
     *probe = (struct probe){.code = acquisition.code,
                             .remaining_ms = acquisition.remaining_ms,
                             .obstacle = acquisition.obstacle,
-                            .is_own_rest = acquisition.is_own_rest};
+                            .is_own_pause = acquisition.is_own_pause};
     probe->is_repeat = acquisition.code == OUTCOME_DONE && acquisition.repeated;
     if (acquisition.policy != NULL) { /* or the form was refused */
         probe->group = acquisition.in_force.group;
@@ -66,7 +66,7 @@ static bool may_have_parents(const struct lock_table *table, const struct acquir
     struct slice job = entry != NULL ? entry->job : command->schedule_id;
     job = slice_is_present(command->constraints.job) ? command->constraints.job : job;
     return (entry != NULL && slice_is_present(entry->rolling.constraints.after)) ||
-           pool_first(table, (struct pool){FACET_DEPENDENT, job}, 0) != NULL;
+           pool_first(table, (struct pool){POOL_DEPENDENT, job}, 0) != NULL;
 }
 
 bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query)

@@ -34,7 +34,7 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     struct schedule_draft *draft = &table->draft;
     struct table_node *node = table_open_draft(table, schedule_id);
     if (node == NULL) {
-        outcome->code = members_drop_ghost(table, schedule_id) ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
+        outcome->code = members_drop_placeholder(table, schedule_id) ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
         return;
     }
     if (draft->image.n_grants > 0) {
@@ -55,7 +55,7 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     }
     bool was_enforced = draft->image.timetable.definition.is_enforced;
     table_drop(table, node);
-    (void)members_drop_ghost(table, schedule_id);
+    (void)members_drop_placeholder(table, schedule_id);
     if (was_enforced) {
         members_follow_timetable(table, true, schedule_id);
     }

@@ -12,14 +12,14 @@
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
-static uint32_t bar_running(struct lock_table *table)
+static uint32_t stop_running(struct lock_table *table)
 {
     struct schedule_draft *draft = &table->draft;
     uint32_t n = 0;
     for (size_t i = 0; i < draft->image.n_grants; i++) {
         struct occurrence_image *occurrence = draft_find_occurrence(draft, draft->grants[i].token);
-        if (occurrence != NULL && !occurrence->is_barred) {
-            occurrence->is_barred = true;
+        if (occurrence != NULL && !occurrence->is_stopped) {
+            occurrence->is_stopped = true;
             firing_follow(table, occurrence->name); /* its run may have been revoked before */
             n++;
         }
@@ -28,7 +28,7 @@ static uint32_t bar_running(struct lock_table *table)
 }
 
 /* An occurrence that was never granted needs a new entry, which uses up a token. False: there is no room. */
-static bool bar(struct lock_table *table, const struct occurrence_key *key)
+static bool mark_stopped(struct lock_table *table, const struct occurrence_key *key)
 {
     struct schedule_draft *draft = &table->draft;
     struct occurrence_image *occurrence = draft_find_history(draft, key, table->numbers.rules_version).newest;
@@ -40,7 +40,7 @@ static bool bar(struct lock_table *table, const struct occurrence_key *key)
         occurrence = draft_add_occurrence(draft, key);
         occurrence->run_token = table->numbers.next_token++;
     }
-    occurrence->is_barred = true;
+    occurrence->is_stopped = true;
     return true;
 }
 
@@ -61,11 +61,11 @@ static struct slice find_round(struct lock_table *table, struct slice job, uint8
 
 /* A host must not start the stopped firing even if it has no record of it, or is paused or drained for now. This alone
  * closes no record, and is not counted in the outcome. */
-static void bar_round(struct lock_table *table, struct table_node *node, struct slice round)
+static void stop_round(struct lock_table *table, struct table_node *node, struct slice round)
 {
     const struct occurrence_key key = occurrence_key_of(round, table->numbers.rules_version);
     const struct occurrence_history history = draft_find_history(&table->draft, &key, table->numbers.rules_version);
-    if (history.success == NULL && !history.is_running && bar(table, &key)) {
+    if (history.success == NULL && !history.is_running && mark_stopped(table, &key)) {
         draft_trim_occurrences(&table->draft, &table->numbers);
         table_keep(table, node, &table->draft);
         table_reopen_draft(table, node);
@@ -73,7 +73,7 @@ static void bar_round(struct lock_table *table, struct table_node *node, struct 
 }
 
 /* A planned firing that is left out on purpose stays as it is. */
-static bool is_to_be_barred(const struct firing_image *record)
+static bool is_to_be_stopped(const struct firing_image *record)
 {
     bool is_excused = record->reason == FIRING_REASON_SKIPPED || record->reason == FIRING_REASON_FROZEN ||
                       record->reason == FIRING_REASON_DRAINED;
@@ -81,11 +81,11 @@ static bool is_to_be_barred(const struct firing_image *record)
 }
 
 /* Stops the oldest open firing, and keeps the draft. False: there is none, or no room. */
-static bool bar_oldest_open(struct lock_table *table, struct table_node *node)
+static bool stop_oldest_open(struct lock_table *table, struct table_node *node)
 {
     struct schedule_draft *draft = &table->draft;
     size_t end = draft->image.n_firings;
-    while (end > 0 && !is_to_be_barred(&draft->firings[end - 1])) {
+    while (end > 0 && !is_to_be_stopped(&draft->firings[end - 1])) {
         end--;
     }
     if (end == 0) {
@@ -94,7 +94,7 @@ static bool bar_oldest_open(struct lock_table *table, struct table_node *node)
     char name[FIRING_NAME_BYTES];
     uint32_t rules_version = table->numbers.rules_version;
     const struct occurrence_key key = occurrence_key_of(firing_name(&draft->firings[end - 1], name), rules_version);
-    if (!bar(table, &key)) {
+    if (!mark_stopped(table, &key)) {
         return false;
     }
     firing_settle(table, end - 1);
@@ -118,13 +118,13 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
     for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
         outcome->code = OUTCOME_DONE;
         if (slice_is_present(round)) {
-            bar_round(table, node, round);
+            stop_round(table, node, round);
         }
         if (table->draft.image.n_grants > 0) {
-            outcome->n_affected += bar_running(table);
+            outcome->n_affected += stop_running(table);
             revoke_all(table, node, &soft, outcome);
         } else if (!job_runs_only_on_members(table, table->draft.image.id)) {
-            for (; bar_oldest_open(table, node); outcome->n_affected++) {
+            for (; stop_oldest_open(table, node); outcome->n_affected++) {
                 table_reopen_draft(table, node);
             }
         }

@@ -34,7 +34,7 @@ static void halt_begin(struct lock_table *table, const struct run_image *run, st
         return;
     }
     const struct occurrence_image *occurrence = draft_find_occurrence(&table->draft, run->token);
-    bool is_stopped = occurrence != NULL && occurrence->is_barred;
+    bool is_stopped = occurrence != NULL && occurrence->is_stopped;
     *halt = (struct halt_image){.holder = run->holder,
                                 .group = group,
                                 .token = run->token,
@@ -51,11 +51,11 @@ static void end_attempt(struct lock_table *table, const struct run_image *run, s
     struct rolling_image *rolling = &table->draft.image.rolling;
     const struct constraints in_force =
         job_constraints(table, schedule_job(&table->draft.image), &rolling->constraints);
-    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){FACET_GROUP_PAUSE, group});
+    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){POOL_GROUP_PAUSE_LENGTH, group});
     pause_ms = pause_ms > in_force.pause_ms ? pause_ms : in_force.pause_ms;
     if (pause_ms > 0) {
-        rolling->rest_end_ms = table->numbers.now_ms + pause_ms;
-        rolling->rest_group = group;
+        rolling->pause_end_ms = table->numbers.now_ms + pause_ms;
+        rolling->pause_group = group;
     }
     if (run_closes_occurrence(run)) {
         (void)halt_end_by_run(table, run);
@@ -79,7 +79,7 @@ void halt_share_success(struct lock_table *table, struct slice schedule_id, uint
 {
     struct schedule_draft *draft = &table->draft;
     if (pools_are_empty(table) ||
-        pool_first(table, (struct pool){FACET_NAMED, schedule_job(&draft->image)}, 0) == NULL) {
+        pool_first(table, (struct pool){POOL_NAMED, schedule_job(&draft->image)}, 0) == NULL) {
         return;
     }
     (void)table_open_draft(table, schedule_id); /* so that the slices below outlive the next change */

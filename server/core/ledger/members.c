@@ -39,7 +39,7 @@ void members_follow_timetable(struct lock_table *table, bool no_growth, struct s
 {
     struct timetable_plan plan;
     bool is_enforced = find_enforced(table, job, &plan);
-    struct pool_walk walk = {.pool = {FACET_MEMBER, job}};
+    struct pool_walk walk = {.pool = {POOL_MEMBER, job}};
     for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
         struct table_node *node = table_open_draft(table, member->id);
         struct timetable_definition *own = &table->draft.image.timetable.definition;
@@ -71,26 +71,26 @@ void member_forget(struct lock_table *table, struct slice schedule_id)
     struct table_node *node = table_open_draft(table, schedule_id);
     struct schedule_image *image = &table->draft.image;
     const struct slice job = schedule_job(image);
-    if (pool_count(table, (struct pool){FACET_MEMBER, job}, 0) == 1 && job_runs_only_on_members(table, job)) {
-        image->rolling.membership = MEMBERSHIP_GHOST;
+    if (pool_count(table, (struct pool){POOL_MEMBER, job}, 0) == 1 && job_runs_only_on_members(table, job)) {
+        image->rolling.membership = MEMBERSHIP_PLACEHOLDER;
         table_keep(table, node, &table->draft);
     } else {
         leave(table, node);
     }
 }
 
-static const struct pool_mark *find_ghost(const struct lock_table *table, struct slice job)
+static const struct pool_mark *find_placeholder(const struct lock_table *table, struct slice job)
 {
-    return pool_first(table, (struct pool){FACET_GHOST, job}, 0);
+    return pool_first(table, (struct pool){POOL_PLACEHOLDER, job}, 0);
 }
 
-bool members_drop_ghost(struct lock_table *table, struct slice job)
+bool members_drop_placeholder(struct lock_table *table, struct slice job)
 {
-    const struct pool_mark *ghost = find_ghost(table, job);
-    if (ghost == NULL) {
+    const struct pool_mark *placeholder = find_placeholder(table, job);
+    if (placeholder == NULL) {
         return false;
     }
-    leave(table, table_open_draft(table, ghost->entry->id));
+    leave(table, table_open_draft(table, placeholder->entry->id));
     return true;
 }
 
@@ -130,7 +130,7 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
                           (slice_is_present(stated.job) &&
                            (rolling->membership != MEMBERSHIP_ACTIVE || needs_copy(table, stated.job, &copy)));
     statement.has_no_effect = !statement.is_change && outdated_declarer(table, command) == NULL &&
-                              find_ghost(table, command->schedule_id) == NULL;
+                              find_placeholder(table, command->schedule_id) == NULL;
     return statement;
 }
 
@@ -144,7 +144,7 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
         return "max_schedules";
     }
     if (rolling->membership == MEMBERSHIP_NONE &&
-        pool_count(table, (struct pool){FACET_MEMBER, rolling->constraints.job}, 0) >= LIMIT_JOB_HOSTS) {
+        pool_count(table, (struct pool){POOL_MEMBER, rolling->constraints.job}, 0) >= LIMIT_JOB_HOSTS) {
         return "hosts";
     }
     bool needs_group = slice_is_present(group) && groups_find(table, group) == NULL;
@@ -190,7 +190,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
         return false;
     }
     if (!statement.is_change) {
-        return members_drop_ghost(table, command->schedule_id);
+        return members_drop_placeholder(table, command->schedule_id);
     }
     rolling->constraints = statement.constraints;
     const char *limit = exceeded_limit(table, node, command);
@@ -200,8 +200,8 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
     }
     rolling->membership = slice_is_present(rolling->constraints.job) ? MEMBERSHIP_ACTIVE : MEMBERSHIP_NONE;
     table_keep_unless_empty(table, node, &table->draft);
-    (void)members_drop_ghost(table, slice_is_present(command->constraints.job) ? command->constraints.job
-                                                                               : command->schedule_id);
+    (void)members_drop_placeholder(table, slice_is_present(command->constraints.job) ? command->constraints.job
+                                                                                     : command->schedule_id);
     return true;
 }
 

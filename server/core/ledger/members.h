@@ -34,6 +34,6 @@ void members_follow_timetable(struct lock_table *table, bool no_growth, struct s
  * host. */
 void member_forget(struct lock_table *table, struct slice schedule_id);
 /* For when a member or plain JOB states its constraints, or the job is purged. False: the job has no placeholder. */
-bool members_drop_ghost(struct lock_table *table, struct slice job);
+bool members_drop_placeholder(struct lock_table *table, struct slice job);
 
 #endif

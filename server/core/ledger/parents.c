@@ -12,7 +12,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
     for (struct slice parent; lines_next(&after, &parent);) {
         CHECK(query->n_parents < LIMIT_PARENTS);
         struct timetable_plan *plan = &query->plans[query->n_parents++];
-        const struct pool_mark *member = pool_first(table, (struct pool){FACET_TIMED, parent}, 0);
+        const struct pool_mark *member = pool_first(table, (struct pool){POOL_TIMED, parent}, 0);
         if (!lock_table_plan(table, member != NULL ? member->entry->id : parent, plan)) {
             *plan = (struct timetable_plan){0};
         }
@@ -24,7 +24,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
 /* The index has each member's verdict on its newest firing, so only members with another newest firing are unpacked. */
 static enum parent_verdict verdict_of_members(struct lock_table *table, struct slice job, int64_t instant_s)
 {
-    const struct pool progress = {FACET_PROGRESS, job};
+    const struct pool progress = {POOL_PROGRESS, job};
     struct pool_cursor at = pool_seek(table, progress, 0);
     enum parent_verdict first = PARENT_DRAINED;
     for (const struct pool_mark *mark; first != PARENT_PENDING && (mark = pool_next(&at)) != NULL;) {
@@ -46,7 +46,7 @@ static enum parent_verdict verdict_of_parent(struct lock_table *table, const str
     if (plan->hash == 0 || instant_s < 0 || instant_s >= FIRING_NEVER_S) {
         return PARENT_PENDING;
     }
-    if (pool_first(table, (struct pool){FACET_MEMBER, plan->schedule_id}, 0) != NULL) {
+    if (pool_first(table, (struct pool){POOL_MEMBER, plan->schedule_id}, 0) != NULL) {
         return verdict_of_members(table, plan->schedule_id, instant_s);
     }
     schedule_unpack(table_schedule(table, table_find(table, plan->schedule_id)), &table->other);

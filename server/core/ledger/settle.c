@@ -120,7 +120,7 @@ static void settle_failure(struct lock_table *table, size_t position, const stru
     move(table, position, is_exhausted || window_is_over(table, record) ? FIRING_FAILED : FIRING_OPEN);
 }
 
-static void settle_barred(struct lock_table *table, size_t position, const struct run_image *run)
+static void settle_stopped(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct firing_image *record = &table->draft.firings[position];
     if (run != NULL || record->attempts == 0) {
@@ -229,8 +229,8 @@ void firing_settle(struct lock_table *table, size_t position)
     } else if (record->attempts == 0 &&
                (record->is_unplanned || (record->is_ahead && record->planned_s >= draft->image.timetable.next_s))) {
         ledger_remove(draft, position); /* nothing was due, so nothing was missed */
-    } else if (history.is_barred) {
-        settle_barred(table, position, runs.counted);
+    } else if (history.is_stopped) {
+        settle_stopped(table, position, runs.counted);
     } else if (record->attempts > 0) {
         settle_failure(table, position, runs.counted);
     } else {

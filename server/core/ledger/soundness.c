@@ -182,7 +182,7 @@ bool firings_are_sound(const struct schedule_image *image, const struct table_im
            image->n_firings <= FIRINGS_MAX && ledger_is_sound(image, numbers);
 }
 
-/* ---- constraints, halt and rest ---- */
+/* ---- constraints, halt and pause ---- */
 
 static bool is_group(struct slice name)
 {
@@ -205,7 +205,7 @@ bool rolling_is_sound(const struct schedule_image *image, const struct table_ima
     const struct slice host = member_host(image->id, rolling->constraints.job);
     return (!rolling_is_used(rolling) || numbers->rules_version >= RULES_VERSION_ROLLING) &&
            constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
-           rolling->membership <= (slice_is_present(host) ? MEMBERSHIP_GHOST : MEMBERSHIP_NONE) &&
-           halt_is_sound(&rolling->halt, numbers) && rolling->rest_end_ms <= numbers->now_ms + LIMIT_TTL_MS &&
-           (rolling->rest_end_ms != 0 ? is_group(rolling->rest_group) : !slice_is_present(rolling->rest_group));
+           rolling->membership <= (slice_is_present(host) ? MEMBERSHIP_PLACEHOLDER : MEMBERSHIP_NONE) &&
+           halt_is_sound(&rolling->halt, numbers) && rolling->pause_end_ms <= numbers->now_ms + LIMIT_TTL_MS &&
+           (rolling->pause_end_ms != 0 ? is_group(rolling->pause_group) : !slice_is_present(rolling->pause_group));
 }

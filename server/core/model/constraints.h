@@ -76,7 +76,7 @@ struct halt_image {
 enum membership {
     MEMBERSHIP_NONE, /* the schedule has no job, or is a former member */
     MEMBERSHIP_ACTIVE,
-    MEMBERSHIP_GHOST, /* the job's last member, whose host was forgotten */
+    MEMBERSHIP_PLACEHOLDER, /* the job's last member, whose host was forgotten */
 };
 
 /* What a schedule stores for its constraints; all zero for most. Its halt and its pause do not count against the size
@@ -85,21 +85,21 @@ struct rolling_image {
     struct constraints constraints;
     enum membership membership;
     struct halt_image halt;
-    uint64_t rest_end_ms;    /* of the pause after its last run, in state time; 0: none. The next grant clears it */
-    struct slice rest_group; /* whose slot the pause also occupies; absent: none */
+    uint64_t pause_end_ms;    /* of the pause after its last run, in state time; 0: none. The next grant clears it */
+    struct slice pause_group; /* whose slot the pause also occupies; absent: none */
 };
 
 /* An initializer with the addresses of all its slices. */
 #define ROLLING_TEXTS(rolling)                                                                                         \
     {                                                                                                                  \
         &(rolling)->constraints.job, &(rolling)->constraints.group, &(rolling)->constraints.after,                     \
-            &(rolling)->halt.holder, &(rolling)->halt.group, &(rolling)->rest_group                                    \
+            &(rolling)->halt.holder, &(rolling)->halt.group, &(rolling)->pause_group                                   \
     }
 size_t rolling_text_bytes(const struct rolling_image *rolling);
 
 static inline bool rolling_is_used(const struct rolling_image *rolling)
 {
-    return !constraints_are_empty(&rolling->constraints) || rolling->halt.token != 0 || rolling->rest_end_ms != 0;
+    return !constraints_are_empty(&rolling->constraints) || rolling->halt.token != 0 || rolling->pause_end_ms != 0;
 }
 
 #endif

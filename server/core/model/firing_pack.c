@@ -92,7 +92,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     }
 }
 
-/* ---- constraints, halt and rest ---- */
+/* ---- constraints, halt and pause ---- */
 
 void pack_rolling(struct packing *out, struct rolling_image *rolling)
 {
@@ -107,7 +107,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_number(out, rolling->halt.token);
     put_signed(out, rolling->halt.since_wall_ms);
     put_number(out, rolling->halt.reason);
-    put_number(out, rolling->rest_end_ms);
+    put_number(out, rolling->pause_end_ms);
 }
 
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
@@ -123,7 +123,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->halt.token = take_number(in);
     rolling->halt.since_wall_ms = take_signed(in);
     rolling->halt.reason = (enum firing_reason)take_number(in);
-    rolling->rest_end_ms = take_number(in);
+    rolling->pause_end_ms = take_number(in);
 }
 
 /* ---- records ---- */

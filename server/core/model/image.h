@@ -103,7 +103,7 @@ struct occurrence_image {
     uint32_t instant_ns;
     uint32_t attempts; /* counted ones */
     bool succeeded;
-    bool is_barred;     /* by an admin, so it gets no further attempt; since rules 5 */
+    bool is_stopped;    /* by an admin, so it gets no further attempt; since rules 5 */
     uint64_t run_token; /* of the newest run for it, 0: none; it may be kept no longer */
     uint64_t order;     /* age among the schedule's occurrences: smaller is older */
 };

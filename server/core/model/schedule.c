@@ -226,7 +226,7 @@ struct occurrence_history draft_find_history(struct schedule_draft *draft, const
         history.success = record->succeeded ? record : history.success;
         history.attempts += record->attempts;
         history.is_running |= schedule_image_has_grant(&draft->image, record->run_token);
-        history.is_barred |= record->is_barred;
+        history.is_stopped |= record->is_stopped;
         history.has_instant_record |= record->is_instant;
     }
     return history;

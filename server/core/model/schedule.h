@@ -150,7 +150,7 @@ struct occurrence_history {
     const struct occurrence_image *success; /* NULL: none */
     uint32_t attempts;
     bool is_running;
-    bool is_barred;
+    bool is_stopped;
     bool has_instant_record; /* one was stored as an instant, and so was checked against the floor */
 };
 struct occurrence_history draft_find_history(struct schedule_draft *draft, const struct occurrence_key *key,

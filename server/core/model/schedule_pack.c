@@ -183,7 +183,7 @@ static void pack_occurrence(struct packing *out, struct occurrence_image *occurr
 {
     put_slice(out, &occurrence->name);
     put_number(out, (occurrence->is_instant ? 1u : 0u) | (occurrence->succeeded ? 2u : 0u) |
-                        (occurrence->is_barred ? 4u : 0u));
+                        (occurrence->is_stopped ? 4u : 0u));
     if (occurrence->is_instant) {
         put_signed(out, occurrence->instant_s);
         put_number(out, occurrence->instant_ns);
@@ -379,7 +379,7 @@ static void unpack_occurrence(struct packed *in, struct occurrence_image *occurr
     uint64_t flags = take_number(in);
     occurrence->is_instant = (flags & 1) != 0;
     occurrence->succeeded = (flags & 2) != 0;
-    occurrence->is_barred = (flags & 4) != 0;
+    occurrence->is_stopped = (flags & 4) != 0;
     occurrence->instant_s = occurrence->is_instant ? take_signed(in) : 0;
     occurrence->instant_ns = occurrence->is_instant ? (uint32_t)take_number(in) : 0;
     occurrence->attempts = (uint32_t)take_number(in);

@@ -77,7 +77,7 @@ bool job_is_listed(const struct lock_table *table, struct slice id);
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);
 
-/* ---- parts.c ---- */
+/* ---- member_walk.c ---- */
 
 bool job_is_rolling(const struct lock_table *table, struct slice id);
 /* The first rolling job from `prefix` on that comes after `last`; absent: none. */
@@ -98,6 +98,8 @@ static inline void member_walk_rewind(struct member_walk *walk)
     walk->last.len = 0;
     walk->is_done = false;
 }
+
+/* ---- rolling_state.c ---- */
 
 #define PART_HOSTED   1u
 #define PART_HOSTLESS 2u

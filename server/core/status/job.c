@@ -1,4 +1,4 @@
-/* Everything that is shown of one job: from its schedule, or from the survey of a rolling one. */
+/* Everything that is shown of one job: from its schedule, or from the summary of a rolling one. */
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
@@ -54,26 +54,27 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
 }
 
 /* Leaves the typical member in the draft. */
-static bool describe_rolling(struct derivation *derivation, const struct job_survey *survey, struct job_status *status)
+static bool describe_rolling(struct derivation *derivation, const struct job_summary *summary,
+                             struct job_status *status)
 {
-    if (survey->typical.len == 0) {
+    if (summary->typical.len == 0) {
         return false;
     }
-    member_walk_held(&(struct member_walk){.job = survey->walk.job}, derivation, add_part_holders, status);
-    (void)table_open_draft(derivation->table, name_copy_get(&survey->typical));
+    member_walk_held(&(struct member_walk){.job = summary->walk.job}, derivation, add_part_holders, status);
+    (void)table_open_draft(derivation->table, name_copy_get(&summary->typical));
     describe_definition(derivation->table, status);
-    status->state = tally_state(&survey->tally);
-    status->since_wall_ms = survey->since_wall_ms;
-    status->cause = survey->cause;
+    status->state = tally_state(&summary->tally);
+    status->since_wall_ms = summary->since_wall_ms;
+    status->cause = summary->cause;
     if (status->state == JOB_NO_HOST) {
-        status->since_wall_ms = survey->hostless_wall_ms;
+        status->since_wall_ms = summary->hostless_wall_ms;
         status->cause = (struct job_cause){.kind = CAUSE_NO_HOST};
     }
-    status->history = survey->history;
-    status->success_wall_ms = survey->success_wall_ms;
-    status->next_s = survey->next_s;
-    status->usual_ms = survey->usual_ms;
-    status->n_conflicts = survey->n_conflicts;
+    status->history = summary->history;
+    status->success_wall_ms = summary->success_wall_ms;
+    status->next_s = summary->next_s;
+    status->usual_ms = summary->usual_ms;
+    status->n_conflicts = summary->n_conflicts;
     return true;
 }
 
@@ -112,32 +113,34 @@ static void describe_constraints(const struct lock_table *table, struct job_stat
     }
 }
 
-bool status_of_job(struct lock_table *table, const struct job_survey *survey, struct status_time now,
+bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status)
 {
     struct derivation derivation = {.table = table, .now = now};
-    status->id = name_copy_get(&survey->walk.job);
+    status->id = name_copy_get(&summary->walk.job);
     status->n_holders = 0;
-    status->round = &survey->round;
-    status->problem_round = &survey->problem_round;
-    if (survey->is_rolling ? !describe_rolling(&derivation, survey, status) : !describe_schedule(&derivation, status)) {
+    status->round = &summary->round;
+    status->problem_round = &summary->problem_round;
+    if (summary->is_rolling ? !describe_rolling(&derivation, summary, status)
+                            : !describe_schedule(&derivation, status)) {
         return false;
     }
     const struct table_freeze *freeze = freezes_find_over(table, status->id);
     if (freeze == NULL && status->state == JOB_PAUSED) {
-        freeze = freezes_find_over(table, name_copy_get(&survey->worst));
+        freeze = freezes_find_over(table, name_copy_get(&summary->worst));
     }
     describe_constraints(table, status);
-    describe_halt(table, survey->permit, status);
+    describe_halt(table, summary->permit, status);
     if (freeze != NULL) {
         status->state = JOB_PAUSED;
         status->freeze = freeze_view_of(table, freeze);
         status->since_wall_ms = status->freeze.created_wall_ms;
         status->cause = (struct job_cause){.kind = CAUSE_FROZEN};
-    } else if (status->state == JOB_PAUSED) { /* the freeze has ended since the survey */
-        status->state = survey->worst_state;
+    } else if (status->state == JOB_PAUSED) { /* the freeze has ended since the summary */
+        status->state = summary->worst_state;
     } else if (status->cause.kind == CAUSE_NONE) {
-        status->cause.holder = survey->is_rolling ? name_copy_get(&survey->unable) : job_unable_host(table, status->id);
+        status->cause.holder =
+            summary->is_rolling ? name_copy_get(&summary->unable) : job_unable_host(table, status->id);
         status->cause.kind = slice_is_present(status->cause.holder) ? CAUSE_CANNOT_START : CAUSE_NONE;
     }
     return true;
@@ -150,18 +153,18 @@ bool status_is_restored(const struct lock_table *table)
 
 /* ---- the detail ---- */
 
-size_t status_recent_firings(struct lock_table *table, const struct job_survey *survey,
+size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,
                              struct job_firing firings[STATUS_RECENT])
 {
-    if (!survey->is_rolling) {
-        (void)table_open_draft(table, name_copy_get(&survey->walk.job));
+    if (!summary->is_rolling) {
+        (void)table_open_draft(table, name_copy_get(&summary->walk.job));
         return job_recent_firings(&table->draft, STATUS_DETAILS, firings);
     }
     size_t n = 0;
-    for (size_t i = 0; i < survey->n_shown; i++) {
-        (void)table_open_draft(table, name_copy_get(&survey->shown[i].id));
+    for (size_t i = 0; i < summary->n_shown; i++) {
+        (void)table_open_draft(table, name_copy_get(&summary->shown[i].id));
         const struct slice host = part_host(table);
-        size_t share = STATUS_RECENT / survey->n_shown;
+        size_t share = STATUS_RECENT / summary->n_shown;
         size_t end =
             n + job_recent_firings(&table->draft, share < STATUS_DETAILS ? share : STATUS_DETAILS, &firings[n]);
         for (; n < end; n++) {
@@ -177,16 +180,16 @@ size_t status_recent_firings(struct lock_table *table, const struct job_survey *
     return n;
 }
 
-size_t status_job_hosts(struct lock_table *table, const struct job_survey *survey,
+size_t status_job_hosts(struct lock_table *table, const struct job_summary *summary,
                         struct job_host hosts[STATUS_DETAILS])
 {
-    if (!survey->is_rolling) {
-        return job_list_hosts(table, name_copy_get(&survey->walk.job), hosts);
+    if (!summary->is_rolling) {
+        return job_list_hosts(table, name_copy_get(&summary->walk.job), hosts);
     }
-    for (size_t i = 0; i < survey->n_shown; i++) {
-        const struct slice id = name_copy_get(&survey->shown[i].id);
+    for (size_t i = 0; i < summary->n_shown; i++) {
+        const struct slice id = name_copy_get(&summary->shown[i].id);
         (void)table_open_draft(table, id);
         hosts[i] = job_host_named(table, id, part_host(table));
     }
-    return survey->n_shown;
+    return summary->n_shown;
 }

@@ -7,32 +7,33 @@
 #include "core/store/slab.h"
 
 /* Those of the pool's first schedule; empty if it has none. */
-static const struct constraints *first_constraints(const struct lock_table *table, enum facet facet, struct slice job)
+static const struct constraints *first_constraints(const struct lock_table *table, enum pool_kind kind,
+                                                   struct slice job)
 {
     static const struct constraints empty = {0};
-    const struct pool_mark *mark = pool_first(table, (struct pool){facet, job}, 0);
+    const struct pool_mark *mark = pool_first(table, (struct pool){kind, job}, 0);
     return mark == NULL ? &empty : &mark->entry->rolling.constraints;
 }
 
 uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses)
 {
-    return first_constraints(table, pauses.facet, pauses.name)->pause_ms;
+    return first_constraints(table, pauses.kind, pauses.name)->pause_ms;
 }
 
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own)
 {
-    uint32_t parallel = pools_are_empty(table) ? 0 : first_constraints(table, FACET_PARALLEL, job)->parallel;
+    uint32_t parallel = pools_are_empty(table) ? 0 : first_constraints(table, POOL_PARALLEL, job)->parallel;
     if (parallel == 0) {
         return *own;
     }
-    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){FACET_PAUSE, job});
+    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){POOL_PAUSE_LENGTH, job});
     return (struct constraints){
         .job = job,
-        .group = slice_is_present(own->group) ? own->group : first_constraints(table, FACET_GROUPED, job)->group,
-        .after = slice_is_present(own->after) ? own->after : first_constraints(table, FACET_DEPENDENT, job)->after,
+        .group = slice_is_present(own->group) ? own->group : first_constraints(table, POOL_GROUPED, job)->group,
+        .after = slice_is_present(own->after) ? own->after : first_constraints(table, POOL_DEPENDENT, job)->after,
         .pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms,
         .parallel = own->parallel != 0 && own->parallel < parallel ? own->parallel : parallel,
-        .halts = own->halts || first_constraints(table, FACET_HALTING, job)->halts,
+        .halts = own->halts || first_constraints(table, POOL_HALTING, job)->halts,
     };
 }
 
@@ -61,7 +62,7 @@ uint32_t job_max_attempts(const struct lock_table *table)
 
 uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 {
-    uint64_t n = pool_count(table, (struct pool){FACET_GRANT, job}, 0);
+    uint64_t n = pool_count(table, (struct pool){POOL_GRANT, job}, 0);
     const struct table_node *plain = table_find(table, job);
     if (plain != NULL) {
         struct schedule_glance glance;
@@ -73,7 +74,7 @@ uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 
 bool job_runs_only_on_members(const struct lock_table *table, struct slice job)
 {
-    if (pool_first(table, (struct pool){FACET_TIMED, job}, 0) == NULL) {
+    if (pool_first(table, (struct pool){POOL_TIMED, job}, 0) == NULL) {
         return false;
     }
     struct listing_cursor lists = job_lists_seek(table, job);
@@ -121,10 +122,10 @@ struct job_halt job_find_halt(const struct lock_table *table, struct slice job, 
                               struct slice holder)
 {
     struct job_halt halt = {0};
-    (void)(pools_are_empty(table) || find_failed(table, (struct pool){FACET_HALT, job}, holder, &halt) ||
-           (in_force->halts && find_down(table, (struct pool){FACET_DOWN, job}, holder, &halt)) ||
-           find_failed(table, (struct pool){FACET_GROUP_HALT, in_force->group}, holder, &halt) ||
-           find_down(table, (struct pool){FACET_GROUP_DOWN, in_force->group}, holder, &halt));
+    (void)(pools_are_empty(table) || find_failed(table, (struct pool){POOL_HALT, job}, holder, &halt) ||
+           (in_force->halts && find_down(table, (struct pool){POOL_DOWN, job}, holder, &halt)) ||
+           find_failed(table, (struct pool){POOL_GROUP_HALT, in_force->group}, holder, &halt) ||
+           find_down(table, (struct pool){POOL_GROUP_DOWN, in_force->group}, holder, &halt));
     return halt;
 }
 
@@ -132,7 +133,7 @@ struct job_halt job_find_halt(const struct lock_table *table, struct slice job, 
 
 struct job_walk job_walk_begin(struct slice job)
 {
-    return (struct job_walk){.named.pool = {FACET_NAMED, job}};
+    return (struct job_walk){.named.pool = {POOL_NAMED, job}};
 }
 
 struct table_node *job_walk_next(struct lock_table *table, struct job_walk *walk)

@@ -40,7 +40,7 @@ static int compare_entries(const void *unused, uint64_t a, uint64_t b)
 
 static int compare_pools(struct pool a, struct pool b)
 {
-    return a.facet != b.facet ? (int)a.facet - (int)b.facet : slice_compare(a.name, b.name);
+    return a.kind != b.kind ? (int)a.kind - (int)b.kind : slice_compare(a.name, b.name);
 }
 
 static int compare_mark_probe(const void *unused, const void *probe, uint64_t address)
@@ -64,13 +64,13 @@ static int compare_marks(const void *unused, uint64_t a, uint64_t b)
 struct marking {
     const struct pool_entry *entry;
     size_t n;
-    struct pool_mark marks[FACETS + DRAFT_GRANTS];
+    struct pool_mark marks[POOL_KINDS + DRAFT_GRANTS];
 };
 
-static void mark_if(bool applies, struct marking *marking, enum facet facet, struct slice name, uint64_t value)
+static void mark_if(bool applies, struct marking *marking, enum pool_kind kind, struct slice name, uint64_t value)
 {
     if (applies && slice_is_present(name)) {
-        marking->marks[marking->n++] = (struct pool_mark){{facet, name}, value, marking->entry};
+        marking->marks[marking->n++] = (struct pool_mark){{kind, name}, value, marking->entry};
     }
 }
 
@@ -82,19 +82,19 @@ static void mark_member(const struct lock_table *table, struct schedule_draft *d
     bool is_drained = drains_find(table, entry->host) != NULL;
     bool is_down = agents.n_down > 0 && agents.n_up == 0 && !is_drained;
     int64_t newest_s = verdict_newest_instant_s(draft);
-    mark_if(true, marking, FACET_MEMBER, own->job, 0);
-    mark_if(own->pause_ms > 0, marking, FACET_PAUSE, own->job, LIMIT_TTL_MS - own->pause_ms);
-    mark_if(own->halts, marking, FACET_HALTING, own->job, 0);
-    mark_if(slice_is_present(own->group), marking, FACET_GROUPED, own->job, 0);
-    mark_if(slice_is_present(own->after), marking, FACET_DEPENDENT, own->job, 0);
-    mark_if(draft->image.has_timetable, marking, FACET_TIMED, own->job, 0);
-    mark_if(true, marking, FACET_PROGRESS, own->job,
+    mark_if(true, marking, POOL_MEMBER, own->job, 0);
+    mark_if(own->pause_ms > 0, marking, POOL_PAUSE_LENGTH, own->job, LIMIT_TTL_MS - own->pause_ms);
+    mark_if(own->halts, marking, POOL_HALTING, own->job, 0);
+    mark_if(slice_is_present(own->group), marking, POOL_GROUPED, own->job, 0);
+    mark_if(slice_is_present(own->after), marking, POOL_DEPENDENT, own->job, 0);
+    mark_if(draft->image.has_timetable, marking, POOL_TIMED, own->job, 0);
+    mark_if(true, marking, POOL_PROGRESS, own->job,
             pool_progress(newest_s, verdict_on_instant(draft, newest_s, is_drained)));
-    mark_if(entry->rolling.membership == MEMBERSHIP_GHOST, marking, FACET_GHOST, own->job, 0);
-    mark_if(is_down, marking, FACET_DOWN, own->job, 0);
-    mark_if(own->pause_ms > 0, marking, FACET_GROUP_PAUSE, own->group, LIMIT_TTL_MS - own->pause_ms);
-    mark_if(is_down && own->halts, marking, FACET_GROUP_DOWN, own->group, 0);
-    mark_if(true, marking, FACET_HOST, entry->host, 0);
+    mark_if(entry->rolling.membership == MEMBERSHIP_PLACEHOLDER, marking, POOL_PLACEHOLDER, own->job, 0);
+    mark_if(is_down, marking, POOL_DOWN, own->job, 0);
+    mark_if(own->pause_ms > 0, marking, POOL_GROUP_PAUSE_LENGTH, own->group, LIMIT_TTL_MS - own->pause_ms);
+    mark_if(is_down && own->halts, marking, POOL_GROUP_DOWN, own->group, 0);
+    mark_if(true, marking, POOL_HOST, entry->host, 0);
 }
 
 static void mark_entry(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry)
@@ -103,16 +103,16 @@ static void mark_entry(const struct lock_table *table, struct schedule_draft *dr
     struct marking marking;
     marking.entry = entry;
     marking.n = 0;
-    mark_if(true, &marking, FACET_NAMED, rolling->constraints.job, 0);
-    mark_if(rolling->membership != MEMBERSHIP_NONE || draft->image.n_grants > 0, &marking, FACET_PARALLEL,
+    mark_if(true, &marking, POOL_NAMED, rolling->constraints.job, 0);
+    mark_if(rolling->membership != MEMBERSHIP_NONE || draft->image.n_grants > 0, &marking, POOL_PARALLEL,
             rolling->constraints.job, rolling->constraints.parallel);
     for (size_t i = 0; i < draft->image.n_grants; i++) {
-        mark_if(true, &marking, FACET_GRANT, rolling->constraints.job, draft->grants[i].token);
+        mark_if(true, &marking, POOL_GRANT, rolling->constraints.job, draft->grants[i].token);
     }
-    mark_if(rolling->rest_end_ms != 0, &marking, FACET_REST, entry->job, rolling->rest_end_ms);
-    mark_if(true, &marking, FACET_GROUP_REST, rolling->rest_group, rolling->rest_end_ms);
-    mark_if(rolling->halt.token != 0, &marking, FACET_HALT, entry->job, 0);
-    mark_if(true, &marking, FACET_GROUP_HALT, rolling->halt.group, 0);
+    mark_if(rolling->pause_end_ms != 0, &marking, POOL_PAUSE_END, entry->job, rolling->pause_end_ms);
+    mark_if(true, &marking, POOL_GROUP_PAUSE_END, rolling->pause_group, rolling->pause_end_ms);
+    mark_if(rolling->halt.token != 0, &marking, POOL_HALT, entry->job, 0);
+    mark_if(true, &marking, POOL_GROUP_HALT, rolling->halt.group, 0);
     if (rolling->membership != MEMBERSHIP_NONE) {
         mark_member(table, draft, &marking);
     }
@@ -214,7 +214,7 @@ void pools_remove(struct lock_table *table, struct slice schedule_id)
 
 void pools_update_host(struct lock_table *table, struct slice host)
 {
-    struct pool_walk walk = {.pool = {FACET_HOST, host}};
+    struct pool_walk walk = {.pool = {POOL_HOST, host}};
     for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != NULL;) {
         schedule_unpack(table_schedule_at(table, entry->slot), &table->other);
         pools_update(table, entry->slot, &table->other);
@@ -262,7 +262,7 @@ const struct pool_mark *pools_first_from(const struct lock_table *table, struct 
 {
     struct pool_cursor cursor = pool_seek(table, pool, is_exclusive ? UINT64_MAX : 0);
     uint64_t address;
-    return ordered_next(&cursor.at, &address) && mark_at(address)->pool.facet == pool.facet ? mark_at(address) : NULL;
+    return ordered_next(&cursor.at, &address) && mark_at(address)->pool.kind == pool.kind ? mark_at(address) : NULL;
 }
 
 const struct pool_entry *pool_walk_next(const struct lock_table *table, struct pool_walk *walk)

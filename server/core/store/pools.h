@@ -14,34 +14,34 @@
 #include "core/store/table.h"
 
 /* The value is 0 unless it is stated. */
-enum facet {
+enum pool_kind {
     /* By job. */
-    FACET_NAMED,     /* its constraints name the job: members and former members */
-    FACET_MEMBER,    /* a placeholder included, as in the next seven */
-    FACET_PARALLEL,  /* parallel; also of former members with a grant */
-    FACET_PAUSE,     /* LIMIT_TTL_MS − pause_ms, of members with a pause */
-    FACET_HALTING,   /* members with `halts` … */
-    FACET_GROUPED,   /* … with a group */
-    FACET_DEPENDENT, /* … with parents */
-    FACET_TIMED,     /* … with a timetable */
-    FACET_PROGRESS,  /* pool_progress of a member's newest planned firing */
-    FACET_GHOST,
-    FACET_DOWN,  /* members whose host is not drained, has an agent down that lists them, and none up */
-    FACET_GRANT, /* the token; not those of plain JOB */
-    FACET_REST,  /* the end of the pause after a run, which may have passed */
-    FACET_HALT,
+    POOL_NAMED,        /* its constraints name the job: members and former members */
+    POOL_MEMBER,       /* a placeholder included, as in the next seven */
+    POOL_PARALLEL,     /* parallel; also of former members with a grant */
+    POOL_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of members with a pause */
+    POOL_HALTING,      /* members with `halts` … */
+    POOL_GROUPED,      /* … with a group */
+    POOL_DEPENDENT,    /* … with parents */
+    POOL_TIMED,        /* … with a timetable */
+    POOL_PROGRESS,     /* pool_progress of a member's newest planned firing */
+    POOL_PLACEHOLDER,
+    POOL_DOWN,      /* members whose host is not drained, has an agent down that lists them, and none up */
+    POOL_GRANT,     /* the token; not those of plain JOB */
+    POOL_PAUSE_END, /* the end of the pause after a run, which may have passed */
+    POOL_HALT,
     /* By group. */
-    FACET_GROUP_PAUSE,
-    FACET_GROUP_DOWN,
-    FACET_GROUP_REST,
-    FACET_GROUP_HALT,
+    POOL_GROUP_PAUSE_LENGTH,
+    POOL_GROUP_DOWN,
+    POOL_GROUP_PAUSE_END,
+    POOL_GROUP_HALT,
     /* By host. */
-    FACET_HOST, /* members */
+    POOL_HOST, /* members */
 };
-#define FACETS (FACET_HOST + 1)
+#define POOL_KINDS (POOL_HOST + 1)
 
 struct pool {
-    enum facet facet;
+    enum pool_kind kind;
     struct slice name; /* absent: the pool is empty */
 };
 

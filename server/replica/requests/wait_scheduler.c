@@ -129,7 +129,7 @@ static bool may_be_retry_delay(const struct replica *replica, const struct waite
 static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, const struct probe *said)
 {
     struct wait_queue *queue = waiter->queue;
-    bool is_shared = said->obstacle == OBSTACLE_PAUSE && !said->is_own_rest;
+    bool is_shared = said->obstacle == OBSTACLE_PAUSE && !said->is_own_pause;
     queue->has_paused |= is_shared;
     if (queue->group != NULL) {
         queue->group->has_paused |= is_shared;

@@ -1,0 +1,75 @@
+/* Finds the rolling jobs, and walks through the schedules of one in bounded steps. */
+#include "core/status/derive.h"
+#include "core/store/pools.h"
+#include "core/store/slab.h"
+
+/* A halt keeps a job in the list after its last member has left. */
+static const enum pool_kind rolling_pools[] = {POOL_MEMBER, POOL_HALT};
+
+struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last)
+{
+    bool has_begun = slice_compare(last, prefix) >= 0;
+    struct slice next = slice_of(NULL);
+    for (size_t i = 0; !pools_are_empty(table) && i < sizeof rolling_pools / sizeof rolling_pools[0]; i++) {
+        const struct pool_mark *mark =
+            pools_first_from(table, (struct pool){rolling_pools[i], has_begun ? last : prefix}, has_begun);
+        if (mark != NULL && (!slice_is_present(next) || slice_compare(mark->pool.name, next) < 0)) {
+            next = mark->pool.name;
+        }
+    }
+    return next;
+}
+
+bool job_is_rolling(const struct lock_table *table, struct slice id)
+{
+    return slice_equal(job_next_rolling(table, id, slice_of(NULL)), id);
+}
+
+const struct table_node *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
+                                          struct table_cursor *at)
+{
+    const struct slice from = slice_compare(last, prefix) > 0 ? last : prefix;
+    at->at = ordered_seek(set, &from);
+    const struct table_node *node = table_next(at);
+    return node != NULL && slice_equal(schedule_id(table_schedule(at->table, node)), last) ? table_next(at) : node;
+}
+
+static void walk_through(struct member_walk *walk, const struct ordered *set, size_t most,
+                         struct derivation *derivation, member_visit *visit, void *arg)
+{
+    const struct lock_table *table = derivation->table;
+    uint8_t bytes[LIMIT_NAME_BYTES + 1];
+    memcpy(bytes, walk->job.bytes, walk->job.len);
+    bytes[walk->job.len] = '@';
+    const struct slice prefix = {.base = bytes, .len = walk->job.len + 1};
+    struct table_cursor at = {.table = table};
+    const struct table_node *node = table_seek_after(set, prefix, name_copy_get(&walk->last), &at);
+    for (; node != NULL && slice_begins(schedule_id(table_schedule(table, node)), prefix); node = table_next(&at)) {
+        visit(arg, derivation, node->slot);
+        if (--most == 0) {
+            name_copy_set(&walk->last, schedule_id(table_schedule(table, node)));
+            return;
+        }
+    }
+    walk->is_done = true;
+    node = table_find(table, name_copy_get(&walk->job));
+    if (node != NULL) {
+        visit(arg, derivation, node->slot);
+    }
+}
+
+void member_walk_step(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg)
+{
+    walk_through(walk, &derivation->table->index.by_id, STEP_SCHEDULES, derivation, visit, arg);
+}
+
+void member_walk_held(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg)
+{
+    walk_through(walk, &derivation->table->index.live, LIMIT_SLOTS, derivation, visit, arg);
+}
+
+bool member_walk_open(const struct member_walk *walk, struct lock_table *table, uint32_t slot)
+{
+    schedule_unpack(table_schedule_at(table, slot), &table->draft);
+    return slice_equal(schedule_job(&table->draft.image), name_copy_get(&walk->job));
+}

@@ -1,0 +1,215 @@
+/* A rolling job as one job. The first walk over its parts finds the state and the rounds to show; the second counts these rounds
+ * and the conflicts. */
+#include "core/ledger/declarers.h"
+#include "core/status/derive.h"
+#include "core/store/job.h"
+#include "core/store/view.h"
+
+#define MIN(a, b) ((a) < (b) ? (a) : (b))
+#define MAX(a, b) ((a) > (b) ? (a) : (b))
+
+/* ---- the first walk ---- */
+
+static int compare_ranks(const struct part_rank *a, const struct part_rank *b)
+{
+    for (size_t i = 0; i < sizeof a->keys / sizeof a->keys[0]; i++) {
+        if (a->keys[i] != b->keys[i]) {
+            return a->keys[i] > b->keys[i] ? 1 : -1;
+        }
+    }
+    return 0;
+}
+
+/* Among parts of one severity: a host that halts the others, then the newest round, and in it a culprit before its victims.
+ * False: `kept` ranks no lower, and stays. */
+static bool problem_replace(struct part_problem *kept, const struct job_status *part, int64_t severity)
+{
+    const struct firing_image *record = &part->history.problem.view.record;
+    const struct part_rank rank = {{severity, part->cause.kind == CAUSE_HALT, part->cause.kind == CAUSE_MEMBER_DOWN,
+                                    record->planned_s, reason_blame(record->reason), part->history.problem_wall_ms}};
+    if (compare_ranks(&rank, &kept->rank) <= 0) {
+        return false;
+    }
+    struct job_firing *problem = &kept->history.problem;
+    kept->rank = rank;
+    kept->history = part->history;
+    problem->view.schedule_id = slice_of(NULL);
+    problem->view.record.holder = text_keep(kept->holder, record->holder);
+    problem->view.message = text_keep(kept->message, problem->view.message);
+    problem->occurrence = text_keep(kept->occurrence, problem->occurrence);
+    return true;
+}
+
+static void summary_add_cause(struct job_summary *summary, const struct job_status *part, int64_t severity,
+                              struct slice id)
+{
+    if (severity > summary->worst_problem.rank.keys[0]) {
+        summary->since_wall_ms = part->since_wall_ms;
+    } else if (severity == summary->worst_problem.rank.keys[0]) {
+        summary->since_wall_ms = part->state <= JOB_FAILING ? MIN(summary->since_wall_ms, part->since_wall_ms)
+                                                            : MAX(summary->since_wall_ms, part->since_wall_ms);
+    }
+    if (problem_replace(&summary->worst_problem, part, severity)) {
+        summary->worst_state = part->state;
+        summary->cause = part->cause;
+        summary->cause.holder = text_keep(summary->cause_holder, part->cause.holder);
+        name_copy_set(&summary->worst, id);
+    }
+}
+
+/* The first parts by id are shown, but a worse one takes the place of the last among the least bad. */
+static void summary_add_shown(struct job_summary *summary, struct slice id, unsigned weight)
+{
+    if (summary->n_shown == STATUS_DETAILS) {
+        size_t least = 0;
+        for (size_t i = 1; i < STATUS_DETAILS; i++) {
+            least = summary->shown[i].weight <= summary->shown[least].weight ? i : least;
+        }
+        if (weight <= summary->shown[least].weight) {
+            return;
+        }
+        summary->n_shown--;
+        memmove(&summary->shown[least], &summary->shown[least + 1],
+                (summary->n_shown - least) * sizeof summary->shown[0]);
+    }
+    name_copy_set(&summary->shown[summary->n_shown].id, id);
+    summary->shown[summary->n_shown++].weight = weight;
+}
+
+/* Boyer and Moore's vote finds the timetable that most members have, if there is one. */
+static void summary_add_timetable(struct job_summary *summary, const struct schedule_image *image)
+{
+    const struct timetable_image *timetable = &image->timetable;
+    uint64_t hash = timetable_definition_hash(&timetable->definition);
+    if (summary->n_votes == 0) {
+        summary->typical_hash = hash;
+        name_copy_set(&summary->typical, image->id);
+    }
+    summary->n_votes =
+        timetable_hashes_agree(hash, summary->typical_hash) ? summary->n_votes + 1 : summary->n_votes - 1;
+    if (timetable->next_s > 0 && timetable->next_s < FIRING_NEVER_S &&
+        (summary->next_s == 0 || timetable->next_s < summary->next_s)) {
+        summary->next_s = timetable->next_s;
+    }
+}
+
+static void summary_add_part(struct job_summary *summary, const struct lock_table *table,
+                             const struct job_status *status, unsigned marks)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct part part = {image->id, part_host(table), status->state, marks};
+    enum standing standing = tally_add(&summary->tally, table, &part);
+    summary_add_cause(summary, status, ((int64_t)standing + 1) * JOB_STATES - status->state, image->id);
+    (void)problem_replace(&summary->newest_problem, status, status->history.problem_wall_ms != 0 ? 1 : 0);
+    summary->n_problems[standing] = MAX(summary->n_problems[standing], status->history.n_problems);
+    unsigned weight = status->state <= JOB_FAILING ? 1 + reason_blame(status->history.problem.view.record.reason) : 0;
+    summary_add_shown(summary, image->id,
+                      (marks & PART_BLOCKS) != 0 || status->state == JOB_STUCK ? BLAMES + 1 : weight);
+    summary->hostless_wall_ms = MAX(summary->hostless_wall_ms, status->hostless_wall_ms);
+    int64_t usual_ms = job_usual_ms(image, &status->history);
+    summary->usual_ms = MAX(summary->usual_ms, usual_ms);
+    if (standing == STANDING_COUNTED && summary->unable.len == 0) {
+        name_copy_set(&summary->unable, job_unable_host(table, image->id));
+    }
+    if (!schedule_has_job(image) && summary->typical.len > 0) {
+        struct job_host hosts[STATUS_DETAILS];
+        size_t n_listing = job_list_hosts(table, image->id, hosts);
+        summary->n_conflicts += marks == PART_BLOCKS ? 0 : MAX(n_listing, 1);
+    } else if (image->has_timetable) {
+        summary_add_timetable(summary, image);
+    } else if (summary->typical.len == 0) {
+        name_copy_set(&summary->typical, image->id);
+    }
+}
+
+static void summary_visit_first(void *arg, struct derivation *derivation, uint32_t slot)
+{
+    struct job_summary *summary = arg;
+    struct schedule_draft *draft = &derivation->table->draft;
+    struct job_status status;
+    if (!member_walk_open(&summary->walk, derivation->table, slot)) {
+        return;
+    }
+    unsigned marks = part_derive(derivation, &status);
+    if (marks != 0) {
+        summary_add_part(summary, derivation->table, &status, marks);
+    }
+    if (draft->image.has_success) {
+        summary->success_wall_ms = MAX(summary->success_wall_ms, draft->image.last_success_wall_ms);
+    }
+    if (schedule_has_job(&draft->image)) {
+        round_find_newest(draft, (struct round_key){0}, &summary->newest);
+        round_find_running(draft, &summary->round.key);
+    } else if (tally_add_policy(&summary->tally, derivation, &status)) {
+        summary->cause = status.cause;
+        summary->since_wall_ms = status.since_wall_ms;
+    }
+}
+
+/* ---- the second walk ---- */
+
+/* A paused host keeps its count of problems, as a paused job does: a pause is no recovery. */
+static void summary_begin_counting(struct job_summary *summary)
+{
+    struct job_history *history = &summary->history;
+    *history = summary->worst_problem.history.n_problems > 0 ? summary->worst_problem.history
+                                                             : summary->newest_problem.history;
+    history->n_problems = MAX(summary->n_problems[summary->tally.standing], summary->n_problems[STANDING_PAUSED]);
+    if (!history->problem.is_run) {
+        summary->problem_round.key = round_key_of(&history->problem.view.record);
+    }
+    summary->round.key = summary->round.key.planned_s != 0 ? summary->round.key : summary->newest;
+    summary->is_counting = true;
+    member_walk_rewind(&summary->walk);
+}
+
+static bool member_conflicts(const struct job_summary *summary, const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct agent_image *agent = job_deciding_agent(table, part_host(table), image->id);
+    struct slice names[LIMIT_DECLARERS];
+    if (agent != NULL && agent->state != AGENT_UP) {
+        return false;
+    }
+    const struct constraints in_force =
+        job_constraints(table, name_copy_get(&summary->walk.job), &(struct constraints){0});
+    return !constraints_equal(&image->rolling.constraints, &in_force) ||
+           (image->has_timetable &&
+            (!timetable_hashes_agree(timetable_definition_hash(&image->timetable.definition), summary->typical_hash) ||
+             timetable_conflicts(table, image, names) > 0));
+}
+
+static void summary_visit_second(void *arg, struct derivation *derivation, uint32_t slot)
+{
+    struct job_summary *summary = arg;
+    struct lock_table *table = derivation->table;
+    struct firing_view view;
+    if (!member_walk_open(&summary->walk, table, slot)) {
+        return;
+    }
+    (void)round_add_host(&summary->round, table, &view);
+    (void)round_add_host(&summary->problem_round, table, &view);
+    if (table->draft.image.rolling.membership == MEMBERSHIP_ACTIVE && member_conflicts(summary, table)) {
+        summary->n_conflicts++;
+    }
+}
+
+void job_summary_begin(struct job_summary *summary, const struct lock_table *table, const struct permit *permit,
+                       struct slice id)
+{
+    *summary = (struct job_summary){.permit = permit, .is_rolling = job_is_rolling(table, id), .usual_ms = -1};
+    name_copy_set(&summary->walk.job, id);
+}
+
+bool job_summary_step(struct job_summary *summary, struct lock_table *table, struct status_time now)
+{
+    if (!summary->is_rolling) {
+        return true;
+    }
+    member_walk_step(&summary->walk, &(struct derivation){.table = table, .now = now},
+                     summary->is_counting ? summary_visit_second : summary_visit_first, summary);
+    if (summary->walk.is_done && !summary->is_counting) {
+        summary_begin_counting(summary);
+    }
+    return summary->walk.is_done;
+}
