@@ -32,7 +32,7 @@ static void describe_job(const void *agent, const char *schedule, struct log_lin
         char source[CONFIG_WHY_BYTES];
         (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);
         log_line_add(line, "source", source);
-        log_line_add(line, "description", job->description);
+        log_line_add(line, "description", job->spec.description);
     }
 }
 
@@ -54,7 +54,7 @@ static void print_firings(const struct config_job *job, int64_t now_s)
 {
     enum { FIRINGS = 3 };
     int64_t at_s = now_s;
-    printf("%s", job->id);
+    printf("%s", job->spec.id);
     for (int i = 0; i < FIRINGS && timetable_next(&job->timetable, at_s, &at_s); i++) {
         int64_t offset_min = zone_offset(job->timetable.zone, at_s) / 60;
         char local[32];
@@ -100,7 +100,7 @@ static int check(const struct config *config, int64_t now_s)
             if (fflush(stdout) != 0) {
                 return EXIT_OUTPUT;
             }
-            command_complain("%s:%d: %s runs %s", job->file->path, job->line, job->id, job->command[2]);
+            command_complain("%s:%d: %s runs %s", job->file->path, job->line, job->spec.id, job->spec.command[2]);
         }
     }
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_OUTPUT;

@@ -62,7 +62,7 @@ static void end_attempt(struct agent *agent, struct pending *pending, const stru
     pending->was_refused = false;
     firing_log_run(agent, pending, outcome);
     job_state_attempt_ended(pending, outcome, &agent->now);
-    if (outcome->run != RUN_SUCCEEDED && pending->job->on_failure != NULL) {
+    if (outcome->run != RUN_SUCCEEDED && pending->job->spec.on_failure != NULL) {
         hook_start(agent, pending, outcome, output);
     }
 }

@@ -25,17 +25,18 @@ void condition_start(struct agent *agent, struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job;
     struct decline decline = {.reason = DECLINE_CONDITION, .message = "the check can't be started: out of memory"};
-    struct user *user = job->user != NULL ? user_open(job->user, decline.message, sizeof decline.message) : NULL;
+    struct user *user =
+        job->spec.user != NULL ? user_open(job->spec.user, decline.message, sizeof decline.message) : NULL;
     struct words environment = {0};
     hook_add_environment(&environment, pending, agent_config_of(agent, pending->job_state), job, user);
     bool has_expired = job->checks_expiry && user_has_expired(user, decline.message, sizeof decline.message);
-    if (!environment.is_broken && !has_expired && (job->user == NULL || user != NULL)) {
+    if (!environment.is_broken && !has_expired && (job->spec.user == NULL || user != NULL)) {
         uint64_t left_ms = firing_left_ms(&pending->firing, agent->now.wall_ms);
-        pending->check = check_start(&(struct check_options){.only_if = job->only_if,
-                                                             .skip_if = job->skip_if,
+        pending->check = check_start(&(struct check_options){.only_if = job->spec.only_if,
+                                                             .skip_if = job->spec.skip_if,
                                                              .environment = environment.list,
-                                                             .user = job->user,
-                                                             .directory = job->directory,
+                                                             .user = job->spec.user,
+                                                             .directory = job->spec.directory,
                                                              .is_directory_optional = job->is_directory_optional,
                                                              .left_ms = left_ms},
                                      &decline);

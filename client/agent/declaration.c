@@ -33,7 +33,7 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
 {
     const struct config_job *job = job_state->job;
     const struct baton_timetable timetable = request_timetable(job);
-    const char *description = job->description != NULL ? job->description : "";
+    const char *description = job->spec.description != NULL ? job->spec.description : "";
     size_t len = strlen(description);
     while (len > 0 && description[len - 1] == '\n') { /* of a YAML block */
         len--;
@@ -41,10 +41,10 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
     json_t *entry =
         json_pack("{s:o, s:I, s:{s:I, s:s%, s:o}}", "body", acquire_body_timetable(&timetable, agent->config->holder),
                   "since_s", (json_int_t)job_state->since_s, "details", "estimated_duration_ms",
-                  (json_int_t)job->estimate_ms, "description", description, len, "source", source_render(job));
+                  (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
     /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
     json_t *part = json_object_get(entry, config_job_has_constraints(job) ? "body" : "details");
-    if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->constraints)) != 0) {
+    if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0) {
         json_decref(entry);
         return NULL;
     }

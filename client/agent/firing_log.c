@@ -135,5 +135,5 @@ void firing_log_run(struct agent *agent, const struct pending *pending, const st
               outcome->token != 0 ? LOG_NUMBER(outcome->token) : NULL, "attempt",
               outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : NULL, "reason",
               outcome->text[0] != 0 ? outcome->text : NULL, "source", job != NULL ? source : NULL, "description",
-              job != NULL ? job->description : NULL, NULL);
+              job != NULL ? job->spec.description : NULL, NULL);
 }

@@ -93,7 +93,7 @@ static pid_t start_process(const struct hook *hook, const struct config *config,
                            struct process process)
 {
     struct relay relay = {0};
-    const struct relay_options options = {.is_labelled = job->is_labelled || config->logs_json,
+    const struct relay_options options = {.is_labelled = job->spec.is_labelled || config->logs_json,
                                           .is_json = config->logs_json,
                                           .schedule = hook->schedule,
                                           .occurrence = hook->occurrence,
@@ -116,24 +116,24 @@ static bool start(struct hook *hook, const struct pending *pending, const struct
 {
     const struct config *config = pending->config;
     const struct config_job *job = pending->job;
-    struct user *user = job->user != NULL ? user_open(job->user, why, why_size) : NULL;
-    if (job->user != NULL && user == NULL) {
+    struct user *user = job->spec.user != NULL ? user_open(job->spec.user, why, why_size) : NULL;
+    if (job->spec.user != NULL && user == NULL) {
         return false;
     }
     struct words arguments = {0};
     struct words environment = {0};
-    for (char **word = job->on_failure; *word != NULL; word++) {
+    for (char **word = job->spec.on_failure; *word != NULL; word++) {
         words_add(&arguments, "%s", *word);
     }
     add_facts(&environment, outcome);
     hook_add_environment(&environment, pending, config, job, user);
     hook->pid = start_process(hook, config, job,
-                              (struct process){.program = job->on_failure[0],
+                              (struct process){.program = job->spec.on_failure[0],
                                                .arguments = &arguments,
                                                .environment = &environment,
                                                .input_fd = input,
                                                .user = user,
-                                               .directory = job->directory});
+                                               .directory = job->spec.directory});
     (void)snprintf(why, why_size, "it can't be started: %s", strerror(errno));
     words_close(&arguments);
     words_close(&environment);

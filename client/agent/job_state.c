@@ -42,8 +42,8 @@ static void follow_zone(struct job_state *job_state, const struct moment *now)
 
 static int64_t on_time_ms(const struct config_job *job)
 {
-    int64_t ms = (int64_t)firing_on_time_ms(job->jitter_ms, job->wait_ms);
-    return job->window_ms != 0 ? MIN(ms, FIRING_ON_TIME_MS + (int64_t)job->window_ms) : ms;
+    int64_t ms = (int64_t)firing_on_time_ms(job->spec.jitter_ms, job->spec.wait_ms);
+    return job->spec.window_ms != 0 ? MIN(ms, FIRING_ON_TIME_MS + (int64_t)job->spec.window_ms) : ms;
 }
 
 /* A new line of a crontab never runs a firing that it may have run under another id. A YAML job does if the cluster knew it. */
@@ -51,11 +51,11 @@ void job_state_begin(struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
     int64_t now_s = now->wall_ms / SECOND_MS;
-    int64_t back_ms = MAX(on_time_ms(job), job->makes_up ? (int64_t)job->window_ms : 0);
+    int64_t back_ms = MAX(on_time_ms(job), job->spec.makes_up ? (int64_t)job->spec.window_ms : 0);
     int64_t latest_s;
     bool is_due = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS, now_s, &latest_s) &&
                   !(job->is_crontab_line && latest_s <= job_state->since_s);
-    job_state->new_until_s = job->makes_up ? now_s : job_state->since_s;
+    job_state->new_until_s = job->spec.makes_up ? now_s : job_state->since_s;
     plan_after(job_state, is_due ? latest_s - 1 : now_s);
 }
 
@@ -115,7 +115,7 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     pending->next = *link;
     *link = pending;
     struct firing *firing = &pending->firing;
-    if (job_state->job->is_rolling && job_state_count(job_state, pending_is_running) > 0) {
+    if (job_state->job->spec.is_rolling && job_state_count(job_state, pending_is_running) > 0) {
         job_state->recent_runs |= 1; /* it has had its turn */
     }
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
@@ -222,10 +222,10 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     const struct config_job *job = job_state->job;
     int64_t latest_s = job_state->next_s;
     (void)timetable_latest(&job->timetable, job_state->next_s - 1, now->wall_ms / SECOND_MS, &latest_s);
-    if (job->window_ms == 0) {
+    if (job->spec.window_ms == 0) {
         return latest_s;
     }
-    int64_t back_ms = MIN(on_time_ms(job), (int64_t)(job->window_ms - job->needs_ms));
+    int64_t back_ms = MIN(on_time_ms(job), (int64_t)(job->spec.window_ms - job->needs_ms));
     int64_t first_s = latest_s;
     (void)timetable_next(&job->timetable, MAX((now->wall_ms - back_ms) / SECOND_MS, job_state->next_s) - 1, &first_s);
     return MIN(first_s, latest_s);
@@ -248,7 +248,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
     int64_t late_ms = now->wall_ms - MAX(planned_s * SECOND_MS, job_state->excused_ms);
-    if (late_ms > on_time_ms(job_state->job) && !job_state->job->makes_up && !job_state->job->is_rolling) {
+    if (late_ms > on_time_ms(job_state->job) && !job_state->job->spec.makes_up && !job_state->job->spec.is_rolling) {
         return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
     bool is_catch_up = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;
@@ -335,11 +335,12 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
 {
     switch (progress) {
     case JOB_STATE_UNASKED: /* no other host, or no later firing, makes up for it */
-        return job->is_rolling || timetable_is_at(&job->timetable);
+        return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
-        return job->constraints.after != NULL;
+        return job->spec.constraints.after != NULL;
     case JOB_STATE_REFUSED:
-        return (job->window_ms != 0 && !job->skips_if_blocked) || config_job_has_constraints(job) || job->limit != NULL;
+        return (job->spec.window_ms != 0 && !job->spec.skips_if_blocked) || config_job_has_constraints(job) ||
+               job->limit != NULL;
     default:
         return true;
     }

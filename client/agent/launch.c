@@ -43,33 +43,33 @@ static void add_arguments(struct words *arguments, const struct pending *pending
     add(arguments, "--handover", "--standby");
     add_number(arguments, "--progress-fd", CHANNEL_FD, "");
     add(arguments, "--log-level", "error"); /* the agent says what became of it */
-    add_number(arguments, "--attempts", job->attempts > 1 ? job->attempts : 0, "");
-    add_number(arguments, "--retry-delay", job->retry_delay_ms, "ms");
-    add_number(arguments, "--max-runtime", job->max_runtime_ms, "ms");
-    if (job->keeps_children) {
+    add_number(arguments, "--attempts", job->spec.attempts > 1 ? job->spec.attempts : 0, "");
+    add_number(arguments, "--retry-delay", job->spec.retry_delay_ms, "ms");
+    add_number(arguments, "--max-runtime", job->spec.max_runtime_ms, "ms");
+    if (job->spec.keeps_children) {
         words_add(arguments, "--children=keep");
     }
-    add_number(arguments, "--kill-after", job->kill_after_ms, "ms");
-    add_number(arguments, "--retry", job->retry, "");
-    add(arguments, "--success-codes", job->success_codes);
+    add_number(arguments, "--kill-after", job->spec.kill_after_ms, "ms");
+    add_number(arguments, "--retry", job->spec.retry, "");
+    add(arguments, "--success-codes", job->spec.success_codes);
     add(arguments, "--prefix", job->prefix);
-    add(arguments, "--user", job->user);
-    add(arguments, "--directory", job->directory);
+    add(arguments, "--user", job->spec.user);
+    add(arguments, "--directory", job->spec.directory);
     add_number(arguments, "--input-fd", job->input != NULL ? INPUT_FD : 0, "");
-    add(arguments, "--output", job->is_labelled ? "labelled" : NULL);
+    add(arguments, "--output", job->spec.is_labelled ? "labelled" : NULL);
     add(arguments, "--log-format", config->logs_json ? "json" : NULL);
     add(arguments, "--mailer", job->mailer);
     if (job->mails_only_failure) {
         words_add(arguments, "--mail-only-failure");
     }
-    if (job->reports_output) {
+    if (job->spec.reports_output) {
         words_add(arguments, "--report-output");
     }
     if (job->has_clean_environment) {
         words_add(arguments, "--clean-environment");
     }
     add(arguments, job->schedule, "--");
-    for (char **word = job->command; *word != NULL; word++) {
+    for (char **word = job->spec.command; *word != NULL; word++) {
         words_add(arguments, "%s", *word);
     }
 }
@@ -136,8 +136,8 @@ bool launch_start(struct pending *pending, const char *records)
                                       .timetable = json_object_get(item->body, "timetable"),
                                       .sent_ns = item->sent_ns,
                                       .endpoint = item->endpoint,
-                                      .only_if = pending->job->only_if,
-                                      .skip_if = pending->job->skip_if,
+                                      .only_if = pending->job->spec.only_if,
+                                      .skip_if = pending->job->spec.skip_if,
                                       .is_directory_optional = pending->job->is_directory_optional,
                                       .checks_expiry = pending->job->checks_expiry,
                                       .has_yielded = pending->has_yielded,

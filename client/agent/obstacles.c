@@ -50,9 +50,9 @@ static json_t *message_of(const char *text)
 static bool check_files(const struct config_job *job, const struct user *user, char why[PROGRAM_WHY_BYTES])
 {
     struct stat file;
-    if (job->directory != NULL && !job->is_directory_optional &&
-        (stat(job->directory, &file) != 0 || !S_ISDIR(file.st_mode))) {
-        (void)snprintf(why, PROGRAM_WHY_BYTES, "there is no such directory as \"%.200s\"", job->directory);
+    if (job->spec.directory != NULL && !job->is_directory_optional &&
+        (stat(job->spec.directory, &file) != 0 || !S_ISDIR(file.st_mode))) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "there is no such directory as \"%.200s\"", job->spec.directory);
         return false;
     }
     const struct program program = program_of(job);
@@ -71,12 +71,12 @@ static void *check_jobs(void *context)
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
         char why[PROGRAM_WHY_BYTES];
-        if (user == NULL || !text_is_same(job->user, job[-1].user)) {
+        if (user == NULL || !text_is_same(job->spec.user, job[-1].spec.user)) {
             user_close(user);
-            user = job->user != NULL ? user_open(job->user, why, sizeof why) : NULL;
+            user = job->spec.user != NULL ? user_open(job->spec.user, why, sizeof why) : NULL;
         }
-        if ((job->user != NULL && user == NULL) || (job->checks_expiry && user_has_expired(user, why, sizeof why)) ||
-            !check_files(job, user, why)) {
+        if ((job->spec.user != NULL && user == NULL) ||
+            (job->checks_expiry && user_has_expired(user, why, sizeof why)) || !check_files(job, user, why)) {
             (void)json_object_set_new(obstacles->result, job->schedule, message_of(why));
         }
     }

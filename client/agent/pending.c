@@ -11,22 +11,23 @@ enum { SECOND_MS = 1000, ASKING_MS = 2000 };
 void pending_apply_job(struct pending *pending, const struct config_job *job)
 {
     struct firing *firing = &pending->firing;
-    bool has_window = job->window_ms != 0;
+    bool has_window = job->spec.window_ms != 0;
     firing->rules = (struct firing_rules){
         .has_timetable = true,
-        .has_window = has_window && !job->skips_if_blocked,
+        .has_window = has_window && !job->spec.skips_if_blocked,
         .stands_by = true,
         .asks_in_batches = true,
-        .is_member = job->is_rolling,
+        .is_member = job->spec.is_rolling,
         /* The service enforces those that an edit removes until it has the new declaration. */
         .has_constraints = firing->rules.has_constraints || config_job_has_constraints(job),
-        .has_checks = job->only_if != NULL || job->skip_if != NULL,
-        .attempts = job->attempts,
-        .retry_delay_ms = job->retry_delay_ms,
-        .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->wait_ms,
-        .jitter_ms = pending->is_trigger ? 0 : job->jitter_ms,
+        .has_checks = job->spec.only_if != NULL || job->spec.skip_if != NULL,
+        .attempts = job->spec.attempts,
+        .retry_delay_ms = job->spec.retry_delay_ms,
+        .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->spec.wait_ms,
+        .jitter_ms = pending->is_trigger ? 0 : job->spec.jitter_ms,
     };
-    firing->window_end_ms = has_window ? firing->planned_ms + (int64_t)job->window_ms : pending->ends_s * SECOND_MS;
+    firing->window_end_ms =
+        has_window ? firing->planned_ms + (int64_t)job->spec.window_ms : pending->ends_s * SECOND_MS;
     firing->last_start_ms =
         has_window ? firing_times_last_start_ms(firing->window_end_ms, job->needs_ms) : firing->window_end_ms;
 }
@@ -108,7 +109,8 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     uint64_t room_ms = MIN(gap_ms, firing_left_ms(firing, firing->planned_ms));
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
-    if (job->is_rolling) { /* those that the last round left out go first, with a gap for differences between clocks */
+    if (job->spec
+            .is_rolling) { /* those that the last round left out go first, with a gap for differences between clocks */
         uint64_t fifth_ms = MAX(jitter_ms, spread_ms) / 5;
         return ((recent_runs & 1) != 0 ? 4 * fifth_ms : 0) +
                firing_times_draw_ms(holder, job->schedule, firing->name, fifth_ms);
@@ -123,17 +125,18 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
  * A dead host of a rolling job would keep its slot for the whole round. */
 struct ttl pending_ttl(const struct pending *pending, const struct config_job *job, int64_t wall_ms)
 {
-    if (job->window_ms == 0 || job->is_rolling || (job->ttl_ms == 0 && job->attempts > 1)) {
-        return (struct ttl){.ms = job->ttl_ms};
+    if (job->spec.window_ms == 0 || job->spec.is_rolling || (job->spec.ttl_ms == 0 && job->spec.attempts > 1)) {
+        return (struct ttl){.ms = job->spec.ttl_ms};
     }
     int64_t late_ms = wall_ms - pending->firing.planned_ms;
-    uint64_t left_ms = late_ms > 0 ? job->window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->window_ms;
+    uint64_t left_ms =
+        late_ms > 0 ? job->spec.window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->spec.window_ms;
     int64_t now_s = wall_ms / SECOND_MS;
     int64_t next_s;
-    if (job->ttl_ms != 0 || !job->is_crontab_line || !timetable_next(&job->timetable, now_s, &next_s)) {
-        return (struct ttl){.ms = job->ttl_ms != 0 ? MIN(job->ttl_ms, left_ms) : left_ms};
+    if (job->spec.ttl_ms != 0 || !job->is_crontab_line || !timetable_next(&job->timetable, now_s, &next_s)) {
+        return (struct ttl){.ms = job->spec.ttl_ms != 0 ? MIN(job->spec.ttl_ms, left_ms) : left_ms};
     }
-    uint64_t least_ms = MAX(job->needs_ms, job->estimate_ms == 0 ? RUN_TTL_MS : 0);
+    uint64_t least_ms = MAX(job->needs_ms, job->spec.estimate_ms == 0 ? RUN_TTL_MS : 0);
     uint64_t cut_ms = MAX((uint64_t)(next_s - now_s) * SECOND_MS, least_ms);
     return (struct ttl){.ms = MIN(cut_ms, left_ms), .may_adapt = cut_ms < left_ms};
 }

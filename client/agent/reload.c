@@ -63,7 +63,7 @@ static bool has_same_timetable(const struct config_job *a, const struct config_j
     if (a->timetable.every_s != 0 || b->timetable.every_s != 0) {
         return a->timetable.every_s == b->timetable.every_s;
     }
-    return strcmp(a->cron, b->cron) == 0 && strcmp(a->timetable.zone->name, b->timetable.zone->name) == 0;
+    return strcmp(a->spec.cron, b->spec.cron) == 0 && strcmp(a->timetable.zone->name, b->timetable.zone->name) == 0;
 }
 
 /* The ids of the last configuration, each with its since_s. At the start they come from the state file; NULL: there is none. */
@@ -150,9 +150,9 @@ static void follow_switch(const struct agent *agent, struct job_state *job_state
 {
     const struct config_job *job = job_state->job;
     char member[2 * BATON_NAME_MAX + 2];
-    (void)snprintf(member, sizeof member, "%s@%s", job->id,
+    (void)snprintf(member, sizeof member, "%s@%s", job->spec.id,
                    agent->config != NULL ? agent->config->holder : job_state->holder);
-    const char *other = json_object_get(previous, job->id) != NULL ? job->id : member;
+    const char *other = json_object_get(previous, job->spec.id) != NULL ? job->spec.id : member;
     struct job_state *old = agent_find_job_state(agent, other);
     bool is_still_configured = old != NULL && old->holder == job_state->holder;
     if (json_object_get(previous, other) != NULL && !is_still_configured) {

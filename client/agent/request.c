@@ -36,12 +36,12 @@ struct baton_timetable request_timetable(const struct config_job *job)
 {
     bool is_cron = job->timetable.every_s == 0;
     return (struct baton_timetable){
-        .cron = is_cron ? job->cron : NULL,
+        .cron = is_cron ? job->spec.cron : NULL,
         .timezone = is_cron ? job->timetable.zone->name : NULL,
         .every_ms = (uint64_t)job->timetable.every_s * 1000,
-        .window_ms = job->window_ms,
-        .max_attempts = job->attempts > 1 ? job->attempts : 0,
-        .retry_delay_ms = job->retry_delay_ms,
+        .window_ms = job->spec.window_ms,
+        .max_attempts = job->spec.attempts > 1 ? job->spec.attempts : 0,
+        .retry_delay_ms = job->spec.retry_delay_ms,
     };
 }
 
@@ -50,11 +50,12 @@ static struct run_options options_of(const struct config_job *job)
 {
     struct run_options options = RUN_OPTIONS_UNSET;
     options.standby = true;
-    options.attempts = job->attempts;
-    options.ttl_ms = job->ttl_ms;
-    options.estimate_ms = job->estimate_ms;
-    options.margin_ms = job->window_ms != 0 || job->margin_ms != RUN_MARGIN_MS ? job->margin_ms : OPTION_ABSENT;
-    options.kill_after_ms = job->kill_after_ms != 0 ? job->kill_after_ms : OPTION_ABSENT;
+    options.attempts = job->spec.attempts;
+    options.ttl_ms = job->spec.ttl_ms;
+    options.estimate_ms = job->spec.estimate_ms;
+    options.margin_ms =
+        job->spec.window_ms != 0 || job->spec.margin_ms != RUN_MARGIN_MS ? job->spec.margin_ms : OPTION_ABSENT;
+    options.kill_after_ms = job->spec.kill_after_ms != 0 ? job->spec.kill_after_ms : OPTION_ABSENT;
     return options;
 }
 
@@ -65,12 +66,12 @@ static struct baton_request request_of(const struct pending *pending, struct bat
     struct baton_request request = {
         .schedule = pending->job->schedule,
         .ttl_ms = pending->ttl.ms,
-        .estimated_duration_ms = pending->job->estimate_ms,
+        .estimated_duration_ms = pending->job->spec.estimate_ms,
         .occurrence = pending->firing.name,
         .wait_ms = pending->request.item.wait_ms,
-        .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->may_overlap ? BATON_OVERLAP : 0u),
+        .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->spec.may_overlap ? BATON_OVERLAP : 0u),
         .timetable = timetable,
-        .constraints = config_job_has_constraints(pending->job) ? &pending->job->constraints : NULL,
+        .constraints = config_job_has_constraints(pending->job) ? &pending->job->spec.constraints : NULL,
     };
     firing_amend_request(&pending->firing, &request);
     return request;
@@ -222,8 +223,8 @@ static bool is_same_list(const char *const *a, const char *const *b)
 
 bool request_has_same_checks(const struct config_job *a, const struct config_job *b)
 {
-    return is_same_list((const char *const *)a->only_if, (const char *const *)b->only_if) &&
-           is_same_list((const char *const *)a->skip_if, (const char *const *)b->skip_if);
+    return is_same_list((const char *const *)a->spec.only_if, (const char *const *)b->spec.only_if) &&
+           is_same_list((const char *const *)a->spec.skip_if, (const char *const *)b->spec.skip_if);
 }
 
 static bool has_same_constraints(const struct baton_constraints *a, const struct baton_constraints *b)
@@ -242,11 +243,12 @@ static bool is_same_request(const struct pending *pending, const struct config *
            text_is_same(pending->config->token_file, config->token_file) &&
            text_is_same(pending->config->ca_file, config->ca_file) && text_is_same(before.cron, after.cron) &&
            text_is_same(before.timezone, after.timezone) && before.every_ms == after.every_ms &&
-           old->window_ms == job->window_ms && old->attempts == job->attempts &&
-           old->retry_delay_ms == job->retry_delay_ms && old->ttl_ms == job->ttl_ms && old->wait_ms == job->wait_ms &&
-           old->estimate_ms == job->estimate_ms && old->margin_ms == job->margin_ms &&
-           old->may_overlap == job->may_overlap && old->kill_after_ms == job->kill_after_ms &&
-           has_same_constraints(&old->constraints, &job->constraints);
+           old->spec.window_ms == job->spec.window_ms && old->spec.attempts == job->spec.attempts &&
+           old->spec.retry_delay_ms == job->spec.retry_delay_ms && old->spec.ttl_ms == job->spec.ttl_ms &&
+           old->spec.wait_ms == job->spec.wait_ms && old->spec.estimate_ms == job->spec.estimate_ms &&
+           old->spec.margin_ms == job->spec.margin_ms && old->spec.may_overlap == job->spec.may_overlap &&
+           old->spec.kill_after_ms == job->spec.kill_after_ms &&
+           has_same_constraints(&old->spec.constraints, &job->spec.constraints);
 }
 
 void request_compare(const struct agent *agent, struct pending *pending)

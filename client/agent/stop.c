@@ -46,7 +46,7 @@ static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pe
 {
     const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
     bool has_started = pending_is_running(pending) || pending->firing.state == FIRING_ENDING;
-    return agent->stop_ms + (agent->drains && has_started ? job->drain_ms : 0);
+    return agent->stop_ms + (agent->drains && has_started ? job->spec.drain_ms : 0);
 }
 
 /* If this report is lost, another host runs the job again. `baton run` bounds it, and ends it on a signal. */
@@ -70,7 +70,8 @@ uint64_t stop_tend(struct agent *agent)
         struct child *child = &pending->child;
         next = child->next;
         uint64_t stop_ms = drain_end_ms(agent, pending);
-        uint64_t grace_ms = pending->job->kill_after_ms != 0 ? pending->job->kill_after_ms : RUN_KILL_AFTER_MS;
+        uint64_t grace_ms =
+            pending->job->spec.kill_after_ms != 0 ? pending->job->spec.kill_after_ms : RUN_KILL_AFTER_MS;
         uint64_t leave_ms = stop_ms + grace_ms + REPORT_MS;
         if (now_ms >= stop_ms && pending_is_running(pending) && child->stop != CHILD_SIGNALLED) {
             (void)kill(child->pid, SIGTERM);

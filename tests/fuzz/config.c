@@ -17,7 +17,7 @@ static void check_jobs(const struct config *config)
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
         int64_t next_s;
-        CHECK(job->schedule != NULL && job->command != NULL && job->command[0] != NULL);
+        CHECK(job->schedule != NULL && job->spec.command != NULL && job->spec.command[0] != NULL);
         char **environment = config_job_environment(job);
         CHECK(environment != NULL);
         for (char **entry = environment; *entry != NULL; entry++) {

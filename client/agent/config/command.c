@@ -46,17 +46,17 @@ static bool read_command(struct loader *loader, const struct value *mapping, con
     const struct value *command = value_get(mapping, "command");
     const struct value *shell = value_or_default(mapping, defaults, "shell");
     if (command != NULL && value_get(mapping, "shell") != NULL) {
-        return loader_fail(loader, place, "job \"%.60s\" has both command and shell: remove one of them", job->id);
+        return loader_fail(loader, place, "job \"%.60s\" has both command and shell: remove one of them", job->spec.id);
     }
     if (command != NULL) {
-        job->command = command->words;
-        return check_program_name(loader, place, "command", job->command[0]);
+        job->spec.command = command->words;
+        return check_program_name(loader, place, "command", job->spec.command[0]);
     }
     if (shell == NULL) {
-        return loader_fail(loader, place, "job \"%.60s\" needs either command or shell", job->id);
+        return loader_fail(loader, place, "job \"%.60s\" needs either command or shell", job->spec.id);
     }
-    return wrap_in_shell(loader, job, shell->text, &job->command) &&
-           check_program_name(loader, place, "SHELL", job->command[0]);
+    return wrap_in_shell(loader, job, shell->text, &job->spec.command) &&
+           check_program_name(loader, place, "SHELL", job->spec.command[0]);
 }
 
 /* A list or a shell line. An empty value or null turns the default off. */
@@ -116,7 +116,7 @@ static bool read_success_codes(struct loader *loader, const struct value *value,
         return loader_fail(loader, value->place, "success_codes: name 1 to 256 exit codes, as in [0, 1]");
     }
     char *end = config_arena_alloc(&loader->config->arena, (size_t)list.count * sizeof "255,");
-    job->success_codes = end;
+    job->spec.success_codes = end;
     for (const struct value *entry = list.first; end != NULL && entry != NULL; entry = entry->next) {
         uint64_t code;
         if (!value_parse_count(entry, UINT8_MAX, &code)) {
@@ -181,13 +181,13 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     const struct user *user = NULL;
     struct place place = command != NULL ? command->place : mapping->place;
     bool is_valid = variables_read(loader, &job->environment, value_get(mapping, "environment")) &&
-                    (job->is_crontab_line ? wrap_in_shell(loader, job, crontab_command, &job->command)
+                    (job->is_crontab_line ? wrap_in_shell(loader, job, crontab_command, &job->spec.command)
                                           : read_command(loader, mapping, defaults, place, job)) &&
                     (name == NULL || read_user(loader, name, &user)) &&
                     (directory == NULL || check_directory(loader, directory)) &&
-                    read_hook(loader, on_failure, job, &job->on_failure) &&
-                    read_check(loader, value_or_default(mapping, defaults, "only_if"), job, &job->only_if) &&
-                    read_check(loader, value_or_default(mapping, defaults, "skip_if"), job, &job->skip_if) &&
+                    read_hook(loader, on_failure, job, &job->spec.on_failure) &&
+                    read_check(loader, value_or_default(mapping, defaults, "only_if"), job, &job->spec.only_if) &&
+                    read_check(loader, value_or_default(mapping, defaults, "skip_if"), job, &job->spec.skip_if) &&
                     read_success_codes(loader, value_or_default(mapping, defaults, "success_codes"), job);
     if (is_valid && !job->is_crontab_line) {
         warn_of_program(loader, place, job, user);

@@ -11,6 +11,7 @@
 #include "baton.h"
 #include "common/client_file.h"
 #include "common/words.h"
+#include "spec/spec.h"
 #include "time/timetable.h"
 #include "time/zone_cache.h"
 
@@ -55,61 +56,35 @@ struct config_files {
     struct config_arena *arena;
 };
 
+/* A job's settings, and what the agent derives from them and from its file. */
 struct config_job {
+    struct spec spec; /* its `cron` may come from a parent, or have gained the DST marker */
     const struct config_file *file;
     const char *prefix; /* of its file; NULL: none */
     /* Set in a placeholder: a job that never fires, and shows a rejected file or line in the status. The service gets only
      * `problem`, which quotes nothing. */
     const char *problem, *error, *awaited_user;
 
-    const char *id;          /* with the prefix */
-    const char *schedule;    /* what this host locks: `id`, or ID@HOST if the job is rolling */
-    const char *description; /* NULL: none */
-    int line;                /* where the job begins in the file */
+    const char *schedule; /* what this host locks: the id, or ID@HOST if the job is rolling */
+    int line;             /* where the job begins in the file */
     int after_line;
-    const char *cron; /* as written, but a crontab line may gain the DST marker; unused if timetable.every_s is set */
     struct timetable timetable;
-    const char *user;                          /* NULL: the agent's own */
-    const char *directory;                     /* NULL: the agent's own */
     const struct config_variable *environment; /* shared between jobs: see config_job_environment */
-    char **command;                            /* ends with NULL */
-    char **on_failure;                         /* ends with NULL; NULL: none */
-    char **only_if, **skip_if;                 /* the same */
-    const char *success_codes;                 /* comma-separated; NULL: only 0 */
-    struct baton_constraints constraints;      /* all zero: none */
     const struct config_limit *limit;          /* NULL: none */
-    char *input;                               /* the command's standard input; NULL: /dev/null */
-    bool has_clean_environment;                /* the command inherits none of the agent's variables */
-    uint64_t attempts;                         /* at least 1 */
-    uint64_t retry_delay_ms;
-    uint64_t drain_ms;
-    uint64_t margin_ms;
-    uint64_t window_ms; /* 0: until the next firing */
-    uint64_t ttl_ms;    /* 0: see firing_ttl_ms */
-    uint64_t estimate_ms;
     uint64_t needs_ms; /* what has to be left for a start: estimate + margin, and time to stop the command */
-    uint64_t jitter_ms;
-    uint64_t wait_ms;
-    uint64_t retry;
-    uint64_t kill_after_ms;     /* 0: as `baton run` has it */
-    uint64_t max_runtime_ms;    /* 0: none */
-    bool is_rolling;            /* hosts: each */
-    bool makes_up;              /* misfire: run */
-    bool skips_if_blocked;      /* in spite of a window */
-    bool is_directory_optional; /* it is a crontab's HOME: while it can't be entered, commands start in / */
+
+    bool is_crontab_line;       /* the rest is only for those */
+    char *input;                /* the command's standard input; NULL: /dev/null */
+    bool has_clean_environment; /* the command inherits none of the agent's variables */
+    bool is_directory_optional; /* it is HOME: while it can't be entered, commands start in / */
     bool checks_expiry;         /* nothing starts while the account of `user` has expired */
-    bool keeps_children;
-    bool may_overlap;
-    bool is_labelled; /* output: labelled; log_format: json implies it without setting it */
-    bool reports_output;
     bool mails_only_failure;
     const char *mailer; /* the path of sendmail; NULL: no mail */
-    bool is_crontab_line;
 };
 
 static inline bool config_job_has_constraints(const struct config_job *job)
 {
-    return job->is_rolling || job->constraints.group != NULL || job->constraints.after != NULL;
+    return job->spec.is_rolling || job->spec.constraints.group != NULL || job->spec.constraints.after != NULL;
 }
 
 struct config {

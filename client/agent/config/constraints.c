@@ -44,7 +44,7 @@ bool constraints_check_defaults(struct loader *loader, const struct value *defau
     const struct value *hosts = value_get(defaults, "hosts");
     bool is_used = loader->config->job_count == 0 || (hosts != NULL && strcasecmp(hosts->text, "each") == 0);
     for (int i = 0; i < loader->config->job_count; i++) {
-        is_used = is_used || loader->config->jobs[i].is_rolling;
+        is_used = is_used || loader->config->jobs[i].spec.is_rolling;
     }
     return is_used || reject_rolling_keys(loader, defaults);
 }
@@ -66,12 +66,12 @@ static bool read_rolling(struct loader *loader, const struct value *mapping, con
     }
     char member[BATON_NAME_MAX + 1];
     struct baton_result result;
-    if (!name_member(job->id, loader->config->holder, member, &result)) {
+    if (!name_member(job->spec.id, loader->config->holder, member, &result)) {
         return loader_fail(loader, value_or_default(mapping, defaults, "hosts")->place, "hosts: %s", result.text);
     }
-    job->constraints.job = job->id;
-    job->constraints.parallel = is_all ? BATON_PARALLEL_ALL : (uint32_t)count;
-    job->constraints.on_error = continues ? "continue" : "stop";
+    job->spec.constraints.job = job->spec.id;
+    job->spec.constraints.parallel = is_all ? BATON_PARALLEL_ALL : (uint32_t)count;
+    job->spec.constraints.on_error = continues ? "continue" : "stop";
     job->schedule = config_arena_copy(&loader->config->arena, member);
     return job->schedule != NULL;
 }
@@ -98,7 +98,7 @@ static bool read_after(struct loader *loader, const struct value *value, struct 
             }
         }
     }
-    job->constraints.after = count > 0 ? parents : NULL;
+    job->spec.constraints.after = count > 0 ? parents : NULL;
     job->after_line = value->place.line;
     return parents != NULL;
 }
@@ -108,10 +108,11 @@ bool constraints_read(struct loader *loader, const struct value *mapping, const 
 {
     const struct value *group = value_or_default(mapping, defaults, "group");
     const struct value *after = value_or_default(mapping, defaults, "after");
-    if (!job->is_rolling) {
-        job->constraints.pause_ms = 0; /* a default for the rolling jobs */
+    if (!job->spec.is_rolling) {
+        job->spec.constraints.pause_ms = 0; /* a default for the rolling jobs */
     }
-    return (job->is_rolling ? read_rolling(loader, mapping, defaults, job) : reject_rolling_keys(loader, mapping)) &&
-           (value_is_off(group) || (job->constraints.group = id_read(loader, "group", group)) != NULL) &&
+    return (job->spec.is_rolling ? read_rolling(loader, mapping, defaults, job)
+                                 : reject_rolling_keys(loader, mapping)) &&
+           (value_is_off(group) || (job->spec.constraints.group = id_read(loader, "group", group)) != NULL) &&
            (value_is_off(after) || read_after(loader, after, job));
 }

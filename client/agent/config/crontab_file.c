@@ -234,8 +234,8 @@ static bool set_account(struct reader *reader, struct config_job *job)
     }
     home = reader->home != NULL ? reader->home : job->environment->value;
     job->checks_expiry = true;
-    if (job->directory == NULL && !reader->inherits) {
-        job->directory = home[0] == '/' ? home : "/";
+    if (job->spec.directory == NULL && !reader->inherits) {
+        job->spec.directory = home[0] == '/' ? home : "/";
         job->is_directory_optional = true;
     }
     if (reader->inherits && user != NULL && !variables_add(loader, &job->environment, "USER", name)) {
@@ -366,17 +366,17 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
         return false;
     }
     if (value_or_default(&reader->settings, &reader->defaults, "children") == NULL) {
-        job->keeps_children = true;
+        job->spec.keeps_children = true;
     }
     if (value_or_default(&reader->settings, &reader->defaults, "drain") == NULL) {
-        job->drain_ms = CRONTAB_DRAIN_MS;
+        job->spec.drain_ms = CRONTAB_DRAIN_MS;
     }
     job->input = input;
     job->mailer = reader->mailer;
     job->mails_only_failure = blanks > 0;
     job->has_clean_environment = true;
-    if (job->command[0][0] != '/' || access(job->command[0], X_OK) != 0) {
-        loader_warn(loader, place, "SHELL=%.200s isn't the absolute path of an executable file", job->command[0]);
+    if (job->spec.command[0][0] != '/' || access(job->spec.command[0], X_OK) != 0) {
+        loader_warn(loader, place, "SHELL=%.200s isn't the absolute path of an executable file", job->spec.command[0]);
     }
     warn_of_host_local(reader, item);
     warn_of_user_column(reader, item);

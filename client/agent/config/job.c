@@ -26,7 +26,7 @@ static bool read_schedule(struct loader *loader, const struct value *mapping, st
     if (value == NULL) {
         return loader_fail(loader, mapping->place, "\"schedule\" is missing");
     }
-    const char *id = job->id = job->schedule = id_read(loader, "schedule", value);
+    const char *id = job->spec.id = job->schedule = id_read(loader, "schedule", value);
     if (id == NULL) {
         return false;
     }
@@ -58,39 +58,40 @@ static bool check_description(struct loader *loader, const struct value *value)
 bool job_check_times(struct loader *loader, struct config_job *job)
 {
     const struct place place = {job->file->path, job->line};
-    if (job->window_ms == 0 && timetable_is_at(&job->timetable)) {
-        job->window_ms = TIMETABLE_AT_WINDOW_MS;
+    if (job->spec.window_ms == 0 && timetable_is_at(&job->timetable)) {
+        job->spec.window_ms = TIMETABLE_AT_WINDOW_MS;
     }
     /* The shortest lock under which `baton run` can still stop a command in time. */
-    uint64_t least_ms = job->kill_after_ms != 0 ? 2 * (job->kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
-    uint64_t expected_ms = job->estimate_ms + job->margin_ms;
+    uint64_t least_ms = job->spec.kill_after_ms != 0 ? 2 * (job->spec.kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
+    uint64_t expected_ms = job->spec.estimate_ms + job->spec.margin_ms;
     job->needs_ms = expected_ms > least_ms ? expected_ms : least_ms;
-    if (job->wait_ms > HOUR_MS) {
-        return loader_fail(loader, place, "job \"%.60s\": the service limits waiting to 1h", job->id);
+    if (job->spec.wait_ms > HOUR_MS) {
+        return loader_fail(loader, place, "job \"%.60s\": the service limits waiting to 1h", job->spec.id);
     }
-    if (job->window_ms != 0 && job->needs_ms + job->jitter_ms > job->window_ms) {
+    if (job->spec.window_ms != 0 && job->needs_ms + job->spec.jitter_ms > job->spec.window_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\" could never start: with estimate, margin, jitter and the time to stop it, "
                            "it needs %s, and the window is %s",
-                           job->id, DURATION_TEXT(job->needs_ms + job->jitter_ms), DURATION_TEXT(job->window_ms));
+                           job->spec.id, DURATION_TEXT(job->needs_ms + job->spec.jitter_ms),
+                           DURATION_TEXT(job->spec.window_ms));
     }
-    if (job->ttl_ms != 0 && job->needs_ms > job->ttl_ms) {
+    if (job->spec.ttl_ms != 0 && job->needs_ms > job->spec.ttl_ms) {
         return loader_fail(
             loader, place,
-            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s", job->id,
-            DURATION_TEXT(job->needs_ms), DURATION_TEXT(job->ttl_ms));
+            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s",
+            job->spec.id, DURATION_TEXT(job->needs_ms), DURATION_TEXT(job->spec.ttl_ms));
     }
-    if (job->ttl_ms == 0 && (job->window_ms == 0 || job->is_rolling) && job->estimate_ms != 0 &&
-        job->kill_after_ms != 0 && expected_ms < least_ms) {
+    if (job->spec.ttl_ms == 0 && (job->spec.window_ms == 0 || job->spec.is_rolling) && job->spec.estimate_ms != 0 &&
+        job->spec.kill_after_ms != 0 && expected_ms < least_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\": with the time to stop it, its lock has to last %s, and estimate and "
                            "margin are %s: give it a ttl",
-                           job->id, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
+                           job->spec.id, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
     }
-    return !job->makes_up || job->window_ms != 0 ||
+    return !job->spec.makes_up || job->spec.window_ms != 0 ||
            loader_fail(loader, place,
                        "job \"%.60s\": misfire: run needs a window, the time within which a late firing may start",
-                       job->id);
+                       job->spec.id);
 }
 
 /* `source` is the value that names the zone, for messages. */
@@ -130,7 +131,7 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
         loader_warn(loader, source->place,
                     "job \"%.60s\": timezone does not move every, which is aligned to 1970-01-01T00:00:00Z: use a cron "
                     "expression for a local time",
-                    job->id);
+                    job->spec.id);
     }
     return timetable->zone != NULL;
 }
@@ -139,11 +140,11 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
 static bool mark_dst(struct loader *loader, struct config_job *job)
 {
     char marked[TIMETABLE_MARKED_BYTES];
-    if (!timetable_mark_dst(&job->timetable, job->cron, loader->now_s, INT64_MAX, marked)) {
+    if (!timetable_mark_dst(&job->timetable, job->spec.cron, loader->now_s, INT64_MAX, marked)) {
         return true;
     }
-    job->cron = config_arena_copy(&loader->config->arena, marked);
-    return job->cron != NULL;
+    job->spec.cron = config_arena_copy(&loader->config->arena, marked);
+    return job->spec.cron != NULL;
 }
 
 static bool read_timetable(struct loader *loader, const struct value *mapping, const struct value *defaults,
@@ -151,12 +152,12 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
 {
     const struct value *cron = value_get(mapping, "cron");
     const struct value *every = value_get(mapping, "every");
-    if (cron == NULL && every == NULL && job->constraints.after != NULL) { /* parents_resolve gives it one */
+    if (cron == NULL && every == NULL && job->spec.constraints.after != NULL) { /* parents_resolve gives it one */
         return value_get(mapping, "timezone") == NULL || read_zone(loader, mapping, defaults, "", job);
     }
     if ((cron == NULL) == (every == NULL)) {
         return loader_fail(loader, cron != NULL ? cron->place : mapping->place,
-                           "job \"%.60s\" needs a timetable: either cron or every", job->id);
+                           "job \"%.60s\" needs a timetable: either cron or every", job->spec.id);
     }
     const struct value *value = cron != NULL ? cron : every;
     char cron_zone[ZONE_NAME_BYTES] = "";
@@ -198,11 +199,11 @@ static void warn_of_long_ttl(struct loader *loader, const struct value *window, 
     utc.end_s = at_s + YEAR_S; /* bounds the search for rare firings */
     for (int64_t i = 0, next_s; i < GAPS_CHECKED && timetable_next(&timetable, at_s, &next_s); i++, at_s = next_s) {
         uint64_t gap_ms = (uint64_t)(next_s - at_s) * 1000;
-        if (gap_ms < job->window_ms) {
+        if (gap_ms < job->spec.window_ms) {
             loader_warn(loader, window->place,
                         "job \"%.60s\": the lock's TTL defaults to the window of %s, but the next firing can follow "
                         "after %s, so a dead host's lock would block later firings: set ttl",
-                        job->id, DURATION_TEXT(job->window_ms), DURATION_TEXT(gap_ms));
+                        job->spec.id, DURATION_TEXT(job->spec.window_ms), DURATION_TEXT(gap_ms));
             return;
         }
     }
@@ -217,8 +218,8 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
                              .line = mapping->place.line,
                              .environment = variables,
                              .is_crontab_line = crontab_command != NULL,
-                             .attempts = 1,
-                             .margin_ms = RUN_MARGIN_MS};
+                             .spec.attempts = 1,
+                             .spec.margin_ms = RUN_MARGIN_MS};
     if (!keys_check(loader, mapping, SCOPE_JOB) || !read_schedule(loader, mapping, &job) ||
         !check_description(loader, value_get(mapping, "description")) ||
         !keys_read_job(loader, mapping, defaults, &job) || !constraints_read(loader, mapping, defaults, &job) ||
@@ -228,8 +229,8 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
         !command_read(loader, mapping, defaults, crontab_command, &job)) {
         return NULL;
     }
-    if (job_has_timetable(&job) && !job.is_crontab_line && !job.is_rolling && job.attempts == 1 && job.window_ms != 0 &&
-        job.ttl_ms == 0) {
+    if (job_has_timetable(&job) && !job.is_crontab_line && !job.spec.is_rolling && job.spec.attempts == 1 &&
+        job.spec.window_ms != 0 && job.spec.ttl_ms == 0) {
         warn_of_long_ttl(loader, value_or_default(mapping, defaults, "window"), &job);
     }
     struct config_job *jobs = array_grow(config->jobs, config->job_count, sizeof job);

@@ -39,7 +39,7 @@ struct key {
 };
 
 #define AGENT(member_) offsetof(struct config, member_)
-#define JOB(member_)   offsetof(struct config_job, member_)
+#define JOB(member_)   offsetof(struct config_job, spec.member_)
 enum { BY_NAME = -1 /* it has no member: the code that needs it calls value_get */ };
 enum { JOB_OR_DEFAULTS = SCOPE_JOB | SCOPE_DEFAULTS };
 

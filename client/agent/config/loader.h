@@ -144,7 +144,7 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
 /* False until parents_resolve for a job that takes its parent's. */
 static inline bool job_has_timetable(const struct config_job *job)
 {
-    return job->cron != NULL || job->timetable.every_s != 0;
+    return job->spec.cron != NULL || job->timetable.every_s != 0;
 }
 
 /* Once the job has its timetable. Sets `needs_ms`, and the default window of @at. */

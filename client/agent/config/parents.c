@@ -54,14 +54,14 @@ static bool inherit_timetable(struct loader *loader, struct config_job *job, con
         return loader_fail(
             loader, place_of_after(job),
             "after: \"%.60s\" is not in this file, so job \"%.60s\" needs a timetable: either cron or every",
-            job->constraints.after[0], job->id);
+            job->spec.constraints.after[0], job->spec.id);
     }
     if (job->timetable.zone != NULL && job->timetable.zone != parent->timetable.zone) {
         return loader_fail(loader, place_of_after(job),
                            "after: job \"%.60s\" takes the timetable of \"%.60s\", which is in %s: remove its timezone",
-                           job->id, parent->id, parent->timetable.zone->name);
+                           job->spec.id, parent->spec.id, parent->timetable.zone->name);
     }
-    job->cron = parent->cron;
+    job->spec.cron = parent->spec.cron;
     job->timetable = parent->timetable;
     return job_check_times(loader, job);
 }
@@ -71,13 +71,13 @@ static bool visit(const struct graph *graph, struct node *node)
 {
     struct config_job *job = node->job;
     const struct config_job *first = NULL;
-    if (node->is_done || job->constraints.after == NULL) {
+    if (node->is_done || job->spec.constraints.after == NULL) {
         return true;
     }
     if (node->parent != NULL) {
         return fail_cycle(graph->loader, node);
     }
-    for (const char *const *id = job->constraints.after; *id != NULL; id++) {
+    for (const char *const *id = job->spec.constraints.after; *id != NULL; id++) {
         struct node *parent = node_find(graph, *id);
         node->parent = parent;
         if (parent != NULL && !visit(graph, parent)) {
@@ -92,7 +92,7 @@ static bool visit(const struct graph *graph, struct node *node)
 
 static bool check_member(const struct graph *graph, const struct config_job *job)
 {
-    const struct node *other = job->is_rolling ? node_find(graph, job->schedule) : NULL;
+    const struct node *other = job->spec.is_rolling ? node_find(graph, job->schedule) : NULL;
     return other == NULL ||
            loader_fail(graph->loader, (struct place){other->job->file->path, other->job->line},
                        "schedule \"%.60s\" belongs to the job with hosts: each in line %d: rename one of them",
@@ -102,11 +102,11 @@ static bool check_member(const struct graph *graph, const struct config_job *job
 /* Parents may run on other hosts, but a misspelt one would block the job in silence. */
 static void warn_of_absent_parents(const struct graph *graph, const struct config_job *job)
 {
-    for (const char *const *id = job->constraints.after; id != NULL && *id != NULL; id++) {
+    for (const char *const *id = job->spec.constraints.after; id != NULL && *id != NULL; id++) {
         if (node_find(graph, *id) == NULL) {
             loader_warn(graph->loader, place_of_after(job),
                         "after: \"%.60s\" is not in this file, so \"%.60s\" starts only if it runs elsewhere", *id,
-                        job->id);
+                        job->spec.id);
         }
     }
 }
@@ -120,11 +120,11 @@ bool parents_resolve(struct loader *loader)
         return false;
     }
     for (size_t i = 0; i < graph.count; i++) {
-        graph.nodes[i] = (struct node){.id = jobs[i].id, .job = &jobs[i]};
+        graph.nodes[i] = (struct node){.id = jobs[i].spec.id, .job = &jobs[i]};
     }
     qsort(graph.nodes, graph.count, sizeof *graph.nodes, compare_nodes);
     for (size_t i = 0; i < graph.count; i++) {
-        if (!check_member(&graph, &jobs[i]) || !visit(&graph, node_find(&graph, jobs[i].id))) {
+        if (!check_member(&graph, &jobs[i]) || !visit(&graph, node_find(&graph, jobs[i].spec.id))) {
             return false;
         }
         warn_of_absent_parents(&graph, &jobs[i]);

@@ -11,7 +11,8 @@
 
 struct program program_of(const struct config_job *job)
 {
-    return (struct program){job->command[0], job->directory, job->environment != NULL ? job->environment->path : NULL};
+    return (struct program){job->spec.command[0], job->spec.directory,
+                            job->environment != NULL ? job->environment->path : NULL};
 }
 
 static bool is_executable(const char *path, const struct user *user)

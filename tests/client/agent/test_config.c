@@ -75,20 +75,20 @@ static void test_what_a_job_gets(void **state)
     const struct config_job *job = &config->jobs[0];
     assert_string_equal(job->schedule, "compaction");
     assert_string_equal(job->timetable.zone->name, "Europe/Berlin");
-    assert_string_equal(job->command[1], "--all");
-    assert_null(job->command[2]);
+    assert_string_equal(job->spec.command[1], "--all");
+    assert_null(job->spec.command[2]);
     char **environment = config_job_environment(job);
     assert_string_equal(environment[0], "NICE=10");
     assert_null(environment[1]);
     free((void *)environment);
     assert_false(job->is_crontab_line);
-    assert_int_equal(job->window_ms, 4 * 3600000);
-    assert_int_equal(job->estimate_ms, 45 * 60000);
+    assert_int_equal(job->spec.window_ms, 4 * 3600000);
+    assert_int_equal(job->spec.estimate_ms, 45 * 60000);
     assert_int_equal(job->needs_ms, 45 * 60000 + 30000);
-    assert_int_equal(job->ttl_ms, 0);
-    assert_int_equal(job->retry, 2);
-    assert_int_equal(job->jitter_ms, 5000);
-    assert_false(job->makes_up);
+    assert_int_equal(job->spec.ttl_ms, 0);
+    assert_int_equal(job->spec.retry, 2);
+    assert_int_equal(job->spec.jitter_ms, 5000);
+    assert_false(job->spec.makes_up);
     config_close(config);
 }
 
@@ -102,7 +102,7 @@ static void test_identity(void **state)
     struct config *other = config_load(CONFIG_FILES "/../config/right.yaml", CONFIG_YAML, NOW_S, why);
     assert_string_equal(named->name, "team-a");
     assert_int_equal(named->forget_after_ms, 5 * 60000);
-    assert_string_equal(named->jobs[0].description, "Nightly backup");
+    assert_string_equal(named->jobs[0].spec.description, "Nightly backup");
     assert_int_equal(named->jobs[0].line, 5);
     assert_int_equal(one->forget_after_ms, 7 * 86400000);
     assert_memory_equal(one->name, "right.yaml-", strlen("right.yaml-"));
@@ -123,7 +123,7 @@ static void test_defaults_and_what_a_job_says_itself(void **state)
     const struct config_job *job = &config->jobs[0];
     assert_null(config->listen);
     assert_string_equal(job->timetable.zone->name, "Australia/Lord_Howe");
-    assert_int_equal(job->window_ms, 3600000);
+    assert_int_equal(job->spec.window_ms, 3600000);
     char **environment = config_job_environment(job);
     assert_string_equal(environment[0], "A=one");
     assert_string_equal(environment[1], "B=two");
@@ -140,17 +140,17 @@ static void test_attempts_shell_and_on_failure(void **state)
     struct config *config = config_load(CONFIG_FILES "/right-attempts.yaml", CONFIG_YAML, NOW_S, why);
     assert_non_null(config);
     const struct config_job *jobs = config->jobs;
-    assert_int_equal(jobs[0].attempts, 3);
-    assert_int_equal(jobs[0].retry_delay_ms, 5000);
-    assert_int_equal(jobs[0].drain_ms, 60000);
-    assert_string_equal(jobs[0].directory, "/tmp");
-    assert_string_equal(jobs[0].command[0], "/bin/sh");
-    assert_string_equal(jobs[0].command[2], "date | wc");
-    assert_string_equal(jobs[0].on_failure[2], "echo failed");
-    assert_string_equal(jobs[1].command[0], "/bin/bash");
-    assert_string_equal(jobs[1].on_failure[1], "two words");
-    assert_int_equal(jobs[2].attempts, 1);
-    assert_null(jobs[2].on_failure);
+    assert_int_equal(jobs[0].spec.attempts, 3);
+    assert_int_equal(jobs[0].spec.retry_delay_ms, 5000);
+    assert_int_equal(jobs[0].spec.drain_ms, 60000);
+    assert_string_equal(jobs[0].spec.directory, "/tmp");
+    assert_string_equal(jobs[0].spec.command[0], "/bin/sh");
+    assert_string_equal(jobs[0].spec.command[2], "date | wc");
+    assert_string_equal(jobs[0].spec.on_failure[2], "echo failed");
+    assert_string_equal(jobs[1].spec.command[0], "/bin/bash");
+    assert_string_equal(jobs[1].spec.on_failure[1], "two words");
+    assert_int_equal(jobs[2].spec.attempts, 1);
+    assert_null(jobs[2].spec.on_failure);
     config_close(config);
 }
 
@@ -222,15 +222,15 @@ static void test_what_defaults_and_parents_pass_on(void **state)
     const struct config_job *report = &config->jobs[0];
     const struct config_job *vacuum = &config->jobs[1];
     assert_string_equal(report->schedule, "staging.report");
-    assert_string_equal(report->cron, "0 1 * * *");
+    assert_string_equal(report->spec.cron, "0 1 * * *");
     assert_string_equal(report->timetable.zone->name, "Asia/Tokyo");
-    assert_int_equal(report->constraints.pause_ms, 0);
-    assert_true(report->constraints.group == NULL && report->limit == NULL && report->only_if == NULL);
+    assert_int_equal(report->spec.constraints.pause_ms, 0);
+    assert_true(report->spec.constraints.group == NULL && report->limit == NULL && report->spec.only_if == NULL);
     assert_string_equal(vacuum->schedule, "staging.vacuum@db-1");
-    assert_string_equal(vacuum->constraints.after[0], "staging.backup");
-    assert_string_equal(vacuum->constraints.on_error, "continue");
-    assert_int_equal(vacuum->constraints.pause_ms, 120000);
-    assert_string_equal(config->jobs[2].constraints.on_error, "stop");
+    assert_string_equal(vacuum->spec.constraints.after[0], "staging.backup");
+    assert_string_equal(vacuum->spec.constraints.on_error, "continue");
+    assert_int_equal(vacuum->spec.constraints.pause_ms, 120000);
+    assert_string_equal(config->jobs[2].spec.constraints.on_error, "stop");
     assert_int_equal(config->warning_count, 1);
     config_close(config);
 }

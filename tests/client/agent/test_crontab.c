@@ -94,13 +94,13 @@ static void test_variables_apply_to_the_jobs_below(void **state)
         assert_variable(one, expected[i][0], expected[i][1]);
     }
     assert_true(one->has_clean_environment && one->is_crontab_line);
-    assert_string_equal(one->command[0], "/bin/sh");
+    assert_string_equal(one->spec.command[0], "/bin/sh");
     assert_variable(&config->jobs[1], "A", "2");
     assert_variable(&config->jobs[1], "AB", "3");
     assert_variable(&config->jobs[1], "HOME", "/tmp");
-    assert_string_equal(config->jobs[1].command[0], "/bin/bash");
-    assert_string_equal(config->jobs[1].directory, "/tmp");
-    assert_variable(&config->jobs[2], "HOME", config->jobs[2].directory);
+    assert_string_equal(config->jobs[1].spec.command[0], "/bin/bash");
+    assert_string_equal(config->jobs[1].spec.directory, "/tmp");
+    assert_variable(&config->jobs[2], "HOME", config->jobs[2].spec.directory);
     assert_true(config->jobs[2].is_directory_optional);
     assert_int_equal(config->warning_count, 0);
     config_close(config);
@@ -112,9 +112,9 @@ static void test_percent_signs_and_backslashes(void **state)
     struct config *config = load("* * * * * echo 'a\\\\b \\% \\n \\\\\\%' # \xe9\n"
                                  "* * * * * cat >x%a\\%b%c\\\\%d\\e\\\\\\%f\\\n"
                                  "* * * * * cat%one%%\n");
-    assert_string_equal(config->jobs[0].command[2], "echo 'a\\b % \\n \\%' # \xe9");
+    assert_string_equal(config->jobs[0].spec.command[2], "echo 'a\\b % \\n \\%' # \xe9");
     assert_null(config->jobs[0].input);
-    assert_string_equal(config->jobs[1].command[2], "cat >x");
+    assert_string_equal(config->jobs[1].spec.command[2], "cat >x");
     assert_string_equal(config->jobs[1].input, "a%b\nc\\%d\\e\\\\%f\\\n");
     assert_string_equal(config->jobs[2].input, "one\n\n");
     config_close(config);
@@ -139,10 +139,10 @@ static void test_lines_follow_cron_when_the_clocks_change(void **state)
     (void)state;
     const int64_t back_s = 1792890000; /* 2026-10-25, when 03:00 becomes 02:00 */
     struct config *config = load("*/5 0-6 * * * job\nCRON_TZ=UTC\n*/5 0-6 * * * other\n");
-    assert_string_equal(config->jobs[0].cron, "DST=cron */5 0-6 * * *");
+    assert_string_equal(config->jobs[0].spec.cron, "DST=cron */5 0-6 * * *");
     assert_true(timetable_fires_at(&config->jobs[0].timetable, back_s));
     assert_string_equal(config->jobs[0].schedule, "cron.job-110d105863a7");
-    assert_string_equal(config->jobs[1].cron, "*/5 0-6 * * *");
+    assert_string_equal(config->jobs[1].spec.cron, "*/5 0-6 * * *");
     config_close(config);
 
     const char yaml[] = "jobs: [{schedule: a, cron: '*/5 0-6 * * *', timezone: Europe/Berlin, command: [/bin/true]}]";
@@ -193,14 +193,14 @@ static void test_comments_set_keys(void **state)
     assert_null(config->listen);
     const struct config_job *backup = &config->jobs[0];
     assert_string_equal(backup->schedule, "backup");
-    assert_int_equal(backup->attempts, 3);
-    assert_int_equal(backup->window_ms, 3600000);
-    assert_string_equal(backup->directory, "/usr");
+    assert_int_equal(backup->spec.attempts, 3);
+    assert_int_equal(backup->spec.window_ms, 3600000);
+    assert_string_equal(backup->spec.directory, "/usr");
     assert_false(backup->is_directory_optional);
-    assert_string_equal(backup->on_failure[0], "/bin/bash");
-    assert_string_equal(backup->on_failure[2], "echo it's over");
-    assert_int_equal(config->jobs[1].attempts, 2);
-    assert_int_equal(config->jobs[1].window_ms, 0);
+    assert_string_equal(backup->spec.on_failure[0], "/bin/bash");
+    assert_string_equal(backup->spec.on_failure[2], "echo it's over");
+    assert_int_equal(config->jobs[1].spec.attempts, 2);
+    assert_int_equal(config->jobs[1].spec.window_ms, 0);
     assert_int_equal(first_firing_s(&config->jobs[1]), 5);
     config_close(config);
 }
@@ -271,8 +271,8 @@ static void test_the_user_column(void **state)
     int len = snprintf(text, sizeof text, "@hourly %s\tcd / && job\n", name);
     struct config *config = load_bytes(text, (size_t)len, CONFIG_SYSTEM_CRONTAB);
     assert_non_null(config);
-    assert_string_equal(config->jobs[0].user, name);
-    assert_string_equal(config->jobs[0].command[2], "cd / && job");
+    assert_string_equal(config->jobs[0].spec.user, name);
+    assert_string_equal(config->jobs[0].spec.command[2], "cd / && job");
     config_close(config);
     assert_null(load_bytes("\n@daily /bin/job -a", 19, CONFIG_SYSTEM_CRONTAB));
     assert_has(why, ":2: user: there is no user \"/bin/job\"");
@@ -293,11 +293,11 @@ static void test_lists_limits_and_single_firings(void **state)
                                  "@manual echo c\n");
     const struct config_job *jobs = config->jobs;
     assert_int_equal(first_firing_s(&jobs[0]), 2 * HOUR_S);
-    assert_int_equal(jobs[0].window_ms, HOUR_S * 1000);
+    assert_int_equal(jobs[0].spec.window_ms, HOUR_S * 1000);
     assert_int_equal(jobs[0].limit->slots, 3);
-    assert_string_equal(jobs[0].success_codes, "0,24");
-    assert_string_equal(jobs[1].command[2], "echo b");
-    assert_string_equal(jobs[2].constraints.after[1], "b");
+    assert_string_equal(jobs[0].spec.success_codes, "0,24");
+    assert_string_equal(jobs[1].spec.command[2], "echo b");
+    assert_string_equal(jobs[2].spec.constraints.after[1], "b");
     assert_int_equal(config->warning_count, 1);
     assert_has(config->warnings[0], ":4: warning: cron: \"@at 2025-01-01T03:00\" is in the past");
     config_close(config);

@@ -32,9 +32,9 @@ static void scene_make(struct scene *scene)
     assert_true(cron_parse("0 3 * * *", &scene->job.timetable.cron, why, sizeof why));
     scene->job.timetable.zone = &scene->zone;
     scene->job.schedule = "compaction";
-    scene->job.window_ms = 4 * 3600000;
-    scene->job.attempts = 1;
-    scene->job.estimate_ms = 45 * 60000;
+    scene->job.spec.window_ms = 4 * 3600000;
+    scene->job.spec.attempts = 1;
+    scene->job.spec.estimate_ms = 45 * 60000;
     scene->job.needs_ms = 45 * 60000 + 30000;
     scene->job_state.schedule = strdup(schedule);
     scene->job_state.holder = "node-a";
@@ -145,9 +145,9 @@ static uint64_t ttl_ms(const struct scene *scene)
 static void make_periodic(struct scene *scene, int64_t every_s, uint64_t window_ms)
 {
     scene->job.timetable = (struct timetable){.every_s = every_s};
-    scene->job.window_ms = window_ms;
-    scene->job.ttl_ms = 60000;
-    scene->job.estimate_ms = 0;
+    scene->job.spec.window_ms = window_ms;
+    scene->job.spec.ttl_ms = 60000;
+    scene->job.spec.estimate_ms = 0;
     scene->job.needs_ms = 2000;
 }
 
@@ -178,7 +178,7 @@ static void test_a_shorter_ttl_and_what_is_left_of_the_window(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.ttl_ms = 2 * 3600000;
+    scene.job.spec.ttl_ms = 2 * 3600000;
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "start", 3);
@@ -197,7 +197,7 @@ static void test_what_was_slept_through_is_skipped_or_made_up_for(void **state)
     pass(&scene, 5 * HOUR_S, 0);
     expect(&scene, "skip missed", 3);
     expect(&scene, "", 0);
-    scene.job.makes_up = true;
+    scene.job.spec.makes_up = true;
     pass(&scene, DAY_S, 0);
     expect(&scene, "start", 27);
     assert_int_equal(ttl_ms(&scene), 2 * 3600000);
@@ -217,7 +217,7 @@ static void test_a_start_of_the_agent_within_the_window(void **state)
     pass(&scene, 4 * HOUR_S, 0);
     scene_begin(&scene);
     expect(&scene, "", 0);
-    scene.job.makes_up = true;
+    scene.job.spec.makes_up = true;
     scene_begin(&scene);
     expect(&scene, "start", 3);
     scene_end(&scene);
@@ -326,7 +326,7 @@ static void test_with_attempts_the_window_is_not_the_ttl(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.attempts = 3;
+    scene.job.spec.attempts = 3;
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "start", 3);
@@ -396,7 +396,7 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.jitter_ms = 3600000;
+    scene.job.spec.jitter_ms = 3600000;
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "", 0);
@@ -405,7 +405,7 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     scene_end(&scene);
 
     scene_make(&scene);
-    scene.job.jitter_ms = 3600000;
+    scene.job.spec.jitter_ms = 3600000;
     pass_ms(&scene, 3 * 3600000 + delay_ms - 5000);
     scene_begin(&scene);
     expect(&scene, "", 0);
@@ -415,7 +415,7 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     scene_end(&scene);
 
     scene_make(&scene);
-    scene.job.wait_ms = 3600000;
+    scene.job.spec.wait_ms = 3600000;
     pass(&scene, 4 * HOUR_S, 0);
     scene_begin(&scene);
     expect(&scene, "start", 3);
@@ -440,7 +440,7 @@ static void test_the_ledger_tells_what_to_resume(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct scene scene;
         scene_make(&scene);
-        scene.job.window_ms *= cases[i].has_window;
+        scene.job.spec.window_ms *= cases[i].has_window;
         pass(&scene, cases[i].hour * (int64_t)HOUR_S, 0);
         scene_begin(&scene);
         for (int again = 0; again < 2; again++) {
@@ -457,7 +457,7 @@ static void test_a_catch_up_waits_for_the_age_of_the_expression(void **state)
     for (int after_s = 60; after_s <= 61; after_s++) {
         struct scene scene;
         scene_make(&scene);
-        scene.job.makes_up = true;
+        scene.job.spec.makes_up = true;
         pass(&scene, 5 * HOUR_S, 0);
         job_state_begin(&scene.job_state, &scene.now);
         expect(&scene, "", 0);
@@ -472,7 +472,7 @@ static void test_only_a_catch_up_waits_for_the_declaration(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.makes_up = true;
+    scene.job.spec.makes_up = true;
     pass(&scene, 5 * HOUR_S, 0);
     job_state_begin(&scene.job_state, &scene.now);
     expect(&scene, "", 0);
@@ -489,7 +489,7 @@ static void test_a_new_expression_keeps_what_was_due(void **state)
     struct scene scene;
     scene_make(&scene);
     make_periodic(&scene, HOUR_S, 0);
-    scene.job.jitter_ms = 1800000;
+    scene.job.spec.jitter_ms = 1800000;
     scene_begin(&scene);
     expect(&scene, "", 0);
     uint64_t delay_ms = delay_left_ms(&scene);
@@ -507,7 +507,7 @@ static void test_a_job_that_leaves_drops_what_has_not_started(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.jitter_ms = 3600000;
+    scene.job.spec.jitter_ms = 3600000;
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "", 0);
@@ -523,7 +523,7 @@ static void test_a_trigger_starts_once_and_waits_for_the_lock(void **state)
     struct scene scene;
     struct action action;
     scene_make(&scene);
-    scene.job.jitter_ms = 3600000;
+    scene.job.spec.jitter_ms = 3600000;
     scene_begin(&scene);
     job_state_trigger(&scene.job_state, "trigger-7", 0, false, &scene.now);
     assert_true(step(&scene, &action));
@@ -557,7 +557,7 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
         struct scene scene;
         struct job_state_miss miss;
         scene_make(&scene);
-        scene.job.makes_up = cases[i / 2].makes_up;
+        scene.job.spec.makes_up = cases[i / 2].makes_up;
         pass(&scene, 3 * HOUR_S + cases[i / 2].late_s, 0);
         scene.job_state.since_s = cases[i / 2].may_be_renamed ? scene.now.wall_ms / 1000 : 0;
         job_state_begin(&scene.job_state, &scene.now);
@@ -574,7 +574,7 @@ static void test_a_new_id_fires_after_the_clock_is_set_back(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.makes_up = true;
+    scene.job.spec.makes_up = true;
     scene.job_state.known_since_s = INT64_MAX;
     pass(&scene, 2 * HOUR_S, 0);
     make_periodic(&scene, HOUR_S, 600000);
@@ -625,7 +625,7 @@ static void test_a_crontab_cuts_the_default_ttl_to_the_next_firing(void **state)
         struct scene scene;
         scene_make(&scene);
         scene.job.timetable = (struct timetable){.every_s = cases[i].every_s};
-        scene.job.estimate_ms = cases[i].estimate_ms;
+        scene.job.spec.estimate_ms = cases[i].estimate_ms;
         scene.job.needs_ms = cases[i].estimate_ms + 30000;
         scene_begin(&scene);
         expect(&scene, "start", 0);
@@ -649,7 +649,7 @@ static int fast_share(int64_t every_s, uint64_t jitter_ms, bool remembers)
     int wins[HOSTS] = {0};
     scene_make(&scene);
     make_periodic(&scene, every_s, 0);
-    scene.job.jitter_ms = jitter_ms;
+    scene.job.spec.jitter_ms = jitter_ms;
     for (int round = 0; round < ROUNDS; round++) {
         struct pending pending = {.firing.planned_ms = (MIDNIGHT_S + round * every_s) * 1000,
                                   .ends_s = MIDNIGHT_S + (round + 1) * every_s};
@@ -731,7 +731,7 @@ static void test_a_host_that_finished_the_last_round_asks_later(void **state)
     (void)state;
     struct scene scene;
     scene_make(&scene);
-    scene.job.is_rolling = true;
+    scene.job.spec.is_rolling = true;
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     for (int day = 0; day < 10; day++) {
@@ -754,7 +754,7 @@ static void test_a_host_that_finished_the_last_round_asks_later(void **state)
 static void scene_begin_with_backlog(struct scene *scene)
 {
     scene_make(scene);
-    scene->job.window_ms = 48 * 3600000;
+    scene->job.spec.window_ms = 48 * 3600000;
     scene_begin(scene);
     for (int day = 0; day < 2; day++) {
         pass(scene, day == 0 ? 3 * HOUR_S : DAY_S, 0);
