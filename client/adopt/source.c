@@ -150,7 +150,7 @@ static bool print_context(FILE *out, const struct source *source, const struct c
         bool is_setting = is_roots && (item->kind == CRONTAB_DEFAULT ||
                                        (item->kind == CRONTAB_SETTING && item >= first && item < job));
         has_output = has_output || (is_setting && strcmp(item->name, "output") == 0);
-        is_named = is_named || (is_setting && strcmp(item->name, "schedule") == 0);
+        is_named = is_named || (is_setting && (strcmp(item->name, "job") == 0 || strcmp(item->name, "schedule") == 0));
         if ((is_setting || (item->kind == CRONTAB_VARIABLE && item < job)) &&
             (item == items || item[-1].line != item->line)) {
             const char *line = source->lines[item->line - 1].text;

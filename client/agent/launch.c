@@ -1,6 +1,5 @@
 /* The command line, environment and descriptors of a `baton run`. It is this program, executed anew. */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -11,6 +10,7 @@
 #include "agent/process.h"
 #include "command/run/handover.h"
 #include "common/run_defaults.h"
+#include "spec/command_line.h"
 
 enum { CHANNEL_FD = PROCESS_FIRST_FD, INPUT_FD };
 
@@ -22,14 +22,7 @@ static void add(struct words *arguments, const char *name, const char *value)
     }
 }
 
-static void add_number(struct words *arguments, const char *name, uint64_t number, const char *unit)
-{
-    if (number != 0) {
-        words_add(arguments, "%s", name);
-        words_add(arguments, "%" PRIu64 "%s", number, unit);
-    }
-}
-
+/* survivors.c reads --holder, --endpoint, --handover and the schedule, also from the processes of other releases. */
 static void add_arguments(struct words *arguments, const struct pending *pending)
 {
     const struct config *config = pending->config;
@@ -41,29 +34,17 @@ static void add_arguments(struct words *arguments, const struct pending *pending
     add(arguments, "--token-file", config->token_file);
     add(arguments, "--ca-file", config->ca_file);
     add(arguments, "--handover", "--standby");
-    add_number(arguments, "--progress-fd", CHANNEL_FD, "");
+    words_add(arguments, "--progress-fd=%d", CHANNEL_FD);
     add(arguments, "--log-level", "error"); /* the agent says what became of it */
-    add_number(arguments, "--attempts", job->spec.attempts > 1 ? job->spec.attempts : 0, "");
-    add_number(arguments, "--retry-delay", job->spec.retry_delay_ms, "ms");
-    add_number(arguments, "--max-runtime", job->spec.max_runtime_ms, "ms");
-    if (job->spec.keeps_children) {
-        words_add(arguments, "--children=keep");
-    }
-    add_number(arguments, "--kill-after", job->spec.kill_after_ms, "ms");
-    add_number(arguments, "--retry", job->spec.retry, "");
-    add(arguments, "--success-codes", job->spec.success_codes);
+    spec_add_arguments(&job->spec, arguments);
     add(arguments, "--prefix", job->prefix);
-    add(arguments, "--user", job->spec.user);
-    add(arguments, "--directory", job->spec.directory);
-    add_number(arguments, "--input-fd", job->input != NULL ? INPUT_FD : 0, "");
-    add(arguments, "--output", job->spec.is_labelled ? "labelled" : NULL);
+    if (job->input != NULL) {
+        words_add(arguments, "--input-fd=%d", INPUT_FD);
+    }
     add(arguments, "--log-format", config->logs_json ? "json" : NULL);
     add(arguments, "--mailer", job->mailer);
     if (job->mails_only_failure) {
         words_add(arguments, "--mail-only-failure");
-    }
-    if (job->spec.reports_output) {
-        words_add(arguments, "--report-output");
     }
     if (job->has_clean_environment) {
         words_add(arguments, "--clean-environment");
@@ -136,8 +117,6 @@ bool launch_start(struct pending *pending, const char *records)
                                       .timetable = json_object_get(item->body, "timetable"),
                                       .sent_ns = item->sent_ns,
                                       .endpoint = item->endpoint,
-                                      .only_if = pending->job->spec.only_if,
-                                      .skip_if = pending->job->spec.skip_if,
                                       .is_directory_optional = pending->job->is_directory_optional,
                                       .checks_expiry = pending->job->checks_expiry,
                                       .has_yielded = pending->has_yielded,
@@ -146,7 +125,7 @@ bool launch_start(struct pending *pending, const char *records)
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
     }
-    bool is_sent = handover_send(ends[0], &handover, &pending->firing);
+    bool is_sent = handover_send(ends[0], &handover, &pending->firing, &pending->job->spec);
     pid_t pid = is_sent ? start(pending, ends[1]) : -1;
     close_file(ends[1]);
     if (pid < 0) {

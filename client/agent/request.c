@@ -5,7 +5,6 @@
 
 #include "agent/agent.h"
 #include "command/run/run.h"
-#include "common/run_defaults.h"
 #include "common/text.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
@@ -45,18 +44,10 @@ struct baton_timetable request_timetable(const struct config_job *job)
     };
 }
 
-/* For the rules of ttl.h. Without a window, a default margin leaves the policy's in force. */
+/* For the rules of ttl.h. */
 static struct run_options options_of(const struct config_job *job)
 {
-    struct run_options options = RUN_OPTIONS_UNSET;
-    options.standby = true;
-    options.attempts = job->spec.attempts;
-    options.ttl_ms = job->spec.ttl_ms;
-    options.estimate_ms = job->spec.estimate_ms;
-    options.margin_ms =
-        job->spec.window_ms != 0 || job->spec.margin_ms != RUN_MARGIN_MS ? job->spec.margin_ms : OPTION_ABSENT;
-    options.kill_after_ms = job->spec.kill_after_ms != 0 ? job->spec.kill_after_ms : OPTION_ABSENT;
-    return options;
+    return (struct run_options){.spec = job->spec, .standby = true};
 }
 
 /* The agent declares the timetable itself. Its firings must not replace it, or two hosts with different files would take turns. */

@@ -68,11 +68,10 @@ add_library(baton_command STATIC
     run/record.c
     run/refusal.c
     run/status.c
-    run/target.c
     run/ttl.c
     run/zone_change.c
     schedule/get.c
     schedule/list.c
     schedule/rm.c
     schedule/set.c)
-target_link_libraries(baton_command PUBLIC baton_authority baton_common baton_firing baton_job baton_lib baton_output baton_setup PkgConfig::JANSSON)
+target_link_libraries(baton_command PUBLIC baton_authority baton_common baton_firing baton_job baton_lib baton_output baton_setup baton_spec PkgConfig::JANSSON)

@@ -1,5 +1,6 @@
 # What the subcommands and `baton agent` share.
 add_library(baton_common STATIC
+    arena.c
     client_file.c
     environment.c
     global_options.c

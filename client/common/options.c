@@ -148,7 +148,7 @@ static void print_indented(const char *text, const char *indentation)
 
 static void print_entries(const struct option_entry *entry)
 {
-    enum { COLUMN = 26 };
+    enum { COLUMN = 26, WIDTH = 72 };
     for (; entry != NULL && entry->name != NULL; entry++) {
         if (entry->help == NULL) {
             continue;
@@ -165,8 +165,10 @@ static void print_entries(const struct option_entry *entry)
         }
         for (const char *at = entry->help; *at != 0;) {
             size_t line = strcspn(at, "\n");
+            const char *blank = line > WIDTH ? memrchr(at, ' ', WIDTH) : NULL;
+            line = blank != NULL ? (size_t)(blank - at) : line;
             printf("%*s%.*s", COLUMN - len, "", (int)line, at);
-            at += line + (at[line] == '\n');
+            at += line + (at[line] != 0);
             len = 0;
             if (*at != 0) {
                 putchar('\n');
@@ -233,6 +235,7 @@ static void print_help(const struct parser *parser)
     }
     printf("options:\n");
     print_entries(usage->options);
+    print_entries(usage->more_options);
     print_entries(parser->common);
     printf("  -h, --help              show this help\n\nexit codes:\n");
     print_exits(usage);
@@ -376,6 +379,7 @@ int options_parse(const struct usage *usage, int argc, char **argv, struct argum
 {
     struct parser parser = {.usage = usage, .arguments = arguments};
     entries_add(&parser, usage->options);
+    entries_add(&parser, usage->more_options);
     if (usage->common != NULL) {
         common_options(usage->common, parser.common);
         entries_add(&parser, parser.common);

@@ -36,7 +36,7 @@ struct option_entry {
     const char *name;  /* without dashes; NULL ends the table */
     char letter;       /* 0: none */
     const char *value; /* what --help calls the value; NULL for a flag */
-    const char *help;  /* one line or several; NULL: the option is internal, and is not listed */
+    const char *help;  /* long lines are wrapped; NULL: the option is internal, and is not listed */
 
     const char **text;     /* not empty; a "FILE" has no control characters */
     uint64_t *duration_ms; /* as duration.h has it */
@@ -58,8 +58,9 @@ struct usage {
     const char *about; /* what it does, in sentences; lines end where they should */
     const char *example; /* one command a line, without indentation */
     const char *exits;   /* lines "CODE  what it means", beside the usual ones or instead of them; NULL: none */
-    const struct option_entry *options; /* NULL: none of its own */
-    struct common *common;              /* filled from the common options; NULL: it takes none */
+    const struct option_entry *options;      /* NULL: none of its own */
+    const struct option_entry *more_options; /* follow those; NULL: none */
+    struct common *common;                   /* filled from the common options; NULL: it takes none */
     /* After the arguments before "[--]", or after "--", a command of others follows: nothing in it is looked at. */
     bool command_follows;
 };

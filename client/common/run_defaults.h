@@ -4,7 +4,6 @@
 
 enum { RUN_MARGIN_MS = 30000 }; /* the API's safety margin for schedules without a policy */
 enum { RUN_KILL_AFTER_MS = 10000 };
-enum { RUN_PARALLEL_MAX = 10000, RUN_PARENTS_MAX = 8 }; /* the API's limits */
 
 /* The message of a run that a signal has ended. */
 #define RUN_SIGNAL_MESSAGE "ended by signal %d"

@@ -1,3 +1,3 @@
-foreach(part lib job time firing output command agent notify)
+foreach(part lib job time firing spec output command agent notify)
     add_subdirectory(${part})
 endforeach()

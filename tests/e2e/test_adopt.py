@@ -138,7 +138,7 @@ def test_force_moves_only_a_numbered_host_local_line() -> None:
 
 @marks.root
 def test_lines_are_checked_together() -> None:
-    host = make_host({"etc/cron.d/more": "# baton: after=report\n0 3 * * * root send\n# baton: schedule=report\n0 6 * * * root twin\n"})
+    host = make_host({"etc/cron.d/more": "# baton: after=report\n0 3 * * * root send\n# baton: job=report\n0 6 * * * root twin\n"})
     output = adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2", "/etc/cron.d/shop:3")
     check("already has a job" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:4", code=1), "the clash is explained")
     check("warning" not in output, f"the parent is found: {output}")

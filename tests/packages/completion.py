@@ -117,6 +117,8 @@ def test_words(shell):
     completes(shell, "baton sched", "baton schedule ")
     completes(shell, "baton schedule g", "baton schedule get ")
     completes(shell, "baton run --occ", "baton run --occurrence ")
+    completes(shell, "baton run --on-error c", "baton run --on-error continue ")
+    completes(shell, "baton run --output=l", "baton run --output=labelled ")
     completes(shell, "baton --endp", "baton --endpoint ")
     completes(shell, "baton release nightly 7 --outcome su", "baton release nightly 7 --outcome succeeded ")
     completes(shell, "baton release --outcome=ab", "baton release --outcome=abandoned ")

@@ -3,13 +3,13 @@ pkg_check_modules(YAML REQUIRED IMPORTED_TARGET GLOBAL yaml-0.1)
 add_library(baton_agent_config STATIC
     command.c
     config.c
-    constraints.c
     crontab_file.c
     crontab_parts.c
     crontabs.c
     files.c
     identity.c
     job.c
+    job_keys.c
     keys.c
     limits.c
     loader.c
@@ -21,4 +21,4 @@ add_library(baton_agent_config STATIC
     yaml_file.c
     yaml_syntax.c)
 target_include_directories(baton_agent_config PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent_config PUBLIC baton_agent_monitor baton_common baton_crontab baton_job baton_output PkgConfig::JANSSON PkgConfig::YAML)
+target_link_libraries(baton_agent_config PUBLIC baton_agent_monitor baton_common baton_crontab baton_job baton_output baton_spec PkgConfig::JANSSON PkgConfig::YAML)

@@ -42,7 +42,7 @@ static bool fall_back(const struct loader *loader, struct config_files *files)
     if (file->error != NULL) {
         return true;
     }
-    file->error = config_arena_copy(&files->arena, loader->why);
+    file->error = client_arena_copy(&files->arena, loader->why);
     file->error_line = loader->failed.line;
     file->summary = file->refusal != NULL ? file->refusal : "the file is invalid: see the agent's log, or --check";
     file->refusal = NULL;
@@ -62,7 +62,7 @@ static void load_once(struct loader *loader, const struct config_files *files, b
         user_close(account->user);
     }
     tdestroy(loader->schedules, keep_value);
-    config_arena_close(loader->arena);
+    client_arena_close(loader->arena);
     *logs_json = loader->config != NULL && loader->config->logs_json;
     if (!is_valid) {
         config_close(loader->config);
@@ -103,6 +103,6 @@ void config_close(struct config *config)
     free(config->jobs);
     zone_cache_close(&config->zones);
     free((void *)config->warnings);
-    config_arena_close(config->arena);
+    client_arena_close(config->arena);
     free(config);
 }

@@ -1,5 +1,5 @@
-/* config: the YAML file or the crontabs of `baton agent`. keys.c has the table of keys, and
- * docs/reference/agent.md their meaning. A configuration owns everything that it and its jobs point to. */
+/* config: the YAML file or the crontabs of `baton agent`. spec/keys.c has the keys of a job, and
+ * keys.c those of the agent. A configuration owns everything that it and its jobs point to. */
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H
 
@@ -9,20 +9,14 @@
 
 #include "agent/monitor/log.h"
 #include "baton.h"
+#include "common/arena.h"
 #include "common/client_file.h"
 #include "common/words.h"
 #include "spec/spec.h"
 #include "time/timetable.h"
 #include "time/zone_cache.h"
 
-enum {
-    CONFIG_JOBS_MAX = 10000,
-    CONFIG_PATHS_MAX = 256,
-    CONFIG_ARGUMENTS_MAX = 1024,
-    CONFIG_DESCRIPTION_BYTES_MAX = 1024,
-    CONFIG_FILE_BYTES_MAX = 16 << 20,
-    CONFIG_WHY_BYTES = 1024
-};
+enum { CONFIG_JOBS_MAX = 10000, CONFIG_PATHS_MAX = 256, CONFIG_FILE_BYTES_MAX = 16 << 20, CONFIG_WHY_BYTES = 1024 };
 
 #define CONFIG_LISTEN "127.0.0.1:7480"
 
@@ -53,7 +47,7 @@ struct config_files {
     int count;
     enum config_format format;
     bool is_single; /* the command line names one file and no directory */
-    struct config_arena *arena;
+    struct client_arena *arena;
 };
 
 /* A job's settings, and what the agent derives from them and from its file. */
@@ -84,7 +78,7 @@ struct config_job {
 
 static inline bool config_job_has_constraints(const struct config_job *job)
 {
-    return job->spec.is_rolling || job->spec.constraints.group != NULL || job->spec.constraints.after != NULL;
+    return spec_has_constraints(&job->spec);
 }
 
 struct config {
@@ -111,7 +105,7 @@ struct config {
     struct zone_cache zones; /* jobs point to them */
     char **warnings;         /* "FILE:LINE: warning: …" for what is valid but probably a mistake */
     int warning_count;
-    struct config_arena *arena; /* holds the texts, lists and variables */
+    struct client_arena *arena; /* holds the texts, lists and variables */
     int retained;               /* config_close calls that it outlives */
 };
 

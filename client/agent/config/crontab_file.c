@@ -12,7 +12,6 @@
 #include "crontab/host_local.h"
 #include "job/user.h"
 
-enum { CRONTAB_DRAIN_MS = 7 * 24 * 3600000 }; /* the largest `drain` */
 enum { VARIABLES_MAX = 1000, USER_MISSES_MAX = 100 };
 
 /* What applies to the next job of the file. */
@@ -164,7 +163,7 @@ static bool inherit_variables(struct reader *reader)
             loader->source->owner);
     }
     for (char **at = environ; reader->inherits && *at != NULL; at++) {
-        char *value = config_arena_copy(&loader->arena, *at);
+        char *value = client_arena_copy(&loader->arena, *at);
         const char *name = strsep(&value, "=");
         if (value == NULL || strncmp(name, "BATON_", strlen("BATON_")) == 0 || strcmp(name, "SHELL") == 0 ||
             strcmp(name, "CREDENTIALS_DIRECTORY") == 0) {
@@ -348,8 +347,9 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     if (!add_owner(reader, item)) {
         return false;
     }
-    char *line = config_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
-    if (line == NULL || !add_unless_set(reader, "schedule", id, item->line) || !add_timetable(reader, item) ||
+    char *line = client_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
+    bool is_named = value_get(&reader->settings, "schedule") != NULL;
+    if (line == NULL || (!is_named && !add_unless_set(reader, "job", id, item->line)) || !add_timetable(reader, item) ||
         (reader->zone != NULL && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
         (item->user != NULL && !add_unless_set(reader, "user", item->user, item->line)) ||
         !check_characters(loader, &reader->settings)) {
@@ -364,12 +364,6 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     }
     if (!set_account(reader, job)) {
         return false;
-    }
-    if (value_or_default(&reader->settings, &reader->defaults, "children") == NULL) {
-        job->spec.keeps_children = true;
-    }
-    if (value_or_default(&reader->settings, &reader->defaults, "drain") == NULL) {
-        job->spec.drain_ms = CRONTAB_DRAIN_MS;
     }
     job->input = input;
     job->mailer = reader->mailer;
@@ -418,8 +412,8 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
 {
     struct reader reader = {.loader = loader, .is_packaged = host_local_is_packaged(loader->file.file)};
     const struct passwd *own = getpwuid(geteuid());
-    if (own != NULL && ((reader.own_name = config_arena_copy(&loader->arena, own->pw_name)) == NULL ||
-                        (reader.own_home = config_arena_copy(&loader->arena, own->pw_dir)) == NULL)) {
+    if (own != NULL && ((reader.own_name = client_arena_copy(&loader->arena, own->pw_name)) == NULL ||
+                        (reader.own_home = client_arena_copy(&loader->arena, own->pw_dir)) == NULL)) {
         return false;
     }
     struct crontab crontab = {0};
@@ -440,5 +434,5 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
     }
     drop_settings(&reader);
     free(crontab.items);
-    return is_valid && constraints_check_defaults(loader, &reader.defaults);
+    return is_valid && job_keys_check_defaults(loader, &reader.defaults);
 }

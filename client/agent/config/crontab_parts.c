@@ -57,12 +57,12 @@ bool crontabs_add_problem(struct loader *loader, int line, const char *summary, 
     (void)snprintf(text, sizeof text, line > 0 ? "%s:%d" : "%s", loader->source->absolute, line);
     (void)snprintf(text + strlen(text), sizeof text - strlen(text), ": %s", summary);
     (void)snprintf(id, sizeof id, "cron.error-%08" PRIx32, (uint32_t)crontab_hash(CRONTAB_HASH_START, text));
-    if (value_add(loader, &keys, "schedule", id, line) == NULL ||
+    if (value_add(loader, &keys, "job", id, line) == NULL ||
         value_add(loader, &keys, "description", summary, line) == NULL ||
         value_add(loader, &keys, "cron", "@manual", line) == NULL) {
         return false;
     }
     struct config_job *job = job_read(loader, &keys, NULL, NULL, "exit 78");
-    return job != NULL && (job->problem = config_arena_copy(&loader->config->arena, text)) != NULL &&
-           (job->error = config_arena_copy(&loader->config->arena, error)) != NULL;
+    return job != NULL && (job->problem = client_arena_copy(&loader->config->arena, text)) != NULL &&
+           (job->error = client_arena_copy(&loader->config->arena, error)) != NULL;
 }

@@ -13,7 +13,7 @@ static bool read_file(struct loader *loader, const struct config_file *file)
     if (file->text == NULL) {
         return true;
     }
-    char *text = config_arena_alloc(&loader->arena, file->len + 1);
+    char *text = client_arena_alloc(&loader->arena, file->len + 1);
     return text != NULL && crontab_file_read(loader, memcpy(text, file->text, file->len), file->len,
                                              loader->options->format == CONFIG_SYSTEM_CRONTAB);
 }

@@ -126,7 +126,7 @@ static const char *find_owner(struct config_files *files, struct config_file *fi
         }
         name = account->pw_name;
     }
-    file->owner = config_arena_copy(&files->arena, name);
+    file->owner = client_arena_copy(&files->arena, name);
     return file->owner != NULL ? NULL : "out of memory";
 }
 
@@ -134,7 +134,7 @@ static const char *describe_errno(struct config_files *files)
 {
     char text[128];
     (void)snprintf(text, sizeof text, "it can't be read: %s", strerror(errno));
-    const char *copy = config_arena_copy(&files->arena, text);
+    const char *copy = client_arena_copy(&files->arena, text);
     return copy != NULL ? copy : "out of memory";
 }
 
@@ -223,7 +223,7 @@ const struct config_file *files_find(const struct config_files *files, const cha
 
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old)
 {
-    file->owner = old->owner != NULL ? config_arena_copy(&files->arena, old->owner) : NULL;
+    file->owner = old->owner != NULL ? client_arena_copy(&files->arena, old->owner) : NULL;
     file->len = old->len;
     if ((old->owner != NULL && file->owner == NULL) || (file->text = malloc(old->len + 1)) == NULL) {
         return false;
@@ -236,8 +236,8 @@ static bool file_keep(struct config_files *files, struct config_file *file, cons
 {
     file->is_absent = old->is_absent;
     file->error_line = old->error_line;
-    return (old->error == NULL || ((file->error = config_arena_copy(&files->arena, old->error)) != NULL &&
-                                   (file->summary = config_arena_copy(&files->arena, old->summary)) != NULL)) &&
+    return (old->error == NULL || ((file->error = client_arena_copy(&files->arena, old->error)) != NULL &&
+                                   (file->summary = client_arena_copy(&files->arena, old->summary)) != NULL)) &&
            (old->text == NULL || files_copy_text(files, file, old));
 }
 
@@ -259,8 +259,8 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
     if (files_find(files, absolute) != NULL || (is_kept && old == NULL)) {
         return true;
     }
-    struct config_file file = {.path = config_arena_copy(&files->arena, path),
-                               .absolute = config_arena_copy(&files->arena, absolute),
+    struct config_file file = {.path = client_arena_copy(&files->arena, path),
+                               .absolute = client_arena_copy(&files->arena, absolute),
                                .is_in_directory = is_in_directory};
     struct config_file *list =
         file.path != NULL && file.absolute != NULL ? array_grow(files->list, files->count, sizeof file) : NULL;
@@ -294,5 +294,5 @@ void files_close(struct config_files *files)
         free(files->list[i].text);
     }
     free(files->list);
-    config_arena_close(files->arena);
+    client_arena_close(files->arena);
 }

@@ -53,7 +53,7 @@ static const char *default_name(struct config *config, const char *const *paths,
         hash = crontab_hash(hash, config->prefix);
     }
     (void)snprintf(text, sizeof text, "%s-%08" PRIx32, base[0] != 0 ? base : "agent", (uint32_t)(hash ^ hash >> 32));
-    return config_arena_copy(&config->arena, text);
+    return client_arena_copy(&config->arena, text);
 }
 
 bool identity_read_prefix(struct loader *loader, const struct value *value)
@@ -67,7 +67,7 @@ bool identity_read_prefix(struct loader *loader, const struct value *value)
         return loader_fail(loader, value != NULL ? value->place : loader->file, "%s: \"%.60s\" isn't " ID_RULE,
                            value != NULL ? "prefix" : "BATON_PREFIX", prefix);
     }
-    loader->config->prefix = config_arena_copy(&loader->config->arena, prefix);
+    loader->config->prefix = client_arena_copy(&loader->config->arena, prefix);
     return loader->config->prefix != NULL;
 }
 
@@ -88,7 +88,7 @@ bool identity_read(struct loader *loader, const struct value *mapping)
     }
     char path[PATH_MAX];
     identity_make_absolute(loader->file.file, path);
-    config->path = config_arena_copy(&config->arena, path);
+    config->path = client_arena_copy(&config->arena, path);
     return config->path != NULL && identity_read_prefix(loader, prefix) &&
            (name != NULL || (config->name = default_name(config, loader->options->paths,
                                                          prefix != NULL && prefix->place.line > 0)) != NULL);

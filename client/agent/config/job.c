@@ -5,10 +5,9 @@
 
 #include "agent/config/loader.h"
 #include "common/run_defaults.h"
-#include "job/job.h"
 #include "time/duration.h"
 
-enum { HOUR_MS = 3600000, YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
+enum { YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
 
 static int compare_texts(const void *a, const void *b)
 {
@@ -20,19 +19,11 @@ bool job_is_defined(const struct loader *loader, const char *id)
     return tfind(&(struct value){.text = (char *)id}, &loader->schedules, compare_texts) != NULL;
 }
 
-static bool read_schedule(struct loader *loader, const struct value *mapping, struct config_job *job)
+static bool register_id(struct loader *loader, const struct value *value, const char *id)
 {
-    const struct value *value = value_get(mapping, "schedule");
-    if (value == NULL) {
-        return loader_fail(loader, mapping->place, "\"schedule\" is missing");
-    }
-    const char *id = job->spec.id = job->schedule = id_read(loader, "schedule", value);
-    if (id == NULL) {
-        return false;
-    }
     if (value_is_null(value)) {
-        loader_warn(loader, value->place, "schedule: the schedule is named \"%s\": quote the name if that is meant",
-                    id);
+        loader_warn(loader, value->place, "%s: the schedule is named \"%s\": quote the name if that is meant",
+                    value->key, id);
     }
     const struct value *const *first = tsearch(value, &loader->schedules, compare_texts);
     if (first != NULL && (*first)->place.file != value->place.file) {
@@ -49,49 +40,61 @@ static bool read_schedule(struct loader *loader, const struct value *mapping, st
     return first != NULL;
 }
 
-static bool check_description(struct loader *loader, const struct value *value)
+static bool read_spec(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      struct config_job *job)
 {
-    return value == NULL || strlen(value->text) <= CONFIG_DESCRIPTION_BYTES_MAX ||
-           loader_fail(loader, value->place, "description: shorten it to %d bytes", CONFIG_DESCRIPTION_BYTES_MAX);
+    const struct value *id = keys_get(mapping, key_find(spec_keys, "job"));
+    if (id == NULL) {
+        return loader_fail(loader, mapping->place, "\"job\" or \"schedule\" is missing");
+    }
+    if (!variables_read(loader, &job->environment, value_get(mapping, "environment")) ||
+        !job_keys_read(loader, mapping, defaults, job) || !register_id(loader, id, job->spec.id)) {
+        return false;
+    }
+    const struct value *after = value_or_default(mapping, defaults, "after");
+    job->after_line = after != NULL ? after->place.line : 0;
+    job->spec.has_kill_after = job->spec.kill_after_ms != 0; /* in a file, 0 stands for the default */
+    struct spec_reader reader = job_keys_reader(loader, job);
+    job->schedule = spec_complete(&reader, &job->spec, loader->config->holder);
+    return job->schedule != NULL ||
+           loader_fail(loader, value_or_default(mapping, defaults, "hosts")->place, "%s", reader.why);
 }
 
 bool job_check_times(struct loader *loader, struct config_job *job)
 {
+    struct spec *spec = &job->spec;
     const struct place place = {job->file->path, job->line};
-    if (job->spec.window_ms == 0 && timetable_is_at(&job->timetable)) {
-        job->spec.window_ms = TIMETABLE_AT_WINDOW_MS;
+    if (spec->window_ms == 0 && timetable_is_at(&job->timetable)) {
+        spec->window_ms = TIMETABLE_AT_WINDOW_MS;
     }
-    /* The shortest lock under which `baton run` can still stop a command in time. */
-    uint64_t least_ms = job->spec.kill_after_ms != 0 ? 2 * (job->spec.kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
-    uint64_t expected_ms = job->spec.estimate_ms + job->spec.margin_ms;
+    /* Without a window, a default margin leaves the policy's in force. */
+    spec->has_margin = spec->window_ms != 0 || spec->margin_ms != RUN_MARGIN_MS;
+    uint64_t least_ms = spec_least_ttl_ms(spec);
+    uint64_t expected_ms = spec->estimate_ms + spec->margin_ms;
     job->needs_ms = expected_ms > least_ms ? expected_ms : least_ms;
-    if (job->spec.wait_ms > HOUR_MS) {
-        return loader_fail(loader, place, "job \"%.60s\": the service limits waiting to 1h", job->spec.id);
-    }
-    if (job->spec.window_ms != 0 && job->needs_ms + job->spec.jitter_ms > job->spec.window_ms) {
+    if (spec->window_ms != 0 && job->needs_ms + spec->jitter_ms > spec->window_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\" could never start: with estimate, margin, jitter and the time to stop it, "
                            "it needs %s, and the window is %s",
-                           job->spec.id, DURATION_TEXT(job->needs_ms + job->spec.jitter_ms),
-                           DURATION_TEXT(job->spec.window_ms));
+                           spec->id, DURATION_TEXT(job->needs_ms + spec->jitter_ms), DURATION_TEXT(spec->window_ms));
     }
-    if (job->spec.ttl_ms != 0 && job->needs_ms > job->spec.ttl_ms) {
+    if (spec->ttl_ms != 0 && job->needs_ms > spec->ttl_ms) {
         return loader_fail(
             loader, place,
-            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s",
-            job->spec.id, DURATION_TEXT(job->needs_ms), DURATION_TEXT(job->spec.ttl_ms));
+            "job \"%.60s\": with estimate, margin and the time to stop it, it needs %s, and the ttl is %s", spec->id,
+            DURATION_TEXT(job->needs_ms), DURATION_TEXT(spec->ttl_ms));
     }
-    if (job->spec.ttl_ms == 0 && (job->spec.window_ms == 0 || job->spec.is_rolling) && job->spec.estimate_ms != 0 &&
-        job->spec.kill_after_ms != 0 && expected_ms < least_ms) {
+    if (spec->ttl_ms == 0 && (spec->window_ms == 0 || spec->is_rolling) && spec->estimate_ms != 0 &&
+        spec->kill_after_ms != 0 && expected_ms < least_ms) {
         return loader_fail(loader, place,
                            "job \"%.60s\": with the time to stop it, its lock has to last %s, and estimate and "
                            "margin are %s: give it a ttl",
-                           job->spec.id, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
+                           spec->id, DURATION_TEXT(least_ms), DURATION_TEXT(expected_ms));
     }
-    return !job->spec.makes_up || job->spec.window_ms != 0 ||
+    return !spec->makes_up || spec->window_ms != 0 ||
            loader_fail(loader, place,
                        "job \"%.60s\": misfire: run needs a window, the time within which a late firing may start",
-                       job->spec.id);
+                       spec->id);
 }
 
 /* `source` is the value that names the zone, for messages. */
@@ -143,7 +146,7 @@ static bool mark_dst(struct loader *loader, struct config_job *job)
     if (!timetable_mark_dst(&job->timetable, job->spec.cron, loader->now_s, INT64_MAX, marked)) {
         return true;
     }
-    job->spec.cron = config_arena_copy(&loader->config->arena, marked);
+    job->spec.cron = client_arena_copy(&loader->config->arena, marked);
     return job->spec.cron != NULL;
 }
 
@@ -217,12 +220,8 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
                              .prefix = config->prefix,
                              .line = mapping->place.line,
                              .environment = variables,
-                             .is_crontab_line = crontab_command != NULL,
-                             .spec.attempts = 1,
-                             .spec.margin_ms = RUN_MARGIN_MS};
-    if (!keys_check(loader, mapping, SCOPE_JOB) || !read_schedule(loader, mapping, &job) ||
-        !check_description(loader, value_get(mapping, "description")) ||
-        !keys_read_job(loader, mapping, defaults, &job) || !constraints_read(loader, mapping, defaults, &job) ||
+                             .is_crontab_line = crontab_command != NULL};
+    if (!keys_check(loader, mapping, SCOPE_JOB) || !read_spec(loader, mapping, defaults, &job) ||
         !limits_read_job(loader, value_or_default(mapping, defaults, "limit"), &job) ||
         !read_timetable(loader, mapping, defaults, &job) ||
         (job_has_timetable(&job) && !job_check_times(loader, &job)) ||

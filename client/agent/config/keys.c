@@ -1,4 +1,4 @@
-/* The keys of a configuration, for YAML and crontabs alike. A new key is one row of `keys`. */
+/* Which keys may stand where and in what shape, for YAML and crontabs alike; and the agent's own keys. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -7,103 +7,41 @@
 #include "agent/monitor/web.h"
 #include "common/options.h"
 #include "lib/client.h"
-#include "time/duration.h"
 
-enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32, WEEK_MS = 7 * 24 * 3600000 };
+enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32 };
 
-enum key_type {
-    KEY_TEXT,     /* const char * */
-    KEY_DURATION, /* uint64_t milliseconds, at most `most` */
-    KEY_COUNT,    /* uint64_t, from `least` to `most` */
-    KEY_MISFIRE,  /* bool: run, and not skip */
-    KEY_BLOCKED,  /* bool: skip, and not wait */
-    KEY_OVERLAP,  /* bool: allow, and not forbid */
-    KEY_CHILDREN, /* bool: keep, and not stop */
-    KEY_OUTPUT,   /* bool: labelled, and not raw */
-    KEY_FORMAT,   /* bool: json, and not text */
-    KEY_SWITCH,   /* bool: true, and not false */
-    KEY_HOSTS,    /* bool: each, and not one */
-    KEY_OPTIONAL, /* a text that may be "", but not left out, as a template would */
-    KEY_WORDS,    /* a list of `least` to `most` texts */
-    KEY_JOBS,     /* a list of at most `most` mappings */
-    KEY_MAPPING,
-    KEY_ANY, /* the code that reads it checks its shape */
+#define AT(member_) offsetof(struct config, member_)
+
+/* A key without a member is read by name. */
+static const struct key agent_keys[] = {
+    {"holder", KEY_TEXT, .member = AT(holder)},
+    {"name", KEY_TEXT, .member = AT(name)},
+    {"forget_after", KEY_DURATION, .member = AT(forget_after_ms)},
+    {"endpoints", KEY_WORDS, .file_most = ENDPOINTS_MAX},
+    {"token_file", KEY_TEXT, .member = AT(token_file)},
+    {"ca_file", KEY_TEXT, .member = AT(ca_file)},
+    {"listen", KEY_TEXT, .member = AT(listen)},
+    {"log_level", .type = KEY_TEXT},
+    {"log_format", KEY_SWITCH, AT(logs_json), .words = {"text", "json"}},
+    {"watch", KEY_SWITCH, AT(is_watched), .words = {"false", "true"}},
+    {"prefix", KEY_TEXT, .flags = KEY_NULLABLE},
+    {"limits", .type = KEY_CUSTOM},
+    {0},
 };
 
-struct key {
-    const char *name;
-    unsigned scopes;
-    enum key_type type;
-    ptrdiff_t offset; /* of its member in struct config or struct config_job */
-    uint64_t least, most;
+static const struct key root_keys[] = {
+    {"defaults", .type = KEY_CUSTOM},
+    {"jobs", KEY_CUSTOM, .file_most = CONFIG_JOBS_MAX},
+    {0},
 };
 
-#define AGENT(member_) offsetof(struct config, member_)
-#define JOB(member_)   offsetof(struct config_job, spec.member_)
-enum { BY_NAME = -1 /* it has no member: the code that needs it calls value_get */ };
-enum { JOB_OR_DEFAULTS = SCOPE_JOB | SCOPE_DEFAULTS };
-
-static const struct key keys[] = {
-    {"holder", SCOPE_AGENT, KEY_TEXT, AGENT(holder), 0, 0},
-    {"name", SCOPE_AGENT, KEY_TEXT, AGENT(name), 0, 0},
-    {"forget_after", SCOPE_AGENT, KEY_DURATION, AGENT(forget_after_ms), 0, 0},
-    {"endpoints", SCOPE_AGENT, KEY_WORDS, BY_NAME, 1, ENDPOINTS_MAX},
-    {"token_file", SCOPE_AGENT, KEY_TEXT, AGENT(token_file), 0, 0},
-    {"ca_file", SCOPE_AGENT, KEY_TEXT, AGENT(ca_file), 0, 0},
-    {"listen", SCOPE_AGENT, KEY_TEXT, AGENT(listen), 0, 0},
-    {"log_level", SCOPE_AGENT, KEY_TEXT, BY_NAME, 0, 0},
-    {"log_format", SCOPE_AGENT, KEY_FORMAT, AGENT(logs_json), 0, 0},
-    {"watch", SCOPE_AGENT, KEY_SWITCH, AGENT(is_watched), 0, 0},
-    {"prefix", SCOPE_AGENT, KEY_OPTIONAL, BY_NAME, 0, 0},
-    {"limits", SCOPE_AGENT, KEY_MAPPING, BY_NAME, 0, 0},
-    {"defaults", SCOPE_YAML_ROOT, KEY_MAPPING, BY_NAME, 0, 0},
-    {"jobs", SCOPE_YAML_ROOT, KEY_JOBS, BY_NAME, 0, CONFIG_JOBS_MAX},
-    {"timezone", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
-    {"window", JOB_OR_DEFAULTS, KEY_DURATION, JOB(window_ms), 0, WEEK_MS},
-    {"estimate", JOB_OR_DEFAULTS, KEY_DURATION, JOB(estimate_ms), 0, WEEK_MS},
-    {"margin", JOB_OR_DEFAULTS, KEY_DURATION, JOB(margin_ms), 0, WEEK_MS},
-    {"ttl", JOB_OR_DEFAULTS, KEY_DURATION, JOB(ttl_ms), 0, WEEK_MS},
-    {"misfire", JOB_OR_DEFAULTS, KEY_MISFIRE, JOB(makes_up), 0, 0},
-    {"if_blocked", JOB_OR_DEFAULTS, KEY_BLOCKED, JOB(skips_if_blocked), 0, 0},
-    {"overlap", JOB_OR_DEFAULTS, KEY_OVERLAP, JOB(may_overlap), 0, 0},
-    {"retry", JOB_OR_DEFAULTS, KEY_COUNT, JOB(retry), 0, 100},
-    {"wait", JOB_OR_DEFAULTS, KEY_DURATION, JOB(wait_ms), 0, WEEK_MS},
-    {"jitter", JOB_OR_DEFAULTS, KEY_DURATION, JOB(jitter_ms), 0, WEEK_MS},
-    {"children", JOB_OR_DEFAULTS, KEY_CHILDREN, JOB(keeps_children), 0, 0},
-    {"kill_after", JOB_OR_DEFAULTS, KEY_DURATION, JOB(kill_after_ms), 0, WEEK_MS},
-    {"max_runtime", JOB_OR_DEFAULTS, KEY_DURATION, JOB(max_runtime_ms), 0, UINT64_MAX},
-    {"user", JOB_OR_DEFAULTS, KEY_TEXT, JOB(user), 0, 0},
-    {"attempts", JOB_OR_DEFAULTS, KEY_COUNT, JOB(attempts), 1, 100},
-    {"retry_delay", JOB_OR_DEFAULTS, KEY_DURATION, JOB(retry_delay_ms), 0, WEEK_MS},
-    {"drain", JOB_OR_DEFAULTS, KEY_DURATION, JOB(drain_ms), 0, WEEK_MS},
-    {"directory", JOB_OR_DEFAULTS, KEY_TEXT, JOB(directory), 0, 0},
-    {"output", JOB_OR_DEFAULTS, KEY_OUTPUT, JOB(is_labelled), 0, 0},
-    {"report_output", JOB_OR_DEFAULTS, KEY_SWITCH, JOB(reports_output), 0, 0},
-    {"shell", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
-    {"on_failure", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
-    {"environment", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
-    {"hosts", JOB_OR_DEFAULTS, KEY_HOSTS, JOB(is_rolling), 0, 0},
-    {"parallel", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
-    {"pause", JOB_OR_DEFAULTS, KEY_DURATION, JOB(constraints.pause_ms), 0, WEEK_MS},
-    {"on_error", JOB_OR_DEFAULTS, KEY_TEXT, BY_NAME, 0, 0},
-    {"group", JOB_OR_DEFAULTS, KEY_OPTIONAL, BY_NAME, 0, 0},
-    {"limit", JOB_OR_DEFAULTS, KEY_OPTIONAL, BY_NAME, 0, 0},
-    {"after", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
-    {"only_if", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
-    {"skip_if", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
-    {"success_codes", JOB_OR_DEFAULTS, KEY_ANY, BY_NAME, 0, 0},
-    {"schedule", SCOPE_JOB, KEY_TEXT, BY_NAME, 0, 0},
-    {"description", SCOPE_JOB, KEY_TEXT, JOB(description), 0, 0},
-    {"cron", SCOPE_JOB, KEY_TEXT, JOB(cron), 0, 0},
-    {"every", SCOPE_JOB, KEY_TEXT, BY_NAME, 0, 0},
-    {"command", SCOPE_JOB, KEY_WORDS, BY_NAME, 1, CONFIG_ARGUMENTS_MAX},
-};
-enum { KEYS = sizeof keys / sizeof keys[0] };
+static const struct key *const tables[] = {agent_keys, root_keys, spec_keys};
+enum { TABLES = sizeof tables / sizeof tables[0] };
 
 /* What other schedulers call these keys. */
 static const char *const synonyms[][2] = {
     {"timeout", "max_runtime"},  {"time_limit", "max_runtime"},
-    {"deadline", "max_runtime"}, {"name", "schedule"},
+    {"deadline", "max_runtime"}, {"name", "job"},
     {"interval", "every"},       {"retries", "retry"},
     {"run_as", "user"},          {"username", "user"},
     {"args", "command"},         {"token", "token_file"},
@@ -115,29 +53,43 @@ static const char *const synonyms[][2] = {
     {"unless", "skip_if"},       {"at", "cron"},
 };
 
-static const struct key *key_find(const char *name, unsigned scopes)
+static const struct key *find_in_scope(const char *name, unsigned scopes)
 {
-    for (const struct key *key = keys; key < keys + KEYS; key++) {
-        if ((key->scopes & scopes) != 0 && strcmp(key->name, name) == 0) {
-            return key;
-        }
+    const struct key *key = key_find(spec_keys, name);
+    if (key != NULL) {
+        return (scopes & ((key->flags & KEY_NO_DEFAULTS) != 0 ? SCOPE_JOB : SCOPE_JOB | SCOPE_DEFAULTS)) != 0 ? key
+                                                                                                              : NULL;
     }
-    return NULL;
+    key = (scopes & SCOPE_AGENT) != 0 ? key_find(agent_keys, name) : NULL;
+    return key == NULL && (scopes & SCOPE_YAML_ROOT) != 0 ? key_find(root_keys, name) : key;
 }
 
 bool key_is_in_scope(const char *name, unsigned scopes)
 {
-    return key_find(name, scopes) != NULL;
+    return find_in_scope(name, scopes) != NULL;
+}
+
+const struct value *keys_get(const struct value *mapping, const struct key *key)
+{
+    const struct value *entry = mapping != NULL ? mapping->first : NULL;
+    while (entry != NULL && !key_is_named(key, entry->key)) {
+        entry = entry->next;
+    }
+    return entry;
 }
 
 /* ---- shapes ---- */
 
 static bool fail_unknown(struct loader *loader, const struct value *value, unsigned scopes)
 {
-    const char *names[KEYS + 1] = {0};
-    for (size_t i = 0, count = 0; i < KEYS; i++) {
-        if ((keys[i].scopes & scopes) != 0) {
-            names[count++] = keys[i].name;
+    const char *names[2 * TABLES * SPEC_KEYS_MAX] = {0};
+    for (size_t i = 0, count = 0; i < TABLES; i++) {
+        for (const struct key *key = tables[i]; key->name != NULL; key++) {
+            if (key_is_in_scope(key->name, scopes)) {
+                names[count++] = key->name;
+                names[count] = key->alias;
+                count += key->alias != NULL;
+            }
         }
     }
     const char *nearest = options_nearest(value->key, names);
@@ -156,16 +108,16 @@ static bool fail_unknown(struct loader *loader, const struct value *value, unsig
 static bool check_kind(struct loader *loader, const struct key *key, const struct value *value, enum value_kind kind)
 {
     static const char *const kinds[] = {"a text", "a list, such as [a, b]", "keys with values"};
+    const char *name = value->key != NULL ? value->key : key->name;
     if (value->kind != kind) {
         bool is_command = kind == VALUE_LIST && strcmp(key->name, "command") == 0;
         return loader_fail(loader, value->place, "%s\"%s\" has to be %s", value->key == NULL ? "an entry of " : "",
-                           key->name, is_command ? "a list: " COMMAND_HINT : kinds[kind]);
+                           name, is_command ? "a list: " COMMAND_HINT : kinds[kind]);
     }
     if (kind == VALUE_TEXT && strlen(value->text) > TEXT_BYTES_MAX) {
-        return loader_fail(loader, value->place, "a string in \"%s\" is longer than %d bytes", key->name,
-                           TEXT_BYTES_MAX);
+        return loader_fail(loader, value->place, "a string in \"%s\" is longer than %d bytes", name, TEXT_BYTES_MAX);
     }
-    if (key->scopes == SCOPE_AGENT && value_is_null(value)) { /* else every host would have the holder "null" */
+    if (value_is_null(value) && key_is_in_scope(name, SCOPE_AGENT)) { /* else every host would have the holder "null" */
         return loader_fail(loader, value->place, "%s: null is not a value: give one, or remove the key for the default",
                            key->name);
     }
@@ -174,22 +126,28 @@ static bool check_kind(struct loader *loader, const struct key *key, const struc
 
 static bool check_shape(struct loader *loader, const struct key *key, const struct value *value)
 {
-    if (key->type == KEY_ANY || key->type == KEY_MAPPING) {
-        return key->type == KEY_ANY || check_kind(loader, key, value, VALUE_MAPPING);
+    if (key->type == KEY_COMMAND || key->type == KEY_IDS || key->type == KEY_EXIT_CODES ||
+        strcmp(key->name, "environment") == 0) {
+        return true; /* checked when it is read */
     }
-    bool is_list = key->type == KEY_WORDS || key->type == KEY_JOBS;
+    bool is_jobs = strcmp(key->name, "jobs") == 0;
+    if (key->type == KEY_CUSTOM && !is_jobs) {
+        return check_kind(loader, key, value, VALUE_MAPPING);
+    }
+    bool is_list = key->type == KEY_WORDS || is_jobs;
     if (!check_kind(loader, key, value, is_list ? VALUE_LIST : VALUE_TEXT)) {
         return false;
     }
-    bool may_be_empty = key->type == KEY_OPTIONAL && !value->is_plain;
-    if (is_list ? (uint64_t)value->count < key->least : value->text[0] == 0 && !may_be_empty) {
-        return loader_fail(loader, value->place, "\"%s\" is empty", key->name);
+    /* A template that leaves a value out must not turn it off: that takes "". */
+    bool may_be_empty = is_jobs || ((key->flags & KEY_NULLABLE) != 0 && !value->is_plain);
+    if ((is_list ? value->count == 0 : value->text[0] == 0) && !may_be_empty) {
+        return loader_fail(loader, value->place, "\"%s\" is empty", value->key);
     }
-    if ((uint64_t)value->count > key->most) {
-        return loader_fail(loader, value->place, "\"%s\" has more than %d entries", key->name, (int)key->most);
+    if ((uint64_t)value->count > key->file_most) {
+        return loader_fail(loader, value->place, "\"%s\" has more than %d entries", key->name, (int)key->file_most);
     }
     const struct value *entry = value->first;
-    while (entry != NULL && check_kind(loader, key, entry, key->type == KEY_JOBS ? VALUE_MAPPING : VALUE_TEXT)) {
+    while (entry != NULL && check_kind(loader, key, entry, is_jobs ? VALUE_MAPPING : VALUE_TEXT)) {
         entry = entry->next;
     }
     return entry == NULL;
@@ -198,79 +156,26 @@ static bool check_shape(struct loader *loader, const struct key *key, const stru
 bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
 {
     for (struct value **link = &mapping->first, *value; (value = *link) != NULL;) {
-        const struct key *key = key_find(value->key, scopes);
+        const struct key *key = find_in_scope(value->key, scopes);
         if (key == NULL) {
             return fail_unknown(loader, value, scopes);
         }
-        if (value_get(mapping, key->name) == value) {
+        const struct value *first = keys_get(mapping, key);
+        if (first == value) {
             if (!check_shape(loader, key, value)) {
                 return false;
             }
             link = &value->next;
+        } else if (strcmp(first->key, value->key) != 0) {
+            return loader_fail(loader, value->place, "\"%s\" is another name for \"%s\": remove one of them%s",
+                               key->alias, key->name,
+                               strcmp(key->name, "job") == 0 ? "; a timetable goes into \"cron\"" : "");
         } else if (strcmp(key->name, "on_failure") == 0 || strcmp(key->name, "environment") == 0) {
             /* an error would reject files that are in use */
             loader_warn(loader, value->place, "\"%s\" appears twice: only the first one counts", key->name);
             *link = value->next;
         } else {
-            return loader_fail(loader, value->place, "\"%s\" appears twice", key->name);
-        }
-    }
-    return true;
-}
-
-/* ---- values ---- */
-
-static bool parse_value(struct loader *loader, const struct key *key, const struct value *value, void *member)
-{
-    const char *text = value->text;
-    uint64_t *number = member;
-    switch (key->type) {
-    case KEY_DURATION:
-        return duration_parse(text, number) ||
-               loader_fail(loader, value->place, "%s: \"%.60s\" isn't a duration, such as 90s, 10m or 1h30m", key->name,
-                           text);
-    case KEY_COUNT:
-        return (value_parse_count(value, key->most, number) && *number >= key->least) ||
-               loader_fail(loader, value->place, "%s: \"%.60s\" isn't a number from %d to %d", key->name, text,
-                           (int)key->least, (int)key->most);
-    case KEY_MISFIRE:
-        return value_parse_choice(loader, value, "skip", "run", member);
-    case KEY_BLOCKED:
-        return value_parse_choice(loader, value, "wait", "skip", member);
-    case KEY_OVERLAP:
-        return value_parse_choice(loader, value, "forbid", "allow", member);
-    case KEY_CHILDREN:
-        return value_parse_choice(loader, value, "stop", "keep", member);
-    case KEY_OUTPUT:
-        return value_parse_choice(loader, value, "raw", "labelled", member);
-    case KEY_FORMAT:
-        return value_parse_choice(loader, value, "text", "json", member);
-    case KEY_HOSTS:
-        return value_parse_choice(loader, value, "one", "each", member);
-    case KEY_SWITCH:
-        return value_parse_choice(loader, value, "false", "true", member);
-    default:
-        *(const char **)member = text;
-        return true;
-    }
-}
-
-bool keys_read_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
-                   struct config_job *job)
-{
-    for (const struct key *key = keys; key < keys + KEYS; key++) {
-        bool is_member = (key->scopes & SCOPE_JOB) != 0 && key->offset != BY_NAME;
-        const struct value *value = is_member ? value_or_default(mapping, defaults, key->name) : NULL;
-        if (value == NULL) {
-            continue;
-        }
-        void *member = (char *)job + key->offset;
-        if (!parse_value(loader, key, value, member)) {
-            return false;
-        }
-        if (key->type == KEY_DURATION && *(uint64_t *)member > key->most) {
-            return loader_fail(loader, mapping->place, "job \"%.60s\": locks and durations are limited to %s",
-                               job->schedule, DURATION_TEXT(key->most));
+            return loader_fail(loader, value->place, "\"%s\" appears twice", value->key);
         }
     }
     return true;
@@ -331,7 +236,7 @@ static bool read_client(struct loader *loader, const struct value *mapping)
     struct baton_result result;
     bool is_open = client_open_patient(&options, &client, &result) == BATON_OK;
     enum secret_status status = is_open ? client_check_files(&options, &result) : SECRET_INVALID;
-    config->holder = is_open ? config_arena_copy(&config->arena, baton_holder(client)) : NULL;
+    config->holder = is_open ? client_arena_copy(&config->arena, baton_holder(client)) : NULL;
     baton_close(client);
     if (status == SECRET_OK) {
         return config->holder != NULL;
@@ -342,14 +247,14 @@ static bool read_client(struct loader *loader, const struct value *mapping)
                                                                          : "endpoints";
     const struct value *value = value_get(mapping, key); /* NULL: it came from the environment */
     (void)loader_fail(loader, value != NULL ? value->place : loader->file, "%s", result.text);
-    config->awaited = status == SECRET_EMPTY ? config_arena_copy(&config->arena, loader->why) : NULL;
+    config->awaited = status == SECRET_EMPTY ? client_arena_copy(&config->arena, loader->why) : NULL;
     return config->awaited != NULL && config->holder != NULL;
 }
 
 /* libbaton takes one text with commas. */
 static bool read_endpoints(struct config *config, const struct value *list)
 {
-    char *end = config->endpoints = config_arena_alloc(&config->arena, (size_t)list->count * (TEXT_BYTES_MAX + 1));
+    char *end = config->endpoints = client_arena_alloc(&config->arena, (size_t)list->count * (TEXT_BYTES_MAX + 1));
     for (const struct value *entry = list->first; end != NULL && entry != NULL; entry = entry->next) {
         end = stpcpy(stpcpy(end, entry->text), entry->next != NULL ? "," : "");
     }
@@ -363,9 +268,10 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping)
     config->log_level = LOG_INFO;
     config->is_watched = loader->options->format != CONFIG_YAML;
     for (const struct value *value = mapping->first; value != NULL; value = value->next) {
-        const struct key *key = key_find(value->key, SCOPE_AGENT);
-        if (key != NULL && key->offset != BY_NAME && !parse_value(loader, key, value, (char *)config + key->offset)) {
-            return false;
+        const struct key *key = key_find(agent_keys, value->key);
+        struct spec_reader reader = {.label = value->key};
+        if (key != NULL && key->member != 0 && !spec_read(&reader, key, value->text, NULL, config)) {
+            return loader_fail(loader, value->place, "%s", reader.why);
         }
     }
     const struct value *level = value_get(mapping, "log_level");

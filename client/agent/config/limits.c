@@ -22,14 +22,15 @@ static const struct config_limit *limit_find(const struct config *config, const 
 static bool limit_add(struct loader *loader, const struct value *entry)
 {
     struct config *config = loader->config;
-    struct config_limit limit = {.name = config_arena_copy(&config->arena, entry->key)};
+    struct config_limit limit = {.name = client_arena_copy(&config->arena, entry->key)};
     if (!name_is_schedule(entry->key)) {
         return loader_fail(loader, entry->place, "limits: \"%.60s\" isn't " ID_RULE, entry->key);
     }
     if (limit_find(config, entry->key) != NULL) {
         return loader_fail(loader, entry->place, "limits: \"%.60s\" appears twice", entry->key);
     }
-    if (!value_parse_count(entry, CONFIG_JOBS_MAX, &limit.slots) || limit.slots == 0) {
+    if (entry->text == NULL || !options_parse_number(entry->text, &limit.slots) || limit.slots == 0 ||
+        limit.slots > CONFIG_JOBS_MAX) {
         return loader_fail(loader, entry->place, "limits: \"%.60s\" needs a number from 1 to %d, as in " LIMITS_HINT,
                            entry->key, CONFIG_JOBS_MAX);
     }
@@ -46,7 +47,7 @@ bool limits_read(struct loader *loader, const struct value *mapping)
     if (mapping->count > LIMITS_MAX) {
         return loader_fail(loader, mapping->place, "\"limits\" has more than %d entries", LIMITS_MAX);
     }
-    config->limits = config_arena_alloc(&config->arena, (size_t)mapping->count * sizeof *config->limits);
+    config->limits = client_arena_alloc(&config->arena, (size_t)mapping->count * sizeof *config->limits);
     const struct value *entry = mapping->first;
     while (config->limits != NULL && entry != NULL && limit_add(loader, entry)) {
         entry = entry->next;

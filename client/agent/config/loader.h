@@ -1,16 +1,16 @@
 /* loader: what the files of this folder share while a configuration is loaded.
  *
- *     yaml_file.c ────┐   values: key, text,    ┌─ keys.c   the table of keys; the agent's own settings
- *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with command.c, constraints.c, …
+ *     yaml_file.c ────┐   values: key, text,    ┌─ keys.c   which keys may stand where; the agent's own settings
+ *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with job_keys.c, command.c, …
  *
  * The first error ends the load. A function that returns false or NULL has either set the message or run out of memory. */
 #ifndef BATON_AGENT_CONFIG_LOADER_H
 #define BATON_AGENT_CONFIG_LOADER_H
 
 #include "agent/config/config.h"
+#include "spec/reader.h"
 
 #define COMMAND_HINT "write [program, argument, ...], or use \"shell\" for a shell line"
-#define ID_RULE      "1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit"
 
 struct place {
     const char *file;
@@ -42,7 +42,7 @@ struct loader {
     int64_t now_s;
     bool has_warned_of_mailer;
     char *why;                  /* CONFIG_WHY_BYTES */
-    struct config_arena *arena; /* freed when the load ends */
+    struct client_arena *arena; /* freed when the load ends */
     void *schedules;            /* tsearch tree of the jobs' `schedule` values */
     struct account *accounts;   /* the users that were looked up */
 };
@@ -64,10 +64,6 @@ struct config_variable {
 
 /* ---- loader.c ---- */
 
-void *config_arena_alloc(struct config_arena **arena, size_t size); /* zeroed */
-char *config_arena_copy(struct config_arena **arena, const char *text);
-void config_arena_close(struct config_arena *arena);
-
 /* Makes room for one more item in a malloc'd array that only this function grows. NULL: `array` is unchanged. */
 void *array_grow(void *array, int count, size_t item_size);
 
@@ -83,13 +79,6 @@ struct value *value_get(const struct value *mapping, const char *key); /* NULL: 
 bool value_is_null(const struct value *value);                         /* an unquoted null or ~ */
 bool value_is_off(const struct value *value); /* absent, null or empty, which turns a default off */
 
-/* A decimal number up to `most`. It sets no message. */
-bool value_parse_count(const struct value *value, uint64_t most, uint64_t *count);
-/* In any letter case: YAML and its generators also write True and TRUE. */
-bool value_parse_choice(struct loader *loader, const struct value *value, const char *off, const char *on, bool *is_on);
-/* Of a list of texts, or of one text with commas, as a crontab has it. */
-bool value_as_list(struct loader *loader, const struct value *value, struct value *list);
-
 /* A job's own value, else the default. */
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key);
 
@@ -103,25 +92,25 @@ bool key_is_in_scope(const char *name, unsigned scopes);
 /* Checks the keys of a mapping and the shapes of their values. What the values mean is checked when they are read. */
 bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes);
 
-/* Both store the values of a checked mapping: in the configuration, and in a job that has its schedule. */
-bool keys_read_agent(struct loader *loader, const struct value *mapping);
-bool keys_read_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+/* The first entry with the key's name or alias; NULL: none, or no mapping. */
+const struct value *keys_get(const struct value *mapping, const struct key *key);
+
+bool keys_read_agent(struct loader *loader, const struct value *mapping); /* of a checked mapping */
+
+/* ---- job_keys.c, limits.c, parents.c ---- */
+
+struct spec_reader job_keys_reader(struct loader *loader, const struct config_job *job);
+
+/* Fills the job's spec from a checked mapping. The job has its environment, whose SHELL runs the shell lines. */
+bool job_keys_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                    struct config_job *job);
-
-/* ---- constraints.c, limits.c, parents.c ---- */
-
-const char *id_read(struct loader *loader, const char *key, const struct value *value); /* with the prefix */
-
-/* After keys_read_job. A rolling job gets this host's schedule. */
-bool constraints_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
-                      struct config_job *job);
 
 /* The values may be NULL. */
 bool limits_read(struct loader *loader, const struct value *mapping);
 bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job);
 
 /* Both follow the last job. Defaults for rolling jobs are an error in a file without such a job. */
-bool constraints_check_defaults(struct loader *loader, const struct value *defaults);
+bool job_keys_check_defaults(struct loader *loader, const struct value *defaults);
 bool parents_resolve(struct loader *loader);
 
 /* ---- identity.c, variables.c, command.c, job.c ---- */
@@ -137,7 +126,7 @@ bool variables_read(struct loader *loader, const struct config_variable **list, 
 /* Looks each user up once; the loader owns the result. `name` is a job's `user` value. */
 const struct user *accounts_get(struct loader *loader, const struct value *name);
 
-/* Sets the job's environment, commands and success codes, and checks them with its user and directory. */
+/* Sets the job's command, and checks it with its user and directory. */
 bool command_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                   const char *crontab_command, struct config_job *job);
 

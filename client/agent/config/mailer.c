@@ -16,7 +16,7 @@ const char *mailer_find(struct loader *loader)
             int len = (int)strcspn(at, ":");
             if (*at == '/' && snprintf(path, sizeof path, "%.*s/sendmail", len, at) < PATH_MAX &&
                 access(path, X_OK) == 0) {
-                return config_arena_copy(&loader->config->arena, path);
+                return client_arena_copy(&loader->config->arena, path);
             }
             at += len;
         }

@@ -115,7 +115,7 @@ bool parents_resolve(struct loader *loader)
 {
     struct config_job *jobs = loader->config->jobs;
     struct graph graph = {.loader = loader, .count = (size_t)loader->config->job_count};
-    graph.nodes = config_arena_alloc(&loader->arena, (graph.count + 1) * sizeof *graph.nodes);
+    graph.nodes = client_arena_alloc(&loader->arena, (graph.count + 1) * sizeof *graph.nodes);
     if (graph.nodes == NULL) {
         return false;
     }

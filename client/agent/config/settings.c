@@ -8,7 +8,7 @@ static bool add_limits(struct loader *loader, struct value *mapping, const char 
 {
     struct value *limits = value_get(mapping, key);
     limits = limits != NULL ? limits : value_add(loader, mapping, key, NULL, line);
-    char *rest = config_arena_copy(&loader->arena, text);
+    char *rest = client_arena_copy(&loader->arena, text);
     bool has_memory = limits != NULL && rest != NULL;
     static const char separators[] = "{}:=, \t";
     for (const char *name; has_memory && (name = strtok_r(rest, separators, &rest)) != NULL;) {
@@ -37,7 +37,7 @@ bool settings_add_options(struct loader *loader, struct value *mapping, enum sco
 {
     const struct words *settings = &loader->options->settings;
     for (size_t i = settings->count; i > 0; i--) { /* the last one wins */
-        char *text = config_arena_copy(&loader->arena, settings->list[i - 1]);
+        char *text = client_arena_copy(&loader->arena, settings->list[i - 1]);
         const char *key = strsep(&text, "=");
         if (key == NULL) {
             return false;
@@ -55,13 +55,14 @@ bool settings_check_options(struct loader *loader)
     const struct place file = loader->file;
     loader->file.file = "--set";
     struct value agent = {0};
-    struct value defaults = {.place = loader->file};
-    struct config_job job = {.schedule = "*"};
+    struct value defaults = {0};
+    struct config_job job = {.spec = {.id = "*", .is_rolling = true}};
     bool is_valid = settings_add_options(loader, &agent, SCOPE_AGENT) && keys_check(loader, &agent, SCOPE_AGENT) &&
                     settings_add_options(loader, &defaults, SCOPE_DEFAULTS) &&
                     (value_get(&defaults, "environment") == NULL ||
                      loader_fail(loader, loader->file, "environment: set variables in the file, or use --inherit")) &&
-                    keys_check(loader, &defaults, SCOPE_DEFAULTS) && keys_read_job(loader, &defaults, NULL, &job);
+                    keys_check(loader, &defaults, SCOPE_DEFAULTS) &&
+                    job_keys_read(loader, &(struct value){.place = loader->file}, &defaults, &job);
     loader->file = file;
     return is_valid;
 }

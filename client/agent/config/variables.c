@@ -8,7 +8,7 @@ bool variables_add(struct loader *loader, const struct config_variable **list, c
 {
     const struct config_variable *previous = *list;
     struct config_variable *added =
-        config_arena_alloc(&loader->config->arena, sizeof *added + strlen(name) + strlen(value) + sizeof "=");
+        client_arena_alloc(&loader->config->arena, sizeof *added + strlen(name) + strlen(value) + sizeof "=");
     if (added == NULL) {
         return false;
     }

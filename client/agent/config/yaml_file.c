@@ -61,7 +61,7 @@ static bool read_list(struct reader *reader, struct value *list)
         }
     }
     if (has_only_texts) {
-        char **word = config_arena_alloc(&reader->loader->config->arena, ((size_t)list->count + 1) * sizeof *word);
+        char **word = client_arena_alloc(&reader->loader->config->arena, ((size_t)list->count + 1) * sizeof *word);
         list->words = word;
         for (const struct value *entry = list->first; word != NULL && entry != NULL; entry = entry->next) {
             *word++ = entry->text;
@@ -77,7 +77,7 @@ static bool read_mapping(struct reader *reader, struct value *mapping)
     while (next_event(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
         int line = event_line(reader);
         const char *key =
-            config_arena_copy(&reader->loader->arena, event_text(reader) != NULL ? event_text(reader) : "");
+            client_arena_copy(&reader->loader->arena, event_text(reader) != NULL ? event_text(reader) : "");
         if (event_text(reader) == NULL) {
             reject(reader, first_line, "a key must be a string");
             if (!read_value(reader, &(struct value){0}, NULL, line)) {
@@ -107,9 +107,9 @@ static bool read_value(struct reader *reader, struct value *parent, const char *
         return false;
     }
     value->is_plain = value->text != NULL && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
-    bool is_check = key != NULL && (strcmp(key, "only_if") == 0 || strcmp(key, "skip_if") == 0);
-    if (is_check && value->text != NULL && reader->event.data.scalar.tag != NULL &&
-        reader->event.data.scalar.tag[0] == '!') {
+    const struct key *row =
+        key != NULL && value->text != NULL && reader->event.data.scalar.tag != NULL ? key_find(spec_keys, key) : NULL;
+    if (row != NULL && key_is_run_command(row) && reader->event.data.scalar.tag[0] == '!') {
         reject(reader, line,
                "YAML drops a leading !, which would invert the check: put the whole shell line in quotes");
     }
@@ -174,7 +174,7 @@ static bool read_root(struct loader *loader, struct value *root)
     for (struct value *job = jobs->first; is_valid && job != NULL; job = job->next) {
         is_valid = job_read(loader, job, defaults, variables, NULL) != NULL;
     }
-    return is_valid && constraints_check_defaults(loader, defaults) && parents_resolve(loader);
+    return is_valid && job_keys_check_defaults(loader, defaults) && parents_resolve(loader);
 }
 
 bool yaml_file_read(struct loader *loader, const char *text, size_t len)

@@ -7,7 +7,6 @@
 #include <sys/prctl.h>
 
 #include "command/cmd/command.h"
-#include "command/run/kubernetes_job.h"
 #include "common/errors.h"
 #include "lib/client.h"
 #include "output/log_queue.h"
@@ -24,7 +23,8 @@ static const char about[] =
     "With --each-host, each firing runs once on every host, in turn. After a failure no other host starts.\n"
     "\n"
     "Pass a line with &&, ;, | or > as -c 'LINE' in place of COMMAND. Otherwise the calling shell runs those parts\n"
-    "itself, on every host and without the lock.\n"
+    "itself, on every host and without the lock. LINE runs in SHELL if that is sh, bash, dash, ksh or zsh, else in\n"
+    "/bin/sh.\n"
     "\n"
     "The lock is renewed while COMMAND runs, and released when it ends. If the lock is lost or revoked, or this "
     "process\n"
@@ -56,38 +56,6 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     const char *occurrence_variable =
         getenv("BATON_TOKEN") == NULL && getenv("BATON_PLANNED_AT") == NULL ? "BATON_OCCURRENCE" : NULL;
     const struct option_entry entries[] = {
-        {"command", 'c', "LINE", "run LINE in a shell: SHELL if it is sh, bash, dash, ksh\nor zsh, else /bin/sh",
-         .text = &options->line},
-        {"cron", 0, "EXPR", "when the job fires, as in the crontab", .text = &options->cron, .variable = "BATON_CRON"},
-        {"every", 0, "DUR", "the job's period, aligned to the Unix epoch", .text = &options->every,
-         .variable = "BATON_EVERY"},
-        {"timezone", 0, "ZONE", "time zone of --cron (default: the host's)", .text = &options->timezone,
-         .variable = "BATON_TIMEZONE"},
-        {"window", 0, "DUR",
-         "start only while estimate and margin fit into this time\nafter the firing (default: until the next one)",
-         .duration_ms = &options->window_ms, .variable = "BATON_WINDOW"},
-        {"attempts", 0, "N",
-         "start a firing up to N times, on any host, until it\nsucceeds; stand by while another host runs it",
-         .number = &options->attempts, .variable = "BATON_ATTEMPTS"},
-        {"retry-delay", 0, "DUR", "minimum time between two starts", .duration_ms = &options->retry_delay_ms,
-         .variable = "BATON_RETRY_DELAY"},
-        {"retry", 0, "N", "run COMMAND up to N more times when it fails, under the\nsame lock",
-         .number = &options->retries, .variable = "BATON_RETRY"},
-        {"overlap", 0, "MODE", "allow starts a firing while earlier ones run (default: forbid)",
-         .text = &options->overlap},
-        {"each-host", 0, NULL, "run each firing on every host, in turn", .flag = &options->each_host},
-        {"parallel", 0, "N", "with --each-host: hosts at a time, or all (default: 1)", .text = &options->parallel},
-        {"pause", 0, "DUR", "with --each-host: time before the next host's turn", .duration_ms = &options->pause_ms},
-        {"on-error", 0, "MODE",
-         "with --each-host: stop halts the other hosts (default),\nor continue (default with --parallel all)",
-         .text = &options->on_error},
-        {"group", 0, "NAME", "share slots, pause and halt with the group's other jobs", .text = &options->group},
-        {"only-if", 0, "LINE", "ask for the lock only if this shell line exits with 0", .text = &options->only_if_line},
-        {"skip-if", 0, "LINE", "skip the firing if this shell line exits with 0; 1 runs it",
-         .text = &options->skip_if_line},
-        {"after", 0, "JOBS", "wait until these jobs have succeeded, as in backup,dump", .list = &options->after},
-        {"success-codes", 0, "CODES", "exit codes that count as success, as in 0,1 (default: 0)",
-         .list = &options->success_codes},
         {"prefix", 0, "TEXT", "put TEXT before SCHEDULE, --group and --after", .text = &options->prefix,
          .variable = "BATON_PREFIX"},
         {"occurrence", 0, "INSTANT",
@@ -98,40 +66,17 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"kubernetes-job", 0, "NAME",
          "the Job of a CronJob, whose name identifies the firing; a\nmanual Job takes a plain lock",
          .text = &options->kubernetes_job, .variable = "BATON_KUBERNETES_JOB"},
-        {"ttl", 0, "DUR",
-         "how long the lock lasts without renewal (default: estimate\nand margin, else 1m with --cron, --every or "
-         "--attempts)",
-         .duration_ms = &options->ttl_ms, .variable = "BATON_TTL"},
-        {"estimate", 0, "DUR", "expected run time (default: the policy's)", .duration_ms = &options->estimate_ms,
-         .variable = "BATON_ESTIMATE"},
-        {"margin", 0, "DUR", "added to the estimate (default: the policy's, or 30s)",
-         .duration_ms = &options->margin_ms, .variable = "BATON_MARGIN"},
         {"key", 0, "TEXT",
          "an idempotency key: a retry with it after exit code 125\nrecovers a lock whose response was lost",
          .text = &options->key, .variable = "BATON_KEY"},
-        {"wait", 0, "DUR", "maximum time to wait for the lock (default: 0s)", .duration_ms = &options->wait_ms,
-         .variable = "BATON_WAIT"},
-        {"max-runtime", 0, "DUR", "stop COMMAND after this time; 0s: no limit", .duration_ms = &options->max_runtime_ms,
-         .variable = "BATON_MAX_RUNTIME"},
-        {"children", 0, "MODE", "keep lets background processes run on (default: stop)", .text = &options->children},
-        {"kill-after", 'k', "DUR", "time from the stop signal to SIGKILL\n(default: 10s, or a quarter of the TTL)",
-         .duration_ms = &options->kill_after_ms, .variable = "BATON_KILL_AFTER"},
         {"signal", 's', "NAME", "the stop signal (default: TERM)", .text = &options->signal_name,
          .variable = "BATON_SIGNAL"},
         {"skip-exit-code", 'E', "N", "exit with N when the lock was refused (default: 0)",
          .number = &options->skip_exit_code, .variable = "BATON_SKIP_EXIT_CODE"},
         {"status-file", 0, "FILE", "write the outcome to FILE as JSON", .text = &options->status_file,
          .variable = "BATON_STATUS_FILE"},
-        {"output", 0, "MODE",
-         "raw (default), or labelled: each line of COMMAND becomes\na log record on standard error",
-         .text = &options->output, .variable = "BATON_OUTPUT"},
-        {"report-output", 0, NULL, "report the last lines of a failed COMMAND to the service",
-         .flag = &options->reports_output, .variable = "BATON_REPORT_OUTPUT"},
         {"log-format", 0, "FORMAT", "text (default), or json: one object a line, and\nlabelled output",
          .text = &options->log_format},
-        {"user", 'u', "USER", "run COMMAND as USER, with its groups, HOME, USER and\nLOGNAME (needs root)",
-         .text = &options->user},
-        {"directory", 0, "DIR", "run COMMAND in DIR", .text = &options->directory},
         {"clean-environment", 0, NULL, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
         {"mailer", 0, "FILE", NULL, .text = &options->mailer},
@@ -146,28 +91,30 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"handover", 0, NULL, NULL, .flag = &options->is_agents},
         {0},
     };
+    struct spec_options keys = {0};
+    spec_options_open(&keys);
     const struct usage usage = {
         .name = "run",
         .arguments = "SCHEDULE [--] COMMAND [ARGUMENT…]",
         .about = about,
         .example = example,
         .exits = exits,
-        .options = entries,
+        .options = keys.entries,
+        .more_options = entries,
         .common = common,
         .command_follows = true,
     };
     struct arguments arguments;
     int code = options_parse(&usage, argc, argv, &arguments);
-    if (code != OPTIONS_GO_ON) {
-        return code;
-    }
-    if (common->json) {
-        command_complain("standard output is COMMAND's: --status-file FILE gets the outcome as JSON");
-        return EXIT_USAGE;
-    }
     options->schedule = arguments.list[0];
-    options->command = arguments.command;
-    return kubernetes_job_apply(options) && run_options_settle(options) ? OPTIONS_GO_ON : EXIT_USAGE;
+    if (code == OPTIONS_GO_ON && common->json) {
+        command_complain("standard output is COMMAND's: --status-file FILE gets the outcome as JSON");
+        code = EXIT_USAGE;
+    } else if (code == OPTIONS_GO_ON && !run_options_settle(options, &keys, arguments.command)) {
+        code = EXIT_USAGE;
+    }
+    spec_options_close(&keys);
+    return code;
 }
 
 /* An agent's process goes on without its user, since it has a grant to give back. */
@@ -183,19 +130,18 @@ static bool refuse_user(struct run *run, const char *why)
 static bool open_user(struct run *run)
 {
     char why[256];
-    return run->options.user == NULL || (run->user = user_open(run->options.user, why, sizeof why)) != NULL ||
+    return run->options.spec.user == NULL || (run->user = user_open(run->options.spec.user, why, sizeof why)) != NULL ||
            refuse_user(run, why);
 }
 
 static bool accept_handover(struct run *run)
 {
-    if (!handover_receive((int)run->options.progress_fd, &run->handover, &run->firing, &run->naming.declaration)) {
+    if (!handover_receive((int)run->options.progress_fd, &run->handover, &run->firing, &run->naming.declaration) ||
+        !handover_get_commands(&run->handover, &run->options.spec, &run->options.arena)) {
         command_complain("--handover is only for baton agent");
         return false;
     }
-    run->options.only_if = run->handover.only_if;
-    run->options.skip_if = run->handover.skip_if;
-    run->firing.rules.has_checks = run->handover.only_if != NULL || run->handover.skip_if != NULL;
+    run->firing.rules.has_checks = run->options.spec.only_if != NULL || run->options.spec.skip_if != NULL;
     (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
     endpoints_follow(run->client, run->handover.endpoint);
     char why[256];
@@ -223,7 +169,7 @@ static int run_open(struct run *run)
     }
     bool is_ready = run->options.is_agents
                         ? accept_handover(run)
-                        : target_open(&run->target, &run->options, baton_holder(run->client)) && run_prepare(run);
+                        : run_options_name_lock(&run->options, baton_holder(run->client)) && run_prepare(run);
     return is_ready ? OPTIONS_GO_ON : EXIT_USAGE;
 }
 
@@ -260,9 +206,9 @@ int command_run(int argc, char **argv)
     baton_close(run.client);
     control_close(&run.control);
     user_close(run.user);
-    run_options_close(&run.options);
     log_queue_flush(LOG_QUEUE_EXIT_MS);
     command_log_to(NULL, NULL);
+    client_arena_close(run.options.arena);
     if (run.dies_of != 0) {
         die_of(run.dies_of);
     }

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/text.h"
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/deadline.h"
@@ -25,7 +24,7 @@ static void count_attempts(struct run *run, struct acquire_reply *reply)
         return;
     }
     const struct run_policy *policy = run_policy(run);
-    uint64_t most = policy->is_loaded ? policy->max_attempts : run->options.attempts;
+    uint64_t most = policy->is_loaded ? policy->max_attempts : run->options.spec.attempts;
     reply->result.attempts_left = most > attempt ? most - attempt : 0;
     reply->result.facts |= BATON_ATTEMPTS_KNOWN;
 }
@@ -41,15 +40,15 @@ static void take_grant(struct run *run, const struct acquire_reply *reply)
     (void)result_number(reply->response, "attempt", &grant->attempt);
     (void)result_number(reply->response, "ttl_ms", &grant->ttl_ms);
     if (run->options.standby && grant->attempt > 1 && !grant->is_declared) {
-        grant->delay_ms = run->options.retry_delay_ms;
+        grant->delay_ms = run->options.spec.retry_delay_ms;
     }
     uint64_t allowed = grant->attempt + grant->attempts_left;
-    if (allowed < run->options.attempts && !grant->is_declared) {
+    if (allowed < run->options.spec.attempts && !grant->is_declared) {
         char text[RUN_TEXT_BYTES];
         (void)snprintf(text, sizeof text,
                        "schedule %s: --attempts is %" PRIu64 ", but the service allows %" PRIu64
                        ": %sraise it with baton schedule set --max-attempts",
-                       run->options.schedule, run->options.attempts, allowed,
+                       run->options.schedule, run->options.spec.attempts, allowed,
                        run->firing.rules.has_timetable ? "" : "add --cron or --every, or ");
         run_warn_as(run, json_object_get(reply->response, "timetable") != NULL ? "timetable" : "no_ledger", text);
     }
@@ -63,20 +62,20 @@ void ask_open(struct ask *ask, struct run *run)
     const char *name = run_occurrence(run);
     *ask = (struct ask){
         .request = {.schedule = options->schedule,
-                    .estimated_duration_ms = options->estimate_ms,
+                    .estimated_duration_ms = options->spec.estimate_ms,
                     .occurrence = name != NULL                 ? name
                                   : run->naming.awaits_trigger ? BATON_FIRING
                                                                : options->occurrence,
                     .idempotency_key = options->key,
                     .flags = (run_options_serve_firing(options) ? BATON_STANDBY : 0u) |
-                             (text_is_same(options->overlap, "allow") ? BATON_OVERLAP : 0u) |
+                             (options->spec.may_overlap ? BATON_OVERLAP : 0u) |
                              (options->keeps_timetable ? BATON_KEEP_TIMETABLE : 0u),
                     .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : NULL},
         .ttl = ttl_choose(options),
     };
     ask->request.ttl_ms = ask->ttl.ms;
     if (run->firing.rules.has_constraints || (run->firing.rules.has_timetable && !options->keeps_timetable)) {
-        ask->request.constraints = &run->target.constraints;
+        ask->request.constraints = &run->options.spec.constraints;
     }
 }
 
@@ -102,7 +101,7 @@ static uint64_t patience_ms(const struct run *run, uint64_t wait_ms)
     if (wait_ms > 0) {
         return 0;
     }
-    return run->options.standby || run->options.wait_ms > 0 ? RESPONSE_PATIENCE_MS : RUN_HOUR_MS;
+    return run->options.standby || run->options.spec.wait_ms > 0 ? RESPONSE_PATIENCE_MS : RUN_HOUR_MS;
 }
 
 static enum baton_status take_reply(struct ask *ask, struct run *run)
@@ -163,7 +162,7 @@ void ask_declare(struct run *run)
     json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
     if (body != NULL &&
         (!run->firing.rules.has_constraints ||
-         json_object_set_new(body, "constraints", acquire_body_constraints(&run->target.constraints)) == 0)) {
+         json_object_set_new(body, "constraints", acquire_body_constraints(&run->options.spec.constraints)) == 0)) {
         control_cancel_calls(&run->control, run->client, 0);
         (void)baton_call(run->client,
                          &(struct baton_call){.method = "PUT", .path = path, .body = body, .may_repeat = true}, NULL,

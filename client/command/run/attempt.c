@@ -10,7 +10,6 @@
 #include "command/run/record.h"
 #include "command/run/run.h"
 #include "common/errors.h"
-#include "common/text.h"
 #include "output/log_queue.h"
 
 /* The library's thread writes `told` and `news`, and nothing else. */
@@ -110,18 +109,18 @@ static bool start(struct attempt *attempt, struct job_result *result)
     struct words environment = {0};
     run_environment(run, &environment);
     struct job_options job = {
-        .command = options->command,
+        .command = options->spec.command,
         .environment = environment.list,
         .heritage = &run->heritage,
         .user = run->user,
-        .directory = options->directory,
+        .directory = options->spec.directory,
         .is_directory_optional = run->handover.is_directory_optional,
         .deadline_ns = baton_lock_deadline_ns(run->grant.lock),
-        .max_runtime_ms = options->max_runtime_ms > 0 ? options->max_runtime_ms - run->report.duration_ms : 0,
+        .max_runtime_ms = options->spec.max_runtime_ms > 0 ? options->spec.max_runtime_ms - run->report.duration_ms : 0,
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .reap_ms = run->grant.stop_times.reap_ms,
         .stop_signal = options->stop_signal,
-        .keeps_children = text_is_same(options->children, "keep"),
+        .keeps_children = options->spec.keeps_children,
         .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
         .held_fd = attempt->record.fd,
     };
@@ -172,18 +171,18 @@ static bool retries(struct attempt *attempt, const struct job_result *result)
 {
     const struct run *run = attempt->run;
     const struct run_options *options = &run->options;
-    bool failed =
-        (result->end == JOB_EXITED && !options->is_success[result->exit_code]) || result->end == JOB_SIGNALLED;
-    if (!failed || run->report.attempts > options->retries || result->survivors > 0) {
+    bool failed = (result->end == JOB_EXITED && !spec_is_success(&options->spec, result->exit_code)) ||
+                  result->end == JOB_SIGNALLED;
+    if (!failed || run->report.attempts > options->spec.retry || result->survivors > 0) {
         return false;
     }
-    bool is_overlong = options->max_runtime_ms > 0 && run->report.duration_ms >= options->max_runtime_ms;
-    if (is_overlong || run_left_ms(run) <= options->retry_delay_ms) {
+    bool is_overlong = options->spec.max_runtime_ms > 0 && run->report.duration_ms >= options->spec.max_runtime_ms;
+    if (is_overlong || run_left_ms(run) <= options->spec.retry_delay_ms) {
         command_complain("schedule %s: the command failed, and what is left of %s is too short to try again",
                          options->schedule, is_overlong ? "--max-runtime" : "the firing's window");
         return false;
     }
-    return rest(attempt, options->retry_delay_ms);
+    return rest(attempt, options->spec.retry_delay_ms);
 }
 
 /* ---- the whole ---- */
@@ -238,7 +237,7 @@ static enum firing_event supervise(struct attempt *attempt)
     do {
         result = execute(attempt);
     } while (retries(attempt, &result));
-    if (result.end == JOB_EXITED && run->options.is_success[result.exit_code]) {
+    if (result.end == JOB_EXITED && spec_is_success(&run->options.spec, result.exit_code)) {
         relay_note_success(&run->relay);
     }
     relay_finish(&run->relay);

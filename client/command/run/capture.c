@@ -16,7 +16,7 @@ static bool open_with_mail(struct run *run, struct relay_options relay)
 {
     char program[PATH_MAX];
     struct words environment = {0};
-    char *const *line = run->options.command;
+    char *const *line = run->options.spec.command;
     while (line[1] != NULL) {
         line++;
     }
@@ -35,7 +35,7 @@ static bool open_with_mail(struct run *run, struct relay_options relay)
 bool run_capture_open(struct run *run)
 {
     const struct run_options *options = &run->options;
-    const struct relay_options relay = {.is_labelled = options->is_labelled,
+    const struct relay_options relay = {.is_labelled = options->spec.is_labelled,
                                         .is_json = run_options_log_json(options),
                                         .schedule = options->schedule,
                                         .occurrence = run_occurrence(run),
@@ -43,7 +43,7 @@ bool run_capture_open(struct run *run)
     if (options->mailer != NULL) {
         return open_with_mail(run, relay);
     }
-    return (!options->is_labelled && !options->reports_output) || relay_open(&run->relay, &relay);
+    return (!options->spec.is_labelled && !options->spec.reports_output) || relay_open(&run->relay, &relay);
 }
 
 /* A pipe can be read only once, and the client has kept what it delivered. */
@@ -79,7 +79,7 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 {
     size_t len = strlen(message);
     size_t begin = len > 0 ? len + 1 : 0;
-    char *tail = run->options.reports_output && begin < RUN_TEXT_BYTES ? malloc(RELAY_TAIL_BYTES) : NULL;
+    char *tail = run->options.spec.reports_output && begin < RUN_TEXT_BYTES ? malloc(RELAY_TAIL_BYTES) : NULL;
     if (tail == NULL) {
         return;
     }
@@ -99,7 +99,7 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 
 int run_capture_export(const struct run *run)
 {
-    char *tail = run->options.reports_output ? malloc(RELAY_TAIL_BYTES) : NULL;
+    char *tail = run->options.spec.reports_output ? malloc(RELAY_TAIL_BYTES) : NULL;
     size_t len = tail != NULL ? relay_copy_tail(&run->relay, tail) : 0;
     int fd = len > 0 ? memfd_create("output", MFD_CLOEXEC) : -1;
     if (fd >= 0) {

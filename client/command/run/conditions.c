@@ -8,11 +8,11 @@ static struct check *start(const struct run *run, struct decline *decline)
 {
     struct words environment = {0};
     run_environment(run, &environment);
-    const struct check_options options = {.only_if = run->options.only_if,
-                                          .skip_if = run->options.skip_if,
+    const struct check_options options = {.only_if = run->options.spec.only_if,
+                                          .skip_if = run->options.spec.skip_if,
                                           .environment = environment.list,
-                                          .user = run->options.user,
-                                          .directory = run->options.directory,
+                                          .user = run->options.spec.user,
+                                          .directory = run->options.spec.directory,
                                           .is_directory_optional = run->handover.is_directory_optional,
                                           .left_ms = run_left_ms(run)};
     *decline = (struct decline){DECLINE_CONDITION, "the check can't start: out of memory", .is_error = true};

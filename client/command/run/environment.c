@@ -18,13 +18,16 @@ static bool is_named(const char *variable, const char *name)
 /* Options of this run, which a `baton run` within the command would take for its own, and what is told anew. */
 static bool is_dropped(const char *variable)
 {
-    static const char *const names[] = {
-        "TTL",    "ESTIMATE",      "OCCURRENCE", "WAIT",   "MAX_RUNTIME", "KILL_AFTER",  "SIGNAL", "SKIP_EXIT_CODE",
-        "RETRY",  "STATUS_FILE",   "SCHEDULE",   "TOKEN",  "DEADLINE",    "ATTEMPT",     "HOLDER", "KEY",
-        "CRON",   "EVERY",         "TIMEZONE",   "WINDOW", "ATTEMPTS",    "RETRY_DELAY", "MARGIN", "KUBERNETES_JOB",
-        "OUTPUT", "REPORT_OUTPUT", "PLANNED_AT", "PREFIX"};
+    static const char *const names[] = {"OCCURRENCE",     "SIGNAL",     "SKIP_EXIT_CODE", "STATUS_FILE", "SCHEDULE",
+                                        "TOKEN",          "DEADLINE",   "ATTEMPT",        "HOLDER",      "KEY",
+                                        "KUBERNETES_JOB", "PLANNED_AT", "PREFIX"};
     if (strncmp(variable, "BATON_", 6) != 0) {
         return false;
+    }
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        if (key->variable != NULL && is_named(variable, key->variable)) {
+            return true;
+        }
     }
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (is_named(variable + 6, names[i])) {
@@ -71,7 +74,7 @@ static bool is_callers(const struct run *run, const char *variable)
 
 static bool is_inherited(const struct run *run, const char *variable)
 {
-    bool is_stale = run->options.directory != NULL && is_named(variable, "PWD");
+    bool is_stale = run->options.spec.directory != NULL && is_named(variable, "PWD");
     bool is_cleaned = run->options.has_clean_environment && !is_named(variable, CLIENT_FILE_VARIABLE);
     return !is_cleaned && !is_stale && !is_dropped(variable) && !is_callers(run, variable) &&
            !is_overridden(run, variable);
@@ -119,7 +122,7 @@ void run_environment(const struct run *run, struct words *environment)
         }
     }
     const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
-    const char *directory = run->options.directory;
+    const char *directory = run->options.spec.directory;
     add(environment, run, "BATON_SCHEDULE", run->options.schedule);
     add(environment, run, "BATON_HOLDER", baton_holder(run->client));
     if (run->report.attempts > 0 && run->report.outcome == NULL) { /* the command, not a check */

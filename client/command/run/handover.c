@@ -1,35 +1,47 @@
 #include "command/run/handover.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "lib/result.h"
+#include "spec/keys.h"
 
-static bool put_command(json_t *message, const char *key, char *const *command)
+static bool put_commands(json_t *message, const struct spec *spec)
 {
-    json_t *list = json_array();
-    bool is_put = json_object_set_new(message, key, list) == 0;
-    for (; is_put && command != NULL && *command != NULL; command++) {
-        is_put = json_array_append_new(list, json_string(*command)) == 0;
+    json_t *commands = json_object();
+    bool is_put = json_object_set_new(message, "commands", commands) == 0;
+    for (const struct key *key = spec_keys; is_put && key->name != NULL; key++) {
+        char *const *word = key_is_run_command(key) ? *(char **const *)((const char *)spec + key->member) : NULL;
+        json_t *list = word != NULL ? json_array() : NULL;
+        is_put = word == NULL || json_object_set_new(commands, key->name, list) == 0;
+        for (; is_put && word != NULL && *word != NULL; word++) {
+            is_put = json_array_append_new(list, json_string(*word)) == 0;
+        }
     }
     return is_put;
 }
 
-/* False: no memory. */
-static bool get_command(const json_t *message, const char *key, char ***command)
+bool handover_get_commands(const struct handover *handover, struct spec *spec, struct client_arena **arena)
 {
-    const json_t *list = json_object_get(message, key);
-    size_t count = json_array_size(list);
-    *command = count > 0 ? (char **)calloc(count + 1, sizeof **command) : NULL;
-    for (size_t i = 0; *command != NULL && i < count; i++) {
-        (*command)[i] = (char *)json_string_value(json_array_get(list, i));
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const json_t *list = json_object_get(json_object_get(handover->message, "commands"), key->name);
+        if (list == NULL) {
+            continue;
+        }
+        char **command = client_arena_alloc(arena, (json_array_size(list) + 1) * sizeof *command);
+        if (command == NULL) {
+            return false;
+        }
+        for (size_t i = 0; i < json_array_size(list); i++) {
+            command[i] = (char *)json_string_value(json_array_get(list, i));
+        }
+        *(char ***)((char *)spec + key->member) = command;
     }
-    return count == 0 || *command != NULL;
+    return true;
 }
 
-bool handover_send(int channel, const struct handover *handover, const struct firing *firing)
+bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec)
 {
     char bytes[HANDOVER_MESSAGE_BYTES];
     json_t *message = json_pack(
@@ -40,9 +52,7 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
         (json_int_t)firing->rules.jitter_ms, "has_yielded", handover->has_yielded, "is_member", firing->rules.is_member,
         "fresh_until_ms", (json_int_t)firing->fresh_until_ms, "is_directory_optional", handover->is_directory_optional,
         "checks_expiry", handover->checks_expiry);
-    bool is_whole =
-        put_command(message, "only_if", handover->only_if) && put_command(message, "skip_if", handover->skip_if);
-    size_t len = is_whole ? json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT) : 0;
+    size_t len = put_commands(message, spec) ? json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT) : 0;
     json_decref(message);
     errno = EMSGSIZE;
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
@@ -79,14 +89,11 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     firing->planned_ms = integer_of(message, "planned_ms");
     firing->window_end_ms = integer_of(message, "window_end_ms");
     firing->last_start_ms = integer_of(message, "last_start_ms");
-    return handover->grant != NULL && handover->endpoint != NULL &&
-           get_command(message, "only_if", &handover->only_if) && get_command(message, "skip_if", &handover->skip_if);
+    return handover->grant != NULL && handover->endpoint != NULL;
 }
 
 void handover_close(struct handover *handover)
 {
-    free((void *)handover->only_if);
-    free((void *)handover->skip_if);
     json_decref(handover->message);
 }
 

@@ -1,5 +1,5 @@
 /* handover: the first message on the channel between `baton agent` and a `baton run` that it starts. It carries a grant that is
- * not confirmed yet, and the firing that it is for.
+ * not confirmed yet, the firing that it is for, and the job's checks. Its other keys are arguments.
  *
  * The channel is a SOCK_SEQPACKET socket. The process sends the events of --progress-fd over it, and last an "exited" event with
  * its status. When the agent shuts down its side, or dies, the process drains.
@@ -13,7 +13,9 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "common/arena.h"
 #include "firing/firing.h"
+#include "spec/spec.h"
 
 enum { HANDOVER_MESSAGE_BYTES = 32768 }; /* of any message on the channel */
 
@@ -25,16 +27,17 @@ struct handover {
     bool is_directory_optional, checks_expiry; /* as in struct config_job */
     bool has_yielded;                          /* the firing's last process has; only for handover_send */
     const char *records;                       /* the directory for record.h; NULL: none */
-    char **only_if;                            /* the checks, for a grant that took a wait; NULL: none */
-    char **skip_if;
-    json_t *message; /* owns the texts of all of these, after handover_receive */
+    json_t *message;                           /* owns the texts of all of these, after handover_receive */
 };
 
-bool handover_send(int channel, const struct handover *handover, const struct firing *firing);
+bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec);
 
 /* Also fills the times and rules of `firing`, and `declaration`, which borrows from the message. False: there is none. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,
                       struct baton_timetable *declaration);
+
+/* After handover_receive: the commands of `spec`, which borrow from the message. False: no memory. */
+bool handover_get_commands(const struct handover *handover, struct spec *spec, struct client_arena **arena);
 
 /* Frees what handover_receive has filled. */
 void handover_close(struct handover *handover);

@@ -40,10 +40,10 @@ static bool planned_time(const char *name, int64_t *planned_s)
 /* A manual Job has the same command line as the scheduled ones, and must run without using up one of their firings. */
 static void take_plain_lock(struct run_options *options)
 {
-    options->occurrence = options->cron = options->every = options->timezone = NULL;
-    options->window_ms = options->attempts = OPTION_ABSENT;
-    options->standby = options->keeps_timetable = false;
-    options->retry_delay_ms = options->retries > 0 ? options->retry_delay_ms : 0;
+    struct spec *spec = &options->spec;
+    options->occurrence = spec->cron = spec->every = spec->timezone = NULL;
+    options->standby = options->keeps_timetable = spec->has_window = spec->has_attempts = false;
+    spec->retry_delay_ms = spec->retry > 0 ? spec->retry_delay_ms : 0;
 }
 
 bool kubernetes_job_apply(struct run_options *options)

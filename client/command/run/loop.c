@@ -200,7 +200,8 @@ static void conclude_refused(struct loop *loop)
         announce(loop, result, false);
     }
     run_refuse(run, result);
-    bool was_told_to_wait = run->options.wait_ms > 0 || run->options.window_ms > 0 || run->firing.rules.has_constraints;
+    bool was_told_to_wait =
+        run->options.spec.wait_ms > 0 || run->options.spec.window_ms > 0 || run->firing.rules.has_constraints;
     bool has_waited_in_vain = loop->has_waited && was_told_to_wait &&
                               strcmp(result->blocked_by, "parent_skipped") != 0 &&
                               run_options_serve_firing(&run->options) && refusal_is_blocked(result) &&
@@ -270,7 +271,8 @@ static struct firing_response take_step(struct loop *loop, uint64_t ms)
 
 void run_loop(struct run *run)
 {
-    struct loop loop = {.run = run, .has_waited = run->options.wait_ms > 0 && !run_options_serve_firing(&run->options)};
+    struct loop loop = {.run = run,
+                        .has_waited = run->options.spec.wait_ms > 0 && !run_options_serve_firing(&run->options)};
     struct firing_response response = respond(FIRING_NOTHING);
     ask_open(&loop.ask, run);
     if (run->handover.grant != NULL) {

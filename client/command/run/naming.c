@@ -37,14 +37,14 @@ static bool load_zone(struct naming *naming, const char *name, const char *place
 /* `written`: the zone in front of the expression, or "". */
 static bool open_zone(struct naming *naming, const struct run_options *options, const char *written)
 {
-    const char *given = options->timezone;
+    const char *given = options->spec.timezone;
     const char *place = place_of(given, "--timezone", "BATON_TIMEZONE");
     if (written[0] != 0 && given != NULL && place[0] == '-' && strcasecmp(written, given) != 0) {
         command_complain("--cron names the time zone %s, and --timezone names %.100s: remove one", written, given);
         return false;
     }
     if (written[0] != 0) {
-        return load_zone(naming, written, place_of(options->cron, "--cron", "BATON_CRON"));
+        return load_zone(naming, written, place_of(options->spec.cron, "--cron", "BATON_CRON"));
     }
     if (given != NULL || naming->timetable.every_s != 0) {
         return load_zone(naming, given != NULL ? given : "UTC", place);
@@ -63,23 +63,24 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
     char zone_name[ZONE_NAME_BYTES] = "";
     char why[WHY_BYTES];
     struct timetable *timetable = &naming->timetable;
-    if (options->every != NULL && !timetable_parse_every(options->every, timetable, why, sizeof why)) {
-        command_complain("%s: %s", place_of(options->every, "--every", "BATON_EVERY"), why);
+    if (options->spec.every != NULL && !timetable_parse_every(options->spec.every, timetable, why, sizeof why)) {
+        command_complain("%s: %s", place_of(options->spec.every, "--every", "BATON_EVERY"), why);
         return false;
     }
-    if (options->cron != NULL && !timetable_parse(options->cron, timetable, zone_name, why, sizeof why)) {
-        command_complain("%s \"%.200s\": %s", place_of(options->cron, "--cron", "BATON_CRON"), options->cron, why);
+    if (options->spec.cron != NULL && !timetable_parse(options->spec.cron, timetable, zone_name, why, sizeof why)) {
+        command_complain("%s \"%.200s\": %s", place_of(options->spec.cron, "--cron", "BATON_CRON"), options->spec.cron,
+                         why);
         return false;
     }
     timetable->zone = &naming->zone;
     bool is_cron = timetable->every_s == 0;
     naming->declaration = (struct baton_timetable){
-        .cron = is_cron ? options->cron : NULL,
+        .cron = is_cron ? options->spec.cron : NULL,
         .timezone = is_cron && zone_name[0] == 0 ? naming->zone.name : NULL,
         .every_ms = (uint64_t)timetable->every_s * RUN_SECOND_MS,
-        .window_ms = options->window_ms,
-        .max_attempts = options->attempts,
-        .retry_delay_ms = options->retry_delay_ms,
+        .window_ms = options->spec.window_ms,
+        .max_attempts = options->spec.attempts,
+        .retry_delay_ms = options->spec.retry_delay_ms,
     };
     return open_zone(naming, options, zone_name);
 }
@@ -119,14 +120,14 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
     int64_t planned_s = 0;
     naming->is_by_clock = firing->name[0] == 0;
     if (naming->is_by_clock &&
-        cron_zone_mark_dst(&naming->timetable, options->cron, now_ms / RUN_SECOND_MS, naming->marked_cron)) {
+        cron_zone_mark_dst(&naming->timetable, options->spec.cron, now_ms / RUN_SECOND_MS, naming->marked_cron)) {
         naming->declaration.cron = naming->marked_cron;
     }
     naming->awaits_trigger = naming->is_by_clock && !timetable_name(&naming->timetable, now_ms, &planned_s);
     if (timetable_never_fires(&naming->timetable, now_ms / RUN_SECOND_MS) ||
         (naming->awaits_trigger && repeats(&naming->timetable))) {
-        command_complain("%s \"%.200s\": it never fires", place_of(options->cron, "--cron", "BATON_CRON"),
-                         options->cron);
+        command_complain("%s \"%.200s\": it never fires", place_of(options->spec.cron, "--cron", "BATON_CRON"),
+                         options->spec.cron);
         return false;
     }
     naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;
@@ -136,8 +137,8 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
     }
     bool is_instant = datetime_parse(firing->name, &planned_s);
     firing->planned_ms = is_instant ? planned_s * RUN_SECOND_MS : now_ms;
-    firing->window_end_ms = options->window_ms != 0 ? firing->planned_ms + (int64_t)options->window_ms
-                                                    : default_window_end_ms(naming, firing, is_instant, now_ms);
+    firing->window_end_ms = options->spec.window_ms != 0 ? firing->planned_ms + (int64_t)options->spec.window_ms
+                                                         : default_window_end_ms(naming, firing, is_instant, now_ms);
     firing->last_start_ms = firing->window_end_ms;
     return true;
 }
@@ -148,15 +149,15 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
     const char *name = occurrence_expand(options->occurrence, instant);
     *firing = (struct firing){
         .rules = {.has_timetable = run_options_have_timetable(options),
-                  .has_window = options->window_ms != 0,
+                  .has_window = options->spec.window_ms != 0,
                   .stands_by = options->standby,
                   .has_own_key = options->key != NULL,
-                  .is_member = options->each_host,
-                  .has_constraints = run_options_have_constraints(options),
-                  .has_checks = options->only_if != NULL || options->skip_if != NULL,
-                  .attempts = options->attempts,
-                  .retry_delay_ms = options->retry_delay_ms,
-                  .wait_ms = options->wait_ms},
+                  .is_member = options->spec.is_rolling,
+                  .has_constraints = spec_has_constraints(&options->spec),
+                  .has_checks = options->spec.only_if != NULL || options->spec.skip_if != NULL,
+                  .attempts = options->spec.attempts,
+                  .retry_delay_ms = options->spec.retry_delay_ms,
+                  .wait_ms = options->spec.wait_ms},
         .seed = random_below(UINT64_MAX),
         .planned_ms = (int64_t)run_wall_ms(),
         .window_end_ms = INT64_MAX,

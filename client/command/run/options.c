@@ -6,14 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "command/run/kubernetes_job.h"
 #include "command/run/occurrence.h"
 #include "common/errors.h"
 #include "common/run_defaults.h"
 #include "common/text.h"
 #include "job/job.h"
 #include "time/duration.h"
-
-enum { ATTEMPTS_MAX = 1000000 }; /* the API's */
 
 /* ---- stopping the command ---- */
 
@@ -47,22 +46,16 @@ static int signal_parse(const char *text)
     return 0;
 }
 
-/* Renewal begins at a third of the TTL, so the stop signal can't be due before half of it is over. */
-uint64_t run_options_least_ttl_ms(const struct run_options *options)
-{
-    return options->kill_after_ms != OPTION_ABSENT ? 2 * (options->kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
-}
-
 bool run_options_stop_times(const struct run_options *options, uint64_t ttl_ms, struct stop_times *times)
 {
-    bool is_given = options->kill_after_ms != OPTION_ABSENT;
-    if (ttl_ms < run_options_least_ttl_ms(options)) {
+    bool is_given = options->spec.has_kill_after;
+    if (ttl_ms < spec_least_ttl_ms(&options->spec)) {
         command_complain("a lock of %s leaves no time to stop the command and to renew: it takes a TTL of %s%s",
-                         DURATION_TEXT(ttl_ms), DURATION_TEXT(run_options_least_ttl_ms(options)),
+                         DURATION_TEXT(ttl_ms), DURATION_TEXT(spec_least_ttl_ms(&options->spec)),
                          is_given ? ", or a shorter --kill-after" : "");
         return false;
     }
-    times->kill_after_ms = is_given                         ? options->kill_after_ms
+    times->kill_after_ms = is_given                         ? options->spec.kill_after_ms
                            : ttl_ms / 4 < RUN_KILL_AFTER_MS ? ttl_ms / 4
                                                             : RUN_KILL_AFTER_MS;
     uint64_t left_ms = ttl_ms / 2 - times->kill_after_ms;
@@ -80,7 +73,7 @@ static bool settle_stopping(struct run_options *options)
         command_complain("there is no signal \"%.100s\": use TERM, INT, …, or its number", options->signal_name);
         return false;
     }
-    return options->ttl_ms == 0 || run_options_stop_times(options, options->ttl_ms, &times);
+    return options->spec.ttl_ms == 0 || run_options_stop_times(options, options->spec.ttl_ms, &times);
 }
 
 /* ---- the command ---- */
@@ -99,62 +92,43 @@ static const char *shell_path(void)
     return "/bin/sh";
 }
 
-/* NULL without a line. */
-static char **shell_command(char *words[4], const char *line)
+/* Within a job, a name that is made from BATON_SCHEDULE has the prefix already. */
+static struct spec_reader reader_of(struct run_options *options)
 {
-    if (line == NULL) {
-        return NULL;
-    }
-    words[0] = (char *)shell_path();
-    words[1] = (char *)"-c";
-    words[2] = (char *)line;
-    return words;
+    const char *outer = getenv("BATON_SCHEDULE");
+    const char *prefix = options->prefix;
+    return (struct spec_reader){.source = SPEC_OPTIONS,
+                                .arena = &options->arena,
+                                .shell = shell_path(),
+                                .prefix = prefix,
+                                .adds_prefix_once =
+                                    outer != NULL && prefix != NULL && strncmp(outer, prefix, strlen(prefix)) == 0,
+                                .label = "schedule"};
 }
 
-static bool settle_success_codes(struct run_options *options)
+static bool settle_command(struct run_options *options, struct spec_reader *reader, char **command)
 {
-    options->is_success[0] = options->success_codes.count == 0;
-    for (size_t i = 0; i < options->success_codes.count; i++) {
-        uint64_t code = 0;
-        if (!options_parse_number(options->success_codes.list[i], &code) || code > 255) {
-            command_complain("--success-codes: \"%.100s\" is not an exit code: give numbers from 0 to 255, as in 0,1",
-                             options->success_codes.list[i]);
-            return false;
-        }
-        options->is_success[code] = true;
-    }
-    return true;
-}
-
-static bool settle_command(struct run_options *options)
-{
-    options->only_if = shell_command(options->check_shells[0], options->only_if_line);
-    options->skip_if = shell_command(options->check_shells[1], options->skip_if_line);
-    if (options->line != NULL && options->command[0] != NULL) {
+    struct spec *spec = &options->spec;
+    spec->command = spec->line != NULL ? spec_read_shell_line(reader, spec->line) : command;
+    if (spec->command == NULL) {
+        command_complain("%s", reader->why);
+    } else if (spec->line != NULL && command[0] != NULL) {
         command_complain("\"%.100s\" follows the line of -c: put the whole line in quotes, as in -c 'job --all >log'",
-                         options->command[0]);
-        return false;
-    }
-    if (options->line != NULL) {
-        options->command = shell_command(options->shell, options->line);
-    } else if (options->command[0] == NULL) {
+                         command[0]);
+    } else if (spec->command[0] == NULL) {
         command_complain("no command given: baton run %s -- COMMAND, or -c 'LINE' (see baton run --help)",
                          options->schedule);
-        return false;
+    } else {
+        return true;
     }
-    return true;
+    return false;
 }
 
 /* ---- the firing ---- */
 
 bool run_options_have_timetable(const struct run_options *options)
 {
-    return options->cron != NULL || options->every != NULL;
-}
-
-bool run_options_have_constraints(const struct run_options *options)
-{
-    return options->each_host || options->group != NULL || options->after.count > 0;
+    return options->spec.cron != NULL || options->spec.every != NULL;
 }
 
 bool run_options_serve_firing(const struct run_options *options)
@@ -165,13 +139,13 @@ bool run_options_serve_firing(const struct run_options *options)
 /* Of two ways to name the firing, the one on the command line overrides the one in the environment. */
 static void prefer_command_line(struct run_options *options)
 {
-    bool has_cron = options->cron != NULL && options->cron != getenv("BATON_CRON");
-    bool has_every = options->every != NULL && options->every != getenv("BATON_EVERY");
+    bool has_cron = options->spec.cron != NULL && options->spec.cron != getenv("BATON_CRON");
+    bool has_every = options->spec.every != NULL && options->spec.every != getenv("BATON_EVERY");
     bool is_word = options->occurrence != NULL && options->occurrence[0] == '@';
     bool has_word = is_word && options->occurrence != getenv("BATON_OCCURRENCE");
     if (has_cron || has_every || has_word) {
-        options->cron = has_cron ? options->cron : NULL;
-        options->every = has_every ? options->every : NULL;
+        options->spec.cron = has_cron ? options->spec.cron : NULL;
+        options->spec.every = has_every ? options->spec.every : NULL;
         options->occurrence = is_word && !has_word ? NULL : options->occurrence;
     }
 }
@@ -180,10 +154,10 @@ static void prefer_command_line(struct run_options *options)
  * have none. */
 static const char *find_orphan(const struct run_options *options)
 {
-    if (options->timezone != NULL && options->timezone != getenv("BATON_TIMEZONE")) {
+    if (options->spec.timezone != NULL && options->spec.timezone != getenv("BATON_TIMEZONE")) {
         return "--timezone";
     }
-    if (options->window_ms != OPTION_ABSENT && getenv("BATON_WINDOW") == NULL) {
+    if (options->spec.has_window && getenv("BATON_WINDOW") == NULL) {
         return "--window";
     }
     return options->keeps_timetable ? "--keep-timetable" : NULL;
@@ -194,7 +168,7 @@ static bool check_naming(const struct run_options *options)
     char instant[RUN_TIME_BYTES];
     const char *occurrence = options->occurrence;
     bool has_timetable = run_options_have_timetable(options);
-    if (options->cron != NULL && options->every != NULL) {
+    if (options->spec.cron != NULL && options->spec.every != NULL) {
         command_complain("--cron and --every are both given: use one of them");
     } else if (occurrence != NULL && occurrence_expand(occurrence, instant) == NULL) {
         command_complain("--occurrence %.100s: it is an instant, or @minute, @hour, @day or @firing (see also --cron)",
@@ -203,7 +177,7 @@ static bool check_naming(const struct run_options *options)
         command_complain("--occurrence %s and the timetable both name the firing: remove --occurrence", occurrence);
     } else if (!has_timetable && find_orphan(options) != NULL) {
         command_complain("%s needs a timetable: add --cron EXPR or --every DUR", find_orphan(options));
-    } else if (!has_timetable && occurrence == NULL && (options->attempts != OPTION_ABSENT || options->standby)) {
+    } else if (!has_timetable && occurrence == NULL && (options->spec.has_attempts || options->standby)) {
         command_complain("%s needs to know the firing: add --cron EXPR, --every DUR or --occurrence",
                          options->standby ? "--standby" : "--attempts");
     } else {
@@ -218,18 +192,14 @@ static bool settle_firing(struct run_options *options)
     if (!check_naming(options)) {
         return false;
     }
-    if (options->attempts != OPTION_ABSENT && (options->attempts == 0 || options->attempts > ATTEMPTS_MAX)) {
-        command_complain("--attempts counts the first start too: give 1 to %d", ATTEMPTS_MAX);
-        return false;
-    }
-    if (options->window_ms == 0) {
+    struct spec *spec = &options->spec;
+    if (spec->has_window && spec->window_ms == 0) {
         command_complain("--window 0s lets no firing start: leave it out to allow a start until the next firing");
         return false;
     }
-    options->standby = options->standby || options->attempts != OPTION_ABSENT;
-    options->attempts = options->attempts != OPTION_ABSENT ? options->attempts : 0;
-    bool has_window = options->window_ms != OPTION_ABSENT && run_options_have_timetable(options);
-    options->window_ms = has_window ? options->window_ms : 0;
+    options->standby = options->standby || spec->has_attempts;
+    spec->attempts = spec->has_attempts ? spec->attempts : 0;
+    spec->window_ms = run_options_have_timetable(options) ? spec->window_ms : 0;
     return true;
 }
 
@@ -242,16 +212,11 @@ bool run_options_log_json(const struct run_options *options)
 
 static bool settle_output(struct run_options *options)
 {
-    options->is_labelled = text_is_same(options->output, "labelled");
-    if (options->output != NULL && !options->is_labelled && strcmp(options->output, "raw") != 0) {
-        command_complain("--output is raw or labelled, not \"%.100s\"", options->output);
-        return false;
-    }
     if (options->log_format != NULL && !run_options_log_json(options) && strcmp(options->log_format, "text") != 0) {
         command_complain("--log-format is text or json, not \"%.100s\"", options->log_format);
         return false;
     }
-    options->is_labelled = options->is_labelled || run_options_log_json(options);
+    options->spec.is_labelled = options->spec.is_labelled || run_options_log_json(options);
     return true;
 }
 
@@ -273,24 +238,38 @@ static bool settle_descriptor(const char *option, uint64_t number, int unfit_mod
     return true;
 }
 
-bool run_options_settle(struct run_options *options)
+bool run_options_settle(struct run_options *options, const struct spec_options *keys, char **command)
 {
+    struct spec_reader reader = reader_of(options);
     if (options->skip_exit_code > 255) {
         command_complain("--skip-exit-code: an exit code is at most 255");
         return false;
     }
-    if (options->wait_ms > RUN_HOUR_MS) {
-        command_complain("--wait: at most an hour. With --attempts and --window a firing is awaited for longer");
-        return false;
-    }
-    return settle_command(options) && settle_success_codes(options) && settle_firing(options) &&
-           settle_stopping(options) && settle_output(options) &&
-           settle_descriptor("--input-fd", options->input_fd, O_WRONLY) &&
+    return spec_options_read(keys, &reader, &options->spec) && kubernetes_job_apply(options) &&
+           settle_command(options, &reader, command) && settle_firing(options) && settle_stopping(options) &&
+           settle_output(options) && settle_descriptor("--input-fd", options->input_fd, O_WRONLY) &&
            settle_descriptor("--progress-fd", options->progress_fd, O_RDONLY);
 }
 
-void run_options_close(struct run_options *options)
+bool run_options_name_lock(struct run_options *options, const char *holder)
 {
-    words_close(&options->after);
-    words_close(&options->success_codes);
+    struct spec *spec = &options->spec;
+    if (options->prefix == NULL && !spec_has_constraints(spec)) {
+        return true; /* the acquire checks the id, and so reports to the status file */
+    }
+    struct spec_reader reader = reader_of(options);
+    spec->id = spec_read_id(&reader, options->schedule);
+    const char *schedule = spec->id != NULL ? spec_complete(&reader, spec, holder) : NULL;
+    if (schedule == NULL) {
+        command_complain("%s", reader.why);
+        return false;
+    }
+    for (const char *const *parent = spec->constraints.after; parent != NULL && *parent != NULL; parent++) {
+        if (strcmp(*parent, spec->id) == 0) {
+            command_complain("--after %s is a cycle: a job can't wait for itself", spec->id);
+            return false;
+        }
+    }
+    options->schedule = schedule;
+    return true;
 }

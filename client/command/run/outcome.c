@@ -63,7 +63,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
     enum baton_outcome told = never_ran ? BATON_ABANDONED : BATON_FAILED;
     switch (result->end) {
     case JOB_EXITED:
-        if (run->options.is_success[own]) {
+        if (spec_is_success(&run->options.spec, own)) {
             return (struct verdict){"succeeded", 0, true, BATON_SUCCEEDED};
         }
         own = own != 0 ? own : 1; /* --success-codes has no 0 */
@@ -104,7 +104,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 /* What isn't told by the exit code alone. */
 static void explain(struct run *run, const struct job_result *result)
 {
-    const char *command = run->options.command[0];
+    const char *command = run->options.spec.command[0];
     bool was_signalled = run->control.stop_signal != 0;
     char *text = run->report.text;
     switch (result->end) {
@@ -114,7 +114,7 @@ static void explain(struct run *run, const struct job_result *result)
                        result->end == JOB_NOT_FOUND && strcmp(command, "/bin/sh") == 0 ? NO_SHELL_ADVICE : "");
         break;
     case JOB_NO_DIRECTORY:
-        (void)snprintf(text, RUN_TEXT_BYTES, "%s can't be run in %s: %s", command, run->options.directory,
+        (void)snprintf(text, RUN_TEXT_BYTES, "%s can't be run in %s: %s", command, run->options.spec.directory,
                        strerror(result->error));
         break;
     case JOB_NO_PROCESS:
@@ -225,7 +225,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
     }
     if (verdict->told == BATON_FAILED) {
         run_capture_quote(run, message);
-        run->grant.lock->reports_lines = run->options.reports_output;
+        run->grant.lock->reports_lines = run->options.spec.reports_output;
     }
     const struct baton_ending ending = {
         .outcome = verdict->told,

@@ -64,7 +64,7 @@ const struct run_policy *run_policy(struct run *run)
     }
     json_t *response;
     *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
-    const char *job = run->options.each_host ? run->target.job : run->options.schedule;
+    const char *job = run->options.spec.is_rolling ? run->options.spec.id : run->options.schedule;
     policy->is_loaded = get(run, "schedules", job, "", &response) != BATON_UNAVAILABLE;
     if (response != NULL) {
         (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
@@ -79,21 +79,21 @@ const struct run_policy *run_policy(struct run *run)
 static uint64_t needs_ms(struct run *run)
 {
     const struct run_options *options = &run->options;
-    uint64_t sum_ms = options->estimate_ms + options->margin_ms;
-    if (options->margin_ms == OPTION_ABSENT) {
+    uint64_t sum_ms = options->spec.estimate_ms + options->spec.margin_ms;
+    if (!options->spec.has_margin) {
         const struct run_policy *policy = run_policy(run);
-        sum_ms = MAX(options->estimate_ms, policy->estimate_ms) + policy->margin_ms;
+        sum_ms = MAX(options->spec.estimate_ms, policy->estimate_ms) + policy->margin_ms;
     }
-    return MAX(sum_ms, run_options_least_ttl_ms(options));
+    return MAX(sum_ms, spec_least_ttl_ms(&options->spec));
 }
 
 static bool fit_window(struct run *run)
 {
     uint64_t ms = needs_ms(run);
-    if (ms > run->options.window_ms) {
+    if (ms > run->options.spec.window_ms) {
         command_complain("--window %s is too short: estimate, margin and the time to stop the command take %s. Give a "
                          "longer window, or a smaller --estimate or --margin",
-                         DURATION_TEXT(run->options.window_ms), DURATION_TEXT(ms));
+                         DURATION_TEXT(run->options.spec.window_ms), DURATION_TEXT(ms));
         return false;
     }
     run->firing.last_start_ms = firing_times_last_start_ms(run->firing.window_end_ms, ms);
@@ -121,14 +121,16 @@ static void warn_of_mistakes(struct run *run)
     if (occurrence_is_suspect(options->occurrence, warning)) {
         run_warn(run, "%s", warning);
     }
-    if (find_shell_syntax(options->command) != NULL) {
+    if (find_shell_syntax(options->spec.command) != NULL) {
         run_warn(run, "%s gets \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
-                 options->command[0], find_shell_syntax(options->command));
+                 options->spec.command[0], find_shell_syntax(options->spec.command));
     }
     if (run->naming.declaration.cron != NULL && run->naming.timetable.cron.may_be_quartz) {
-        run_warn(run, "--cron \"%.200s\": Sunday is 0 or 7 here, but 1 in Quartz. Use weekday names", options->cron);
+        run_warn(run, "--cron \"%.200s\": Sunday is 0 or 7 here, but 1 in Quartz. Use weekday names",
+                 options->spec.cron);
     }
-    if (options->retry_delay_ms > 0 && options->retries == 0 && !options->standby && !run->firing.rules.has_timetable) {
+    if (options->spec.retry_delay_ms > 0 && options->spec.retry == 0 && !options->standby &&
+        !run->firing.rules.has_timetable) {
         run_warn(run, "--retry-delay has no effect without --attempts or --retry");
     }
 }
@@ -141,13 +143,13 @@ static uint64_t spread_ms(struct run *run)
         return 0;
     }
     uint64_t most_ms = MIN(run_left_ms(run) / 4, FIRING_SPREAD_MS);
-    uint64_t least_ms = run->options.each_host && run_finished_last_round(run) ? most_ms : 0;
+    uint64_t least_ms = run->options.spec.is_rolling && run_finished_last_round(run) ? most_ms : 0;
     return least_ms + firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name, most_ms);
 }
 
 bool run_prepare(struct run *run)
 {
-    if (run->options.window_ms != 0 && !fit_window(run)) {
+    if (run->options.spec.window_ms != 0 && !fit_window(run)) {
         return false;
     }
     if (run->options.progress_fd == OPTION_ABSENT) { /* a supervisor has checked the job, and spreads its starts */

@@ -13,7 +13,6 @@
 #include "command/run/handover.h"
 #include "command/run/naming.h"
 #include "command/run/options.h"
-#include "command/run/target.h"
 #include "common/global_options.h"
 #include "common/words.h"
 #include "job/job.h"
@@ -71,7 +70,6 @@ struct run {
     struct handover handover; /* zero unless the agent has started this process */
     struct control control;
     struct naming naming;
-    struct target target;
     struct firing firing;
     struct decline decline; /* the verdict of the last checks */
     struct run_policy policy;

@@ -6,7 +6,7 @@
 
 static uint64_t at_least_stoppable(const struct run_options *options, uint64_t ttl_ms)
 {
-    uint64_t least_ms = run_options_least_ttl_ms(options);
+    uint64_t least_ms = spec_least_ttl_ms(&options->spec);
     return ttl_ms > least_ms ? ttl_ms : least_ms;
 }
 
@@ -14,20 +14,21 @@ static uint64_t at_least_stoppable(const struct run_options *options, uint64_t t
  * learn that there is none. */
 static uint64_t default_ms(const struct run_options *options)
 {
-    if (options->estimate_ms != 0) {
-        bool has_margin = options->margin_ms != OPTION_ABSENT;
-        return has_margin ? at_least_stoppable(options, options->estimate_ms + options->margin_ms) : 0;
+    if (options->spec.estimate_ms != 0) {
+        return options->spec.has_margin
+                   ? at_least_stoppable(options, options->spec.estimate_ms + options->spec.margin_ms)
+                   : 0;
     }
-    bool has_default = run_options_serve_firing(options) || options->each_host;
-    return has_default && options->attempts <= 1 ? at_least_stoppable(options, RUN_TTL_MS) : 0;
+    bool has_default = run_options_serve_firing(options) || options->spec.is_rolling;
+    return has_default && options->spec.attempts <= 1 ? at_least_stoppable(options, RUN_TTL_MS) : 0;
 }
 
 struct ttl ttl_choose(const struct run_options *options)
 {
-    if (options->ttl_ms != 0) {
-        return (struct ttl){.ms = options->ttl_ms};
+    if (options->spec.ttl_ms != 0) {
+        return (struct ttl){.ms = options->spec.ttl_ms};
     }
-    bool may_adapt = run_options_serve_firing(options) || options->each_host || options->kubernetes_job != NULL;
+    bool may_adapt = run_options_serve_firing(options) || options->spec.is_rolling || options->kubernetes_job != NULL;
     return (struct ttl){.ms = default_ms(options), .may_adapt = may_adapt};
 }
 

@@ -185,7 +185,7 @@ static void test_comments_set_keys(void **state)
     (void)state;
     struct config *config = load("# baton: holder=h endpoints=http://127.0.0.1:1,http://127.0.0.1:2 listen=off\n"
                                  "# baton defaults: attempts=2\nSHELL=/bin/bash\n"
-                                 "# baton: schedule=backup attempts=3\n# Nightly.\n"
+                                 "# baton: job=backup attempts=3\n# Nightly.\n"
                                  "#baton: on_failure=\"echo it's over\" window=1h directory=/usr\n0 3 * * * a\n"
                                  "# baton: every=5s\n0 3 * * * b\n");
     assert_string_equal(config->holder, "h");
@@ -248,6 +248,7 @@ static void test_errors_have_place_and_cause(void **state)
         {"# baton: attemptz=3\n\n@daily a", ":1: there is no \"attemptz\" here: is \"attempts\" meant?"},
         {"\n# baton: attempts=many\n\n@daily a", ":2: attempts: \"many\""},
         {"# baton: attempts=2\n# baton: attempts=3\n@daily a", "\"attempts\" appears twice"},
+        {"# baton: schedule=a job=a\n@daily a", ":1: \"schedule\" is another name for \"job\""},
         {"# baton: attempts\n@daily a", ":1: \"attempts\" isn't KEY=VALUE"},
         {"# baton: on_failure='x\n@daily a", ":1: on_failure: the value begins with a quote"},
         {"# baton: shell=b\n@daily a", ":1: shell: the job's line is its command"},
@@ -295,7 +296,8 @@ static void test_lists_limits_and_single_firings(void **state)
     assert_int_equal(first_firing_s(&jobs[0]), 2 * HOUR_S);
     assert_int_equal(jobs[0].spec.window_ms, HOUR_S * 1000);
     assert_int_equal(jobs[0].limit->slots, 3);
-    assert_string_equal(jobs[0].spec.success_codes, "0,24");
+    assert_true(spec_is_success(&jobs[0].spec, 0) && spec_is_success(&jobs[0].spec, 24));
+    assert_false(spec_is_success(&jobs[0].spec, 2));
     assert_string_equal(jobs[1].spec.command[2], "echo b");
     assert_string_equal(jobs[2].spec.constraints.after[1], "b");
     assert_int_equal(config->warning_count, 1);

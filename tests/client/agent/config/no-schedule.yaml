@@ -1,4 +1,4 @@
-# 4: "schedule" is missing
+# 4: "job" or "schedule" is missing
 holder: node-a
 jobs:
   - every: 15m

@@ -1,0 +1,115 @@
+/* A job's values into its spec: defaults, the rules of the keys, and what YAML makes of lists and shell lines. */
+#include <string.h>
+#include <strings.h>
+
+#include "agent/config/loader.h"
+#include "common/text.h"
+
+enum { CHECK_BYTES_MAX = 4096 };
+
+/* As in cron, the job's own SHELL chooses the shell, and the agent's doesn't. */
+struct spec_reader job_keys_reader(struct loader *loader, const struct config_job *job)
+{
+    const char *shell = job->environment != NULL ? job->environment->shell : NULL;
+    return (struct spec_reader){.source = job->is_crontab_line ? SPEC_CRONTAB : SPEC_YAML,
+                                .arena = &loader->config->arena,
+                                .shell = shell != NULL ? shell : "/bin/sh",
+                                .prefix = job->prefix};
+}
+
+static bool check_list(struct loader *loader, const struct key *key, const struct value *value)
+{
+    if (key->type == KEY_COMMAND && (value->words == NULL || value->count > SPEC_WORDS_MAX)) {
+        return loader_fail(loader, value->place,
+                           "%s: write a shell line, or [program, argument, ...] with at most %d words", value->key,
+                           SPEC_WORDS_MAX);
+    }
+    return value->words != NULL ||
+           loader_fail(loader, value->place, "\"%s\" has to be a value, or a list such as [a, b]", value->key);
+}
+
+/* It travels as JSON in the handover, whose size is limited. */
+static bool check_run_command(struct loader *loader, const struct value *value, char *const *words)
+{
+    if (value->is_plain && text_is_same(value->text, "")) {
+        return loader_fail(loader, value->place, "\"%s\" is empty: give a command, or null for none", value->key);
+    }
+    size_t bytes = 0;
+    for (char *const *word = words; word != NULL && *word != NULL; word++) {
+        bytes += strlen("\"\",");
+        for (const char *at = *word; *at != 0; at++) {
+            bytes += strchr("\"\\\n\t", *at) != NULL ? 2 : (unsigned char)*at < ' ' ? strlen("\\u0000") : 1;
+        }
+    }
+    if (bytes > CHECK_BYTES_MAX) {
+        return loader_fail(loader, value->place, "%s: it is longer than %d bytes: move it into a script", value->key,
+                           CHECK_BYTES_MAX);
+    }
+    /* YAML takes the shell's [ -f FILE ] for a list. */
+    if (value->count == 1 && value->first->is_plain && strchr(value->first->text, ' ') != NULL) {
+        return loader_fail(loader, value->place,
+                           "%s: YAML reads [%.60s] as a list with one word: put the whole shell line in quotes",
+                           value->key, value->first->text);
+    }
+    return true;
+}
+
+/* `value` is NULL for the key's default. */
+static bool read_key(struct loader *loader, const struct key *key, const struct value *mapping,
+                     const struct value *value, struct config_job *job)
+{
+    const struct value *given = (key->flags & KEY_NULLABLE) != 0 && value_is_off(value) ? NULL : value;
+    if (given != NULL && given->text == NULL && !check_list(loader, key, given)) {
+        return false;
+    }
+    struct spec_reader reader = job_keys_reader(loader, job);
+    reader.label = given != NULL ? given->key : key->name;
+    if (spec_read(&reader, key, given != NULL ? given->text : NULL, given != NULL ? given->words : NULL, &job->spec)) {
+        return value == NULL || !key_is_run_command(key) ||
+               check_run_command(loader, value, *(char ***)((char *)&job->spec + key->member));
+    }
+    if (reader.is_too_long) {
+        return loader_fail(loader, mapping->place, "job \"%.60s\"%s", job->spec.id, reader.why + strlen(reader.label));
+    }
+    const struct value *at_fault = given != NULL ? given : mapping;
+    for (int i = 0; given != NULL && given->first != NULL && i <= reader.entry; i++) {
+        at_fault = i == 0 ? given->first : at_fault->next;
+    }
+    return loader_fail(loader, at_fault->place, "%s", reader.why);
+}
+
+static bool fail_needs_each(struct loader *loader, const struct value *value)
+{
+    return loader_fail(loader, value->place, "%s needs hosts: each: add that, or remove %s", value->key, value->key);
+}
+
+bool job_keys_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                   struct config_job *job)
+{
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const struct value *own = keys_get(mapping, key);
+        if (!spec_takes(&job->spec, key) && own != NULL) {
+            return fail_needs_each(loader, own);
+        }
+        if (spec_takes(&job->spec, key) && key->type != KEY_CUSTOM &&
+            !read_key(loader, key, mapping, own != NULL ? own : keys_get(defaults, key), job)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool job_keys_check_defaults(struct loader *loader, const struct value *defaults)
+{
+    const struct value *hosts = value_get(defaults, "hosts");
+    bool is_used = loader->config->job_count == 0 || (hosts != NULL && strcasecmp(hosts->text, "each") == 0);
+    for (int i = 0; i < loader->config->job_count; i++) {
+        is_used = is_used || loader->config->jobs[i].spec.is_rolling;
+    }
+    for (const struct key *key = spec_keys; !is_used && key->name != NULL; key++) {
+        if ((key->flags & KEY_NEEDS_EACH) != 0 && keys_get(defaults, key) != NULL) {
+            return fail_needs_each(loader, keys_get(defaults, key));
+        }
+    }
+    return true;
+}

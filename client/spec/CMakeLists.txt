@@ -1,0 +1,2 @@
+add_library(baton_spec STATIC command_line.c keys.c reader.c spec.c)
+target_link_libraries(baton_spec PUBLIC baton_common)
