@@ -4,18 +4,18 @@ listen: off
 watch: true
 defaults: {output: labelled, report_output: true, window: 1h, ttl: 1m, kill_after: 2s}
 jobs:
-  - schedule: backup
+  - job: backup
     description: Compress a copy of the orders
     cron: "0 3 * * *"
     attempts: 3
     shell: gzip <orders.csv >orders.new && mv orders.new orders.csv.gz
 
-  - schedule: check-backup
+  - job: check-backup
     description: Test that the backup can be read
     cron: "30 3 * * *"
     shell: gzip --test orders.csv.gz
 
-  - schedule: compact
+  - job: compact
     description: Compact each host's index, one host at a time
     cron: "0 1 * * *"
     hosts: each
@@ -23,13 +23,13 @@ jobs:
       printf '%s compacts, ' "$BATON_HOLDER" >>compact.log
       sort -u -o "$BATON_HOLDER.index" orders.csv && sleep 1 && echo done >>compact.log
 
-  - schedule: expire-sessions
+  - job: expire-sessions
     description: Delete sessions that are older than an hour
     every: 5m
     shell: find sessions -type f -mmin +60 -delete
 
   # Fails on purpose, until you create the directory build/quickstart/shop/exports.
-  - schedule: export-orders
+  - job: export-orders
     description: Hand the orders to accounting
     cron: "15 * * * *"
     shell: cp orders.csv exports/orders.csv

@@ -1,7 +1,7 @@
 /* crontab: the lines of a crontab file, read as Debian's cron reads them. Pure: what they mean on this host is for the agent.
  *
  *     NAME = value                              for the jobs below
- *     # baton: schedule=backup attempts=3       settings of the next job
+ *     # baton: job=backup attempts=3            settings of the next job
  *     # baton defaults: attempts=2              settings of all jobs
  *     0 3 * * * [USER] command%input */
 #ifndef BATON_CRONTAB_CRONTAB_H

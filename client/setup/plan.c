@@ -15,7 +15,7 @@ static const char agent_yaml[] =
     "  output: labelled      # each line that a job prints becomes a log record\n"
     "  report_output: true   # a failure sends its last lines to the cluster; turn it off for jobs that print secrets\n"
     "jobs:\n"
-    "#  - schedule: hello\n"
+    "#  - job: hello\n"
     "#    cron: \"* * * * *\"\n"
     "#    shell: echo hello\n";
 

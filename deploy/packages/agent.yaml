@@ -10,7 +10,7 @@ defaults:
   output: labelled      # each line that a job prints becomes a log record with time, schedule and stream
   report_output: true   # a failure sends its last lines to the service; turn it off for jobs that print secrets
 jobs:
-  - schedule: compaction
+  - job: compaction
     cron: "0 3 * * *"
     command: ["/usr/bin/compact", "--all"]
     window: 4h
