@@ -134,7 +134,6 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
 void request_return_grant(struct agent *agent, struct pending *pending);
 struct firing_response request_read_refusal(struct pending *pending); /* borrows from the reply */
 void request_log_refusal(struct agent *agent, struct pending *pending);
-bool request_has_same_checks(const struct config_job *a, const struct config_job *b);
 /* After a reload: takes the present job if that makes the same request, and else has the firing begin anew. */
 void request_compare(const struct agent *agent, struct pending *pending);
 

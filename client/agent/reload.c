@@ -179,7 +179,7 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
     }
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         pending_apply_job(pending, job);
-        if (old != NULL && !request_has_same_checks(old, job) && pending->child.pid == 0) {
+        if (old != NULL && !spec_is_same(&old->spec, &job->spec, KEY_IN_CONDITION) && pending->child.pid == 0) {
             pending_tell(pending, FIRING_EDITED, &agent->now);
         }
     }

@@ -201,29 +201,6 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
 
 /* ---- edits ---- */
 
-/* Each is NULL, or ends with NULL. */
-static bool is_same_list(const char *const *a, const char *const *b)
-{
-    for (; a != NULL && b != NULL && text_is_same(*a, *b); a++, b++) {
-        if (*a == NULL) {
-            return true;
-        }
-    }
-    return a == b;
-}
-
-bool request_has_same_checks(const struct config_job *a, const struct config_job *b)
-{
-    return is_same_list((const char *const *)a->spec.only_if, (const char *const *)b->spec.only_if) &&
-           is_same_list((const char *const *)a->spec.skip_if, (const char *const *)b->spec.skip_if);
-}
-
-static bool has_same_constraints(const struct baton_constraints *a, const struct baton_constraints *b)
-{
-    return a->parallel == b->parallel && a->pause_ms == b->pause_ms && text_is_same(a->on_error, b->on_error) &&
-           text_is_same(a->group, b->group) && is_same_list(a->after, b->after);
-}
-
 static bool is_same_request(const struct pending *pending, const struct config *config, const struct config_job *job)
 {
     const struct config_job *old = pending->job;
@@ -234,12 +211,7 @@ static bool is_same_request(const struct pending *pending, const struct config *
            text_is_same(pending->config->token_file, config->token_file) &&
            text_is_same(pending->config->ca_file, config->ca_file) && text_is_same(before.cron, after.cron) &&
            text_is_same(before.timezone, after.timezone) && before.every_ms == after.every_ms &&
-           old->spec.window_ms == job->spec.window_ms && old->spec.attempts == job->spec.attempts &&
-           old->spec.retry_delay_ms == job->spec.retry_delay_ms && old->spec.ttl_ms == job->spec.ttl_ms &&
-           old->spec.wait_ms == job->spec.wait_ms && old->spec.estimate_ms == job->spec.estimate_ms &&
-           old->spec.margin_ms == job->spec.margin_ms && old->spec.may_overlap == job->spec.may_overlap &&
-           old->spec.kill_after_ms == job->spec.kill_after_ms &&
-           has_same_constraints(&old->spec.constraints, &job->spec.constraints);
+           spec_is_same(&old->spec, &job->spec, KEY_IN_REQUEST);
 }
 
 void request_compare(const struct agent *agent, struct pending *pending)

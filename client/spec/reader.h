@@ -4,7 +4,6 @@
 #define BATON_SPEC_READER_H
 
 #include "common/arena.h"
-#include "spec/keys.h"
 #include "spec/spec.h"
 
 #define ID_RULE "1 to 256 of A-Z a-z 0-9 . _ : @ ~ - starting with a letter or digit"

@@ -4,7 +4,6 @@
 
 #include "common/text.h"
 #include "job/job.h"
-#include "spec/keys.h"
 
 bool spec_has_constraints(const struct spec *spec)
 {

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "baton.h"
+#include "spec/keys.h"
 
 /* A key with neither a value nor a default leaves its member zero. Lists end with NULL, and are never empty. */
 struct spec {
