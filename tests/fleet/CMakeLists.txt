@@ -4,8 +4,8 @@ add_library(fleet_journal STATIC journal.c)
 target_include_directories(fleet_journal PUBLIC .)
 add_subdirectory(judge)
 
-# Coroutines and copies of static variables would defeat ThreadSanitizer and the coverage counters.
-if(BATON_SANITIZE MATCHES "thread|fuzzer" OR CMAKE_C_FLAGS MATCHES "--coverage")
+# Coroutines and copies of static variables would defeat ThreadSanitizer and the fuzzer's counters.
+if(BATON_SANITIZE MATCHES "thread|fuzzer")
     return()
 endif()
 
@@ -33,9 +33,17 @@ add_custom_command(
     DEPENDS ${libraries} fleet_main $<TARGET_OBJECTS:fleet_main> os/process_data.ld os/calls.h
     COMMAND_EXPAND_LISTS VERBATIM)
 
-add_executable(fleet_sim main.c account.c alerts.c cluster.c events.c fleet.c hosts.c incidents.c jobs.c journal_file.c known.c operator.c probe.c runs.c
-               os/channel.c os/curl.c os/descriptor.c os/filesystem.c os/http.c os/job.c os/network.c os/os.c os/process.c os/thread.c
-               program.o)
-target_include_directories(fleet_sim PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/client)
+# What the random seeds and the scenarios share. Objects, so that os/http.c always replaces the server's.
+add_library(fleet_system OBJECT cluster.c os/channel.c os/curl.c os/descriptor.c os/filesystem.c os/http.c os/job.c os/network.c os/os.c
+            os/process.c os/thread.c os/web.c)
+add_library(fleet_program STATIC program.o)
+set_target_properties(fleet_program PROPERTIES LINKER_LANGUAGE C)
+target_include_directories(fleet_system PUBLIC . ${PROJECT_SOURCE_DIR}/tests PRIVATE ${PROJECT_SOURCE_DIR}/client)
+target_link_libraries(fleet_system PUBLIC fleet_program sim_world baton_service baton_replica PkgConfig::CURL PkgConfig::MHD PkgConfig::YAML)
+
+add_executable(fleet_sim main.c account.c alerts.c events.c fleet.c hosts.c incidents.c jobs.c journal_file.c known.c operator.c probe.c runs.c)
+target_include_directories(fleet_sim PRIVATE ${PROJECT_SOURCE_DIR}/client)
 target_compile_definitions(fleet_sim PRIVATE KNOWN_BREACHES="${CMAKE_CURRENT_SOURCE_DIR}/known_breaches.txt")
-target_link_libraries(fleet_sim PRIVATE fleet_judge sim_world baton_service baton_replica PkgConfig::CURL PkgConfig::MHD PkgConfig::YAML)
+target_link_libraries(fleet_sim PRIVATE fleet_judge fleet_system)
+
+add_subdirectory(scenarios)

@@ -29,7 +29,7 @@ void notifier_set(int index, bool is_on)
     const struct os_program program = {
         .arguments =
             (const char *[]){"baton", "notify", "--webhook-file", "webhook", "--heartbeat-file", "switch", NULL},
-        .environment = (const char *[]){fleet.endpoints, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+        .environment = (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
         .slack_ms = POLL_SLACK_MS,
         .exited = notifier_exited};
     if (is_on == (alerts.notifiers[index] != 0)) {

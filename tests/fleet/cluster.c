@@ -1,9 +1,9 @@
-/* One or three nodes, each the production service, replica and storage on the disk and network of tests/sim.
- *
- * Their timers are slower than batond's defaults, because an idle cluster would otherwise take most of the CPU time. */
+/* The nodes' timers are slower than batond's defaults, because an idle cluster would otherwise take most of the CPU time. */
+#include "cluster.h"
+
+#include <stdio.h>
 #include <stdlib.h>
 
-#include "fleet.h"
 #include "os/network.h"
 #include "replica/state/state.h"
 #include "service/service.h"
@@ -28,6 +28,10 @@ struct node {
 };
 
 static struct {
+    struct sim_world *world;
+    struct cluster_hooks hooks;
+    int node_count;
+    char endpoints[96];
     struct node nodes[LISTENERS_MAX];
     struct replica_member members[LISTENERS_MAX];
     struct slice names[LISTENERS_MAX];
@@ -39,14 +43,14 @@ static struct {
 
 static bool node_is_awake(const struct node *node)
 {
-    return node->machine->running && node->machine->busy_until < fleet.world.now_ns + SIM_S;
+    return node->machine->running && node->machine->busy_until < cluster.world->now_ns + SIM_S;
 }
 
 int cluster_leader(void)
 {
     int awake = 0;
-    int leader = NONE;
-    for (int i = 0; i < fleet.options.nodes; i++) {
+    int leader = NO_LEADER;
+    for (int i = 0; i < cluster.node_count; i++) {
         struct replica_status status;
         if (cluster.nodes[i].replica != NULL && node_is_awake(&cluster.nodes[i])) {
             awake++;
@@ -54,17 +58,24 @@ int cluster_leader(void)
             leader = status.role == REPLICA_LEADER && status.ready ? i : leader;
         }
     }
-    return 2 * awake > fleet.options.nodes ? leader : NONE;
+    return 2 * awake > cluster.node_count ? leader : NO_LEADER;
 }
 
 static void cluster_check_service(void *arg)
 {
     (void)arg;
-    bool serves = cluster_leader() != NONE;
+    bool serves = cluster_leader() != NO_LEADER;
     if (serves != (cluster.serves_since_ms != 0)) {
         cluster.serves_since_ms = serves ? os_now_ms() : 0;
-        record((struct journal_entry){.kind = ENTRY_SERVICE, .is_on = serves});
+        if (cluster.hooks.service_changed != NULL) {
+            cluster.hooks.service_changed(serves);
+        }
     }
+}
+
+const char *cluster_endpoints(void)
+{
+    return cluster.endpoints;
 }
 
 bool cluster_has_served_for(int64_t ms)
@@ -127,11 +138,12 @@ static void node_event(void *arg, const struct event *event)
 {
     const struct node *node = arg;
     service_record_event(node->service, event);
-    if (event->index > cluster.seen_index ||
-        (event->index == cluster.seen_index && event->number > cluster.seen_number)) {
+    bool is_new = event->index > cluster.seen_index ||
+                  (event->index == cluster.seen_index && event->number > cluster.seen_number);
+    if (is_new && cluster.hooks.event != NULL) {
         cluster.seen_index = event->index;
         cluster.seen_number = event->number;
-        runs_observe(event);
+        cluster.hooks.event(event);
     }
 }
 
@@ -142,6 +154,13 @@ static void node_skipped(void *arg)
 }
 
 /* ---- life ---- */
+
+static void node_report(int index, bool is_on)
+{
+    if (cluster.hooks.node_changed != NULL) {
+        cluster.hooks.node_changed(index, is_on);
+    }
+}
 
 static void node_open_replica(struct node *node)
 {
@@ -154,7 +173,7 @@ static void node_open_replica(struct node *node)
                                             .storage = node->storage,
                                             .name = node->machine->name,
                                             .members = cluster.members,
-                                            .n_members = (size_t)fleet.options.nodes,
+                                            .n_members = (size_t)cluster.node_count,
                                             .listen_host = node->machine->name,
                                             .listen_port = HTTP_PORT + 1,
                                             .advertise_http = address,
@@ -196,14 +215,14 @@ void node_start(int index)
                                                            .log = &node->log,
                                                            .node = node->machine->name,
                                                            .hosts = cluster.names,
-                                                           .n_hosts = (size_t)fleet.options.nodes,
+                                                           .n_hosts = (size_t)cluster.node_count,
                                                            .requests = 1024,
                                                            .storage = node->storage});
     node->listener.arg = node->service;
     node_open_replica(node);
     service_attach(node->service, node->replica);
     node_changed(node);
-    record((struct journal_entry){.kind = ENTRY_NODE, .node = index, .is_on = true});
+    node_report(index, true);
 }
 
 /* The service's memory is lost with its process. */
@@ -219,7 +238,7 @@ void node_kill(int index)
     storage_crash(node->storage);
     sim_node_kill_end(node->machine);
     node->replica = NULL;
-    record((struct journal_entry){.kind = ENTRY_NODE, .node = index});
+    node_report(index, false);
     cluster_check_service(NULL);
 }
 
@@ -234,38 +253,47 @@ void node_pause(int index, int64_t ms)
     } else {
         sim_node_resume(node->machine);
     }
-    record((struct journal_entry){.kind = ENTRY_NODE, .node = index, .is_on = ms == 0});
+    node_report(index, ms == 0);
     cluster_check_service(NULL);
+}
+
+void node_step_clock(int index, int64_t ms)
+{
+    cluster.nodes[index].machine->wall_ms += ms;
 }
 
 static void node_open(struct node *node, int index)
 {
-    char name[8];
+    char name[16];
     (void)snprintf(name, sizeof name, "n%d", index + 1);
-    struct sim_node *machine = sim_node_open(&fleet.world, name, false);
-    machine->disk = sim_disk_open(&fleet.world, 4096, DISK_BYTES);
+    struct sim_node *machine = sim_node_open(cluster.world, name, false);
+    machine->disk = sim_disk_open(cluster.world, 4096, DISK_BYTES);
     machine->ppm = 0;
-    machine->wall_ms = os_now_ms() - (int64_t)(fleet.world.now_ns / SIM_MS);
+    machine->wall_ms = os_now_ms() - (int64_t)(cluster.world->now_ns / SIM_MS);
     cluster.timer_start = machine->loop.timer_start;
     cluster.members[index] = (struct replica_member){machine->name, machine->name, HTTP_PORT, HTTP_PORT + 1};
     cluster.names[index] = slice_of(machine->name);
     *node = (struct node){.machine = machine,
                           .loop = machine->loop,
                           .log = {LOG_LEVEL_INFO, node, node_log_time, node_log, log_render_text},
-                          .listener = {.node = machine, .request = service_request}};
+                          .listener = {.node = machine, .request = cluster.hooks.request}};
     node->loop.timer_start = timer_start_stretched;
     listener_add(&node->listener);
 }
 
-void cluster_open(void)
+void cluster_open(struct sim_world *world, int nodes, struct cluster_hooks hooks)
 {
-    size_t len = (size_t)snprintf(fleet.endpoints, sizeof fleet.endpoints, "BATON_ENDPOINT");
-    for (int i = 0; i < fleet.options.nodes; i++) {
+    cluster.world = world;
+    cluster.node_count = nodes;
+    cluster.hooks = hooks;
+    cluster.hooks.request = hooks.request != NULL ? hooks.request : service_request;
+    size_t len = (size_t)snprintf(cluster.endpoints, sizeof cluster.endpoints, "BATON_ENDPOINT");
+    for (int i = 0; i < cluster.node_count; i++) {
         node_open(&cluster.nodes[i], i);
-        len += (size_t)snprintf(fleet.endpoints + len, sizeof fleet.endpoints - len, "%cn%d:%d", i > 0 ? ',' : '=',
+        len += (size_t)snprintf(cluster.endpoints + len, sizeof cluster.endpoints - len, "%cn%d:%d", i > 0 ? ',' : '=',
                                 i + 1, HTTP_PORT);
     }
-    for (int i = 0; i < fleet.options.nodes; i++) {
+    for (int i = 0; i < cluster.node_count; i++) {
         node_start(i);
     }
 }

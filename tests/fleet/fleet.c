@@ -94,6 +94,16 @@ static void options_draw(struct fleet_options *options)
     options->nodes = options->nodes != 0 ? options->nodes : drawn.nodes;
 }
 
+static void node_record(int index, bool is_on)
+{
+    record((struct journal_entry){.kind = ENTRY_NODE, .node = index, .is_on = is_on});
+}
+
+static void service_record(bool is_on)
+{
+    record((struct journal_entry){.kind = ENTRY_SERVICE, .is_on = is_on});
+}
+
 static void hosts_begin(void *arg)
 {
     (void)arg;
@@ -124,7 +134,9 @@ void fleet_run(const struct fleet_options *options)
     fleet.office = (struct machine){.name = "office", .host = "office"};
     machine_power_on(&fleet.office);
     jobs_draw();
-    cluster_open();
+    cluster_open(
+        &fleet.world, fleet.options.nodes,
+        (struct cluster_hooks){.node_changed = node_record, .service_changed = service_record, .event = runs_observe});
     after(20 * SECOND_MS, hosts_begin, NULL);
     while (os_now_ms() < fleet.calm_ms + CALM_MS) {
         CHECK(sim_step(&fleet.world));

@@ -8,10 +8,11 @@
 #ifndef BATON_FLEET_FLEET_H
 #define BATON_FLEET_FLEET_H
 
+#include "cluster.h"
 #include "journal.h"
 #include "os/os.h"
 
-struct event;
+_Static_assert((int)NO_LEADER == (int)NONE, "incidents compare the leader with NONE");
 
 /* Zero: drawn from the seed. */
 struct fleet_options {
@@ -56,7 +57,6 @@ struct fleet {
     int limit;
     int64_t forget_after_ms;
     struct machine office; /* the operator's, which never fails */
-    char endpoints[96];    /* BATON_ENDPOINT=… */
 };
 extern struct fleet fleet;
 
@@ -74,15 +74,6 @@ void note(const char *format, ...) PRINTF_LIKE(1, 2);
 void *copy_of(const void *memory, size_t size);
 char *text_of(const char *text); /* a copy; "" for NULL */
 void file_write(const char *path, struct slice text);
-
-/* ---- cluster.c: real nodes on simulated disks ---- */
-
-void cluster_open(void);
-int cluster_leader(void); /* NONE: the service is down */
-bool cluster_has_served_for(int64_t ms);
-void node_start(int index);
-void node_kill(int index);
-void node_pause(int index, int64_t ms); /* 0 ends it */
 
 /* ---- jobs.c ---- */
 

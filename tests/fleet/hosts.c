@@ -59,7 +59,7 @@ static void agent_start(struct host *host)
     (void)snprintf(state, sizeof state, "STATE_DIRECTORY=" HERE "%s", host->machine.name);
     const struct os_program program = {
         .arguments = (const char *[]){"baton", "agent", "--config", path, NULL},
-        .environment = (const char *[]){fleet.endpoints, state, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+        .environment = (const char *[]){cluster_endpoints(), state, "BATON_CLIENT_CONFIG=/dev/null", NULL},
         .exited = agent_exited,
         .context = host};
     host->agent = machine_spawn(&host->machine, &program);

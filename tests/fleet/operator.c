@@ -133,7 +133,7 @@ static void operator_go_on(void *arg)
     }
     const struct os_program program = {.arguments = command->words,
                                        .environment =
-                                           (const char *[]){fleet.endpoints, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
                                        .captures_output = true,
                                        .exited = command_exited,
                                        .context = command};

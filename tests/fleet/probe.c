@@ -17,7 +17,7 @@ static void probe_spawn(const char *option, void (*exited)(void *context, int st
 {
     const struct os_program program = {.arguments = (const char *[]){"baton", "status", option, NULL},
                                        .environment =
-                                           (const char *[]){fleet.endpoints, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
                                        .captures_output = true,
                                        .exited = exited};
     (void)machine_spawn(&fleet.office, &program);

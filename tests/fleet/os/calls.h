@@ -28,6 +28,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agent/monitor/web.h"
 #include "agent/process.h"
 #include "job/job.h"
 #include "job/tree.h"
@@ -129,6 +130,12 @@ REPLACED(job_start);
 REPLACED(job_stop);
 REPLACED(relay_copy_tail);
 REPLACED(relay_open);
+
+/* web.c */
+REPLACED(web_close);
+REPLACED(web_fd);
+REPLACED(web_open);
+REPLACED(web_run);
 
 /* curl.c */
 REPLACED(curl_easy_cleanup);

@@ -309,7 +309,7 @@ ssize_t os_read(int fd, void *bytes, size_t len)
 ssize_t os_write(int fd, const void *bytes, size_t len)
 {
     if (fd == STDOUT_FILENO || fd == STDERR_FILENO) {
-        process_write(os.process, bytes, len);
+        process_write(os.process, fd, bytes, len);
         return (ssize_t)len;
     }
     return fd >= SIMULATED_FDS ? write(fd, bytes, len) : os_send(fd, bytes, len, 0);

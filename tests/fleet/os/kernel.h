@@ -28,6 +28,7 @@ struct os_process {
     struct os_thread *threads;
     struct job *jobs;
     struct transfer *transfers;
+    struct web *web;
     void *globals;
     FILE *streams[2]; /* stdout and stderr */
     struct buffer output;
@@ -73,7 +74,7 @@ _Noreturn void thread_leave(void);            /* stops the calling thread for go
 /* ---- process.c ---- */
 
 struct os_process *process_find(const struct machine *machine, pid_t pid); /* NULL once it has exited */
-void process_write(struct os_process *process, const void *bytes, size_t len);
+void process_write(struct os_process *process, int fd, const void *bytes, size_t len);
 
 /* ---- descriptor.c ---- */
 

@@ -181,6 +181,7 @@ void connection_send(struct connection *connection, enum side from, enum packet_
     if (connection->is_broken) {
         return;
     }
+    connection->machine->opened_connections += kind == PACKET_CONNECT;
     if (connection->loses_response && kind == PACKET_HEAD && status >= 200) {
         kind = PACKET_RESET;
     }
@@ -195,4 +196,27 @@ void connection_close(struct connection *connection, enum side side)
         connection_send(connection, side, PACKET_RESET, 0, slice_of(NULL));
     }
     connection_free_if_unused(connection);
+}
+
+static void response_receive(void *context, struct packet *packet)
+{
+    struct os_response *response = context;
+    if (packet->kind == PACKET_HEAD) {
+        response->status = packet->status;
+    } else if (packet->kind == PACKET_BODY) {
+        buffer_append(&response->body, packet->bytes, packet->len);
+    } else {
+        response->status = packet->kind == PACKET_END ? response->status : 0;
+        response->has_ended = true;
+        connection_close(response->connection, SIDE_CLIENT);
+    }
+    free(packet);
+}
+
+void machine_send_request(struct machine *machine, const char *url, struct slice request, struct os_response *response)
+{
+    struct connection *connection =
+        connection_open(machine, listener_find(url), (struct endpoint){response_receive, response});
+    *response = (struct os_response){.connection = connection};
+    connection_send(connection, SIDE_CLIENT, PACKET_REQUEST, 0, request);
 }

@@ -23,6 +23,16 @@ void listener_add(struct listener *listener);
 /* Its process has died: resets its connections, and calls it back no more. */
 void listener_reset(struct listener *listener);
 
+struct os_response {
+    bool has_ended;
+    unsigned status; /* 0: the connection failed */
+    struct buffer body;
+    struct connection *connection; /* private */
+};
+
+/* Sends a request, in the form of PACKET_REQUEST, from outside any process. `*response` must live until it has ended. */
+void machine_send_request(struct machine *machine, const char *url, struct slice request, struct os_response *response);
+
 /* ---- private to os/ ---- */
 
 enum packet_kind {

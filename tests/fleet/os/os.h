@@ -26,6 +26,8 @@ struct machine {
     bool is_cut_off;
     uint64_t boots;
     uint64_t booted_ns;
+    uint64_t started_processes;
+    uint64_t opened_connections;
     struct os_process *processes;
 };
 
@@ -68,7 +70,8 @@ struct os_program {
     const char *const *arguments; /* NULL-terminated, beginning with "baton" */
     const char *const *environment;
     bool captures_output;
-    uint64_t slack_ms; /* each time-out of poll lasts so much longer */
+    struct buffer *copies[2]; /* unless NULL, they get what it and its children write to stdout and stderr */
+    uint64_t slack_ms;        /* each time-out of poll lasts so much longer */
     /* Called outside the process, unless NULL. `status` is as from waitpid. `output` is NUL-terminated. */
     void (*exited)(void *context, int status, const char *output);
     void *context;
@@ -82,6 +85,10 @@ void machine_signal(struct machine *machine, pid_t pid, int number);
 
 /* One of the `baton run` processes that an agent has started, chosen by `draw`. 0: there is none. */
 pid_t machine_find_run(const struct machine *machine, uint64_t draw);
+
+/* Asks a process for one of its monitoring pages. `*body` is set once it has responded, and is then the caller's. False: the
+ * process serves no pages. */
+bool machine_request_page(struct machine *machine, pid_t pid, const char *path, char **body);
 
 void machine_power_on(struct machine *machine);
 void machine_power_off(struct machine *machine);              /* its peers are not told */

@@ -1,4 +1,4 @@
-/* Processes, their signals, and the power of their machines. Every process runs the `baton` program.
+/* Processes, their signals, and the power of their machines. A process runs the `baton` program, or plays an on_failure command.
  *
  * The memory of a process that is killed is not freed: a seed has its own real process. */
 #include <errno.h>
@@ -20,9 +20,13 @@ struct os_process *process_find(const struct machine *machine, pid_t pid)
 
 /* ---- output ---- */
 
-void process_write(struct os_process *process, const void *bytes, size_t len)
+void process_write(struct os_process *process, int fd, const void *bytes, size_t len)
 {
     struct buffer *output = &process->output;
+    struct buffer *copy = process->program.copies[fd - STDOUT_FILENO];
+    if (copy != NULL) {
+        buffer_append(copy, bytes, len);
+    }
     if (!process->program.captures_output && !os.options.is_verbose) {
         return;
     }
@@ -37,9 +41,15 @@ void process_write(struct os_process *process, const void *bytes, size_t len)
     }
 }
 
-static ssize_t stream_write(void *process, const char *bytes, size_t len)
+static ssize_t stdout_write(void *process, const char *bytes, size_t len)
 {
-    process_write(process, bytes, len);
+    process_write(process, STDOUT_FILENO, bytes, len);
+    return (ssize_t)len;
+}
+
+static ssize_t stderr_write(void *process, const char *bytes, size_t len)
+{
+    process_write(process, STDERR_FILENO, bytes, len);
     return (ssize_t)len;
 }
 
@@ -82,7 +92,22 @@ static void *process_main(void *context)
     return NULL;
 }
 
-static struct os_process *process_create(struct machine *machine, const struct os_program *program)
+static void *command_main(void *context)
+{
+    struct os_process *process = context;
+    struct os_command command = {.exit_code = PROCESS_NOT_FOUND};
+    if (os.options.hooks.command_begin(process->machine, process->arguments, process->environment, &command)) {
+        do {
+            thread_wait(NULL, NULL, command.duration_ms * SIM_MS);
+        } while (!os.options.hooks.command_may_exit(&command));
+        os.options.hooks.command_end(&command, OS_COMMAND_EXITED);
+    }
+    os__exit(command.exit_code);
+    return NULL;
+}
+
+static struct os_process *process_create(struct machine *machine, const struct os_program *program,
+                                         void *(*run)(void *process))
 {
     CHECK(machine->is_on);
     struct os_process *process = os_allocate(sizeof *process);
@@ -93,27 +118,33 @@ static struct os_process *process_create(struct machine *machine, const struct o
                                    .environment = strings_copy(program->environment),
                                    .program = *program};
     for (int i = 0; i < 2; i++) {
-        process->streams[i] = fopencookie(process, "w", (cookie_io_functions_t){.write = stream_write});
+        process->streams[i] =
+            fopencookie(process, "w", (cookie_io_functions_t){.write = i == 0 ? stdout_write : stderr_write});
         CHECK(process->streams[i] != NULL);
     }
+    if (program->copies[1] != NULL) {
+        (void)setvbuf(process->streams[1], NULL, _IONBF, 0);
+    }
     machine->processes = process;
-    (void)thread_start(process, process_main, process);
+    machine->started_processes++;
+    (void)thread_start(process, run, process);
     return process;
 }
 
 pid_t machine_spawn(struct machine *machine, const struct os_program *program)
 {
-    return process_create(machine, program)->pid;
+    return process_create(machine, program, process_main)->pid;
 }
 
 pid_t os_process_start(const struct process *request)
 {
-    CHECK(strcmp(request->program, "/proc/self/exe") == 0);
+    bool is_baton = strcmp(request->program, "/proc/self/exe") == 0;
     const struct os_program program = {.arguments = (const char *const *)request->arguments->list,
-                                       .environment = (const char *const *)request->environment->list};
-    struct os_process *child = process_create(os.process->machine, &program);
+                                       .environment = (const char *const *)request->environment->list,
+                                       .copies = {os.process->program.copies[0], os.process->program.copies[1]}};
+    struct os_process *child = process_create(os.process->machine, &program, is_baton ? process_main : command_main);
     child->parent = os.process->pid;
-    child->is_run = true;
+    child->is_run = is_baton;
     for (int i = 0; i < request->fd_count; i++) {
         CHECK(request->fds[i] < SIMULATED_FDS);
         child->files[PROCESS_FIRST_FD + i] = os.process->files[request->fds[i]];

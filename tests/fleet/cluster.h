@@ -1,0 +1,37 @@
+/* cluster: one or three nodes, each the production service, replica and storage on the disk and network of tests/sim.
+ *
+ * It knows nothing of hosts, jobs or the journal. There is one cluster for each real process. */
+#ifndef BATON_FLEET_CLUSTER_H
+#define BATON_FLEET_CLUSTER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "sim/world.h"
+
+struct event;
+struct exchange;
+
+enum { NO_LEADER = -1 };
+
+/* Each may be NULL. */
+struct cluster_hooks {
+    void (*node_changed)(int index, bool is_on);
+    void (*service_changed)(bool is_on);
+    void (*event)(const struct event *event);                  /* once, when the first node applies it */
+    void (*request)(void *service, struct exchange *exchange); /* in place of service_request */
+};
+
+/* After os_init. Starts the nodes n1, n2 and so on. */
+void cluster_open(struct sim_world *world, int nodes, struct cluster_hooks hooks);
+
+const char *cluster_endpoints(void); /* BATON_ENDPOINT=… */
+int cluster_leader(void);            /* NO_LEADER: the service is down */
+bool cluster_has_served_for(int64_t ms);
+
+void node_start(int index);
+void node_kill(int index);
+void node_pause(int index, int64_t ms);      /* 0 ends it */
+void node_step_clock(int index, int64_t ms); /* its wall clock */
+
+#endif

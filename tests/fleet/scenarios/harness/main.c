@@ -1,0 +1,185 @@
+/* Runs each scenario as a cmocka test, in a process and a directory of its own. */
+#include <fcntl.h>
+#include <ftw.h>
+#include <getopt.h>
+#include <setjmp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "harness.h"
+
+#ifdef HAS_COVERAGE
+#include <gcov.h>
+#endif
+
+enum {
+    EXIT_USAGE = 64,
+    SCENARIOS_MAX = 512,
+    CPU_LIMIT_S = 120,    /* a loop that never waits ends here */
+    LOG_BYTES = 16 << 10, /* that a failure prints */
+};
+
+static const char usage[] = "usage: test_fleet_scenarios [OPTION...] [NAME...]\n"
+                            "  NAME        only the scenarios whose names (FILE.FUNCTION) contain one of these\n"
+                            "  --verbose   print the whole log of all processes, nodes and commands\n"
+                            "  --seed N    other random delays (1)\n";
+
+struct scenario {
+    const char *name;
+    int nodes;
+    void (*run)(void);
+};
+
+static struct {
+    struct scenario scenarios[SCENARIOS_MAX];
+    size_t count;
+    uint64_t seed;
+    bool is_verbose;
+    bool has_failed;
+} runner = {.seed = 1};
+
+void scenario_add(const char *file, const char *name, int nodes, void (*run)(void))
+{
+    const char *base = strrchr(file, '/') + 1;
+    CHECK(runner.count < SCENARIOS_MAX);
+    runner.scenarios[runner.count++] =
+        (struct scenario){format("%.*s.%s", (int)strcspn(base, "."), base, name), nodes, run};
+}
+
+/* ---- in the scenario's process ---- */
+
+void scenario_fail(struct place place, const char *text, ...)
+{
+    va_list arguments;
+    va_start(arguments, text);
+    (void)dprintf(STDERR_FILENO, "FAILED %s:%d at %s: %s\n", strrchr(place.file, '/') + 1, place.line,
+                  time_text(os_now_ms()), format_list(text, arguments));
+    va_end(arguments);
+    runner.has_failed = true;
+}
+
+void scenario_abort(const char *text, ...)
+{
+    va_list arguments;
+    va_start(arguments, text);
+    (void)dprintf(STDERR_FILENO, "FAILED at %s: %s\n", time_text(os_now_ms()), format_list(text, arguments));
+    va_end(arguments);
+    _exit(1);
+}
+
+/* cmocka's handlers would go on with the next test in this process. */
+static void signals_reset(void)
+{
+    static const int numbers[] = {SIGFPE, SIGILL, SIGSEGV, SIGBUS, SIGSYS};
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+        (void)signal(numbers[i], SIG_DFL);
+    }
+}
+
+static _Noreturn void scenario_play(const struct scenario *scenario, const char *directory)
+{
+    signals_reset();
+    CHECK(chdir(directory) == 0 && clearenv() == 0 && setenv("TZ", "UTC", 1) == 0);
+    tzset();
+    (void)setrlimit(RLIMIT_CPU, &(struct rlimit){CPU_LIMIT_S, CPU_LIMIT_S});
+    if (!runner.is_verbose) {
+        CHECK(dup2(open("log", O_WRONLY | O_CREAT | O_CLOEXEC, 0600), STDOUT_FILENO) == STDOUT_FILENO);
+    }
+    world_open(scenario->nodes, runner.seed);
+    scenario->run();
+    agents_stop_all();
+#ifdef HAS_COVERAGE
+    __gcov_dump();
+#endif
+    _exit(runner.has_failed ? 1 : 0);
+}
+
+/* ---- in the runner's process ---- */
+
+static void log_print_end(const char *directory)
+{
+    char line[4096];
+    (void)snprintf(line, sizeof line, "%s/log", directory);
+    FILE *file = fopen(line, "re");
+    if (file == NULL) {
+        return;
+    }
+    bool is_cut = fseek(file, -LOG_BYTES, SEEK_END) == 0;
+    while (fgets(line, sizeof line, file) != NULL) {
+        (void)fputs(is_cut ? "(--verbose prints the whole log)\n" : line, stderr);
+        is_cut = false;
+    }
+    (void)fclose(file);
+}
+
+static int path_remove(const char *path, const struct stat *status, int kind, struct FTW *place)
+{
+    (void)status, (void)kind, (void)place;
+    return remove(path);
+}
+
+static void scenario_test(void **state)
+{
+    const char *top = getenv("TMPDIR");
+    char directory[256];
+    int wait_status;
+    (void)snprintf(directory, sizeof directory, "%s/baton-scenario.XXXXXX", top != NULL ? top : "/tmp");
+    CHECK(mkdtemp(directory) != NULL && fflush(NULL) == 0);
+    pid_t pid = fork();
+    if (pid == 0) {
+        scenario_play(*state, directory);
+    }
+    CHECK(pid > 0 && waitpid(pid, &wait_status, 0) == pid);
+    if (wait_status != 0) {
+        log_print_end(directory);
+    }
+    CHECK(nftw(directory, path_remove, 8, FTW_DEPTH | FTW_PHYS) == 0);
+    assert_int_equal(wait_status, 0);
+}
+
+static bool is_selected(const char *name, char *const *parts)
+{
+    bool is_named = parts[0] == NULL;
+    for (; *parts != NULL; parts++) {
+        is_named = is_named || strstr(name, *parts) != NULL;
+    }
+    return is_named;
+}
+
+static bool options_parse(int argc, char **argv)
+{
+    static const struct option names[] = {{"verbose", 0, NULL, 'v'}, {"seed", 1, NULL, 's'}, {NULL, 0, NULL, 0}};
+    for (int letter; (letter = getopt_long(argc, argv, "", names, NULL)) != -1;) {
+        char *end = NULL;
+        runner.is_verbose = runner.is_verbose || letter == 'v';
+        runner.seed = letter == 's' ? strtoull(optarg, &end, 10) : runner.seed;
+        if (letter == '?' || (end != NULL && (end == optarg || *end != 0))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+int main(int argc, char **argv)
+{
+    static struct CMUnitTest tests[SCENARIOS_MAX];
+    size_t count = 0;
+    bool is_valid = options_parse(argc, argv);
+    for (struct scenario *scenario = runner.scenarios; scenario < runner.scenarios + runner.count; scenario++) {
+        if (is_selected(scenario->name, argv + optind)) {
+            tests[count++] =
+                (struct CMUnitTest){.name = scenario->name, .test_func = scenario_test, .initial_state = scenario};
+        }
+    }
+    if (!is_valid || count == 0) {
+        (void)fputs(usage, stderr);
+        return EXIT_USAGE;
+    }
+    return _cmocka_run_group_tests("scenarios", tests, count, NULL, NULL) == 0 ? 0 : 1;
+}
