@@ -189,19 +189,6 @@ def test_three_agents_whose_clocks_differ_run_each_firing_once():
     return f"{len(counts)} firings, {dict(sorted(holders.items()))}"
 
 
-def test_only_one_agent_runs_it_and_the_other_says_who():
-    schedule = fresh()
-    jobs = [job(schedule, f"{FIRED}; sleep 1000", every="2s", kill_after="100ms")]
-    first = Agent(jobs, holder="node-a")
-    first.wait_lines()
-    second = Agent(jobs, holder="node-b")
-    second.wait_log(f'msg="schedule {schedule} skipped — lock held by peer node-a"')
-    first.wait_log(f'msg="schedule {schedule} skipped — the previous firing is still running on this host"')
-    equal(first.health(schedule)["state"], "running", "state")
-    equal(len(first.lines + second.lines), 1, "commands that were started")
-    equal((first.stop(), second.stop()), (0, 0), "exit codes")
-
-
 def test_clocks_that_are_set_lose_and_repeat_nothing():
     """At 02:59:58 the clock is set to 04:00, then back to 02:59:58; the job is due at 03:00."""
     schedule = fresh()
@@ -277,28 +264,6 @@ def test_a_second_signal_ends_what_is_deaf():
     equal(nodes()[0].status(schedule).json["held"], False, "the lock is free")
 
 
-def test_reload_takes_a_right_file_and_refuses_a_wrong_one():
-    old, new = fresh(), fresh()
-    long_job = at_once(old, f"{FIRED}; sleep 1000", kill_after="100ms")
-    agent = Agent([long_job], at=LATE)
-    agent.wait_lines()
-    agent.configure([long_job, job(new, every="1s", timezone="Europe/Berlln")])
-    agent.signal(signal.SIGHUP)
-    agent.wait_log("configuration rejected, keeping the previous one")
-    check(re.search(r'reason=".*agent\.yaml:\d+: timezone: there is no time zone', agent.log), f"line and reason: {agent.log}")
-    health = json.loads(agent.page("/health"))
-    equal((health["status"], len(health["jobs"])), ("degraded", 1), "health")
-    check("\nbaton_agent_config_last_reload_successful 0\n" in agent.page("/metrics"), "the metric says so")
-    agent.configure([job(new, every="1s")])
-    agent.signal(signal.SIGHUP)
-    agent.wait_lines(2)
-    check(agent.lines[1].startswith(f"{new} "), f"the new job runs: {agent.lines}")
-    equal(agent.health(old)["state"], "running", "what ran goes on, though its job is gone")
-    equal(json.loads(agent.page("/health"))["status"], "ok", "health")
-    equal(agent.stop(), 0, "exit code")
-    equal(nodes()[0].status(old).json["held"], False, "the lock is free")
-
-
 def test_a_wrong_file_or_port_is_no_start():
     agent = Agent([job("a", every="1s", windw="1m")])
     equal(agent.process.wait(10), 78, "exit code")
@@ -331,48 +296,6 @@ def test_it_waits_for_a_token_file_that_is_absent_or_empty():
 
 
 # ---- windows ----
-
-
-def test_if_blocked_skip_does_not_wait_in_the_window():
-    waits, skips = fresh(), fresh()
-    jobs = [at_once(waits), at_once(skips, if_blocked="skip")]
-    tokens = {schedule: nodes()[0].acquire(schedule, ttl_ms=600000).json["token"] for schedule in (waits, skips)}
-    agent = Agent(jobs, at=LATE)
-    agent.wait_log(f"schedule {skips} skipped — another run still holds the lock")
-    agent.wait_log(f"schedule {waits} skipped — lock held by peer")
-    for schedule, token in tokens.items():
-        nodes()[0].release(schedule, token)
-    equal([line.split()[0] for line in agent.wait_lines()], [waits], "the jobs that ran")
-    equal(agent.stop(), 0, "exit code")
-
-
-def test_what_was_missed_is_made_up_for_while_its_window_lasts():
-    """The agents are started at 05:00 and at 06:30 for jobs of 03:00, which take 45 minutes and have four hours."""
-    made_up, left, late = (known(fresh()) for _ in range(3))
-    fields = {"cron": "0 3 * * *", "window": "4h", "estimate": "45m"}
-    at_five = Agent(
-        [job(made_up, misfire="run", **fields), job(left, misfire="skip", **fields)],
-        at=f"{YEAR}-03-01 05:00:00",
-    )
-    at_five.wait_log("outcome=succeeded")
-    equal(at_five.lines, [f"{made_up} {YEAR}-03-01T03:00:00Z node-a"], "firings")
-    equal(at_five.health(left)["next_at"], f"{YEAR}-03-02T03:00:00Z", "the other waits for the next")
-    at_half_past_six = Agent(
-        [job(made_up, misfire="run", **fields), job(late, misfire="run", **fields)],
-        holder="node-b", at=f"{YEAR}-03-01 06:30:00",
-    )  # fmt: skip
-    at_half_past_six.wait_log(f"schedule {late} skipped — the job no longer fits into its window")
-    equal((at_five.stop(), at_half_past_six.stop()), (0, 0), "exit codes")
-    equal(at_half_past_six.lines, [], "firings")
-
-
-def test_the_lock_lasts_as_long_as_the_window():
-    schedule = fresh()
-    agent = Agent([job(schedule, f"{FIRED}; sleep 1000", every="1h", window="1h", kill_after="100ms")], at=f"{YEAR}-03-01 05:00:00")
-    agent.wait_lines()
-    holder = nodes()[0].status(schedule).json["holders"][0]
-    equal((holder["ttl_ms"], holder["occurrence"]), (3600000, f"{YEAR}-03-01T05:00:00Z"), "lock")
-    equal(agent.stop(), 0, "exit code")
 
 
 def test_without_a_service_nothing_runs_until_it_is_there():

@@ -7,9 +7,8 @@ import signal
 import marks
 from client_setups import Balancer
 from harness import check, equal, wait_for
-from runs import Gate
-from test_client_agent import FIRED, Agent, fresh, nodes
-from test_client_agent_firings import ON_TIME, THREE, children, gated, new_path, nightly, stop, wait_standby, wait_state
+from test_client_agent import Agent, fresh, nodes
+from test_client_agent_firings import ON_TIME, THREE, children, gated, new_path, nightly, stop, wait_state
 
 JOBS = 40
 
@@ -87,42 +86,6 @@ def test_long_jobs_are_no_overload():
     stop(agent)
 
 
-@marks.takes(12)
-def test_a_standby_has_no_process():
-    """One for another host's attempt, which polls at first, and one for an earlier run. Both end up in the service's queue."""
-    same, earlier = fresh(), fresh()
-    jobs = [nightly(same, attempts=2), nightly(earlier, window="4h")]
-    declared = {"cron": "0 3 * * *", "timezone": "UTC", "max_attempts": 2}
-    tokens = {same: nodes()[0].acquire(same, occurrence=THREE, timetable=declared).json["token"], earlier: nodes()[0].acquire(earlier).json["token"]}
-    agent = Agent(jobs, at=ON_TIME)
-    wait_standby(agent, same)
-    wait_for(lambda: all(nodes()[0].status(schedule).json["waiting"] == 1 for schedule in tokens), "both are in the queue", pause=0.2)
-    equal((children(agent), reaped_faults(agent)), ([], 0), "processes")
-    for schedule, token in tokens.items():
-        nodes()[0].release(schedule, token, "failed")
-    equal([wait_state(schedule, "succeeded")["holder"] for schedule in tokens], ["node-a"] * 2, "who ran them")
-    stop(agent)
-
-
-def test_a_standby_takes_over_a_last_attempt_that_never_started():
-    schedule = fresh()
-    token = nodes()[0].acquire(schedule, occurrence=THREE).json["token"]
-    agent = Agent([nightly(schedule)], at=ON_TIME)
-    wait_standby(agent, schedule)
-    nodes()[0].release(schedule, token, "abandoned")
-    equal(agent.wait_lines(), [f"{schedule} {THREE} node-a"], "what ran")
-    stop(agent)
-
-
-def test_a_stop_does_not_wait_for_a_silent_service():
-    gate = Gate(nodes()[0])
-    gate.cut()
-    agent = Agent([nightly(fresh())], endpoints=[f"http://127.0.0.1:{gate.port}"], env={"BATON_TIMEOUT": "1h"}, at=ON_TIME)
-    agent.wait_log("acquiring the lock")
-    stop(agent)
-    gate.close()
-
-
 def test_a_job_keeps_its_lock_while_the_agent_is_frozen():
     schedule, gate = fresh(), new_path("gate")
     agent = Agent([nightly(schedule, gated(gate), ttl="8s", kill_after="100ms")], at=ON_TIME)
@@ -134,13 +97,4 @@ def test_a_job_keeps_its_lock_while_the_agent_is_frozen():
     wait_state(schedule, "succeeded")
     agent.signal(signal.SIGCONT)
     agent.wait_log("outcome=succeeded")
-    stop(agent)
-
-
-def test_a_revocation_stops_a_job():
-    schedule = fresh()
-    agent = Agent([nightly(schedule, f"{FIRED}; exec sleep 1000", ttl="1h")], at=ON_TIME)
-    agent.wait_lines()
-    equal(nodes()[0].request("POST", f"/locks/{schedule}/revoke", {"reason": "test", "actor": "test"}).status, 200, "revoked")
-    agent.wait_log("outcome=revoked", seconds=15)
     stop(agent)

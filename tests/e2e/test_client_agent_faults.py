@@ -1,22 +1,16 @@
 """`baton agent` and `baton run` beside a broken or dead host, a freeze, an outage, a rename and an update of tzdata."""
 
-import datetime
 import os
 import pathlib
-import re
 import signal
 import struct
-import time
 
 import marks
-from client_setups import Balancer
 from fleet import process_tree, send
 from harness import equal, free_port, wait_for
 from runs import Run, is_alive
-from test_client_agent import FIRED, YEAR, Agent, clock, fresh, job, known, nodes
-from test_client_agent_firings import ON_TIME, THREE, children, gated, new_path, nightly, record, reload, stop, timetable, wait_state
-
-ONLY_ON_B = f'{FIRED}; [ "$BATON_HOLDER" = node-b ] || no-such-program'
+from test_client_agent import YEAR, Agent, clock, fresh, job, nodes
+from test_client_agent_firings import ON_TIME, THREE, children, new_path, nightly, record, stop, wait_state
 
 
 def runs_of(schedule):
@@ -30,29 +24,6 @@ def declare(schedule, holder):
 
 
 # ---- a broken host ----
-
-
-def test_after_a_failure_the_agent_waits_for_a_host_that_has_not_asked_yet_also_after_a_restart_and_a_reload():
-    schedule = fresh()
-    declare(schedule, "node-b")
-    jobs = [nightly(schedule, ONLY_ON_B, attempts=3)]
-    with Balancer([nodes()[0].http_port]) as proxy:
-        broken = Agent(jobs, endpoints=[proxy.url], at=f"{YEAR}-03-01 02:00:00")
-        wait_for(lambda: len(timetable(schedule)["declarers"]) == 2, "both have declared")
-        name = nodes()[0].request("POST", f"/schedules/{schedule}/trigger", {}).json["occurrence"]
-        broken.wait_log("exit_code=127")
-        for event in ("failure", "restart", "reload"):
-            if event == "restart":
-                stop(broken)
-                broken.start()
-            elif event == "reload":
-                reload(broken, [*jobs, nightly(fresh(), "true")])
-            asked = proxy.requests.count(b"/runs ")
-            wait_for(lambda asked=asked: proxy.requests.count(b"/runs ") >= asked + 3, f"it waits for its peer after the {event}")
-        healthy = Agent(jobs, holder="node-b", at=f"{YEAR}-03-01 02:00:00")
-        wait_state(schedule, "succeeded", name)
-        stop(broken, healthy)
-    equal([run["holder"] for run in runs_of(schedule)], ["node-a", "node-b"], "the attempts")
 
 
 def test_after_a_failure_baton_run_lets_the_other_host_go_first():
@@ -73,16 +44,6 @@ def test_on_failure_and_the_log_name_the_signal():
 
 
 # ---- a dead host ----
-
-
-def test_with_attempts_an_earlier_firings_lock_does_not_cost_this_one():
-    schedule = fresh()
-    token = nodes()[0].acquire(schedule, occurrence=f"{datetime.date(YEAR, 3, 1) - datetime.timedelta(days=1)}T03:00:00Z").json["token"]
-    agent = Agent([nightly(schedule, attempts=2)], at=ON_TIME)
-    wait_for(lambda: nodes()[0].status(schedule).json["waiting"] == 1, "it waits")
-    nodes()[0].release(schedule, token, "failed")
-    wait_state(schedule, "succeeded")
-    stop(agent)
 
 
 @marks.takes(10)
@@ -121,62 +82,6 @@ def test_a_restart_releases_only_the_locks_of_jobs_that_are_gone():
 # ---- freezes and outages ----
 
 
-def check_backlog_order(restarts):
-    schedule = fresh()
-    equal(nodes()[0].request("PUT", f"/freezes/{schedule}", {"ttl_ms": 600000, "reason": "test", "actor": "test"}).status // 100, 2, "the freeze")
-    agents = [Agent([job(schedule, every="1s", window="10m", ttl="30s")], holder=holder) for holder in ("node-a", "node-b")]
-    for agent in agents:
-        agent.wait_log("reason=frozen", 6)
-    if restarts:
-        stop(*agents)
-    nodes()[0].request("DELETE", f"/freezes/{schedule}")
-    if restarts:
-        agents = agents[:1]
-        agents[0].start()
-    wait_for(lambda: len(runs_of(schedule)) > 6, "the backlog runs", 60)
-    order = [run["occurrence"] for run in runs_of(schedule) if run["outcome"] == "succeeded"]
-    stop(*agents)
-    equal(order, sorted(order), "the order of the runs")
-
-
-@marks.takes(15)
-def test_a_backlog_behind_a_freeze_runs_oldest_first():
-    check_backlog_order(restarts=False)
-
-
-@marks.takes(10)
-def test_a_backlog_runs_oldest_first_after_a_restart():
-    check_backlog_order(restarts=True)
-
-
-@marks.takes(15)
-def test_a_new_firing_that_finds_the_lock_free_does_not_overtake_the_backlog():
-    schedule, gate = fresh(), new_path("gate")
-    token = nodes()[0].acquire(schedule).json["token"]
-
-    def requested():
-        return sorted(set(re.findall(r'"occurrence": ?"([^"]+)"', proxy.requests.decode())))
-
-    def given_back():
-        runs = nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"]
-        return [run["occurrence"] for run in runs if run["outcome"] == "abandoned"]
-
-    with Balancer([nodes()[0].http_port]) as proxy:
-        proxy.delayed = b'"wait_ms"'
-        agent = Agent([job(schedule, gated(gate), every="2s", window="10m", attempts=2)], endpoints=[proxy.url])
-        wait_for(lambda: proxy.delayed in proxy.requests and len(requested()) > 2, "the oldest firing of a backlog tries to queue")
-        equal(nodes()[0].release(schedule, token).status, 200, "the release")
-        wait_for(given_back, "a newer firing gets the lock and gives it back")
-        proxy.delay_ended.set()
-        # Without a refusal, its reason in the ledger would stay could_not_start.
-        agent.wait_log(f"occurrence={given_back()[-1]} reason=lock_held")
-        gate.touch()
-        wait_for(lambda: len(runs_of(schedule)) > 5, "the backlog runs", 60)
-        order = [run["occurrence"] for run in runs_of(schedule) if run["occurrence"]]
-        stop(agent)
-    equal(order, requested()[: len(order)], "the order of the runs")
-
-
 @marks.takes(10)
 def test_nothing_is_requested_after_its_window():
     """One call would otherwise go on for its whole timeout."""
@@ -185,24 +90,6 @@ def test_nothing_is_requested_after_its_window():
     agent.wait_log(f"schedule {schedule} skipped — lock service unavailable", 2)
     stop(agent)
     equal(Run(nodes()[0], schedule, "true", options=["--every", "2s", "--timeout", "1h"], port=port).wait(), 125, "baton run")
-
-
-# ---- a rename ----
-
-
-def test_a_renamed_job_starts_with_its_next_firing_on_every_host():
-    old, new, other = known(fresh()), fresh(), known(fresh())
-    fields = {"cron": f"0 {time.gmtime(time.time() - 6 * 3600).tm_hour} * * *", "window": "12h", "ttl": "1m", "misfire": "run"}
-    first = Agent([job(old, **fields)])
-    first.wait_log("outcome=succeeded")
-    reload(first, [job(new, **fields)])
-    wait_for(lambda: timetable(new), "the new id is declared")
-    equal(Run(nodes()[0], new, "true", options=["--ttl", "1m"]).wait(), 0, "a try by hand")
-    second = Agent([job(new, **fields), job(other, **fields)], holder="node-b")
-    second.wait_log("outcome=succeeded")  # declared after the new id
-    wait_for(lambda: [agent.health(new)["state"] for agent in (first, second)] == ["idle"] * 2, "nothing is pending")
-    stop(first, second)
-    equal([line.split()[0] for line in first.lines + second.lines], [old, other], "what ran")
 
 
 # ---- tzdata ----

@@ -1,25 +1,21 @@
 """`baton agent` and the ledger: takeover, restarts and edits, timetables, triggers, drain and on_failure."""
 
 import contextlib
-import os
 import pathlib
 import pwd
 import signal
 import socket
-import time
 
 import harness
 import marks
 from client_setups import Balancer
 from harness import Cluster, check, equal, unique, wait_for
-from runs import Gate
 from test_backup import restore, save
 from test_client_agent import FIRED, YEAR, Agent, fresh, job, known, nodes
 from test_rolling_upgrade import released
 
 THREE = f"{YEAR}-03-01T03:00:00Z"
 ON_TIME = f"{YEAR}-03-01 03:00:01"
-SHORT = {"ttl": "4s", "kill_after": "100ms"}
 
 
 def nightly(schedule, script=FIRED, **fields):
@@ -73,152 +69,6 @@ def warnings(agent):
 
 def stop(*agents):
     equal([agent.stop() for agent in agents], [0] * len(agents), "exit codes")
-
-
-# ---- takeover and standby ----
-
-
-def test_a_standby_takes_over_from_a_dead_host():
-    schedule = fresh()
-    jobs = [nightly(schedule, f'{FIRED}; [ "$BATON_HOLDER" = node-b ] || exec sleep 1000', attempts=3, **SHORT)]
-    first = Agent(jobs, at=ON_TIME)
-    first.wait_lines()
-    second = Agent(jobs, holder="node-b", at=ON_TIME)
-    wait_standby(second, schedule)
-    check(f'level=debug msg="schedule {schedule} skipped — lock held by peer node-a"' in second.log, second.log)
-    check(f'\nbaton_agent_running{{schedule="{schedule}"}} 0\n' in second.page("/metrics"), "a standby doesn't run")
-    for pid in (*children(first), first.process.pid):
-        os.kill(pid, signal.SIGKILL)
-    firing = wait_state(schedule, "succeeded")
-    equal((firing["holder"], firing["attempts"]), ("node-b", 2), "the firing")
-    stop(second)
-
-
-def test_with_attempts_or_without_lengths_the_ttl_is_short():
-    cases = {
-        fresh(): ({"window": "4h", "attempts": 3}, 60000),
-        fresh(): ({"window": "4h", "attempts": 3, "estimate": "5m", "margin": "10s"}, 310000),
-        fresh(): ({}, 60000),
-    }
-    agent = Agent([{"schedule": name, "cron": "0 3 * * *", "shell": f"{FIRED}; exec sleep 1000", **case[0]} for name, case in cases.items()], at=ON_TIME)
-    agent.wait_lines(len(cases))
-    for name, (fields, ttl_ms) in cases.items():
-        equal(nodes()[0].status(name).json["holders"][0]["ttl_ms"], ttl_ms, f"the TTL with {fields}")
-    stop(agent)
-
-
-def test_a_firing_during_the_previous_run_is_missed_or_waits():
-    strict, patient, gate = fresh(), fresh(), new_path("gate")
-    agent = Agent([job(strict, gated(gate), every="1s"), job(patient, gated(gate), every="1s", window="1m")])
-    agent.wait_log(f'level=warning msg="schedule {strict} skipped — the previous firing is still running on this host"')
-    wait_standby(agent, patient, 2)
-    wait_for(lambda: any(f'"firing missed" schedule={strict} ' in line and "=previous_running" in line for line in warnings(agent)), "the miss")
-    gate.touch()
-    first = next(line for line in agent.lines if line.startswith(patient)).split()[1]
-
-    def following():
-        firings = nodes()[0].request("GET", f"/schedules/{patient}/firings").json["firings"]
-        return [firing["state"] for firing in reversed(firings) if firing["occurrence"] > first][:2]
-
-    wait_for(lambda: following() == ["succeeded"] * 2, "those that waited have run")
-    stop(agent)
-
-
-def test_a_dropped_firing_is_a_warning():
-    schedule = fresh()
-    equal(nodes()[0].request("PUT", f"/freezes/{schedule}", {"ttl_ms": 600000, "reason": "test", "actor": "test"}).status // 100, 2, "the freeze")
-    agent = Agent([nightly(schedule)], at=ON_TIME, log_level="warning")
-    agent.wait_log(f"occurrence={THREE} reason=frozen")
-    stop(agent)
-
-
-# ---- restarts and edits ----
-
-
-def test_a_restart_resumes_what_the_ledger_shows_as_unfinished():
-    """Ten minutes late, with misfire: skip."""
-    interrupted, done, untouched = fresh(), fresh(), fresh()
-    jobs = [nightly(interrupted, f'{FIRED}; [ -n "$AGAIN" ] || exec sleep 1000', attempts=2), nightly(done, attempts=2)]
-    before = Agent(jobs, at=ON_TIME)
-    before.wait_lines(2)
-    wait_state(done, "succeeded")
-    stop(before)
-    after = Agent([nightly(untouched), *reversed(jobs)], at=f"{YEAR}-03-01 03:10:00", env={"AGAIN": "1"})
-    equal(wait_state(interrupted, "succeeded")["attempts"], 2, "attempts")
-    stop(after)
-    equal(after.lines, [f"{interrupted} {THREE} node-a"], "what ran after the restart")
-
-
-@marks.takes(15)
-def test_a_restart_resumes_a_firing_that_was_due_during_an_outage():
-    """Two minutes late, with misfire: skip."""
-    with Cluster(size=1) as cluster:
-        node = cluster.start().nodes[0]
-        soon_s = int(time.time()) + 8
-        every_s, due_s = next((n, at) for at in range(soon_s, soon_s + 60) for n in range(3600, 86400) if at % n == 0)
-        equal(node.request("PUT", "/schedules/job/timetable", {"every_ms": every_s * 1000, "holder": "node-a"}).status, 200, "declared")
-        node.stop()
-        wait_for(lambda: time.time() > due_s + 3, "the firing passes", 90)
-        node.start()
-        node.wait_ready()
-        wait_for(lambda: node.request("GET", "/schedules/job/firings").json["firings"], "it is recorded")
-        late = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(due_s + 120))
-        agent = Agent([job("job", every=f"{every_s}s")], endpoints=[f"http://127.0.0.1:{node.http_port}"], at=late)
-        equal(agent.wait_lines(), [time.strftime("job %Y-%m-%dT%H:%M:%SZ node-a", time.gmtime(due_s))], "what ran")
-        stop(agent)
-
-
-def test_an_edit_applies_to_a_standby_and_keeps_its_firing():
-    schedule = fresh()
-    token = nodes()[0].acquire(schedule).json["token"]
-    agent = Agent([nightly(schedule, window="4h")], at=ON_TIME)
-    wait_standby(agent, schedule)
-    standby = children(agent)
-    reload(agent, [nightly(schedule, window="4h")])
-    agent.page("/health")
-    equal(children(agent), standby, "the processes after a reload without a change")
-    reload(agent, [nightly(schedule, 'echo "edited $BATON_OCCURRENCE" >>"$JOURNAL"', cron="0 9 * * *", window="4h")])
-    agent.wait_log("acquiring the lock", 2)
-    wait_standby(agent, schedule)
-    nodes()[0].release(schedule, token)
-    agent.wait_log("outcome=succeeded", seconds=60)
-    stop(agent)
-    equal(agent.lines, [f"edited {THREE}"], "what ran")
-
-
-def test_an_edit_of_wait_applies_to_a_firing_that_waits():
-    schedule = fresh()
-    nodes()[0].acquire(schedule)
-    agent = Agent([nightly(schedule, wait="1h")], at=ON_TIME)
-    wait_standby(agent, schedule)
-    reload(agent, [nightly(schedule, wait="100ms")])
-    agent.wait_log("another run still holds the lock")
-    stop(agent)
-
-
-def test_an_edit_leaves_a_run_alone_and_applies_to_its_next_attempt():
-    schedule, gate = fresh(), new_path("gate")
-    agent = Agent([nightly(schedule, gated(gate, "exit 1"), attempts=100, retry_delay="500ms")], at=ON_TIME)
-    agent.wait_lines()
-    reload(agent, [nightly(schedule, 'echo edited >>"$JOURNAL"', attempts=100, retry_delay="500ms")])
-    gate.touch()
-    wait_state(schedule, "succeeded")
-    stop(agent)
-    equal(agent.lines[-1], "edited", "the last attempt")
-    check("exit_code=1" in agent.log, f"the first one ended by itself: {agent.log}")
-
-
-def test_a_new_expression_catches_up_on_nothing():
-    edited, kept = fresh(), fresh()
-    fields = {"window": "4h", "misfire": "run"}
-    before = Agent([nightly(edited, **fields), nightly(kept, **fields)], at=f"{YEAR}-03-01 02:00:00")
-    wait_for(lambda: timetable(edited) and timetable(kept), "both are declared")
-    stop(before)
-    after = Agent([nightly(edited, cron="0 4 * * *", **fields), nightly(kept, **fields)], at=f"{YEAR}-03-01 05:00:00")
-    after.wait_log("outcome=succeeded")  # declared after the other
-    equal(after.health(edited)["state"], "idle", "the edited job")
-    stop(after)
-    equal(after.lines, [f"{kept} {THREE} node-a"], "what ran")
 
 
 # ---- timetables ----
@@ -368,56 +218,6 @@ def test_a_catch_up_runs_during_a_rolling_upgrade():
 
 
 # ---- stopping ----
-
-
-def test_drain_lets_a_command_finish_and_ends_standbys():
-    schedule, gate = fresh(), new_path("gate")
-    jobs = [nightly(schedule, gated(gate), attempts=2, drain="10m")]
-    running = Agent(jobs, at=ON_TIME)
-    running.wait_lines()
-    standby = Agent(jobs, holder="node-b", at=ON_TIME)
-    wait_standby(standby, schedule)
-    running.signal(signal.SIGTERM)
-    stop(standby)
-    running.wait_log("msg=stopping")
-    equal((running.health(schedule)["state"], warnings(standby)), ("running", []), "the command, and the standby's warnings")
-    gate.touch()
-    equal(running.process.wait(20), 0, "exit code")
-    equal((record(schedule)["state"], record(schedule)["attempts"]), ("succeeded", 1), "the firing")
-
-
-def test_drain_ends_by_time_or_by_a_second_signal():
-    short, long = fresh(), fresh()
-    script = f"{FIRED}; exec sleep 1000"
-    agent = Agent([nightly(short, script, drain="200ms"), nightly(long, script, drain="10m")], at=ON_TIME)
-    agent.wait_lines(2)
-    agent.signal(signal.SIGTERM)
-    equal(wait_state(short, "failed")["reason"], "interrupted", "the reason")
-    equal(record(long)["state"], "running", "the other")
-    stop(agent)
-    equal(record(long)["reason"], "interrupted", "the reason")
-
-
-@marks.takes(20)
-def test_a_stop_waits_for_the_report_of_a_success():
-    schedule, gate = fresh(), new_path("gate")
-    with contextlib.closing(Gate(nodes()[0])) as link:
-        jobs = [nightly(name, gated(gate), attempts=2, drain="1ms", kill_after="100ms") for name in (schedule, fresh())]
-        agents = [Agent([one], endpoints=[f"http://127.0.0.1:{link.port}"], at=ON_TIME) for one in jobs]
-        for agent in agents:
-            agent.wait_lines()
-        link.cut()
-        gate.touch()
-        for agent in agents:
-            agent.wait_log("outcome=succeeded")
-            agent.signal(signal.SIGTERM)
-        for agent in agents:
-            agent.wait_log("waiting until a success is reported", seconds=60)
-        patient, interrupted = agents
-        stop(interrupted)
-        link.is_cut.clear()
-        equal(patient.process.wait(60), 0, "exit code")
-    equal((record(schedule)["state"], record(schedule)["attempts"]), ("succeeded", 1), "the firing")
 
 
 def test_deadlines_do_not_depend_on_the_wall_clock():

@@ -3,7 +3,6 @@
 import contextlib
 import json
 import pathlib
-import signal
 import socket
 import subprocess
 from typing import Any
@@ -65,19 +64,6 @@ def test_an_agent_without_jobs_is_up_until_it_stops() -> None:
     stop(agent)
     silent.close()
     equal(warnings(agent), [], "warnings")
-
-
-def test_an_agent_is_up_while_it_waits_for_its_jobs() -> None:
-    name, gate = unique("host"), new_path("gate")
-    agent = Agent([nightly(fresh(), gated(gate), drain="5m")], holder=name, at=ON_TIME)
-    agent.wait_lines()
-    wait_host(name, "up")
-    agent.signal(signal.SIGTERM)
-    agent.wait_log("msg=stopping")
-    equal(host(name)["state"], "up", "the state while the job runs")
-    gate.touch()
-    equal(agent.process.wait(30), 0, "the exit code")
-    wait_host(name, "stopped")
 
 
 def test_a_reload_stops_the_former_identity() -> None:

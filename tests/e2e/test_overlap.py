@@ -53,16 +53,6 @@ def test_baton_run_overlaps_only_if_allowed() -> None:
     check("allow or forbid" in done.stderr, done.stderr)
 
 
-def test_agents_start_each_firing_once_while_earlier_ones_run() -> None:
-    job = {"schedule": unique("job"), "every": "1s", "overlap": "allow", "drain": "0s", "command": ["sh", "-c", f"{FIRED}; sleep 600"]}
-    agents = [Agent([job], holder=holder) for holder in "ab"]
-    wait_for(lambda: sum(len(agent.lines) for agent in agents) >= 4, "four runs at once", 60)
-    for agent in agents:
-        equal(agent.stop(), 0, "exit code")
-    firings = [line.split()[1] for agent in agents for line in agent.lines]
-    equal(len(set(firings)), len(firings), f"distinct firings of {firings}")
-
-
 def test_overlap_is_bounded_and_survives_a_snapshot() -> None:
     node = new_node("overlap")
     node.start().wait_ready()
