@@ -1,9 +1,15 @@
-baton_test(test_fleet_scenarios
-    SOURCES harness/agents.c harness/commands.c harness/expect.c harness/main.c harness/processes.c harness/proxy.c harness/requests.c
-            harness/webhook.c harness/world.c
-            backlog.c conditions.c edits.c standby.c stop.c
-    LINK fleet_system PkgConfig::CMOCKA)
+set(subjects backlog clocks conditions edits hosts load morning notifier outages rolling run standby stop timetables triggers)
+list(TRANSFORM subjects APPEND .c OUTPUT_VARIABLE sources)
+
+add_executable(test_fleet_scenarios ${sources} harness/agents.c harness/commands.c harness/expect.c harness/main.c harness/processes.c
+               harness/proxy.c harness/requests.c harness/webhook.c harness/world.c)
 target_include_directories(test_fleet_scenarios PRIVATE .)
+target_link_libraries(test_fleet_scenarios PRIVATE fleet_system PkgConfig::CMOCKA)
+target_compile_options(test_fleet_scenarios PRIVATE -O0 -U_FORTIFY_SOURCE) # the time goes into the product's code
 if(CMAKE_C_FLAGS MATCHES "--coverage")
     target_compile_definitions(test_fleet_scenarios PRIVATE HAS_COVERAGE)
 endif()
+
+foreach(subject IN LISTS subjects)
+    baton_add_test(fleet_scenarios_${subject} COMMAND test_fleet_scenarios ${subject}.)
+endforeach()

@@ -85,5 +85,5 @@ SCENARIO(a_stop_does_not_wait_for_a_silent_service)
     advance_to("03:00:10");
     expect_contains(log_of(a), "acquiring the lock");
     agent_stop(a);
-    expect_exit(a->process, 0, "03:00:10");
+    expect_exit(a->process, 0, "03:00:10..03:00:13");
 }

@@ -92,6 +92,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
 {
     bool is_shell_line = strcmp(words[0], "/bin/sh") == 0;
     char *rest = format("%s", words[is_shell_line ? 2 : 0]);
+    rest += strncmp(rest, OS_PROGRAMS, strlen(OS_PROGRAMS)) == 0 ? strlen(OS_PROGRAMS) : 0;
     const struct program program = program_find(machine, strsep(&rest, " "));
     const char *argument = is_shell_line ? rest : words[1];
     if (program.state != PROGRAM_WORKS) {

@@ -55,7 +55,7 @@ static struct process *process_spawn(const char *host_name, char *line)
     }
     word_add(&environment, cluster_endpoints());
     word_add(&environment, "BATON_CLIENT_CONFIG=/dev/null");
-    word_add(&environment, "PATH=" OS_PROGRAMS);
+    word_add(&environment, format("PATH=%.*s", (int)strlen(OS_PROGRAMS) - 1, OS_PROGRAMS));
     word_add(&environment, "TZ=UTC");
     process->machine = host(host_name);
     process->pid = machine_spawn(process->machine, &(struct os_program){.arguments = arguments.words,

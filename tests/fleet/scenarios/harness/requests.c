@@ -13,6 +13,9 @@ static void request_send(const char *line, struct os_response *response)
     const char *method = strsep(&body, " ");
     const char *target = strsep(&body, " ");
     int node = cluster_leader() + 1;
+    if (strcmp(method, "GET") != 0) {
+        os_log(OPERATOR_HOST, slice_of(format("---- %s", line)));
+    }
     if (cluster_leader() == NO_LEADER) {
         scenario_abort("%s: there is no leader", line);
     }
@@ -31,18 +34,24 @@ json_t *http(const char *text, ...)
     va_start(arguments, text);
     const char *line = format_list(text, arguments);
     va_end(arguments);
-    bool is_read = strncmp(line, "GET ", 4) == 0;
-    if (!is_read) {
-        os_log(OPERATOR_HOST, slice_of(format("---- %s", line)));
-    }
     request_send(line, &response);
-    if (is_read && response.status == 404) {
+    if (strncmp(line, "GET ", 4) == 0 && response.status == 404) {
         return NULL;
     }
     if (response.status / 100 != 2) {
         scenario_abort("%s: %u %s", line, response.status, text_of(&response.body));
     }
     return json_loads(text_of(&response.body), 0, NULL);
+}
+
+unsigned http_status(const char *text, ...)
+{
+    struct os_response response;
+    va_list arguments;
+    va_start(arguments, text);
+    request_send(format_list(text, arguments), &response);
+    va_end(arguments);
+    return response.status;
 }
 
 /* ---- reads ---- */

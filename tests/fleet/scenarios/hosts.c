@@ -1,0 +1,170 @@
+/* Heartbeats, jobs that cannot start, and drains. */
+#include <sys/stat.h>
+
+#include "scenario.h"
+
+#define AT_NOON "jobs: [{schedule: backup, cron: '0 12 * * *', shell: work 1m}]"
+
+static json_t *host_record(const char *name)
+{
+    return http("GET /hosts/%s", name);
+}
+
+static const char *why_it_cannot_start(const char *name, const char *job)
+{
+    return json_text(json_find(json_object_get(host_record(name), "cannot_start"), "id", job), "message");
+}
+
+/* ---- presence ---- */
+
+/* One of its endpoints never responds. */
+SCENARIO_WITH_NODES(an_agent_without_jobs_is_up_until_it_stops, 3)
+{
+    int silent = (cluster_leader() + 1) % 3;
+    node_pause(silent, HOUR_MS);
+    struct agent *a = agent_start(
+        "a", format("endpoints: ['http://n%d:7420', 'http://n%d:7420']\njobs: []", silent + 1, cluster_leader() + 1));
+    advance_by(2 * SECOND_MS);
+    expect_json(host_record("a"), "{'state': 'up'}");
+    const char *name = json_text(json_array_get(json_object_get(host_record("a"), "agents"), 0), "name");
+    advance_to("03:10");
+    expect_json(host_record("a"), "{'state': 'up', 'last_down_at': null}");
+    agent_stop(a);
+    expect_json(host_record("a"), "{'state': 'stopped'}");
+    expect_text(warnings_of(a), "");
+    agent_launch(a);
+    advance_by(2 * SECOND_MS);
+    expect_json(host_record("a"), format("{'state': 'up', 'agents': [{'name': '%s'}]}", name));
+    agent_stop(a);
+    expect_text(warnings_of(a), "");
+}
+
+SCENARIO(a_reload_stops_the_former_identity)
+{
+    struct agent *agent = agent_start("old", "name: first\n" AT_NOON);
+    expect_json(timetable_of("backup"), "{'declarers': ['old']}");
+    agent_reload(agent, "name: second\n" AT_NOON);
+    expect_json(host_record("old"),
+                "{'agents': [{'name': 'first', 'state': 'stopped'}, {'name': 'second', 'state': 'up'}]}");
+    agent_reload(agent, "holder: new\nname: second\n" AT_NOON);
+    expect_json(host_record("old"), "{'state': 'stopped'}");
+    expect_json(host_record("new"), "{'state': 'up', 'jobs': ['backup']}");
+    expect_json(timetable_of("backup"), "{'declarers': ['new']}");
+}
+
+SCENARIO(namesakes_with_other_jobs_are_warned_of)
+{
+    const char *warning = "another agent has the same holder and name";
+    struct agent *first = agent_start("a", "name: twin\n" AT_NOON);
+    struct agent *second =
+        agent_start("a", "name: twin\njobs: [{schedule: other, cron: '0 12 * * *', shell: work 1m}]");
+    advance_to("02:57:45");
+    expect_between(count_of(warnings_of(first), warning) + count_of(warnings_of(second), warning), 1, 2);
+}
+
+/* ---- jobs that cannot start ---- */
+
+SCENARIO(a_missing_program_or_directory_is_reported_until_it_is_there)
+{
+    agent_start("a",
+                "jobs:\n"
+                "- {schedule: no-program, " NIGHTLY ", command: [" OS_PROGRAMS "rotate]}\n"
+                "- {schedule: no-directory, cron: '0 12 * * *', directory: /proc/self/cwd/data, shell: work 1m}\n");
+    advance_by(2 * SECOND_MS);
+    expect_contains(why_it_cannot_start("a", "no-program"), OS_PROGRAMS "rotate");
+    expect_contains(why_it_cannot_start("a", "no-directory"), "/proc/self/cwd/data");
+    advance_to("03:00:05");
+    const json_t *run = json_object_get(lock_of("no-program"), "last_run");
+    expect_json(run, "{'outcome': 'abandoned'}");
+    expect_contains(json_text(run, "message"), OS_PROGRAMS "rotate");
+    program_install("a", "rotate", MINUTE_MS, 0);
+    expect(mkdir("data", 0700) == 0);
+    advance_to("03:00:17");
+    expect_json(host_record("a"), "{'cannot_start': []}");
+}
+
+SCENARIO(a_failed_start_is_reported_until_one_succeeds)
+{
+    program_break("a", "sync");
+    agent_start("a", "jobs: [{schedule: sync, every: 5m, command: [sync]}]");
+    advance_to("02:59:59");
+    expect_json(host_record("a"), "{'cannot_start': []}");
+    advance_to("03:00:03");
+    expect_contains(why_it_cannot_start("a", "sync"), "can't be run");
+    program_install("a", "sync", MINUTE_MS, 0);
+    advance_to("03:04:59");
+    expect_contains(why_it_cannot_start("a", "sync"), "can't be run");
+    advance_to("03:06:03");
+    expect_json(host_record("a"), "{'cannot_start': []}");
+    expect_runs("sync 03:05 on a at 03:05");
+}
+
+/* ---- drains ---- */
+
+SCENARIO(a_drained_host_skips_quietly_and_takes_an_open_firing_afterwards)
+{
+    baton_ok("drain a");
+    struct agent *a =
+        agent_start("a", "defaults: {shell: work 1m}\n"
+                         "jobs: [{schedule: skipped, " NIGHTLY "}, {schedule: waiting, " NIGHTLY ", window: 4h}]");
+    advance_to("03:10");
+    expect_contains(log_of(a), "host drained");
+    expect_json(health_of(a, "waiting"), "{'standbys': 1}");
+    expect_contains(page_of(a, "/metrics"), "skips_total{schedule=\"skipped\",reason=\"frozen\"} 1");
+    baton_ok("undrain a");
+    advance_to("03:12");
+    expect_runs("waiting 03:00 on a at 03:10..03:10:13");
+    expect_firing("waiting", "03:00", "{'state': 'succeeded'}");
+    expect_text(warnings_of(a), "");
+}
+
+SCENARIO(a_host_is_drained_and_stopped_without_losing_a_firing)
+{
+    const char *yaml = "jobs: [{schedule: backup, " MANUAL ", shell: work 10m}]";
+    struct agent *old = agent_start("old", yaml);
+    advance_to("03:00");
+    const char *first = trigger_job("backup");
+    advance_to("03:01");
+    struct process *drain = baton_start("office", "drain old --wait");
+    advance_to("03:02");
+    struct process *trigger = baton("trigger backup --json");
+    expect_exit(trigger, 0, "03:02");
+    expect_contains(errors_of(trigger), "the trigger waits");
+    advance_to("03:11");
+    expect_exit(drain, 0, "03:10..03:10:03");
+    agent_stop(old);
+    agent_start("new", yaml);
+    advance_to("03:22");
+    expect_runs("backup trigger on old at 03:00", "backup trigger on new at 03:11");
+    expect_firing("backup", first, "{'state': 'succeeded', 'holder': 'old'}");
+    expect_firing("backup", json_text(json_loads(output_of(trigger), 0, NULL), "occurrence"),
+                  "{'state': 'succeeded', 'holder': 'new'}");
+}
+
+SCENARIO_WITH_NODES(a_drain_waits_through_a_leader_change, 3)
+{
+    struct agent *agent = agent_start("db-1", "jobs:\n"
+                                              "- {schedule: backup, " NIGHTLY ", shell: work 10m}\n"
+                                              "- {schedule: report, " MANUAL ", command: [absent]}\n");
+    advance_to("03:01");
+    struct process *drain = baton_start("office", "drain db-1 --wait --reason reboot");
+    advance_to("03:02");
+    expect_contains(output_of(drain), "db-1");
+    struct process *acquire = baton("BATON_HOLDER=db-1 acquire report --ttl 1m");
+    expect_exit(acquire, 1, "03:02");
+    expect_contains(errors_of(acquire), "drained");
+    expect_contains(errors_of(acquire), "reboot");
+    expect_lacks(errors_of(acquire), "unfreeze");
+    const char *hosts = baton_ok("hosts");
+    expect_contains(hosts, format("db-1\tup\tyes\t%s\t2\t", json_text(health_of(agent, NULL), "version")));
+    expect_contains(hosts, "\tbackup\treport");
+    expect_contains(baton_ok("hosts db-1"), "cannot start\treport, there is no such program");
+    expect_contains(baton_ok("status"), "; 1 host drained; cluster ok");
+    node_kill(cluster_leader());
+    advance_to("03:03");
+    struct process *status = baton("status");
+    expect_int(status->exit_code, 1);
+    expect_contains(output_of(status), "member_unreachable");
+    advance_to("03:11");
+    expect_exit(drain, 0, "03:10..03:10:05");
+}

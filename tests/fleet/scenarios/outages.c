@@ -1,0 +1,83 @@
+/* Agents and `baton run` while the service is down, or its responses are lost. */
+#include "scenario.h"
+
+SCENARIO(without_a_service_nothing_runs_until_it_is_there)
+{
+    node_kill(0);
+    struct agent *a = agent_start("a", "defaults: {shell: work 1m}\njobs:\n"
+                                       "- {schedule: later, " NIGHTLY ", window: 50m}\n"
+                                       "- {schedule: never, " NIGHTLY ", window: 10m}\n");
+    advance_to("03:20");
+    expect_contains(log_of(a), "lock service unavailable, retrying");
+    expect_contains(warnings_of(a), "schedule never skipped — lock service unavailable: ");
+    expect_json(health_of(a, NULL), "{'status': 'degraded'}");
+    expect_no_runs();
+    node_start(0);
+    advance_to("03:25");
+    expect_runs("later 03:00 on a at 03:20..03:20:10");
+}
+
+SCENARIO(a_lock_whose_response_was_lost_is_found_again)
+{
+    struct agent *a = agent_create("a", "jobs: [{schedule: backup, " NIGHTLY ", window: 50m, shell: work 1m}]");
+    a->variables = "BATON_TIMEOUT=2s";
+    agent_launch(a);
+    advance_to("02:59:59");
+    host("a")->loss_per_mille = 1000;
+    advance_to("03:00:03");
+    expect_contains(log_of(a), "lock service unavailable, retrying");
+    expect_json(lock_of("backup"), "{'held': true}");
+    host("a")->loss_per_mille = 0;
+    advance_to("03:02");
+    expect_runs("backup 03:00 on a at 03:00:03..03:00:07");
+    expect_contains(log_of(a), "outcome=succeeded");
+    expect_text(attempts_of("backup"), "a succeeded");
+    expect_firing("backup", "03:00", "{'state': 'succeeded', 'attempts': 1}");
+}
+
+/* One call would otherwise go on for its whole timeout. */
+SCENARIO(nothing_is_requested_after_its_window)
+{
+    node_kill(0);
+    struct agent *a = agent_create("a", "jobs: [{schedule: sync, every: 5m, shell: work 1m}]");
+    a->variables = "BATON_TIMEOUT=1h";
+    agent_launch(a);
+    advance_to("03:00");
+    struct process *run = baton_start("b", "run sync --every 5m --timeout 1h -- work 1m");
+    advance_to("03:10:03");
+    expect_int(count_of(log_of(a), "schedule sync skipped — lock service unavailable"), 2);
+    expect_exit(run, 125, "03:04:57..03:05:03");
+}
+
+SCENARIO(a_result_outlasts_an_outage_unless_a_signal_ends_it)
+{
+    advance_to("03:00");
+    struct process *patient = baton_start("a", "run patient --ttl 30m -- work 1m");
+    struct process *stopped = baton_start("a", "run stopped --ttl 30m -- work 1m");
+    advance_to("03:00:30");
+    node_kill(0);
+    advance_to("03:05");
+    expect_exit(baton("run other --ttl 1m -- work 1m"), 125, "03:05:07..03:05:11");
+    advance_to("03:10");
+    process_signal(stopped, SIGTERM);
+    advance_to("03:15");
+    expect_exit(stopped, 0, "03:10");
+    expect_contains(errors_of(stopped), "couldn't be released");
+    node_start(0);
+    advance_to("03:16");
+    expect_exit(patient, 0, "03:15..03:15:10");
+    expect_text(errors_of(patient), "");
+    expect_text(attempts_of("patient"), "a succeeded");
+}
+
+SCENARIO_WITH_NODES(a_killed_leader_changes_nothing_for_a_run, 3)
+{
+    advance_to("03:00");
+    struct process *run = baton_start("a", "run backup --ttl 40s -- work 5m");
+    advance_to("03:01");
+    node_kill(cluster_leader());
+    advance_to("03:06");
+    expect_exit(run, 0, "03:05");
+    expect_json(status_file_of(run), "{'outcome': 'succeeded'}");
+    expect_text(attempts_of("backup"), "a succeeded");
+}

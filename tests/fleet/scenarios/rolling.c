@@ -1,0 +1,121 @@
+/* Jobs that run on every host in turn, under agents and under `baton run`. */
+#include "scenario.h"
+
+#define RUN_EACH "run compact --cron '0 3 * * *' --each-host"
+
+SCENARIO(agents_take_turns_and_a_restarted_one_resumes_the_round)
+{
+    const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, window: 1h, shell: work 20m}]";
+    agent_start("db-1", yaml);
+    advance_to("03:00:10");
+    expect_json(lock_of("compact@db-1"), "{'holders': [{'ttl_ms': 60000}]}");
+    struct agent *second = agent_start("db-2", yaml);
+    advance_to("03:05");
+    expect_firing("compact@db-2", "03:00", "{'pending_reason': 'group_full'}");
+    expect_int(host("db-2")->started_processes, 1);
+    agent_stop(second);
+    advance_to("03:15");
+    agent_launch(second);
+    expect_json(health_of(second, "compact@db-2"), "{'standbys': 1}");
+    advance_to("03:41");
+    expect_runs("compact@db-1 03:00 on db-1 at 03:00", "compact@db-2 03:00 on db-2 next");
+    expect_firing("compact@db-2", "03:00", "{'state': 'succeeded'}");
+}
+
+SCENARIO(a_failure_halts_the_other_agents_until_it_is_resumed)
+{
+    const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, success_codes: [0, 3], shell: compact}]";
+    program_install("db-1", "compact", 5 * MINUTE_MS, 1);
+    program_install("db-2", "compact", 5 * MINUTE_MS, 3);
+    agent_start("db-1", yaml);
+    advance_to("03:00:10");
+    struct agent *second = agent_start("db-2", yaml);
+    advance_to("03:15");
+    expect_firing("compact@db-1", "03:00", "{'state': 'failed'}");
+    expect_contains(log_of(second), "reason=halted");
+    baton_ok("resume compact --halt");
+    advance_to("03:21");
+    expect_runs("compact@db-1 03:00 on db-1 at 03:00", "compact@db-2 03:00 on db-2 at 03:15..03:15:31");
+    expect_firing("compact@db-2", "03:00", "{'state': 'succeeded'}");
+}
+
+SCENARIO(runs_take_turns_and_a_failure_halts_the_others)
+{
+    advance_to("03:00");
+    struct process *first = baton_start("a", RUN_EACH " --window 4h -- fail 5m");
+    advance_to("03:00:10");
+    expect_json(lock_of("compact@a"), "{'holders': [{'ttl_ms': 60000}]}");
+    struct process *second = baton_start("b", RUN_EACH " -- work 5m");
+    advance_to("03:01");
+    expect_json(lock_of("compact@b"), "{'waiting': 1}");
+    advance_to("03:15");
+    expect_exit(first, 3, "03:05");
+    expect_firing("compact@b", "03:00", "{'pending_reason': 'halted'}");
+    expect_json(http("GET /schedules/compact@b/runs"), "{'runs': []}");
+    baton_ok("resume compact --halt");
+    advance_to("03:21");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 03:15..03:15:31");
+    expect_exit(second, 0, "03:20..03:20:31");
+    expect_text(errors_of(second), "");
+}
+
+SCENARIO(parallel_hosts_need_no_timetable)
+{
+    static const char *const hosts[] = {"a", "b", "c"};
+    struct process *runs[3];
+    for (int i = 0; i < 3; i++) {
+        advance_to(format("03:0%d", i));
+        runs[i] =
+            baton_start(hosts[i], "run compact --each-host --parallel 2 --pause 2m --on-error continue -- fail 5m");
+    }
+    advance_to("03:03");
+    expect_json(lock_of("compact@c"), "{'waiting': 1}");
+    advance_to("03:13");
+    expect_runs("compact@a - on a at 03:00", "compact@b - on b at 03:01", "compact@c - on c at 03:07");
+    for (int i = 0; i < 3; i++) {
+        expect_int(runs[i]->exit_code, 3);
+        expect_text(errors_of(runs[i]), "");
+    }
+}
+
+SCENARIO(a_host_that_fails_its_second_check_halts_nobody_and_checks_again_every_30_s)
+{
+    program_install("b", "is-healthy", 0, 0);
+    advance_to("03:00");
+    baton_start("a", RUN_EACH " -- work 5m");
+    advance_to("03:00:10");
+    struct process *waiter = baton_start("b", RUN_EACH " --only-if is-healthy -- work 1m");
+    advance_to("03:01");
+    expect_json(lock_of("compact@b"), "{'waiting': 1}");
+    program_install("b", "is-healthy", 0, 1);
+    advance_to("03:06");
+    expect_firing("compact@b", "03:00", "{'pending_reason': 'declined', 'attempts': 0}");
+    struct process *third = baton_start("c", RUN_EACH " -- work 1m");
+    advance_to("03:10:15");
+    program_install("b", "is-healthy", 0, 0);
+    advance_to("03:12");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@c 03:00 on c at 03:06", "compact@b 03:00 on b at 03:10:30");
+    expect_exit(third, 0, "03:07");
+    expect_text(errors_of(third), "");
+    expect_exit(waiter, 0, "03:11:30");
+}
+
+SCENARIO(a_halt_during_the_second_check_keeps_the_command_from_starting)
+{
+    program_install("c", "is-healthy", 20 * SECOND_MS, 0);
+    advance_to("03:00");
+    baton_start("a", RUN_EACH " --parallel 2 -- work 5m");
+    advance_to("03:00:10");
+    struct process *failing = baton_start("b", RUN_EACH " --parallel 2 -- fail 5m");
+    advance_to("03:00:20");
+    baton_start("c", RUN_EACH " --parallel 2 --only-if is-healthy -- work 5m");
+    advance_to("03:04");
+    expect_json(lock_of("compact@c"), "{'waiting': 1}");
+    int checks = execution_count("is-healthy");
+    advance_to("03:10");
+    expect_time(execution("is-healthy", checks)->started_ms, "03:05");
+    expect_exit(failing, 3, "03:05:10");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 03:00:10");
+    expect_firing("compact@c", "03:00", "{'pending_reason': 'halted', 'attempts': 0}");
+    expect_json(lock_of("compact@c"), "{'held': false}");
+}

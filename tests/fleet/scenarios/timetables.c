@@ -1,0 +1,190 @@
+/* How agents declare and withdraw timetables, and learn of triggers. */
+#include "scenario.h"
+
+#define JOBS        "defaults: {shell: work 1m}\njobs:\n"
+#define AT_NOON(id) "- {schedule: " id ", cron: '0 12 * * *'}\n"
+
+SCENARIO(timetables_are_declared_and_withdrawn)
+{
+#define KEPT                                                                                                           \
+    JOBS "- {schedule: kept, cron: '0 9 * * *', timezone: Asia/Tokyo, window: 1h, attempts: 2, retry_delay: 5s}\n"
+    struct agent *a = agent_start("a", KEPT AT_NOON("reloaded") AT_NOON("restarted"));
+    expect_json(timetable_of("kept"),
+                "{'cron': '0 9 * * *', 'timezone': 'Asia/Tokyo', 'window_ms': 3600000, 'max_attempts': 2, "
+                "'retry_delay_ms': 5000, 'declarers': ['a']}");
+    expect_json(timetable_of("reloaded"), "{}");
+    agent_reload(a, KEPT AT_NOON("restarted"));
+    expect_json(timetable_of("reloaded"), "null");
+    agent_stop(a);
+    expect_text(warnings_of(a), "");
+    expect_json(timetable_of("restarted"), "{}");
+    agent_edit(a, KEPT);
+    agent_launch(a);
+    expect_json(timetable_of("restarted"), "null");
+    agent_stop(a);
+    expect_json(timetable_of("kept"), "{}");
+    expect_text(warnings_of(a), "");
+}
+
+SCENARIO(a_reload_declares_new_and_changed_timetables_first)
+{
+    struct agent *a = agent_start("a", JOBS AT_NOON("kept") AT_NOON("changed"));
+    proxy_clear_log();
+    agent_reload(a, JOBS AT_NOON("kept") "- {schedule: changed, cron: '0 12 * * *', attempts: 2}\n" AT_NOON("added"));
+    const char *requests = proxy_log();
+    const char *changed = strstr(requests, "PUT /schedules/changed/timetable");
+    const char *added = strstr(requests, "PUT /schedules/added/timetable");
+    const char *kept = strstr(requests, "PUT /schedules/kept/timetable");
+    expect(changed != NULL && added != NULL && kept != NULL && changed < added && added < kept);
+}
+
+SCENARIO(a_declaration_has_details_but_no_command)
+{
+    struct agent *a = agent_start("a", "jobs:\n- {schedule: backup, " NIGHTLY
+                                       ", description: \"Backup\\n\", estimate: 5m, shell: hunter2}");
+    expect_json(timetable_of("backup"),
+                format("{'description': 'Backup', 'source': '%s:2', 'estimated_duration_ms': 300000}", a->path));
+    agent_reload(a, "jobs: [{schedule: backup, " NIGHTLY ", shell: hunter2}]");
+    expect_json(timetable_of("backup"), "{'description': null}");
+    expect_lacks(proxy_log(), "hunter2");
+}
+
+SCENARIO(a_refused_declaration_warns_once_and_the_job_runs)
+{
+    http("PUT /schedules/sync/timetable {'every_ms': 300000, 'max_attempts': 2, 'enforced': true}");
+    struct agent *a = agent_start("a", "jobs: [{schedule: sync, every: 5m, shell: work 1m}]");
+    advance_to("03:12");
+    expect_runs("sync 03:00 on a at 03:00", "sync 03:05 on a at 03:05", "sync 03:10 on a at 03:10");
+    expect_int(count_of(log_of(a), "timetable warning"), 1);
+    expect_json(timetable_of("sync"), "{'enforced': true, 'max_attempts': 2}");
+}
+
+/* ---- several declarers ---- */
+
+#define CANARY JOBS "- {schedule: backup, cron: '0 13 * * *'}"
+
+SCENARIO(the_timetable_of_a_withdrawn_canary_gives_way_with_the_next_heartbeat)
+{
+    agent_start("stable", JOBS AT_NOON("backup"));
+    struct agent *canary = agent_start("canary", CANARY);
+    advance_to("03:00");
+    expect_json(timetable_of("backup"), "{'cron': '0 13 * * *'}");
+    agent_stop(canary);
+    http("DELETE /schedules/backup/timetable?holder=canary");
+    advance_to("03:00:12");
+    expect_json(timetable_of("backup"), "{'cron': '0 12 * * *'}");
+}
+
+SCENARIO(the_timetable_of_a_forgotten_canary_gives_way)
+{
+    agent_start("stable", JOBS AT_NOON("backup"));
+    struct agent *canary = agent_start("canary", "forget_after: 10m\n" CANARY);
+    advance_to("03:00");
+    agent_stop(canary);
+    advance_to("03:09:59");
+    expect_json(timetable_of("backup"), "{'cron': '0 13 * * *', 'conflicts': ['stable']}");
+    advance_to("03:10:15");
+    expect_json(timetable_of("backup"), "{'cron': '0 12 * * *', 'declarers': ['stable'], 'conflicts': []}");
+    expect_json(http("GET /hosts/canary"), "null");
+}
+
+SCENARIO(a_replaced_container_keeps_no_removed_job)
+{
+    struct agent *replaced = agent_start("replaced", JOBS AT_NOON("backup"));
+    struct agent *present = agent_start("present", JOBS AT_NOON("backup"));
+    expect_json(timetable_of("backup"), "{'declarers': ['replaced', 'present']}");
+    agent_stop(replaced);
+    expect_json(http("GET /hosts/replaced"), "{'state': 'stopped'}");
+    agent_reload(present, "jobs: []");
+    expect_json(timetable_of("backup"), "null");
+}
+
+static bool is_among(const json_t *names, const char *name)
+{
+    bool is_found = false;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        is_found = is_found || strcmp(json_string_value(json_array_get(names, i)), name) == 0;
+    }
+    return is_found;
+}
+
+/* The listed hosts withdraw first. */
+SCENARIO(a_timetable_stays_for_hosts_beyond_its_list_of_declarers)
+{
+    enum { HOSTS = 18 };
+    struct agent *agents[HOSTS];
+    for (int i = 0; i < HOSTS; i++) {
+        agents[i] = agent_start(format("web-%d", i), JOBS AT_NOON("backup"));
+    }
+    const json_t *listed = json_object_get(timetable_of("backup"), "declarers");
+    expect_int(json_array_size(listed), 16);
+    for (int i = 0; i < 2 * HOSTS; i++) {
+        if (is_among(listed, agents[i % HOSTS]->host) == (i < HOSTS)) {
+            expect_json(timetable_of("backup"), "{}");
+            agent_reload(agents[i % HOSTS], "jobs: []");
+        }
+    }
+    expect_json(timetable_of("backup"), "null");
+}
+
+SCENARIO(another_agent_of_the_host_keeps_the_timetable)
+{
+    struct agent *leaving = agent_start("a", JOBS AT_NOON("shared") AT_NOON("own"));
+    agent_start("a", JOBS AT_NOON("shared"));
+    expect_json(http("GET /hosts/a"), "{'agents': [{}, {}]}");
+    expect_json(timetable_of("own"), "{}");
+    agent_reload(leaving, "jobs: []");
+    expect_json(timetable_of("own"), "null");
+    expect_json(timetable_of("shared"), "{}");
+}
+
+/* ---- triggers ---- */
+
+SCENARIO(a_trigger_runs_once_whether_it_came_before_the_agents_or_after)
+{
+    http("PUT /schedules/early/timetable {'cron': '0 12 * * *', 'holder': 'a'}");
+    const char *early = trigger_job("early");
+    advance_to("03:00");
+    agent_start("a", JOBS AT_NOON("early") AT_NOON("late"));
+    agent_start("b", JOBS AT_NOON("early") AT_NOON("late"));
+    advance_to("03:05");
+    const char *late = trigger_job("late");
+    advance_to("03:10");
+    expect_runs("early trigger on any at 03:00", "late trigger on any at 03:05");
+    expect_firing("early", early, "{'state': 'succeeded'}");
+    expect_firing("late", late, "{'state': 'succeeded'}");
+}
+
+SCENARIO(triggers_run_after_a_withdrawal_that_failed_at_first)
+{
+    struct agent *a = agent_start("a", JOBS AT_NOON("kept") AT_NOON("removed"));
+    advance_to("03:00");
+    proxy_refuse("DELETE /", 401, "");
+    agent_reload(a, JOBS AT_NOON("kept"));
+    advance_to("03:01");
+    expect_contains(log_of(a), "msg=\"timetables not declared\"");
+    expect_json(timetable_of("removed"), "{}");
+    proxy_pass();
+    advance_to("03:01:15");
+    expect_json(timetable_of("removed"), "null");
+    const char *firing = trigger_job("kept");
+    advance_to("03:03");
+    expect_runs("kept trigger on a at 03:01:15");
+    expect_firing("kept", firing, "{'state': 'succeeded'}");
+}
+
+/* The proxy refuses event streams as a node does that has no room for them. */
+SCENARIO(without_a_stream_heartbeats_bring_the_triggers)
+{
+    proxy_refuse("GET /events?types", 503,
+                 "{'type': 'urn:baton:problem:overloaded', 'status': 503, 'code': 'overloaded'}");
+    agent_start("a", JOBS AT_NOON("backup"));
+    advance_to("03:00");
+    expect_contains(proxy_log(), "GET /events?types");
+    proxy_clear_log();
+    const char *firing = trigger_job("backup");
+    advance_to("03:02");
+    expect_runs("backup trigger on a at 03:00..03:00:12");
+    expect_firing("backup", firing, "{'state': 'succeeded'}");
+    expect_lacks(proxy_log(), "triggered=true");
+}
