@@ -72,8 +72,6 @@ class Balancer:
         self.url = f"http://{host}:{self.port}"
         self.connections = 0
         self.requests = bytearray()  # everything that clients sent
-        self.delayed: bytes | None = None  # data that contains this waits for `delay_ended`
-        self.delay_ended = threading.Event()
         self.route(ports)
         threading.Thread(target=self._accept, daemon=True).start()
 
@@ -81,7 +79,6 @@ class Balancer:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.delay_ended.set()
         self.listener.shutdown(socket.SHUT_RDWR)
         self.listener.close()
 
@@ -107,8 +104,6 @@ class Balancer:
         with contextlib.suppress(OSError):
             while part := source.recv(65536):
                 record += part
-                if self.delayed is not None and self.delayed in part:
-                    self.delay_ended.wait()
                 sink.sendall(part)
         for end in (source, sink):
             with contextlib.suppress(OSError):

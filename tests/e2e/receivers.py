@@ -113,10 +113,6 @@ class Webhook:
         """Name and state of each change so far."""
         return [(change["name"], change["state"]) for message in self.messages for change in message["changes"]]
 
-    def changes_of(self, subject: str) -> list[tuple[str, str]]:
-        """Only those of one type, such as job."""
-        return [(c["name"], c["state"]) for message in self.messages for c in message["changes"] if c["type"] == subject]
-
     def wait(self, name: str, state: str, seconds: float = 120) -> dict[str, Any]:
         """The first message with this change."""
         wait_for(lambda: (name, state) in self.changes, f"the webhook learns that {name} is {state}", seconds)

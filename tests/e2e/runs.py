@@ -96,13 +96,11 @@ class Run:
 
 
 class Gate:
-    """A way to a node. Once it is cut, nothing comes through any more, and nobody is told: a partition. While it is mute, what is
-    asked arrives, and what is answered doesn't."""
+    """A way to a node. Once it is cut, nothing comes through any more, and nobody is told: a partition."""
 
     def __init__(self, node):
         self.node = node
         self.is_cut = threading.Event()
-        self.is_mute = threading.Event()
         self.sockets = []
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
@@ -119,15 +117,13 @@ class Gate:
                 far = socket.create_connection(("127.0.0.1", self.node.http_port))
                 self.sockets.append(far)
                 for source, sink in ((near, far), (far, near)):
-                    threading.Thread(target=self._copy, args=(source, sink, sink is near), daemon=True).start()
+                    threading.Thread(target=self._copy, args=(source, sink), daemon=True).start()
 
-    def _copy(self, source, sink, answers):
+    def _copy(self, source, sink):
         try:
             while part := source.recv(65536):
                 if self.is_cut.is_set():
                     return
-                if answers and self.is_mute.is_set():
-                    continue
                 sink.sendall(part)
             sink.shutdown(socket.SHUT_WR)
         except OSError:

@@ -1,8 +1,6 @@
-"""`baton agent` with a real cluster: each firing once, whatever befalls agents, clocks and the service."""
+"""`baton agent` with a real cluster: signals, files, ports and metrics. tests/fleet/scenarios has its rules."""
 
 import calendar
-import collections
-import itertools
 import json
 import os
 import re
@@ -13,15 +11,12 @@ import time
 import urllib.request
 
 import harness
-import marks
 from fake_clock import fake_clock
-from harness import Cluster, check, equal, free_port, shared_cluster, unique, wait_for
-from runs import Gate, environment
+from harness import check, equal, free_port, shared_cluster, unique, wait_for
+from runs import environment
 
 FIRED = 'echo "$BATON_SCHEDULE $BATON_OCCURRENCE $BATON_HOLDER" >>"$JOURNAL"'
 YEAR = time.gmtime().tm_year + 2  # of the agents' fake clocks; the service's real clock must not have passed their firings
-
-TOLD = re.compile(r" schedule=(\S+) occurrence=(\S+) (?:reason|outcome)=")
 
 
 def nodes():
@@ -149,76 +144,6 @@ def at_once(schedule, script=FIRED, **fields):
     return job(known(schedule), script, every="1h", window="50m", misfire="run", **fields)
 
 
-# ---- each firing once ----
-
-
-@marks.takes(30)
-@marks.unsanitized
-def test_three_agents_whose_clocks_differ_run_each_firing_once():
-    """They are 10 s apart, and a firing comes each 5 s: what one agent does now, the others come to later."""
-    firings, period, schedules = 64, 5, [fresh() for _ in range(8)]
-    jobs = [job(schedule, every=f"{period}s", jitter="2s", wait="2s") for schedule in schedules]
-    journal = os.path.join(harness.ROOT, unique("journal"))
-    began = time.time()
-    agents = [
-        Agent(jobs, holder=f"node-{i}", env=clock(FAKETIME=f"+{10 * i}s", JOURNAL=journal)) for i in range(3)
-    ]
-
-    def written():
-        with open(journal, encoding="utf-8") as file:
-            return file.read().splitlines()
-
-    wait_for(lambda: os.path.exists(journal) and len(written()) >= firings, f"{firings} firings", 300)
-    ended = time.time()
-    for agent in agents:
-        agent.signal(signal.SIGTERM)
-    for agent in agents:
-        equal(agent.process.wait(30), 0, f"the agent's exit code: {agent.log[-2000:]}")
-    lines = [line.split() for line in written()]
-    counts = collections.Counter((schedule, occurrence) for schedule, occurrence, _ in lines)
-    twice = [firing for firing, count in counts.items() if count != 1]
-    check(not twice, f"these ran more than once: {twice[:5]}")
-    # What even the last agent, whose clock is right, has come to. On a busy machine a lock can be taken, or the firing before
-    # still under way, on all three; but never without a word.
-    due = range((int(began) // period + 1) * period, int(ended) - 2 * period, period)
-    instants = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at)) for at in due]
-    told = {found.groups() for found in TOLD.finditer(agents[0].log)}
-    silent = [firing for firing in itertools.product(schedules, instants) if firing not in counts and firing not in told]
-    check(not silent, f"{len(silent)} of {len(schedules) * len(instants)} never ran, and nobody said why: {silent[:5]}")
-    holders = collections.Counter(holder for *_, holder in lines)
-    return f"{len(counts)} firings, {dict(sorted(holders.items()))}"
-
-
-def test_clocks_that_are_set_lose_and_repeat_nothing():
-    """At 02:59:58 the clock is set to 04:00, then back to 02:59:58; the job is due at 03:00."""
-    schedule = fresh()
-    time_file = os.path.join(harness.ROOT, unique("time"))
-
-    def set_clock(text):
-        with open(f"{time_file}.new", "w", encoding="ascii") as file:
-            file.write(text + "\n")
-        os.rename(f"{time_file}.new", time_file)
-
-    set_clock(f"@{YEAR}-03-01 01:00:00")
-    agent = Agent(
-        [job(schedule, cron="0 3 * * *", window="4h")],
-        env=clock(FAKETIME_TIMESTAMP_FILE=time_file, FAKETIME_NO_CACHE="1", TZ="UTC"),
-    )
-    agent.wait_log("msg=started")
-    equal(agent.health(schedule)["next_at"], f"{YEAR}-03-01T03:00:00Z", "next firing")
-    set_clock(f"@{YEAR}-03-01 03:30:00")
-    agent.page("/health")  # which wakes the agent
-    agent.wait_lines()
-    equal(agent.lines, [f"{schedule} {YEAR}-03-01T03:00:00Z node-a"], "firings")
-    wait_for(lambda: agent.health(schedule)["state"] == "idle", "it has ended")
-    set_clock(f"@{YEAR}-03-01 02:59:58")
-    agent.page("/health")
-    agent.wait_log("the clock was set", 2)
-    equal(agent.health(schedule)["next_at"], f"{YEAR}-03-02T03:00:00Z", "next firing")
-    equal(agent.stop(), 0, "exit code")
-    equal(len(agent.lines), 1, "firings")
-
-
 # ---- what befalls agents ----
 
 
@@ -295,41 +220,7 @@ def test_it_waits_for_a_token_file_that_is_absent_or_empty():
     equal(agent.stop(), 0, "exit code")
 
 
-# ---- windows ----
-
-
-def test_without_a_service_nothing_runs_until_it_is_there():
-    with Cluster(size=1) as cluster:
-        node = cluster.nodes[0]
-        agent = Agent(
-            [job("later", cron="10 5 * * *", window="50m", margin="30s"), job("never", every="3s", margin="30s")],
-            endpoints=[f"http://127.0.0.1:{node.http_port}"], env={"BATON_TIMEOUT": "300ms"}, at=LATE,
-        )  # fmt: skip
-        agent.wait_log("lock service unavailable, retrying")
-        agent.wait_log("schedule never skipped — lock service unavailable: ")
-        equal(agent.lines, [], "firings")
-        equal(json.loads(agent.page("/health"))["status"], "degraded", "health")
-        cluster.start()
-        wait_for(lambda: any(line.startswith("later ") for line in agent.lines), f"it runs after all: {agent.log[-2000:]}", 60)
-        equal(agent.stop(), 0, "exit code")
-
-
-def test_a_lock_whose_answer_was_lost_is_found_again():
-    schedule = fresh()
-    gate = Gate(nodes()[0])
-    gate.is_mute.set()
-    on_time = job(schedule, every="1h", window="50m")  # a catch-up would wait for the response to its declaration
-    agent = Agent([on_time], endpoints=[f"http://127.0.0.1:{gate.port}"], env={"BATON_TIMEOUT": "500ms"}, at=f"{YEAR}-03-01 05:00:01")
-    agent.wait_log("lock service unavailable, retrying")
-    wait_for(lambda: nodes()[0].status(schedule).json["held"], "the lock was granted all the same")
-    gate.is_mute.clear()
-    agent.wait_lines()
-    agent.wait_log("outcome=succeeded")
-    wait_for(lambda: last_outcome(schedule) == "succeeded", "the service knows how it ended")
-    runs = nodes()[0].request("GET", f"/schedules/{schedule}/runs").json["runs"]
-    equal([run["attempt"] for run in runs if run["outcome"] != "abandoned"], [1], "attempts")
-    equal(agent.stop(), 0, "exit code")
-    gate.close()
+# ---- ports ----
 
 
 def test_several_agents_on_one_host_need_no_ports():

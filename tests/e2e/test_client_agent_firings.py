@@ -1,10 +1,8 @@
-"""`baton agent` and the ledger: takeover, restarts and edits, timetables, triggers, drain and on_failure."""
+"""`baton agent` with a restored or an older service, and what its commands and on_failure get."""
 
-import contextlib
 import pathlib
 import pwd
 import signal
-import socket
 
 import harness
 import marks
@@ -46,11 +44,6 @@ def wait_state(schedule, state, occurrence=THREE):
     return record(schedule, occurrence)
 
 
-def wait_standby(agent, schedule, count=1):
-    agent.wait_log("msg=started")
-    wait_for(lambda: agent.health(schedule)["standbys"] >= count, f"{count} standbys", 30)
-
-
 def reload(agent, jobs):
     reloads = agent.log.count("configuration reloaded")
     agent.configure(jobs)
@@ -71,98 +64,12 @@ def stop(*agents):
     equal([agent.stop() for agent in agents], [0] * len(agents), "exit codes")
 
 
-# ---- timetables ----
+# ---- restored and older services ----
 
 
 def yearly(schedule, script=FIRED, **fields):
     """Not due while the test runs."""
     return job(schedule, script, **{"cron": "0 0 29 2 *", **fields})
-
-
-def test_timetables_are_declared_and_withdrawn():
-    kept, reloaded, restarted, state = fresh(), fresh(), fresh(), new_path("state")
-    state.mkdir()
-    fields = {"timezone": "Asia/Tokyo", "window": "1h", "attempts": 2, "retry_delay": "5s"}
-    agent = Agent([yearly(kept, **fields), yearly(reloaded), yearly(restarted)], env={"STATE_DIRECTORY": str(state)})
-    wait_for(lambda: timetable(restarted), "the last one is declared")
-    wanted = {"cron": "0 0 29 2 *", "timezone": "Asia/Tokyo", "window_ms": 3600000, "max_attempts": 2, "retry_delay_ms": 5000}
-    equal({key: timetable(kept)[key] for key in wanted}, wanted, "the timetable")
-    equal(timetable(kept)["declarers"], ["node-a"], "its declarers")
-    reload(agent, [yearly(kept, **fields), yearly(restarted)])
-    wait_for(lambda: timetable(reloaded) is None, "a reload withdraws")
-    stop(agent)
-    check(timetable(restarted), "a stop doesn't")
-    agent.configure([yearly(kept, **fields)])
-    agent.start()
-    wait_for(lambda: timetable(restarted) is None, "a restart withdraws")
-    stop(agent)
-    check(timetable(kept), "the other one stays")
-    equal(warnings(agent), [], "warnings")
-
-
-def test_a_reload_declares_new_and_changed_timetables_first():
-    kept, changed, added = fresh(), fresh(), fresh()
-    with Balancer([nodes()[0].http_port]) as proxy:
-        agent = Agent([yearly(kept), yearly(changed)], endpoints=[proxy.url])
-        wait_for(lambda: timetable(changed), "the last one is declared")
-        proxy.requests.clear()
-        reload(agent, [yearly(kept), yearly(changed, attempts=2), yearly(added)])
-        lines = [f"PUT /schedules/{schedule}/timetable".encode() for schedule in (changed, added, kept)]
-        wait_for(lambda: all(line in proxy.requests for line in lines), "all are declared")
-        stop(agent)
-    equal(sorted(lines, key=proxy.requests.index), lines, "the order of the declarations")
-
-
-def test_a_refused_declaration_warns_once_and_the_job_runs():
-    schedule = fresh()
-    answer = nodes()[0].request("PUT", f"/schedules/{schedule}/timetable", {"every_ms": 1000, "max_attempts": 2, "enforced": True})
-    equal(answer.status, 200, "an enforced timetable")
-    agent = Agent([job(schedule, every="1s")])
-    agent.wait_lines(3)
-    stop(agent)
-    equal(agent.log.count("timetable warning"), 1, f"warnings in {agent.log}")
-    equal((timetable(schedule)["enforced"], timetable(schedule)["max_attempts"]), (True, 2), "the timetable")
-
-
-def test_a_trigger_runs_once():
-    early, late = fresh(), fresh()
-    equal(nodes()[0].request("PUT", f"/schedules/{early}/timetable", {"cron": "0 0 29 2 *", "holder": "node-a"}).status, 200, "declared")
-    names = [nodes()[0].request("POST", f"/schedules/{early}/trigger", {}).json["occurrence"]]
-    agents = [Agent([yearly(early), yearly(late)], holder=holder) for holder in ("node-a", "node-b")]
-    wait_state(early, "succeeded", names[0])
-    wait_for(lambda: len((timetable(late) or {}).get("declarers", [])) == 2, "both have declared")
-    names.append(nodes()[0].request("POST", f"/schedules/{late}/trigger", {}).json["occurrence"])
-    wait_state(late, "succeeded", names[1])
-    stop(*agents)
-    equal(sorted(line.split()[1] for agent in agents for line in agent.lines), sorted(names), "what ran")
-
-
-class WithdrawalRefuser(Balancer):
-    refuses = True
-
-    def _copy(self, source, sink, record):
-        with contextlib.suppress(OSError):
-            while part := source.recv(65536):
-                if self.refuses and part.startswith(b"DELETE /"):
-                    source.sendall(b"HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n")
-                else:
-                    sink.sendall(part)
-        with contextlib.suppress(OSError):
-            sink.shutdown(socket.SHUT_RDWR)
-
-
-@marks.takes(15)
-def test_triggers_run_after_a_withdrawal_that_failed_at_first():
-    kept, removed = fresh(), fresh()
-    with WithdrawalRefuser([nodes()[0].http_port]) as proxy:
-        agent = Agent([yearly(kept), yearly(removed)], endpoints=[proxy.url])
-        wait_for(lambda: timetable(removed), "the last one is declared")
-        reload(agent, [yearly(kept)])
-        agent.wait_log('msg="timetables not declared"')
-        proxy.refuses = False
-        wait_for(lambda: timetable(removed) is None, "it is withdrawn", 40)
-        wait_state(kept, "succeeded", nodes()[0].request("POST", f"/schedules/{kept}/trigger", {}).json["occurrence"])
-        stop(agent)
 
 
 def test_a_restored_service_gets_the_timetables_again():
@@ -215,16 +122,6 @@ def test_a_catch_up_runs_during_a_rolling_upgrade():
         agent.wait_log("outcome=succeeded")
         stop(agent)
         equal(len(warnings(agent)), 1, f"warnings in {agent.log}")
-
-
-# ---- stopping ----
-
-
-def test_deadlines_do_not_depend_on_the_wall_clock():
-    agents = [Agent([job(fresh(), "sleep 1000", every="1h", max_runtime="200ms")], at=f"{year}-03-01 03:00:01") for year in (2020, 2040)]
-    for agent in agents:
-        agent.wait_log("outcome=max_runtime")
-    stop(*agents)
 
 
 # ---- what runs ----

@@ -2,13 +2,19 @@
 
 import contextlib
 import os
+import re
 import resource
 
 from client_setups import Balancer
 from harness import check, equal, wait_for
 from test_client_agent import Agent, fresh, nodes
-from test_client_agent_batches import batches
 from test_client_agent_firings import ON_TIME, nightly, reload, stop, wait_state
+
+
+def batches(proxy):
+    """The keys in each batch. One that was sent again because the machine is slow counts once."""
+    bodies = re.findall(rb'\{"locks":\[.*?\}\]\}', proxy.requests)
+    return {tuple(re.findall(rb'"idempotency_key":"(\w+)"', body)) for body in bodies}
 
 
 def trigger(schedule):

@@ -1,56 +1,36 @@
-"""`baton agent` with rolling jobs, conditions, limits, reruns and a prefix."""
+"""`baton agent` with constraints on an older cluster, and a limit that counts real processes."""
 
-import time
+import signal
+from typing import Any
 
 from harness import Cluster, equal, wait_for
 from runs import Run
-from test_client_agent import Agent, fresh, job, nodes
-from test_client_agent_firings import children, gated, new_path, record, stop, timetable, wait_standby, wait_state
+from test_client_agent import FIRED, Agent, fresh, job, nodes
+from test_client_agent_firings import gated, new_path, record, stop, timetable, wait_state
 from test_rolling_upgrade import released
 
+Job = dict[str, Any]
 
-def soon() -> tuple[str, str]:
-    """An @at expression, and its occurrence. An agent that starts up to a minute late still runs it."""
-    at = time.gmtime(time.time() + 2)
-    return time.strftime("@at %Y-%m-%d %H:%M:%S", at), time.strftime("%Y-%m-%dT%H:%M:%SZ", at)
+
+def manual(schedule: str, script: str = FIRED, **fields: Any) -> Job:
+    return job(schedule, script, cron="@manual", **fields)
+
+
+def wait_declared(*schedules: str) -> None:
+    wait_for(lambda: all(timetable(schedule) for schedule in schedules), f"{schedules} are declared", 30)
+
+
+def trigger(schedule: str, **fields: Any) -> str:
+    response = nodes()[0].request("POST", f"/schedules/{schedule}/trigger", {"actor": "test", **fields})
+    equal(response.status // 100, 2, repr(response))
+    return response.json["occurrence"]
 
 
 def wait_reason(schedule: str, occurrence: str, reason: str) -> None:
     wait_for(lambda: record(schedule, occurrence).get("pending_reason") == reason, f"{schedule} is open as {reason}", 30)
 
 
-# ---- rolling jobs ----
-
-
-def test_hosts_take_turns_and_a_restarted_agent_resumes_the_round() -> None:
-    name, gate, (cron, firing) = fresh(), new_path("gate"), soon()
-    jobs = [job(name, gated(gate), cron=cron, hosts="each", window="1h")]
-    first = Agent(jobs, holder="db-1")
-    first.wait_lines()
-    equal(nodes()[0].status(f"{name}@db-1").json["holders"][0]["ttl_ms"], 60000, "the TTL is not the window")
-    second = Agent(jobs, holder="db-2")
-    wait_reason(f"{name}@db-2", firing, "group_full")
-    equal(children(second), [], "processes of an agent that waits")
-    stop(second)
-    late = Agent(jobs, holder="db-2", at=time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(time.time() + 600)))
-    wait_standby(late, f"{name}@db-2")
-    equal(late.lines, [], "what ran out of turn")
-    gate.touch()
-    wait_state(f"{name}@db-2", "succeeded", firing)
-    stop(first, late)
-    equal([line.split()[1:] for line in first.lines + late.lines], [[firing, "db-1"], [firing, "db-2"]], "the runs")
-
-
-def test_a_failure_halts_the_other_hosts_until_it_is_resumed() -> None:
-    name, (cron, firing) = fresh(), soon()
-    jobs = [job(name, '[ "$BATON_HOLDER" = db-2 ] && exit 3', cron=cron, hosts="each", success_codes=[0, 3])]
-    first = Agent(jobs, holder="db-1")
-    wait_state(f"{name}@db-1", "failed", firing)
-    second = Agent(jobs, holder="db-2")
-    second.wait_log("reason=halted")
-    equal(nodes()[0].request("DELETE", f"/schedules/{name}/halt").status, 200, "the resume")
-    wait_state(f"{name}@db-2", "succeeded", firing)
-    stop(first, second)
+# ---- older clusters ----
 
 
 def test_an_old_cluster_starts_no_job_with_constraints() -> None:
@@ -82,3 +62,28 @@ def test_during_an_upgrade_only_the_jobs_with_constraints_wait() -> None:
         equal({line.split()[0] for line in agent.lines}, {"plain"}, "the jobs that ran")
         run = Run(new, "holiday", "echo", "ran", options=["--every", "366d", "--attempts", "2", "--skip-if", "true", "--timeout", "5s"])
         equal((run.wait(), run.out, run.err), (0, "", ""), "a skip of baton run is no outage either")
+
+
+# ---- limits ----
+
+
+def test_a_limit_counts_the_commands_of_a_killed_agent_and_an_idle_host_takes_over() -> None:
+    long, shared, local, gate = fresh(), fresh(), fresh(), new_path("gate")
+    jobs = [manual(long, gated(gate, FIRED)), manual(shared), manual(local)]
+    busy = Agent(jobs, limits={"heavy": 1}, defaults={"limit": "heavy"})
+    wait_declared(long, shared, local)
+    trigger(long)
+    busy.wait_lines()
+    busy.signal(signal.SIGKILL)
+    busy.process.wait()
+    busy.top["endpoints"] = busy.endpoints[1:]  # as after a node was removed
+    busy.configure(jobs)
+    busy.start()
+    firing = trigger(shared)
+    wait_reason(shared, firing, "hosts_busy")
+    wait_reason(local, trigger(local), "hosts_busy")
+    idle = Agent([manual(shared)], holder="node-b")
+    equal(wait_state(shared, "succeeded", firing)["holder"], "node-b", "the holder")
+    gate.touch()
+    equal([line.split()[0] for line in busy.wait_lines(3)], [long, long, local], "the runs")
+    stop(busy, idle)

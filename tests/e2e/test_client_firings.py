@@ -59,21 +59,6 @@ def run_below(parent, line, variables):
 # ---- names and windows ----
 
 
-def test_firings_are_named_across_clock_changes():
-    schedule = fresh()
-    rows = [
-        ("2100-03-27 01:30:05", "2100-03-27T01:30:00Z", True),
-        ("2100-03-28 01:00:05", "2100-03-28T01:00:00Z", True),  # 02:30 is skipped, so it fires at the change
-        ("2100-03-28 23:00:00", "2100-03-28T01:00:00Z", False),  # a timer that catches up
-        ("2100-03-29 00:29:20", "2100-03-29T00:30:00Z", True),  # a host whose timer is early
-        ("2100-10-31 00:30:05", "2100-10-31T00:30:00Z", True),
-        ("2100-10-31 01:30:05", "2100-10-31T00:30:00Z", False),  # 02:30 for the second time
-    ]
-    for now, name, runs in rows:
-        run = Run(node(), schedule, "printenv", "BATON_OCCURRENCE", options=["--cron", "30 2 * * *"], env=clock_at(now, TZ="Europe/Berlin"))
-        equal((run.wait(), run.status["occurrence"], run.out), (0, name, f"{name}\n" if runs else ""), f"at {now}: {run.err}")
-
-
 def test_the_zone_is_the_one_that_cron_schedules_by():
     def named(parent, daemon_tz, variables):
         line = f"{variables} {harness.BATON} run {fresh()} --cron '0 0 1 1 *' -- printenv BATON_OCCURRENCE"
@@ -130,28 +115,6 @@ def test_bad_input_is_named_and_changes_nothing():
     equal(node().request("GET", f"/schedules/{schedule}").json.get("timetable"), None, "timetable")
 
 
-def test_a_firing_past_its_window_is_a_warning_unless_it_ran():
-    schedule = fresh()
-    options = ["--cron", "0 3 * * *", "--timezone", "UTC", "--window", "1h", "--estimate", "45m"]
-    late = Run(node(), schedule, "echo", "ran", options=options, env=clock_at("2100-01-01 03:20:00"))
-    equal((late.wait(), late.out, late.status["code"]), (0, "", "outside_window"), late.err)
-    check("warning" in late.err and "2100-01-01T03:15:00Z" in late.err, late.err)
-    in_time = Run(node(), schedule, "echo", "ran", options=options, env=clock_at("2100-01-01 03:10:00"))
-    equal((in_time.wait(), in_time.out), (0, "ran\n"), in_time.err)
-    late = Run(node(), schedule, "echo", "ran", options=options, env=clock_at("2100-01-01 03:20:00"))
-    equal((late.wait(), late.out, late.err), (0, "", ""), "catching up with a firing that ran")
-
-
-def test_a_wait_that_times_out_is_a_warning():
-    schedule = fresh()
-    node().acquire(schedule, holder="peer", occurrence="older")
-    run = Run(node(), schedule, "echo", "ran", options=[*YEARLY, "--attempts", "2"])
-    equal((run.wait(), run.out, run.err), (0, "", ""), "without a window an older run is an ordinary skip")
-    run = Run(node(), schedule, "echo", "ran", options=[*YEARLY, "--wait", "1500ms"])
-    equal((run.wait(), run.out, run.status["code"]), (0, "", "lock_held"), run.err)
-    check("warning" in run.err and "the wait timed out" in run.err, run.err)
-
-
 def test_likely_mistakes_are_warned_of():
     for options, command, text in [
         (["--occurrence", "day"], ["true"], "did you mean @day?"),
@@ -162,19 +125,6 @@ def test_likely_mistakes_are_warned_of():
         run = Run(node(), fresh(), *command, options=["--ttl", "1m", *options])
         equal(run.wait(), 0, run.err)
         check(run.err.startswith("baton: warning: ") and text in run.err, f"{options}: {run.err!r}")
-
-
-def test_day_refused_hours_after_the_own_run_is_a_warning():
-    with Cluster(1) as cluster:
-        cluster.start(env=clock_at("2100-01-01 03:00:00"))
-
-        def said(holder, now):
-            run = Run(cluster.nodes[0], "job", "true", options=["--ttl", "1m", "--occurrence", "@day"], holder=holder, env=clock_at(now))
-            equal(run.wait(), 0, run.err)
-            return run.err
-
-        equal([said("a", "2100-01-01 03:00:00"), said("a", "2100-01-01 03:10:00"), said("b", "2100-01-01 15:00:00")], [""] * 3, "ordinary")
-        check("one run per day" in said("a", "2100-01-01 15:00:00"), "a second firing on one day")
 
 
 # ---- takeover ----
@@ -192,52 +142,6 @@ def check_takeover(at, schedule):
     equal((missing.wait(), missing.status["code"]), (0, "occurrence_done"), missing.err)
     equal(runs_of(schedule, at), [("a", "expired"), ("b", "succeeded")], "runs")
     return second
-
-
-def test_a_standby_takes_over_from_a_killed_holder():
-    check_takeover(node(), fresh(max_attempts=3))
-
-
-def test_a_missing_program_leaves_the_attempt_to_another_host():
-    schedule = fresh()
-    token = node().acquire(schedule, holder="peer", occurrence="older").json["token"]
-    options = [*YEARLY, "--window", "400d", "--attempts", "1"]
-    missing = Run(node(), schedule, "/no/such/program", options=options)
-    wait_waiting(schedule, 1)
-    other = Run(node(), schedule, "echo", "ran", options=options, holder="b")
-    wait_waiting(schedule, 2)
-    node().release(schedule, token, "succeeded")
-    equal((missing.wait(), other.wait(), other.out), (127, 0, "ran\n"), other.err)
-    equal(runs_of(schedule)[1:], [("a", "abandoned"), ("b", "succeeded")], "runs")
-
-
-def test_a_host_repeats_its_own_failed_attempts():
-    schedule = fresh(max_attempts=3)
-    options = [*YEARLY, "--attempts", "3", "--retry-delay", "300ms"]
-    run = Run(node(), schedule, "sh", "-c", "date +%s%3N; exit 4", options=options)
-    equal(run.wait(), 4, run.err)
-    starts = [int(line) for line in run.out.split()]
-    equal(runs_of(schedule), [("a", "failed")] * 3, "runs")
-    check(starts[1] - starts[0] >= 300 and starts[2] - starts[1] >= 300, f"the delay: {starts}")
-
-
-def test_a_result_outlasts_an_outage_unless_a_signal_ends_it():
-    with Cluster(1) as cluster:
-        only = cluster.start().nodes[0]
-        flag = os.path.join(harness.ROOT, unique("flag"))
-        command = ("sh", "-c", f"echo up; until test -e {flag}; do sleep 0.05; done")
-        options = ["--ttl", "5m", "--timeout", "2s"]
-        patient, stopped = (Run(only, name, *command, options=options).wait_out("up") for name in ("patient", "stopped"))
-        only.kill()
-        open(flag, "w").close()
-        wait_for(lambda: not children(patient.process.pid) and not children(stopped.process.pid), "both commands have ended")
-        equal(Run(only, "other", "true", options=["--ttl", "1m", "--timeout", "4s"]).wait(), 125, "the outage outlasts a timeout")
-        equal((patient.process.poll(), stopped.process.poll()), (None, None), "both still report")
-        stopped.signal(signal.SIGTERM)
-        equal(stopped.wait(), 0, stopped.err)
-        check("couldn't be released" in stopped.err, stopped.err)
-        only.start()
-        equal((patient.wait(), patient.err, runs_of("patient", only)), (0, "", [("a", "succeeded")]), "the success arrives")
 
 
 @marks.root

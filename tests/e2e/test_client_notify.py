@@ -1,4 +1,4 @@
-"""`baton notify` with a real cluster, webhook and mail system. tests/client/notify has the timing rules."""
+"""`baton notify` with a real cluster, webhook and mail system. tests/client/notify and tests/fleet/scenarios have the timing rules."""
 
 import pathlib
 import urllib.parse
@@ -6,12 +6,10 @@ import urllib.parse
 import harness
 import marks
 from certificates import Issuer
-from clients import Reader
 from harness import Cluster, Node, check, equal, shared_cluster, unique, wait_for
 from program import DENIED, REFUSED, USAGE, Client
 from receivers import HANG, Mail, Notifier, Webhook
 from test_client_tls import https_node
-from test_clocks import DAY_S, Clock
 from test_rolling_upgrade import released
 from test_status import join, run_member
 from test_tokens import TokenFile
@@ -94,37 +92,6 @@ def test_a_rolling_job_makes_one_change_with_its_round() -> None:
     check("Round: 0 of 2; h2 failed: exit code 3; h1 missed: cancelled\n" in message["text"], message["text"])
 
 
-@marks.takes(45)
-def test_a_successor_reports_the_gap_and_repeats_nothing() -> None:
-    with Cluster(1) as cluster, Webhook() as webhook:
-        (node,) = cluster.start().nodes
-        arguments = ("--webhook-file", webhook.url_file, "--settle", "0")
-        for job in ("stays", "recovers", "purged"):
-            run(node, job)
-        with Notifier([node], *arguments) as first:
-            webhook.wait("stays", "failing")
-            first.wait_log("msg=sent")
-            first.stop()
-        run(node, "recovers", "succeeded")
-        run(node, "brief")
-        run(node, "brief", "succeeded")
-        equal(node.request("DELETE", "/schedules/purged?purge=true").status // 100, 2, "the purge")
-        equal(node.request("PUT", "/freezes/baton.*", {"actor": "ops", "reason": "test", "ttl_ms": 600000}).status // 100, 2, "the freeze")
-        webhook.status, attempts = HANG, len(webhook.attempts)
-        with Notifier([node], *arguments, BATON_HOLDER="second") as second:
-            second.wait_log("msg=active")
-            wait_for(lambda: len(webhook.attempts) > attempts, "its message hangs")
-            with Notifier([node], *arguments, BATON_HOLDER="third", BATON_NOTIFY_SEND_TIMEOUT="1m") as third:
-                third.wait_log("standing by")
-                second.kill()
-                webhook.status = 200
-                webhook.wait("brief", "ok")
-                third.stop()
-        jobs = webhook.changes_of("job")  # a busy machine may degrade the node
-        wanted = [("purged", "failing"), ("recovers", "failing"), ("stays", "failing"), ("brief", "ok"), ("recovers", "ok"), ("purged", "deleted")]
-        equal(jobs, wanted, "the changes")
-
-
 def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
     issuer, tokens = Issuer("cluster CA"), TokenFile()
     token_file = pathlib.Path(harness.ROOT, unique("token"))
@@ -140,23 +107,6 @@ def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
             message = webhook.wait("n1/certificate_expiring", "degraded")
         check("renew it" in message["text"], message["text"])
     equal(node.stop(), 0, "the node's exit code")
-
-
-@marks.unsanitized
-@marks.takes(10)
-def test_a_job_that_nobody_asks_for_fails_and_is_deleted_as_unused() -> None:
-    clock = Clock(pathlib.Path(harness.ROOT, unique("clock")).as_posix())
-    with Cluster(1) as cluster, Webhook() as webhook:
-        (node,) = cluster.start(env=clock.environment()).nodes
-        equal(node.request("PUT", "/schedules/old/timetable", {"cron": "0 3 * * *", "holder": "web-1"}).status, 200, "the declaration")
-        with Notifier([node], "--webhook-file", webhook.url_file) as notifier:
-            notifier.wait_log("msg=active")
-            clock.set(3 * DAY_S)
-            check("nobody_asked" in webhook.wait("old", "failing")["text"], f"the reason in {webhook.messages}")
-            with Reader(node, "types=timetable") as reader:
-                clock.set(50 * DAY_S)
-                equal(reader.wait_kind("timetable")[0].data["unused"], True, "the event")
-            wait_for(lambda: any("old was deleted as unused" in message["text"] for message in webhook.messages), "the deletion", 120)
 
 
 @marks.unsanitized

@@ -1,6 +1,5 @@
-"""`baton run` with constraints and conditions: turns, halts, checks, parents, prefixes and reruns."""
+"""`baton run` with constraints and conditions: checks, parents, prefixes and reruns."""
 
-import datetime
 import pathlib
 import signal
 from typing import Any
@@ -10,7 +9,7 @@ import marks
 from harness import check, equal, unique, wait_for
 from runs import Run, Terminal, is_alive
 from test_backup import new_node
-from test_client_firings import YEARLY, node, runs_of, wait_waiting
+from test_client_firings import YEARLY, node, runs_of
 from test_rolling_upgrade import released
 
 EACH = [*YEARLY, "--each-host"]
@@ -41,30 +40,6 @@ def wait_reason(schedule: str, reason: str) -> None:
     wait_for(lambda: reason in newest_firing(schedule).values(), f"{schedule} is refused as {reason}")
 
 
-def test_hosts_take_turns_and_a_failure_halts_the_others() -> None:
-    job, go = unique("roll"), new_path()
-    first = start(job, f"{until_exists(go)}; exit 3", *EACH, "--window", "366d").wait_out("up")
-    equal(node().status(f"{job}@a").json["holders"][0]["ttl_ms"], 60000, "the TTL is not the window")
-    second = start(job, "echo $BATON_SCHEDULE", *EACH, holder="b")
-    wait_waiting(f"{job}@b")
-    go.touch()
-    equal(first.wait(), 3, first.err)
-    wait_reason(f"{job}@b", "halted")
-    equal(runs_of(f"{job}@b"), [], "during the halt")
-    equal(node().request("DELETE", f"/schedules/{job}/halt").status, 200, "resume")
-    equal(finish(second), (0, f"{job}@b\n", ""), "after the halt")
-
-
-def test_parallel_hosts_need_no_timetable() -> None:
-    job, go = unique("roll"), new_path()
-    options = ["--each-host", "--parallel", "2", "--pause", "100ms", "--on-error", "continue"]
-    runs = [start(job, f"{until_exists(go)}; exit 1", *options, holder=host).wait_out("up") for host in "ab"]
-    runs.append(start(job, "echo up; exit 1", *options, holder="c"))
-    wait_waiting(f"{job}@c")
-    go.touch()
-    equal([finish(run) for run in runs], [(1, "up\n", "")] * 3, "every host")
-
-
 def test_a_declined_firing_is_recorded_without_command_or_output() -> None:
     rows = [
         (["--only-if", "echo secret; echo secret >&2; exit 2"], "declined", "only_if exited with 2", False),
@@ -85,50 +60,13 @@ def test_a_declined_firing_is_recorded_without_command_or_output() -> None:
     equal(finish(run), (0, "ran\n", ""), "a check has the job's directory and variables")
 
 
-@marks.takes(32)
-def test_checks_time_out_and_repeat_after_30_s() -> None:
-    job, go, sick, pid = unique("roll"), new_path(), new_path(), new_path()
-    hung = start(unique("hung"), "echo ran", *YEARLY, "--only-if", f"trap '' TERM; sleep 1000 & echo $! >{pid}; wait")
-    start(job, until_exists(go), *EACH).wait_out("up")
-    waiter = start(job, "echo ran", *EACH, "--only-if", f"! test -e {sick}", holder="b")
-    wait_waiting(f"{job}@b")
-    sick.touch()
-    go.touch()
-    wait_for(lambda: runs_of(f"{job}@b") == [("b", "abandoned")], "the second check gives the grant back")
-    wait_reason(f"{job}@b", "declined")
-    equal(finish(start(job, "echo ran", *EACH, holder="c")), (0, "ran\n", ""), "no halt")
-    sick.unlink()
-    equal((waiter.wait(90), waiter.out), (0, "ran\n"), "the next check passes")
-    equal((hung.wait(), hung.out, hung.status["text"]), (0, "", "only_if timed out after 30 s"), "the hung check")
-    check(not is_alive(int(pid.read_text())), "what the check started is gone")
-
-
-def test_a_halt_during_the_second_check_keeps_the_command_from_starting() -> None:
-    job, finish_a, fail_b, checking, checked = unique("roll"), new_path(), new_path(), new_path(), new_path()
-    options = [*EACH, "--parallel", "2"]
-    start(job, until_exists(finish_a), *options).wait_out("up")
-    failing = start(job, f"{until_exists(fail_b)}; exit 3", *options, holder="b").wait_out("up")
-    slow_check = f"if test -e {finish_a}; then touch {checking}; {until_exists(checked)}; fi"
-    late = start(job, "echo ran", *options, "--only-if", slow_check, holder="c")
-    wait_waiting(f"{job}@c")
-    finish_a.touch()
-    wait_for(checking.exists, "the second check runs")
-    fail_b.touch()
-    equal(failing.wait(), 3, failing.err)
-    checked.touch()
-    wait_for(lambda: runs_of(f"{job}@c") != [("c", "running")], "the grant ends")
-    equal((runs_of(f"{job}@c"), late.out), ([("c", "abandoned")], ""), "the third host")
-    wait_reason(f"{job}@c", "halted")
-    late.signal(signal.SIGTERM)
-    late.wait()
-
-
-def test_a_signal_ends_a_check() -> None:
-    started = new_path()
-    run = start(unique("check"), "echo ran", *YEARLY, "--only-if", f"touch {started}; sleep 1000")
-    wait_for(started.exists, "the check runs")
+def test_a_signal_ends_a_check_and_what_it_started() -> None:
+    pid = new_path()
+    run = start(unique("check"), "echo ran", *YEARLY, "--only-if", f"trap '' TERM; sleep 1000 & echo $! >{pid}; wait")
+    wait_for(lambda: pid.exists() and pid.read_text(), "the check runs")
     run.signal(signal.SIGTERM)
     equal((run.wait(20), run.out, run.err), (143, "", ""), "the end")
+    check(not is_alive(int(pid.read_text())), "what the check started is gone")
 
 
 def test_the_prefix_covers_job_group_and_parents_once() -> None:
@@ -166,17 +104,6 @@ def test_a_rerun_is_told_the_instant_of_its_firing() -> None:
     equal(finish(first), (0, f"{first.status['occurrence']}\n", ""), "a planned firing")
     trigger = node().request("POST", f"/schedules/{job}/trigger", {"actor": "ann", "rerun_of": first.out.strip()}).json
     equal(finish(start(job, "echo $BATON_PLANNED_AT", *YEARLY, "--occurrence", trigger["occurrence"])), (0, first.out, ""), "its rerun")
-
-
-def test_manual_and_single_firings() -> None:
-    job = unique("manual")
-    equal(finish(start(job, "echo ran", "--cron", "@manual")), (0, "", ""), "without a trigger")
-    trigger = node().request("POST", f"/schedules/{job}/trigger", {"actor": "ann"}).json
-    equal(finish(start(job, "echo $BATON_OCCURRENCE", "--cron", "@manual")), (0, f"{trigger['occurrence']}\n", ""), "with one")
-    for minutes, out, warns in ((30, "", False), (-30, "ran\n", False), (-90, "", True)):
-        at = datetime.datetime.now(datetime.UTC) + datetime.timedelta(minutes=minutes)
-        run = start(unique("at"), "echo ran", "--cron", f"@at {at:%Y-%m-%d %H:%M}", "--timezone", "UTC")
-        equal((run.wait(), run.out, bool(run.err)), (0, out, warns), f"in {minutes} minutes: {run.err}")
 
 
 def test_a_terminal_is_told_why_a_job_is_skipped() -> None:

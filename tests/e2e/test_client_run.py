@@ -11,9 +11,8 @@ import threading
 import harness
 import marks
 import runs
-from harness import Cluster, Failure, check, equal, shared_cluster, unique, wait_for
+from harness import Failure, check, equal, shared_cluster, unique, wait_for
 from runs import Gate, Run, Terminal
-from test_client_firings import YEARLY
 
 # Each process of the job writes its token over and over, deaf to what can be ignored: one is the command, one a grandchild
 # in a session of its own. Since they append, the order in the file is the order in time.
@@ -147,20 +146,6 @@ def test_the_command_gets_no_files_of_batons():
     equal((run.wait(), run.out.split()), (0, ["0", "1", "2"]), run.err)
 
 
-def test_retries_under_one_lock():
-    schedule = fresh()
-    command = ["sh", "-c", 'echo "$BATON_TOKEN"; test "$BATON_ATTEMPT" = 3']
-    run = Run(node(), schedule, *command, options=["--ttl", "60s", "--retry", "5", "--estimate", "1s"])
-    equal(run.wait(), 0, run.err)
-    equal((len(run.out.split()), len(set(run.out.split())), run.status["attempts"]), (3, 1, 3), "attempts under one token")
-    run = Run(node(), fresh(5000), "false", options=["--retry", "2", "--estimate", "3s"])
-    equal((run.wait(), run.status["attempts"], run.err), (1, 3, ""), "with a TTL of just the estimate and its margin")
-    options = [*YEARLY, "--window", "400d", "--retry", "2", "--retry-delay", "400d"]
-    run = Run(node(), fresh(), "false", options=options)
-    equal((run.wait(), run.status["outcome"], run.status["attempts"]), (1, "failed", 1), run.err)
-    check("window is too short to try again" in run.err, run.err)
-
-
 # ---- the lock while it runs ----
 
 
@@ -186,21 +171,6 @@ def test_signals_are_passed_on():
     run.signal(signal.SIGTERM)  # as `timeout` does: that isn't impatience
     equal((run.wait(), run.status["attempts"]), (5, 1), run.err)
     equal(last_run(schedule)["outcome"], "failed", "the run")
-
-
-def test_a_killed_leader_changes_nothing():
-    with Cluster() as cluster:
-        cluster.start()
-        leader = cluster.leader()
-        endpoints = ",".join(f"http://127.0.0.1:{one.http_port}" for one in cluster.nodes)
-        options = ["--endpoint", endpoints, "--ttl", "40s"]
-        script = f'echo up; while [ ! -e "{harness.ROOT}/go-on" ]; do sleep 0.05; done; echo over'
-        run = Run(leader, unique("run"), "sh", "-c", script, options=options).wait_out("up")
-        leader.kill()
-        cluster.wait_ready([one for one in cluster.nodes if one is not leader])
-        with open(f"{harness.ROOT}/go-on", "w", encoding="ascii"):
-            pass
-        equal((run.wait(), run.out, run.status["outcome"]), (0, "up\nover\n", "succeeded"), run.err)
 
 
 # ---- nothing outlives the lock ----

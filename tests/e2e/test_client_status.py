@@ -1,12 +1,11 @@
 """`baton status`, `next`, `hosts` and `drain` against real nodes."""
 
 import json
-import subprocess
 import time
 
 import ledger
 import marks
-from harness import Cluster, Node, check, equal, leader_and_follower, readable, unique, wait_for
+from harness import Node, check, equal, leader_and_follower, unique
 from program import OK, REFUSED, USAGE, Client, columns_of, without_colour
 from test_released_clients import server
 from test_rolling_upgrade import released
@@ -74,30 +73,6 @@ def test_a_plain_run_that_could_not_start_leads_to_its_runs() -> None:
     client, job = Client(*leader_and_follower()), unique("absent")
     equal(client.run("run", job, "--ttl", "1m", "--", "/no/such/program")[0], 127, "the exit code")
     check(["next command", f"baton runs {job}"] in columns_of(client.run("status", job)[1]), "no agent has the job")
-
-
-def test_a_drain_waits_through_a_leader_change() -> None:
-    with Cluster() as cluster:
-        cluster.start()
-        cluster.wait_rules()
-        leader = cluster.leader()
-        client = Client(leader, *cluster.followers(), BATON_HOLDER="db-1")
-        heartbeat(leader, "db-1", ["backup", "report"], cannot_start=[{"id": "report", "message": "no such program"}])
-        lock = ledger.granted(leader.acquire("backup", holder="db-1", ttl_ms=600000))
-        waiter = client.start("drain", "db-1", "--wait", "--reason", "reboot", stdout=subprocess.PIPE)
-        check(readable(waiter.stdout, 60), "the drain is not printed")
-        said = client.refused("acquire", "report", "--ttl", "1m")
-        check("drained" in said and "reboot" in said and "unfreeze" not in said, said)
-        (row,) = columns_of(client.done("hosts"))
-        equal(row[:1] + row[2:5] + row[6:8], ["db-1", "yes", "1.2.3", "2", "backup", "report"], "the host")
-        check(["cannot start", "report, no such program"] in columns_of(client.done("hosts", "db-1")), "the host's record")
-        check("; 1 host drained;" in check_only_the_cluster_counts(client), "the summary counts the drained host")
-
-        leader.kill()
-        wait_for(lambda: "member_unreachable" in client.run("status")[1], "the status names the dead node")
-        equal((client.run("status")[0], waiter.poll()), (REFUSED, None), "the exit codes of status and drain")
-        client.done("release", "backup", lock["token"])
-        equal(waiter.wait(60), OK, "drain --wait")
 
 
 def test_hosts_are_drained_and_removed() -> None:

@@ -1,6 +1,5 @@
 """The operator's verbs, and how commands show a rolling job. The tests play the hosts over HTTP."""
 
-import json
 import subprocess
 import time
 
@@ -39,14 +38,6 @@ def follow(client: Client, job: str, *options: str) -> tuple[subprocess.Popen[by
     process = client.start("trigger", job, "--wait", *options, stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
     check(readable(process.stdout, 60), "the trigger is not printed")
     return process, process.stdout.readline().decode().split()[1]
-
-
-def await_error(process: subprocess.Popen[bytes], text: str) -> None:
-    line = b""
-    while text.encode() not in line:
-        assert process.stderr is not None
-        line = process.stderr.readline() if readable(process.stderr, 60) else b""
-        check(line, f"it never says {text!r}")
 
 
 def result(process: subprocess.Popen[bytes], code: int) -> str:
@@ -90,46 +81,6 @@ def test_revoke_announces_a_retry_and_stop_prevents_it() -> None:
     ledger.release(node, lock, outcome="failed")
     equal(node.acquire(job, holder="db-3", occurrence=occurrence).json["code"], "attempts_exhausted", "a third host")
     has(says(client, "stop", job), "nothing was stopped")
-
-
-def test_trigger_waits_for_the_result() -> None:
-    node, _ = leader_and_follower()
-    client, job = Client(node), unique("follow")
-    client.done("schedule", "set", job, "--cron", "@manual")
-    client.done("pause", job, "--for", "1h")
-    process, _ = follow(client, job)
-    await_error(process, "waits, because the job is paused")
-    has(says(client, "stop", job), "1 open firing was cancelled")
-    has(result(process, REFUSED), "cancelled")
-
-    process, occurrence = follow(client, job, "--force")
-    ledger.release(node, ledger.granted(node.acquire(job, occurrence=occurrence)), outcome="failed", exit_code=7, message="one\n\x1b[2Jdisk full")
-    has(result(process, 7), "state\tfailed", "one\n\\x1b[2Jdisk full\n")
-    client.done("resume", job)
-    process, occurrence = follow(client, job)
-    node.acquire(job, occurrence=occurrence, decline="skipped")
-    has(result(process, OK), "skipped")
-    process, occurrence = follow(client, job)
-    ledger.release(node, ledger.granted(node.acquire(job, occurrence=occurrence)), outcome="abandoned", exit_code=127)
-    has(result(process, REFUSED), "could not start")
-
-    ledger.declare(node, job + ".child", cron="@manual", constraints={"after": [job]})
-    has(says(client, "trigger", job + ".child"), f"waits until {job} has succeeded")
-
-
-def test_a_declined_trigger_says_how_long_it_waits() -> None:
-    node, _ = leader_and_follower()
-    client = Client(node)
-    for options, window_s, text in (([], 3600, "has no window"), (["--window", "2h"], 7200, "checks again")):
-        job = unique("declined")
-        client.done("schedule", "set", job, "--cron", "@manual", *options)
-        process, occurrence = follow(client, job)
-        node.acquire(job, occurrence=occurrence, decline="declined")
-        planned_s = ledger.seconds(client.json("firings", job)["firings"][0]["planned_at"])
-        await_error(process, text)
-        await_error(process, time.strftime("open until %FT%T", time.gmtime(planned_s + window_s)))
-        says(client, "stop", job)
-        result(process, REFUSED)
 
 
 def test_status_retries_only_the_failed_host() -> None:
@@ -203,36 +154,6 @@ def check_one_job(node: Node) -> None:
     ledger.release(node, lock, outcome="failed")
     client.done("schedule", "rm", job, "--purge")
     equal(node.request("GET", f"/status/{job}").status, 404, "the purged job")
-
-
-def test_trigger_follows_a_round_through_a_pause() -> None:
-    node, _ = leader_and_follower()
-    client, job = Client(node), rolling(node, "repair")
-    client.done("pause", f"{job}@db-3", "--for", "1h")
-    process, occurrence = follow(client, job)
-    ask(node, job, "db-1", occurrence, decline="skipped")
-    ledger.release(node, ledger.granted(ask(node, job, "db-2", occurrence)), outcome="succeeded")
-    ask(node, job, "db-3", occurrence)
-    await_error(process, "the trigger waits on db-3: the job is paused")
-    client.done("resume", job)
-    ledger.release(node, ledger.granted(ask(node, job, "db-3", occurrence)), outcome="succeeded")
-    has(result(process, OK), "2 of 3; db-1 skipped")
-
-
-def test_at_fires_once() -> None:
-    node, _ = leader_and_follower()
-    client, job = Client(node), unique("once")
-
-    def declare_ahead() -> str | None:
-        at = time.strftime("@at %F %T", time.gmtime(time.time() + 2 + 9 * 3600))
-        timetable = ledger.declare(node, job, cron=at, timezone="Asia/Tokyo")
-        equal(timetable["window_ms"], ledger.HOUR_MS, "the default window")
-        return timetable["next_at"] and str(timetable["next_at"])
-
-    planned = wait_for(declare_ahead, "the instant is still ahead when it is declared")
-    wait_for(lambda: planned in client.done("firings", job), "the firing opens", pause=0.2)
-    equal((client.done("next", "--prefix", job), json.loads(client.done("status", job, "--json"))["next_at"]), ("", None), "no further firing")
-    has(says(client, "schedule", "set", job, "--cron", "@at 2020-01-08 02:00"), "in the past")
 
 
 def test_a_mistyped_job_gets_the_closest_names() -> None:

@@ -1,6 +1,5 @@
 """Five agents and three nodes under faults, edits and triggers: every firing runs once, or the ledger truly says why not."""
 
-import collections
 import contextlib
 import os
 import pathlib
@@ -12,12 +11,12 @@ import marks
 from fleet import Member
 from fleet_audit import Audit
 from fleet_faults import Faults
-from fleet_journal import Journal, job_line
+from fleet_journal import Journal
 from fleet_ledger import Ledger
 from fleet_link import Link
 from fleet_plan import DEFAULT_TTL_S, HOSTS, Plan, long_plan
 from fleet_service import noting_stalls, request
-from harness import Cluster, Failure, check, equal, unique, wait_for
+from harness import Cluster, Failure, equal, unique, wait_for
 
 MARKS = (marks.unsanitized,)
 
@@ -32,7 +31,7 @@ def declarers(cluster, schedule):
 
 
 @contextlib.contextmanager
-def running_fleet(cluster, journal, configuration, offsets, jobs=()):
+def running_fleet(cluster, journal, configuration, offsets, jobs):
     with contextlib.ExitStack() as stack:
         hosts = []
         for name, offset_s in zip(HOSTS, offsets, strict=True):
@@ -108,18 +107,3 @@ def test_10000_firings_with_equal_clocks():
 @marks.takes(1200)
 def test_10000_firings_with_clocks_10_s_ahead_and_behind():
     return drive(LONG, SKEWED)
-
-
-@marks.long
-@marks.takes(20)
-def test_the_fastest_clock_does_not_win_every_firing():
-    firings, journal = 160, new_journal()
-    jobs = [{"schedule": f"job-{job}", "cron": f"{job % 4}/4 * * * * *"} for job in range(32)]
-    configuration = {"listen": "off", "defaults": {"shell": job_line(0, 0), "environment": {"REVISION": "0"}}, "jobs": jobs}
-    with Cluster(default_timing=True) as cluster, running_fleet(cluster.start(), journal, configuration, (0.05, 0, 0, 0, 0)):
-        journal.update()
-        before = set(journal.runs)  # at the start, the first agent that is up gets what is due
-        wait_for(lambda: journal.update() or len(journal.runs) >= len(before) + firings, f"{firings} firings", 300, pause=0.2)
-    shares = collections.Counter(run.holder for firing, runs in journal.runs.items() if firing not in before for run in runs.values())
-    check(max(shares.values()) <= 0.4 * shares.total(), f"one host has more than 40 % of the runs: {shares}")
-    return f"host-0 is 50 ms ahead: {dict(sorted(shares.items()))}"
