@@ -55,6 +55,9 @@ bool advance_until(bool (*is_met)(const void *context), const void *context, int
     struct sim_event *end = sim_schedule(&world, NULL, (uint64_t)most_ms * SIM_MS, SIM_SCENARIO, flag_set, &is_over);
     while (!is_over && (is_met == NULL || !is_met(context))) {
         CHECK(sim_step(&world));
+        if (world.failed) {
+            scenario_abort("%s", world.failure);
+        }
     }
     sim_cancel(&world, is_over ? NULL : end);
     return !is_over;
