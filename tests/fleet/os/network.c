@@ -167,11 +167,12 @@ static void direction_deliver(void *arg)
 struct connection *connection_open(struct machine *machine, struct listener *listener, struct endpoint client)
 {
     struct connection *connection = os_allocate(sizeof *connection);
-    *connection = (struct connection){.machine = machine,
-                                      .boots = machine->boots,
-                                      .listener = listener,
-                                      .to = {{connection, client}, {connection}},
-                                      .loses_response = rng_chance(&os.rng, machine->loss_per_mille)};
+    *connection =
+        (struct connection){.machine = machine,
+                            .boots = machine->boots,
+                            .listener = listener,
+                            .to = {{.connection = connection, .receiver = client}, {.connection = connection}},
+                            .loses_response = rng_chance(&os.rng, machine->loss_per_mille)};
     return connection;
 }
 

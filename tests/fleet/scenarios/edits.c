@@ -185,8 +185,8 @@ SCENARIO(a_restart_resumes_a_firing_that_was_due_during_an_outage)
 SCENARIO(what_was_missed_is_made_up_for_while_its_window_lasts)
 {
 #define MADE_UP                                                                                                        \
-    "defaults: {window: 2h, estimate: 45m, misfire: run, shell: work 10m}\njobs:\n- {schedule: made-up, " NIGHTLY "}"  \
-                                                                                                                  "\n"
+    "defaults: {window: 2h, estimate: 45m, misfire: run, shell: work 10m}\n"                                           \
+    "jobs:\n- {schedule: made-up, " NIGHTLY "}\n"
     peer_ran_last_week("made-up");
     peer_ran_last_week("left");
     peer_ran_last_week("late");

@@ -156,7 +156,7 @@ SCENARIO_WITH_NODES(a_drain_waits_through_a_leader_change, 3)
     expect_contains(errors_of(acquire), "reboot");
     expect_lacks(errors_of(acquire), "unfreeze");
     const char *hosts = baton_ok("hosts");
-    expect_contains(hosts, format("db-1\tup\tyes\t%s\t2\t", json_text(health_of(agent, NULL), "version")));
+    expect_contains(hosts, format("db-1\tup\t%s\t%s\t2\t", "yes", json_text(health_of(agent, NULL), "version")));
     expect_contains(hosts, "\tbackup\treport");
     expect_contains(baton_ok("hosts db-1"), "cannot start\treport, there is no such program");
     expect_contains(baton_ok("status"), "; 1 host drained; cluster ok");

@@ -63,7 +63,6 @@ void write_file(const char *path, struct slice content);
 
 /* The newest call that applies to a host counts. A command that runs keeps its duration and exit code. */
 void program_install(const char *host, const char *name, int64_t duration_ms, int exit_code);
-void program_remove(const char *host, const char *name);
 void program_break(const char *host, const char *name); /* its file is there, but it cannot start */
 
 struct execution {
@@ -72,7 +71,6 @@ struct execution {
     char **environment;
     int64_t started_ms;
     int64_t ended_ms; /* 0: it runs */
-    enum os_command_end end;
 };
 
 /* Oldest first. NULL counts all programs but the checks. An index past the end fails the scenario. */

@@ -31,11 +31,6 @@ void program_install(const char *host, const char *name, int64_t duration_ms, in
     program_add((struct program){host, name, PROGRAM_WORKS, duration_ms, exit_code});
 }
 
-void program_remove(const char *host, const char *name)
-{
-    program_add((struct program){.host = host, .name = name, .state = PROGRAM_MISSING});
-}
-
 void program_break(const char *host, const char *name)
 {
     program_add((struct program){.host = host, .name = name, .state = PROGRAM_BROKEN});
@@ -121,7 +116,6 @@ static void command_end(const struct os_command *command, enum os_command_end en
 {
     struct execution *execution = &journal[command->id - 1];
     execution->ended_ms = os_now_ms();
-    execution->end = end;
     execution_log(execution, end == OS_COMMAND_EXITED    ? "exits"
                              : end == OS_COMMAND_STOPPED ? "is stopped"
                                                          : "is killed");
