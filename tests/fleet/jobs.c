@@ -38,8 +38,8 @@ static void times_draw(struct job_plan *plan)
     int64_t room_ms = spec->period_ms != 0 ? MIN(spec->period_ms, 8 * HOUR_MS) : 2 * HOUR_MS;
     plan->usual_ms = draw_span(5 * SECOND_MS, MIN(room_ms / 5, 40 * MINUTE_MS));
     spec->estimate_ms = chance(60) ? whole_seconds(plan->usual_ms * draw(10, 15) / 10) : 0;
-    spec->window_ms =
-        chance(65) ? MAX(whole_seconds(room_ms * draw(10, 90) / 100), spec->estimate_ms + 5 * MINUTE_MS) : 0;
+    int64_t window_ms = whole_seconds(room_ms * draw(10, 90) / 100);
+    spec->window_ms = chance(65) ? MAX(window_ms, spec->estimate_ms + 5 * MINUTE_MS) : 0;
     spec->ttl_ms = chance(50) ? spec->estimate_ms + whole_seconds(draw(40 * SECOND_MS, 5 * MINUTE_MS)) : 0;
     spec->runs_misfire = spec->window_ms != 0 && chance(25);
     spec->attempts = chance(35) ? (int)draw(2, 3) : 1;

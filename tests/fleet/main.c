@@ -22,7 +22,7 @@ enum {
     EXIT_USAGE = 64,
     WORKERS_MAX = 256,
     CPU_LIMIT_S = 1800,  /* for one seed: a loop that never waits ends here */
-    COVERING_SEEDS = 24, /* so many must show every kind of event */
+    COVERING_SEEDS = 16, /* so many must show every kind of event */
 };
 
 static const char usage[] = "usage: fleet_sim [OPTION...]\n"

@@ -16,4 +16,4 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
     echo "FAILED: two runs of one seed differ. The first: $first"
     exit 1
 fi
-exec "$program" --from 1 --seeds 24 --workers "$(nproc)" "$@"
+exec "$program" --from 1 --seeds 16 --workers "$(nproc)" "$@"

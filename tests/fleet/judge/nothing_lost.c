@@ -17,6 +17,21 @@ static const char *const hold_names[HOLD_COUNT] = {
 
 /* ---- firings ---- */
 
+/* Whether a member of the job or of its group was possibly absent in the 2 minutes before `at_ms`. */
+static bool firing_meets_absence(const struct history *history, const struct firing *firing, int64_t at_ms)
+{
+    for (int i = 0; i < history->journal->job_count; i++) {
+        const struct job *job = &history->jobs[i];
+        for (int host = 0; host < MACHINES_MAX && (i == firing->job || job_has_group(job, firing->spec->group));
+             host++) {
+            if (spans_touch(job->members[host].absent.possibly, at_ms - GRACE_MS, at_ms)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void breach_tag_waits(struct breach *breach, const struct history *history, const struct firing *firing)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -26,9 +41,11 @@ static void breach_tag_waits(struct breach *breach, const struct history *histor
         }
     }
     int host = history->machines[breach->machine].host;
-    bool is_retry = firing->spec->parent_count > 0 && spans_contain(job->members[host].failed.surely, breach->at_ms);
-    breach_tag_if(breach, is_retry && !spans_contain(parents_find_success(history, firing), breach->at_ms),
-                  "retry-without-parent");
+    bool is_retry = spans_contain(job->members[host].failed.surely, breach->at_ms);
+    bool lacks_parent =
+        firing->spec->parent_count > 0 && !spans_contain(parents_find_success(history, firing), breach->at_ms);
+    breach_tag_if(breach, is_retry && lacks_parent, "retry-without-parent");
+    breach_tag_if(breach, is_retry && firing_meets_absence(history, firing, breach->at_ms), "retry-during-absence");
     breach_tag_if(breach, parents_have_newcomer(history, firing, breach->at_ms), "parent-has-newcomer");
     breach_tag_if(breach, spans_touch(history->hosts[host].cloned, firing->due_ms, breach->at_ms), "clone");
     breach_tag_declarers(breach, history);
