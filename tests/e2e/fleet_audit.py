@@ -236,8 +236,8 @@ class Audit:
             case "previous_running":
                 others = [(grant.began, grant.ended) for grant in firing.job_grants if grant.occurrence != firing.occurrence]
                 return bool(overlapping(others, firing.planned_s - max(self.offsets.values()), firing.planned_s + firing.window_s))
-            case "nobody_asked":
-                return not firing.grants and self.chance_s(firing, HOSTS) < CHANCE_S
+            case "nobody_asked":  # also after a returned grant
+                return self.chance_s(firing, HOSTS) < CHANCE_S
         return False
 
     def loss(self, firing):

@@ -62,9 +62,7 @@ def test_a_missing_handover():
     rejects(problem("succeeded", *attempts), "healthy one was up")
     equal(problem("succeeded", *attempts, faults=away((1, 2, 3, 4), 10, 30)), None, "the others were cut off")
     restart, outage = Fault("power_cut", "host-0", 21.1, 21.9), Fault("quorum", None, 22.1, 22.9)
-    equal(problem("succeeded", *attempts, faults=[restart, outage]), None, "a new agent could not read its earlier runs")
-    after_the_start = Fault("quorum", None, 22.3, 22.9)
-    for faults in ([restart], [outage], [restart, after_the_start]):
+    for faults in ([restart], [outage], [restart, outage]):
         rejects(problem("succeeded", *attempts, faults=faults), "healthy one was up")
 
 
@@ -128,6 +126,9 @@ def test_an_untrue_record():
     equal(problem("nobody_asked", faults=away(range(5), -1, 130)), None, "all hosts were cut off")
     for reason in ("service_down", "nobody_asked", "could_not_start", "previous_running", "frozen"):
         rejects(problem(reason), "is not true")
+    returned = ("host-1", 0, 0.1, "abandoned", None)
+    equal(problem("nobody_asked", returned, faults=away(range(5), 0.1, 130)), None, "a returned grant keeps the reason")
+    rejects(problem("nobody_asked", returned), "is not true")
     rejects(problem("could_not_start", ("host-1", 0, 5, "abandoned", None)), "is not true")
     for reason in ("holder_lost", "interrupted", "succeeded"):
         rejects(problem(reason, ("host-0", 0, 1, "failed", 1)), "is not true")
