@@ -43,7 +43,7 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
                   "since_s", (json_int_t)job_state->since_s, "details", "estimated_duration_ms",
                   (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
     /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
-    json_t *part = json_object_get(entry, config_job_has_constraints(job) ? "body" : "details");
+    json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
     if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0) {
         json_decref(entry);
         return NULL;

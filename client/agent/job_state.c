@@ -339,7 +339,7 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
         return job->spec.constraints.after != NULL;
     case JOB_STATE_REFUSED:
-        return (job->spec.window_ms != 0 && !job->spec.skips_if_blocked) || config_job_has_constraints(job) ||
+        return (job->spec.window_ms != 0 && !job->spec.skips_if_blocked) || spec_has_constraints(&job->spec) ||
                job->limit != NULL;
     default:
         return true;

@@ -19,7 +19,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .asks_in_batches = true,
         .is_member = job->spec.is_rolling,
         /* The service enforces those that an edit removes until it has the new declaration. */
-        .has_constraints = firing->rules.has_constraints || config_job_has_constraints(job),
+        .has_constraints = firing->rules.has_constraints || spec_has_constraints(&job->spec),
         .has_checks = job->spec.only_if != NULL || job->spec.skip_if != NULL,
         .attempts = job->spec.attempts,
         .retry_delay_ms = job->spec.retry_delay_ms,

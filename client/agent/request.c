@@ -62,7 +62,7 @@ static struct baton_request request_of(const struct pending *pending, struct bat
         .wait_ms = pending->request.item.wait_ms,
         .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->spec.may_overlap ? BATON_OVERLAP : 0u),
         .timetable = timetable,
-        .constraints = config_job_has_constraints(pending->job) ? &pending->job->spec.constraints : NULL,
+        .constraints = spec_has_constraints(&pending->job->spec) ? &pending->job->spec.constraints : NULL,
     };
     firing_amend_request(&pending->firing, &request);
     return request;

@@ -126,6 +126,7 @@ def test_set_counts_without_any_file() -> None:
         for wrong in ("attempts=many", "colour=red", "schedule=a", "environment=A"):
             errors = baton("agent", "--crontab", str(empty), "--set", wrong, "--check", code=78).stderr
             check("--set: " in errors and wrong.partition("=")[0] in errors, errors)
+        baton("agent", "--crontab", str(empty), "--set", "wait=2h", "--set", "success_codes=300", "--check")  # no job uses them
         endpoint = f"http://127.0.0.1:{cluster.nodes[0].http_port}"
         arguments = ["--crontab", str(empty), f"--set=endpoints={endpoint}", "--set=holder=named", "--set=listen=off"]
         with Host("host", arguments, [], env={"BATON_ENDPOINT": f"http://127.0.0.1:{harness.free_port()}"}):

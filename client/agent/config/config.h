@@ -76,11 +76,6 @@ struct config_job {
     const char *mailer; /* the path of sendmail; NULL: no mail */
 };
 
-static inline bool config_job_has_constraints(const struct config_job *job)
-{
-    return spec_has_constraints(&job->spec);
-}
-
 struct config {
     struct config_files files;
     bool is_watched;

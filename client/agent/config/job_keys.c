@@ -99,6 +99,24 @@ bool job_keys_read(struct loader *loader, const struct value *mapping, const str
     return true;
 }
 
+bool job_keys_check_values(struct loader *loader, const struct value *mapping)
+{
+    struct config_job job = {0};
+    struct spec_reader reader = job_keys_reader(loader, &job);
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const struct value *value = keys_get(mapping, key);
+        if (value == NULL || (key->type != KEY_DURATION && key->type != KEY_NUMBER && key->type != KEY_SWITCH)) {
+            continue;
+        }
+        reader.label = value->key;
+        reader.is_too_long = false;
+        if (!spec_read(&reader, key, value->text, value->words, &job.spec) && !reader.is_too_long) {
+            return loader_fail(loader, value->place, "%s", reader.why);
+        }
+    }
+    return true;
+}
+
 bool job_keys_check_defaults(struct loader *loader, const struct value *defaults)
 {
     const struct value *hosts = value_get(defaults, "hosts");

@@ -58,7 +58,7 @@ bool limits_read(struct loader *loader, const struct value *mapping)
 bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job)
 {
     const struct config *config = loader->config;
-    if (value_is_off(name) || (job->limit = limit_find(config, name->text)) != NULL) {
+    if (job->spec.limit_name == NULL || (job->limit = limit_find(config, job->spec.limit_name)) != NULL) {
         return true;
     }
     const char *names[LIMITS_MAX + 1] = {0};

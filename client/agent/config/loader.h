@@ -109,6 +109,9 @@ bool job_keys_read(struct loader *loader, const struct value *mapping, const str
 bool limits_read(struct loader *loader, const struct value *mapping);
 bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job);
 
+/* Checks that durations, numbers and switches are well-formed. The other rules apply only to a job that uses the value. */
+bool job_keys_check_values(struct loader *loader, const struct value *mapping);
+
 /* Both follow the last job. Defaults for rolling jobs are an error in a file without such a job. */
 bool job_keys_check_defaults(struct loader *loader, const struct value *defaults);
 bool parents_resolve(struct loader *loader);

@@ -56,13 +56,11 @@ bool settings_check_options(struct loader *loader)
     loader->file.file = "--set";
     struct value agent = {0};
     struct value defaults = {0};
-    struct config_job job = {.spec = {.id = "*", .is_rolling = true}};
     bool is_valid = settings_add_options(loader, &agent, SCOPE_AGENT) && keys_check(loader, &agent, SCOPE_AGENT) &&
                     settings_add_options(loader, &defaults, SCOPE_DEFAULTS) &&
                     (value_get(&defaults, "environment") == NULL ||
                      loader_fail(loader, loader->file, "environment: set variables in the file, or use --inherit")) &&
-                    keys_check(loader, &defaults, SCOPE_DEFAULTS) &&
-                    job_keys_read(loader, &(struct value){.place = loader->file}, &defaults, &job);
+                    keys_check(loader, &defaults, SCOPE_DEFAULTS) && job_keys_check_values(loader, &defaults);
     loader->file = file;
     return is_valid;
 }
