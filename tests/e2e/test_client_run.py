@@ -77,6 +77,8 @@ def test_wrong_usage():
     run = Run(node(), fresh(30000), "true", options=["--ttl", "10s"])
     equal((run.wait(), run.status["outcome"], run.status["code"]), (64, "invalid", "ttl_too_short"), run.err)
     check("give --ttl 30s or more" in run.err, run.err)
+    again = Run(node(), schedule, "true", options=["--group", "a b", "--status-file", run.status_path])
+    equal((again.wait(), os.path.exists(run.status_path)), (64, False), "the previous status file is removed")
     equal(last_run(schedule), None, "nothing ran")
 
 

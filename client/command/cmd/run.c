@@ -112,6 +112,9 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         code = EXIT_USAGE;
     } else if (code == OPTIONS_GO_ON && !run_options_settle(options, &keys, arguments.command)) {
         code = EXIT_USAGE;
+        if (options->status_file != NULL) {
+            (void)run_status_prepare(options->status_file); /* removes the outcome of the previous run */
+        }
     }
     spec_options_close(&keys);
     return code;
