@@ -438,8 +438,8 @@ paths:
           description: >-
             The reason in the ledger. The first four values require `outcome=failed`, whose default is `exit_code`. The others
             require `outcome=abandoned`, and are ignored below cluster feature version 5. `returned` withdraws the request and
-            leaves the firing's reason as it was; it is ignored below version 6. Without a reason, an abandoned grant counts as a
-            failed start (`could_not_start`).
+            leaves the firing's reason as it was, if the grant is still live; it is ignored below version 6. Without a reason, an
+            abandoned grant may count as a failed start (`could_not_start`).
           schema:
             type: string
             enum: [exit_code, interrupted, max_runtime, holder_lost, declined, skipped, hosts_busy, returned]

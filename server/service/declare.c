@@ -153,6 +153,9 @@ static void prepare_release(struct request *request)
     struct release_command *release = &request->parsed.command.release;
     if (firing_reason_is_voluntary(release->report.failure) &&
         replica_rules_wait_for(request->service->replica, rules_version_needed(&request->parsed.command)) != NULL) {
+        if (release->report.failure == FIRING_REASON_RETURNED) {
+            release->report = (struct run_report){0}; /* a message alone would make it a failed start */
+        }
         release->report.failure = FIRING_REASON_NONE;
     }
     if (rules_version_needed(&request->parsed.command) >= RULES_VERSION_FIRINGS && cluster_is_too_old(request)) {

@@ -40,7 +40,7 @@ static bool keeps_reasons(const struct lock_table *table)
 
 /* ---- states ---- */
 
-/* The only function that changes a record's state. It sends EVENT_FAILED and EVENT_MISSED; since rules 5 the latter
+/* The only function that changes an existing record's state. It sends EVENT_FAILED and EVENT_MISSED; since rules 5 the latter
  * only once, even if a late grant reopens the record. */
 static void move(struct lock_table *table, size_t position, enum firing_state state)
 {
