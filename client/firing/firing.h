@@ -1,25 +1,40 @@
 /* firing: one firing as one host sees it, as a state machine. `baton run` and `baton agent` both do what its state says, and
  * report the result as an event. Pure: no clock, no I/O, and no randomness but a hash of `seed`.
  *
- *                   ┌──▶ YIELDING ──────────────────────────────────────────────────┐
- *                   ├──▶ CHECKING ──────────────────────────────────────────────────┤
- *     ──▶ WAITING ──┼──▶ ASKING ─┬─ refused, or no response ────────────────────────┤
- *          │  ▲     └──▶ QUEUED ─┤                  ┌─ the grant is lost ───────────┤
- *          │  │                  ├─ granted ─▶ STARTING ─▶ RUNNING ─▶ (ENDING) ─────┤
- *          │  │                  └─ granted, but unwanted ─▶ RETURNING ─────────────┤
- *          ▼  └─────────────────────────────────────────────────────────────────────┤
- *        DONE ◀───────────────────────── if it is over ─────────────────────────────┘
+ *   From         Event                                                      To
+ *   WAITING      NOTHING, and the firing is over                            DONE
+ *                NOTHING, before ask_ms, held, or waiting for a slot        WAITING
+ *                NOTHING, and it lets other hosts go first                  YIELDING
+ *                NOTHING, and its checks are due, or its limit is full      CHECKING
+ *                NOTHING, and it may wait in the service's queue            QUEUED
+ *                NOTHING, otherwise                                         ASKING
+ *   YIELDING     PEER_UNTRIED, NO_PEER                                      back
+ *   CHECKING     CHECK_PASSED, DECLINED                                     back
+ *   ASKING or    REFUSED                                                    back
+ *   QUEUED       GRANTED                                                    STARTING; RETURNING if it is unwanted
+ *   STARTING     CONFIRMED in `baton run`                                   RUNNING; RETURNING if the firing is over
+ *                STARTED in the agent                                       RUNNING
+ *                GRANT_LOST, GRANT_LAPSED, FAILED_EARLIER                   back
+ *                DECLINED by checks that were repeated under the grant      back
+ *   RUNNING      ENDED in the agent                                         ENDING
+ *   STARTING,    FAILED, HANDED_BACK, FINISHED                              back
+ *   RUNNING or
+ *   ENDING
+ *   RETURNING    HANDED_BACK                                                back; `baton run` exits instead
+ *   CHECKING,    NOTHING with a cancellation, or EDITED. From QUEUED also   WITHDRAWING
+ *   ASKING,      ASK_AGAIN, or NOTHING with a full limit
+ *   QUEUED or
+ *   STARTING
+ *   WITHDRAWING  GRANTED, CONFIRMED, STARTED                                as if it had not been withdrawn
+ *                any other result, which is ignored                         back
+ *   any step     ABORTED, ERROR                                             back
  *
- * A firing is *over* once a response has settled it, it is cancelled, or its window has closed. A grant is *unwanted* if the firing
- * is over or behind another, its limit is full, or its job was edited after the request. `baton run` also goes from STARTING to
- * RETURNING if the firing is over by the time of the confirmation, and ends in RETURNING.
+ * A firing begins in WAITING. *Back* is to WAITING, or to DONE if the firing is *over*: a response has settled it, it is
+ * cancelled, or its window has closed. A grant is *unwanted* if the firing is over or behind another, its limit is full, or its
+ * job was edited after the request.
  *
- * A step is aborted in WITHDRAWING. CHECKING, ASKING, QUEUED and STARTING lead there on a cancellation or an edit; QUEUED also when
- * the limit fills up, or on FIRING_ASK_AGAIN. The step's result is then ignored. But a grant is handled as after ASKING, and a
- * command that has started anyway leads to RUNNING.
- *
- * The agent's `baton run` has a firing of its own, which begins with FIRING_GRANTED. It does the yielding, and the agent sees that
- * as ENDING. */
+ * The agent's `baton run` has a firing of its own, which goes from WAITING to STARTING with GRANTED. It does the yielding, and
+ * the agent sees that as ENDING. */
 #ifndef BATON_FIRING_FIRING_H
 #define BATON_FIRING_FIRING_H
 
@@ -53,13 +68,13 @@ enum firing_state {
 
 enum firing_event {
     /* In any state. */
-    FIRING_NOTHING,   /* time has passed, or the host has changed. Only this event leaves WAITING */
+    FIRING_NOTHING,   /* time has passed, or the host has changed */
     FIRING_EDITED,    /* the job's request or checks have changed, so it begins anew */
     FIRING_ASK_AGAIN, /* what blocked it may be gone */
     /* From the present step. */
-    FIRING_ABORTED, /* it has ended without news, and may be repeated at once */
-    FIRING_PEER_UNTRIED,
-    FIRING_NO_PEER,
+    FIRING_ABORTED,      /* it has ended without news, and may be repeated at once */
+    FIRING_PEER_UNTRIED, /* another host may still try the firing */
+    FIRING_NO_PEER,      /* none is left */
     FIRING_CHECK_PASSED,
     FIRING_DECLINED, /* `decline`; any grant was given back */
     FIRING_REFUSED,  /* `result` and `problem`; also for BATON_UNAVAILABLE */

@@ -38,7 +38,7 @@ enum key_flag {
     /* where the value acts */
     KEY_IN_REQUEST = 1 << 4,   /* a change makes the agent ask for the lock anew */
     KEY_IN_CONDITION = 1 << 5, /* a change makes the agent run the checks anew */
-    KEY_IN_RUN = 1 << 6,       /* the agent hands it to its `baton run` */
+    KEY_IN_RUN = 1 << 6, /* the agent hands it to its `baton run`. Not for ids, words, host counts or KEY_NEEDS_EACH */
 };
 
 struct key {
