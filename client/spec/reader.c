@@ -66,8 +66,7 @@ static bool read_choice(struct spec_reader *reader, const struct key *key, const
     if (*is_second || strcasecmp(text, key->words[0]) == 0) {
         return true;
     }
-    int first =
-        key->type == KEY_SWITCH ? 1 : 0; /* an option is given to leave the default, so the other word comes first */
+    int first = key->type == KEY_SWITCH ? 1 : 0; /* a switch's default comes last */
     return reader->source == SPEC_OPTIONS
                ? fail(reader, " is %s or %s, not \"%.100s\"", key->words[first], key->words[1 - first], text)
                : fail(reader, ": \"%.60s\" is neither %s nor %s", text, key->words[0], key->words[1]);
