@@ -76,6 +76,9 @@ static void grant_judge_parent(const struct verdict *verdict, const struct grant
         bool is_drained =
             holder->host != NONE && spans_contain(history->hosts[holder->host].drained.possibly, run->granted_ms);
         breach_tag_if(&breach, is_drained, "parent-drained");
+        bool has_left = holder->host != NONE &&
+                        !spans_contain(history->jobs[parent->job].members[holder->host].listed.surely, run->granted_ms);
+        breach_tag_if(&breach, has_left, "parent-unlisted");
         breach_tag_if(&breach,
                       turn_find_later_success(history, parent, firing_find_turn(parent, holder->host), true) <=
                           run->granted_ms,
