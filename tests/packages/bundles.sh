@@ -98,10 +98,10 @@ job_runs() {
     each "$job_hosts" counted "$(
         cat <<'END'
 cat >>/etc/baton/agent.yaml <<'EOF'
-  - schedule: hello
+  - job: hello
     every: 10s
     shell: echo hello
-  - schedule: broken
+  - job: broken
     every: 10s
     shell: echo disk full; exit 1
 EOF
