@@ -63,9 +63,9 @@ static unsigned firing_find_final_holds(const struct firing *firing)
 /* Whether some host surely asked for the firing when it came due. */
 static bool firing_was_requested(const struct history *history, const struct firing *firing)
 {
-    unsigned holds = HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN) | HOLD_BIT(HOLD_CUT_OFF) | HOLD_BIT(HOLD_OUTAGE);
     for (int i = 0; i < history->journal->machine_count; i++) {
-        int64_t until_ms = holds_find_first(history->jobs[firing->job].holds[i], holds, firing->due_ms - EDGE_MS);
+        int64_t until_ms =
+            holds_find_first(history->jobs[firing->job].holds[i], HOLDS_UNHEARD, firing->due_ms - EDGE_MS);
         if (until_ms > firing->due_ms + firing->spec->jitter_ms + NOTICE_MS) {
             return true;
         }

@@ -8,6 +8,10 @@
 #define HOLD_BIT(hold) (1U << (hold))
 #define HOLDS_ALL      (HOLD_BIT(HOLD_COUNT) - 1)
 
+/* Those that keep a request from the service. */
+#define HOLDS_UNHEARD                                                                                                  \
+    (HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN) | HOLD_BIT(HOLD_CUT_OFF) | HOLD_BIT(HOLD_OUTAGE))
+
 /* The end of 2 free minutes. */
 struct chance {
     int64_t at_ms; /* NEVER: there was none */

@@ -35,11 +35,17 @@ static bool firing_meets_absence(const struct history *history, const struct fir
 static void breach_tag_waits(struct breach *breach, const struct history *history, const struct firing *firing)
 {
     const struct job *job = &history->jobs[firing->job];
+    bool has_asked_late = false;
     for (int hold = 0; hold < HOLD_COUNT; hold++) {
-        if (spans_touch(job->holds[breach->machine][hold], firing->due_ms - EDGE_MS, breach->at_ms)) {
+        const struct spans spans = job->holds[breach->machine][hold];
+        if (spans_touch(spans, firing->due_ms - EDGE_MS, breach->at_ms)) {
             breach_tag_value(breach, "waited-for", hold_names[hold]);
         }
+        has_asked_late |=
+            (HOLDS_UNHEARD & HOLD_BIT(hold)) != 0 &&
+            spans_touch(spans, firing->due_ms - EDGE_MS, firing->due_ms + firing->spec->jitter_ms + EDGE_MS);
     }
+    breach_tag_if(breach, has_asked_late, "asked-late");
     int host = history->machines[breach->machine].host;
     bool is_retry = spans_contain(job->members[host].failed.surely, breach->at_ms);
     bool lacks_parent =
