@@ -58,7 +58,8 @@ steps() {
     step asan-unit unit asan-build 'fast unit tests of what the simulator does not cover, sanitized' \
         run_ctest asan -LE '^(sim|slow|contract|core|replica)$'
     step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
-    step asan-fleet-sim unit asan-build 'the fleet simulator, sanitized' build/asan/tests/fleet/fleet_sim --from 1001 --hours 8 --nodes 1
+    step asan-fleet-sim unit asan-build 'the fleet simulator, sanitized' \
+        build/asan/tests/fleet/fleet_sim --from 1001 --hours 4 --hosts 3 --jobs 8 --nodes 1
     step asan-e2e e2e asan-build 'a third of the end-to-end tests, chosen by the commit, sanitized' sanitized_third
     step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 5
     step compat languages build "a part of the last release's tests, against today's programs and packages" tests/compat/run.sh

@@ -48,7 +48,7 @@ void alerts_open(void)
     file_write("switch", slice_of(SWITCH_URL "\n"));
     for (int i = 0; i < NOTIFIERS; i++) {
         struct machine *machine = &alerts.machines[i];
-        (void)snprintf(machine->name, sizeof machine->name, "alert-%d", i + 1);
+        (void)snprintf(machine->name, sizeof machine->name, "alert-%c", '1' + i);
         memcpy(machine->host, machine->name, sizeof machine->host);
         machine_power_on(machine);
         notifier_set(i, true);
