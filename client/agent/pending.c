@@ -109,8 +109,8 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     uint64_t room_ms = MIN(gap_ms, firing_left_ms(firing, firing->planned_ms));
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
-    if (job->spec
-            .is_rolling) { /* those that the last round left out go first, with a gap for differences between clocks */
+    if (job->spec.is_rolling) {
+        /* Those that the last round left out go first, with a gap for differences between clocks. */
         uint64_t fifth_ms = MAX(jitter_ms, spread_ms) / 5;
         return ((recent_runs & 1) != 0 ? 4 * fifth_ms : 0) +
                firing_times_draw_ms(holder, job->schedule, firing->name, fifth_ms);

@@ -146,8 +146,8 @@ struct firing_response request_read_refusal(struct pending *pending)
     const struct baton_request request = request_of(pending, &timetable);
     const struct run_options options = options_of(pending->job);
     if (ttl_adapt(&pending->ttl, &options, reply)) {
-        return (struct firing_response){.event =
-                                            FIRING_ABORTED}; /* to ask again, with the TTL that the policy allows */
+        /* It asks again, with the TTL that the policy allows. */
+        return (struct firing_response){.event = FIRING_ABORTED};
     }
     acquire_read_facts(&request, reply);
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};
