@@ -150,6 +150,9 @@ static void acquire_from_wire(struct wire_reader *reader, const void *message, v
     declared_facts_from_wire(wire->declaration, &acquire->facts);
 }
 
+static const struct rule stage_rule = {.most = LIMIT_STAGE};
+static const struct rule wait_age_rule = {.most = WAIT_LONG};
+
 static const struct field acquire_fields[] = {
     {"schedule_id", .value = MEMBER(acquire_command, schedule_id), .rule = &name_rule},
     {"holder", .value = MEMBER(acquire_command, holder), .rule = &holder_rule},
@@ -176,6 +179,8 @@ static const struct field acquire_fields[] = {
     {"decline", .value = MEMBER(acquire_command, decline)},
     {"decline_message", .value = MEMBER(acquire_command, decline_message), .rule = &message_rule},
     {"may_overlap", .value = MEMBER(acquire_command, may_overlap)},
+    {"stage", .value = MEMBER(acquire_command, stage), .flag = MEMBER(acquire_command, has_stage), .rule = &stage_rule},
+    {"wait_age", .value = MEMBER(acquire_command, wait_age), .rule = &wait_age_rule},
 };
 const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
                                       FIELDS(acquire_fields),     .is_valid = acquire_is_valid,
@@ -188,6 +193,7 @@ static const struct field renew_fields[] = {
     {"token", .value = MEMBER(renew_command, token)},
     {"ttl_ms", .value = MEMBER(renew_command, ttl_ms), .flag = MEMBER(renew_command, has_ttl), .rule = &ttl_rule},
     {"bound_holder", .value = MEMBER(renew_command, bound_holder), .rule = &holder_rule},
+    {"phase", .value = MEMBER(renew_command, phase), .rule = &phase_rule},
 };
 static const struct layout renew_layout = {&wire__renew__descriptor, sizeof(struct renew_command),
                                            FIELDS(renew_fields)};
@@ -196,7 +202,7 @@ static bool renew_batch_is_valid(const void *record)
 {
     const struct renew_batch_command *batch = record;
     for (size_t i = 0; i < batch->n_renewals; i++) {
-        if (slice_is_present(batch->renewals[i].bound_holder)) {
+        if (slice_is_present(batch->renewals[i].bound_holder) || batch->renewals[i].phase != PHASE_NONE) {
             return false;
         }
     }
@@ -446,9 +452,17 @@ static const struct field trigger_fields[] = {
     {"reason", .value = MEMBER(trigger_command, reason), .rule = &message_rule},
     {"rerun_of_s", .value = MEMBER(trigger_command, rerun_of_s), .rule = &seconds_rule},
     {"is_forced", .value = MEMBER(trigger_command, is_forced)},
+    {"is_for_remaining", .value = MEMBER(trigger_command, is_for_remaining)},
 };
 static const struct layout trigger_layout = {&wire__trigger__descriptor, sizeof(struct trigger_command),
                                              FIELDS(trigger_fields)};
+
+static const struct field resume_fields[] = {
+    {"schedule_id", .value = MEMBER(resume_command, schedule_id), .rule = &name_rule},
+    {"host", .value = MEMBER(resume_command, host), .rule = &holder_rule},
+};
+static const struct layout resume_layout = {&wire__resume__descriptor, sizeof(struct resume_command),
+                                            FIELDS(resume_fields)};
 
 /* ---- agents, drains and notifiers ---- */
 
@@ -570,7 +584,7 @@ static const struct {
     [COMMAND_PUT_DRAIN] = {WIRE__COMMAND__KIND_PUT_DRAIN, &put_drain_layout},
     [COMMAND_DELETE_DRAIN] = {WIRE__COMMAND__KIND_DELETE_DRAIN, &host_layout},
     [COMMAND_PUT_NOTIFIER] = {WIRE__COMMAND__KIND_PUT_NOTIFIER, &put_notifier_layout},
-    [COMMAND_RESUME] = {WIRE__COMMAND__KIND_RESUME, &delete_schedule_layout},
+    [COMMAND_RESUME] = {WIRE__COMMAND__KIND_RESUME, &resume_layout},
 };
 #define KINDS (sizeof kinds / sizeof kinds[0])
 

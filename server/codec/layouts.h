@@ -24,6 +24,7 @@ extern const struct rule seconds_rule;   /* an instant */
 extern const struct rule gap_count_rule; /* of a tick */
 extern const struct rule run_outcome_rule;
 extern const struct rule firing_reason_rule;
+extern const struct rule phase_rule;
 extern const struct rule job_list_rule;
 extern const struct rule agent_version_rule;
 extern const struct rule cannot_start_rule;

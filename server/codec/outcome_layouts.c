@@ -12,6 +12,10 @@ SAME_NUMBER(OBSTACLE_PARENT_SKIPPED, WIRE__OBSTACLE__OBSTACLE_PARENT_SKIPPED);
 SAME_NUMBER(OBSTACLE_PARENT_FROZEN, WIRE__OBSTACLE__OBSTACLE_PARENT_FROZEN);
 SAME_NUMBER(OBSTACLE_DECLINED, WIRE__OBSTACLE__OBSTACLE_DECLINED);
 SAME_NUMBER(OBSTACLE_RERUN, WIRE__OBSTACLE__OBSTACLE_RERUN);
+SAME_NUMBER(OBSTACLE_STAGE_REPORT, WIRE__OBSTACLE__OBSTACLE_STAGE_REPORT);
+SAME_NUMBER(OBSTACLE_REBOOT, WIRE__OBSTACLE__OBSTACLE_REBOOT);
+SAME_NUMBER(OBSTACLE_STAGE, WIRE__OBSTACLE__OBSTACLE_STAGE);
+SAME_NUMBER(OBSTACLE_ORDER, WIRE__OBSTACLE__OBSTACLE_ORDER);
 SAME_NUMBER(DECLARATION_NONE, WIRE__DECLARATION_STATUS__STATUS_NONE);
 SAME_NUMBER(DECLARATION_UNCHANGED, WIRE__DECLARATION_STATUS__STATUS_UNCHANGED);
 SAME_NUMBER(DECLARATION_DECLARED, WIRE__DECLARATION_STATUS__STATUS_DECLARED);
@@ -39,6 +43,9 @@ static const struct field grant_fields[] = {
     {"attempt", .value = MEMBER(grant_view, attempt)},
     {"is_revoking", .value = MEMBER(grant_view, is_revoking)},
     {"is_provisional", .value = MEMBER(grant_view, is_provisional)},
+    {"phase", .value = MEMBER(grant_view, phase), .rule = &phase_rule},
+    {"phase_wall_ms", .value = MEMBER(grant_view, phase_wall_ms)},
+    {"awaits_locks", .value = MEMBER(grant_view, awaits_locks)},
 };
 const struct layout grant_layout = {&wire__grant__descriptor, sizeof(struct grant_view), FIELDS(grant_fields)};
 

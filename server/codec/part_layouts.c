@@ -34,6 +34,8 @@ SAME_NUMBER(FIRING_REASON_HOSTS_BUSY, WIRE__FIRING_REASON__REASON_HOSTS_BUSY);
 SAME_NUMBER(FIRING_REASON_DEPENDENCY, WIRE__FIRING_REASON__REASON_DEPENDENCY);
 SAME_NUMBER(FIRING_REASON_CANCELLED, WIRE__FIRING_REASON__REASON_CANCELLED);
 SAME_NUMBER(FIRING_REASON_STOPPED, WIRE__FIRING_REASON__REASON_STOPPED);
+SAME_NUMBER(FIRING_REASON_UNVERIFIED, WIRE__FIRING_REASON__REASON_UNVERIFIED);
+SAME_NUMBER(FIRING_REASON_STAGE, WIRE__FIRING_REASON__REASON_STAGE);
 
 /* ---- policies ---- */
 
@@ -82,6 +84,12 @@ static const struct field constraints_fields[] = {
     {"pause_ms", .value = MEMBER(constraints, pause_ms)},
     {"parallel", .value = MEMBER(constraints, parallel)},
     {"halts", .value = MEMBER(constraints, halts)},
+    {"parallel_is_percent", .value = MEMBER(constraints, parallel_is_percent)},
+    {"max_failures", .value = MEMBER(constraints, max_failures)},
+    {"max_failures_is_percent", .value = MEMBER(constraints, max_failures_is_percent)},
+    {"reboots", .value = MEMBER(constraints, reboots)},
+    {"staging", .value = MEMBER(constraints, staging)},
+    {"stage", .value = MEMBER(constraints, stage)},
 };
 const struct layout constraints_layout = {&wire__constraints__descriptor, sizeof(struct constraints),
                                           FIELDS(constraints_fields), .is_empty = has_no_constraints};
@@ -219,6 +227,8 @@ static const struct field firing_fields[] = {
     {"local_s", .value = MEMBER(firing_image, local_s)},
     {"rerun_of_s", .value = MEMBER(firing_image, rerun_of_s), .rule = &seconds_rule},
     {"is_forced", .value = MEMBER(firing_image, is_forced)},
+    {"is_solo", .value = MEMBER(firing_image, is_solo)},
+    {"continues_s", .value = MEMBER(firing_image, continues_s), .rule = &seconds_rule},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

@@ -123,6 +123,9 @@ static const struct field grant_image_fields[] = {
     {"metadata", .value = MEMBER(grant_image, metadata), .rule = &metadata_rule},
     {"is_revoking", .value = MEMBER(grant_image, is_revoking)},
     {"group", .value = MEMBER(grant_image, group), .rule = &name_rule},
+    {"phase", .value = MEMBER(grant_image, phase), .rule = &phase_rule},
+    {"phase_wall_ms", .value = MEMBER(grant_image, phase_wall_ms)},
+    {"has_reboot", .value = MEMBER(grant_image, has_reboot)},
 };
 static const struct layout grant_image_layout = {&wire__grant_image__descriptor, sizeof(struct grant_image),
                                                  FIELDS(grant_image_fields)};
@@ -263,6 +266,10 @@ static const struct field rolling_image_fields[] = {
     {"halt_group", .value = MEMBER(rolling_image, halt.group), .rule = &name_rule},
     {"halt_since_wall_ms", .value = MEMBER(rolling_image, halt.since_wall_ms)},
     {"halt_reason", .value = MEMBER(rolling_image, halt.reason)},
+    {"report_epoch", .value = MEMBER(rolling_image, report.epoch)},
+    {"report_until_s", .value = MEMBER(rolling_image, report.until_s)},
+    {"report_stage", .value = MEMBER(rolling_image, report.stage)},
+    {"waived_token", .value = MEMBER(rolling_image, waived_token)},
 };
 static const struct layout rolling_image_layout = {&wire__rolling_image__descriptor, sizeof(struct rolling_image),
                                                    FIELDS(rolling_image_fields), .is_empty = rolling_image_is_empty,

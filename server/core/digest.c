@@ -107,6 +107,11 @@ static void add_grant(struct buffer *bytes, const struct lock_table *table, cons
     if (has_groups(table)) {
         add_slice(bytes, grant->group);
     }
+    if (grant->phase != PHASE_NONE) {
+        add_number(bytes, grant->phase);
+        add_number(bytes, grant->has_reboot);
+        add_number(bytes, (uint64_t)grant->phase_wall_ms);
+    }
 }
 
 static void add_run(struct buffer *bytes, const struct lock_table *table, const struct run_image *run)
@@ -194,6 +199,10 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     add_slice(bytes, record->holder);
     add_number(bytes, (uint64_t)record->started_wall_ms);
     add_number(bytes, (uint64_t)record->ended_wall_ms);
+    if (record->is_solo || record->continues_s != 0) {
+        add_number(bytes, record->is_solo);
+        add_number(bytes, (uint64_t)record->continues_s);
+    }
 }
 
 static void add_firings(struct buffer *bytes, const struct schedule_image *image)
@@ -253,6 +262,18 @@ static void add_rolling(struct buffer *bytes, const struct rolling_image *rollin
     add_number(bytes, (uint64_t)rolling->halt.since_wall_ms);
     add_number(bytes, rolling->halt.reason);
     add_number(bytes, rolling->pause_end_ms);
+    if (rolling_needs_rounds(rolling)) {
+        add_number(bytes, rolling->constraints.parallel_is_percent);
+        add_number(bytes, rolling->constraints.max_failures);
+        add_number(bytes, rolling->constraints.max_failures_is_percent);
+        add_number(bytes, rolling->constraints.reboots);
+        add_number(bytes, rolling->constraints.staging);
+        add_number(bytes, rolling->constraints.stage);
+        add_number(bytes, rolling->report.epoch);
+        add_number(bytes, (uint64_t)rolling->report.until_s);
+        add_number(bytes, rolling->report.stage);
+        add_number(bytes, rolling->waived_token);
+    }
 }
 
 static void add_schedule(struct buffer *bytes, const struct lock_table *table, const struct schedule_image *image)

@@ -63,6 +63,17 @@ static bool terms_are_sound(const struct grant_image *grant, bool is_provisional
            grant->deadline_ms >= grant->granted_ms + ttl_ms;
 }
 
+static bool phase_is_sound(const struct schedule_image *image, const struct grant_image *grant,
+                           const struct table_image *numbers)
+{
+    if (grant->phase == PHASE_NONE) {
+        return !grant->has_reboot && grant->phase_wall_ms == 0;
+    }
+    return numbers->rules_version >= RULES_VERSION_ROUNDS && table_wall_is_sound(grant->phase_wall_ms) &&
+           (grant->has_reboot ? grant->phase <= PHASE_REBOOTING && slice_is_present(image->rolling.constraints.job)
+                              : grant->phase == PHASE_VERIFYING);
+}
+
 static bool grant_is_sound(const struct schedule_image *image, const struct grant_image *grant,
                            const struct table_image *numbers)
 {
@@ -75,7 +86,8 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
     return grant->max_ttl_ms <= LIMIT_TTL_MS &&
            (has_end ? terms_are_sound(grant, run->is_unconfirmed, numbers)
                     : !run->is_unconfirmed && endless_is_sound(grant, numbers)) &&
-           grant->metadata.len <= LIMIT_METADATA_BYTES && group_is_sound(grant->group, numbers);
+           grant->metadata.len <= LIMIT_METADATA_BYTES && group_is_sound(grant->group, numbers) &&
+           phase_is_sound(image, grant, numbers);
 }
 
 /* What can have been reported after the end of a run: anything while a revoked one still had its slot, later on, before rules 4,
@@ -94,7 +106,7 @@ static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, c
            (was_lost && !has_grant && is_reportable && (late == RUN_SUCCEEDED || has_firings(numbers)));
 }
 
-/* What rules 4 and 5 add to a run. */
+/* What rules 4 to 6 add to a run. */
 static bool report_is_sound(const struct run_image *run, const struct table_image *numbers)
 {
     if (run->may_overlap && numbers->rules_version < RULES_VERSION_OVERLAP) {
@@ -106,7 +118,12 @@ static bool report_is_sound(const struct run_image *run, const struct table_imag
     }
     bool may_be_unconfirmed =
         run->outcome == RUN_RUNNING || run->outcome == RUN_ABANDONED || run->outcome == RUN_REVOKED;
-    bool has_failed = run->outcome == RUN_FAILED || run->late_outcome == RUN_FAILED;
+    bool is_unverified = run->report.failure == FIRING_REASON_UNVERIFIED;
+    bool has_failed =
+        run->outcome == RUN_FAILED || run->late_outcome == RUN_FAILED || (run->outcome == RUN_EXPIRED && is_unverified);
+    if (is_unverified && numbers->rules_version < RULES_VERSION_ROUNDS) {
+        return false;
+    }
     return (!run->is_unconfirmed || may_be_unconfirmed) && (!run->is_named || slice_is_present(run->occurrence)) &&
            (run->outcome != RUN_RUNNING || run_report_is_empty(&run->report)) &&
            run_report_field_out_of_range(&run->report, has_failed) == NULL;

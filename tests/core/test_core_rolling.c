@@ -81,8 +81,8 @@ static void a_halt_needs_no_room_and_is_never_forgotten(void **state)
     f.table = loaded;
     assert_int_equal(apply(&f, member_ask("h2"))->notes.obstacle, OBSTACLE_HALT);
     expect_text(f.outcome.freeze.actor, "h1");
-    assert_int_equal(apply(&f, (struct command){.kind = COMMAND_RESUME, .resume = {slice_of("compact")}})->n_affected,
-                     1);
+    assert_int_equal(
+        apply(&f, (struct command){.kind = COMMAND_RESUME, .resume.schedule_id = slice_of("compact")})->n_affected, 1);
     expect_code(apply(&f, member_ask("h2")), OUTCOME_DONE);
     fixture_close(&f);
 }

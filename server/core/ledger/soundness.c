@@ -96,7 +96,8 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->was_missed && (!keeps_reasons || record->state == FIRING_MISSED || record->state == FIRING_SUCCEEDED)) {
         return false;
     }
-    if (record->reason >= FIRING_REASON_DRAINED && numbers->rules_version < RULES_VERSION_FLEET) {
+    if ((record->reason >= FIRING_REASON_DRAINED && numbers->rules_version < RULES_VERSION_FLEET) ||
+        (record->reason >= FIRING_REASON_UNVERIFIED && numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
     switch (record->state) {
@@ -130,6 +131,10 @@ static bool subject_is_sound(const struct firing_image *record, const struct tab
     bool is_marked = record->is_ahead || record->is_unplanned;
     if ((record->is_forced || record->rerun_of_s != 0) &&
         (record->trigger == 0 || !is_instant(record->rerun_of_s) || numbers->rules_version < RULES_VERSION_ROLLING)) {
+        return false;
+    }
+    if ((record->is_solo || record->continues_s != 0) &&
+        (record->trigger == 0 || !is_instant(record->continues_s) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
     if (firing_is_range(record)) {
@@ -199,11 +204,23 @@ static bool halt_is_sound(const struct halt_image *halt, const struct table_imag
            table_wall_is_sound(halt->since_wall_ms) && firing_reason_is_failure(halt->reason);
 }
 
+static bool report_is_sound(const struct rolling_image *rolling)
+{
+    const struct stage_report *report = &rolling->report;
+    if (report->epoch == 0) {
+        return report->until_s == 0 && report->stage == 0;
+    }
+    return slice_is_present(rolling->constraints.job) && report->epoch <= LIMIT_NUMBER_MAX &&
+           is_instant(report->until_s) && report->stage <= LIMIT_STAGE;
+}
+
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     const struct rolling_image *rolling = &image->rolling;
     const struct slice host = member_host(image->id, rolling->constraints.job);
     return (!rolling_is_used(rolling) || numbers->rules_version >= RULES_VERSION_ROLLING) &&
+           (!rolling_needs_rounds(rolling) || numbers->rules_version >= RULES_VERSION_ROUNDS) &&
+           report_is_sound(rolling) && rolling->waived_token < numbers->next_token &&
            constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
            rolling->membership <= (slice_is_present(host) ? MEMBERSHIP_PLACEHOLDER : MEMBERSHIP_NONE) &&
            halt_is_sound(&rolling->halt, numbers) && rolling->pause_end_ms <= numbers->now_ms + LIMIT_TTL_MS &&

@@ -71,6 +71,9 @@ struct leader_command {
     uint64_t member_id_floor; /* highest id of the configuration + 1; the state's counter never falls below */
 };
 
+/* What the leader knows about the wait of a member's acquire. See ledger/stages.h. */
+enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
+
 struct acquire_command {
     struct slice schedule_id;
     struct slice holder;
@@ -119,7 +122,16 @@ struct acquire_command {
     struct slice decline_message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     struct constraints constraints;
     struct parent_facts parents;
+
+    /* Since rules 6, and no part of the fingerprint. */
+    bool has_stage; /* the report of a member with STAGING_REPORTED */
+    uint32_t stage; /* 0 … LIMIT_STAGE */
+    enum wait_age wait_age;
 };
+
+/* What the holder of a grant does after its command has succeeded. Since rules 6. */
+enum grant_phase { PHASE_NONE, PHASE_VERIFYING, PHASE_REBOOTING };
+const char *grant_phase_name(enum grant_phase phase); /* "verifying", "rebooting"; NULL for NONE */
 
 /* `bound_holder`, here and below: whoever asks may do so for runs of this holder only, another's is FORBIDDEN; absent: for
  * any. Since rules 2. */
@@ -129,6 +141,7 @@ struct renew_command {
     bool has_ttl;
     uint64_t ttl_ms;
     struct slice bound_holder; /* absent in a batch, which has its own */
+    enum grant_phase phase;    /* NONE: it stays; always so in a batch. See commands/phase.c */
 };
 
 struct release_command {
@@ -301,6 +314,12 @@ struct trigger_command {
     struct slice reason;
     int64_t rerun_of_s; /* 0: none. Both since rules 5 */
     bool is_forced;
+    bool is_for_remaining; /* only the members that have not succeeded since the newest round; since rules 6 */
+};
+
+struct resume_command {
+    struct slice schedule_id;
+    struct slice host; /* only its halt, also one that a live grant would cause; absent: all halts. Since rules 6 */
 };
 
 /* Without a token it makes the schedule a notifier's lock, which no freeze or drain blocks while it has no timetable, and whose
@@ -349,7 +368,7 @@ struct command {
         struct put_drain_command put_drain;
         struct host_command delete_drain;
         struct put_notifier_command put_notifier;
-        struct delete_schedule_command resume;
+        struct resume_command resume;
     };
 };
 

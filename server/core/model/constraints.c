@@ -6,9 +6,9 @@
 
 const char *obstacle_name(enum obstacle obstacle)
 {
-    static const char *const names[OBSTACLES] = {"",          "parallel",   "pause",          "halt",
-                                                 "host_down", "dependency", "parent_skipped", "parent_frozen",
-                                                 "declined",  "rerun"};
+    static const char *const names[OBSTACLES] = {
+        "",         "parallel", "pause",        "halt",   "host_down", "dependency", "parent_skipped", "parent_frozen",
+        "declined", "rerun",    "stage_report", "reboot", "stage",     "order"};
     CHECK((size_t)obstacle < OBSTACLES);
     return names[obstacle];
 }
@@ -39,17 +39,32 @@ static bool parents_are_sound(const struct constraints *constraints, struct slic
     return rest.len == 0 && n >= 1 && n <= LIMIT_PARENTS;
 }
 
+static const char *turn_field_out_of_range(const struct constraints *constraints)
+{
+    uint32_t most_parallel = constraints->parallel_is_percent ? 100 : LIMIT_JOB_HOSTS;
+    bool is_all = constraints->parallel == PARALLEL_ALL && !constraints->parallel_is_percent;
+    if (!is_all && (constraints->parallel < 1 || constraints->parallel > most_parallel)) {
+        return "parallel";
+    }
+    uint32_t most_failures = constraints->max_failures_is_percent ? 100 : LIMIT_JOB_HOSTS;
+    if (constraints->max_failures > (constraints->halts ? most_failures : 0)) {
+        return "max_failures";
+    }
+    uint32_t last_stage = constraints->staging == STAGING_FIXED ? LIMIT_STAGE : 0;
+    return constraints->staging > STAGING_REPORTED || constraints->stage > last_stage ? "stage" : NULL;
+}
+
 const char *constraints_field_out_of_range(const struct constraints *constraints, struct slice schedule_id,
                                            struct slice holder)
 {
     bool has_job = slice_is_present(constraints->job);
     if (has_job ? holder.len == 0 || !slice_equal(member_host(schedule_id, constraints->job), holder)
-                : constraints->parallel != 0 || constraints->pause_ms != 0 || constraints->halts) {
+                : constraints->parallel != 0 || constraints->pause_ms != 0 || constraints->halts ||
+                      constraints_need_rounds(constraints)) {
         return "job";
     }
-    if (has_job && constraints->parallel != PARALLEL_ALL &&
-        (constraints->parallel < 1 || constraints->parallel > LIMIT_JOB_HOSTS)) {
-        return "parallel";
+    if (has_job && turn_field_out_of_range(constraints) != NULL) {
+        return turn_field_out_of_range(constraints);
     }
     if (constraints->pause_ms > LIMIT_TTL_MS) {
         return "pause_ms";
@@ -63,7 +78,10 @@ const char *constraints_field_out_of_range(const struct constraints *constraints
 bool constraints_equal(const struct constraints *a, const struct constraints *b)
 {
     return slice_equal(a->job, b->job) && slice_equal(a->group, b->group) && slice_equal(a->after, b->after) &&
-           a->pause_ms == b->pause_ms && a->parallel == b->parallel && a->halts == b->halts;
+           a->pause_ms == b->pause_ms && a->parallel == b->parallel && a->halts == b->halts &&
+           a->parallel_is_percent == b->parallel_is_percent && a->max_failures == b->max_failures &&
+           a->max_failures_is_percent == b->max_failures_is_percent && a->reboots == b->reboots &&
+           a->staging == b->staging && a->stage == b->stage;
 }
 
 uint32_t constraints_hash(const struct constraints *constraints)
@@ -73,6 +91,15 @@ uint32_t constraints_hash(const struct constraints *constraints)
     }
     uint64_t of_group = checksum_64(constraints->group.base, constraints->group.len);
     return (uint32_t)checksum_64_seeded(constraints->after.base, constraints->after.len, of_group) | 1;
+}
+
+uint32_t rolling_stage(const struct rolling_image *rolling)
+{
+    if (rolling->constraints.staging == STAGING_FIXED) {
+        return rolling->constraints.stage;
+    }
+    bool has_report = rolling->constraints.staging == STAGING_REPORTED && rolling->report.epoch != 0;
+    return has_report ? rolling->report.stage : STAGE_LAST;
 }
 
 size_t rolling_text_bytes(const struct rolling_image *rolling)

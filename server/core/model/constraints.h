@@ -12,8 +12,16 @@
 #include "core/model/firing.h"
 
 #define PARALLEL_ALL UINT32_MAX
+#define STAGE_LAST   (LIMIT_STAGE + 1) /* of a member that has none */
 
-/* All zero: empty. `parallel`, `pause_ms` and `halts` need a job, and have their defaults filled in. */
+enum staging {
+    STAGING_NONE,
+    STAGING_FIXED,    /* the stage is in the constraints */
+    STAGING_REPORTED, /* the host reports it with its acquires */
+};
+
+/* All zero: empty. All but `group` and `after` need a job, and have their defaults filled in. A percentage is of the undrained
+ * members. */
 struct constraints {
     struct slice job;   /* absent: the schedule runs on one host */
     struct slice group; /* absent: none */
@@ -21,7 +29,20 @@ struct constraints {
     uint64_t pause_ms;  /* 0 … LIMIT_TTL_MS */
     uint32_t parallel;  /* 1 … LIMIT_JOB_HOSTS, or PARALLEL_ALL */
     bool halts;         /* on_error: stop */
+    /* Since rules 6. */
+    bool parallel_is_percent;
+    bool max_failures_is_percent;
+    bool reboots;          /* the job may ask for a reboot, so a cluster that cannot grant one must refuse it */
+    uint32_t max_failures; /* 0 … LIMIT_JOB_HOSTS; needs `halts` */
+    uint32_t stage;        /* 0 … LIMIT_STAGE with STAGING_FIXED; else 0 */
+    enum staging staging;
 };
+
+static inline bool constraints_need_rounds(const struct constraints *constraints)
+{
+    return constraints->parallel_is_percent || constraints->max_failures_is_percent || constraints->reboots ||
+           constraints->max_failures != 0 || constraints->stage != 0 || constraints->staging != STAGING_NONE;
+}
 
 static inline bool constraints_are_empty(const struct constraints *constraints)
 {
@@ -52,8 +73,13 @@ enum obstacle {
     OBSTACLE_PARENT_FROZEN,
     OBSTACLE_DECLINED,
     OBSTACLE_RERUN,
+    /* Since rules 6. */
+    OBSTACLE_STAGE_REPORT,
+    OBSTACLE_REBOOT, /* FROZEN for the host that reboots. For others GROUP_FULL, like the next two */
+    OBSTACLE_STAGE,
+    OBSTACLE_ORDER,
 };
-#define OBSTACLES (OBSTACLE_RERUN + 1)
+#define OBSTACLES (OBSTACLE_ORDER + 1)
 const char *obstacle_name(enum obstacle obstacle); /* "parallel", …; "" for NONE */
 
 /* What the leader resolved for an acquire with parents. It overwrites all of it; zero means nothing is known. */
@@ -73,6 +99,13 @@ struct halt_image {
     enum firing_reason reason; /* of the newest; a reason of failure */
 };
 
+/* The last stage that a member with STAGING_REPORTED has reported; all zero: none. See ledger/stages.h. */
+struct stage_report {
+    uint64_t epoch;
+    int64_t until_s; /* it counts for the rounds that are planned up to then; 0: a new one is due */
+    uint32_t stage;
+};
+
 enum membership {
     MEMBERSHIP_NONE, /* the schedule has no job, or is a former member */
     MEMBERSHIP_ACTIVE,
@@ -87,6 +120,9 @@ struct rolling_image {
     struct halt_image halt;
     uint64_t pause_end_ms;    /* of the pause after its last run, in state time; 0: none. The next grant clears it */
     struct slice pause_group; /* whose slot the pause also occupies; absent: none */
+    /* Since rules 6. */
+    struct stage_report report;
+    uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
 };
 
 /* An initializer with the addresses of all its slices. */
@@ -97,9 +133,18 @@ struct rolling_image {
     }
 size_t rolling_text_bytes(const struct rolling_image *rolling);
 
+/* STAGE_LAST: it declares none, or has never reported one. */
+uint32_t rolling_stage(const struct rolling_image *rolling);
+
+static inline bool rolling_needs_rounds(const struct rolling_image *rolling)
+{
+    return constraints_need_rounds(&rolling->constraints) || rolling->report.epoch != 0 || rolling->waived_token != 0;
+}
+
 static inline bool rolling_is_used(const struct rolling_image *rolling)
 {
-    return !constraints_are_empty(&rolling->constraints) || rolling->halt.token != 0 || rolling->pause_end_ms != 0;
+    return !constraints_are_empty(&rolling->constraints) || rolling->halt.token != 0 || rolling->pause_end_ms != 0 ||
+           rolling->waived_token != 0;
 }
 
 #endif

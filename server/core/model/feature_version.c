@@ -15,7 +15,8 @@
  * identify a firing by its local time across different rules of a time zone, and ignore the letter case of a zone's name. They add
  * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
  *
- * Rules 6 are not released yet, so they may still change. They let a holder return a grant without a reason. */
+ * Rules 6 are not released yet, so they may still change. They let a holder return a grant without a reason. They add stages, the
+ * order of turns, percentages, tolerated failures, phases and reboots, and correct the rules for absent members and for parents. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -58,6 +59,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (constraints_need_rounds(&acquire->constraints) || acquire->has_stage || acquire->wait_age != WAIT_NONE) {
+        return RULES_VERSION_ROUNDS;
+    }
     if (acquire->may_overlap) {
         return RULES_VERSION_OVERLAP;
     }
@@ -88,6 +92,9 @@ static uint32_t version_needed_by_release(const struct release_command *release)
     if (release->report.failure == FIRING_REASON_RETURNED) {
         return RULES_VERSION_RETURNED_GRANTS;
     }
+    if (release->report.failure == FIRING_REASON_UNVERIFIED) {
+        return RULES_VERSION_ROUNDS;
+    }
     if (firing_reason_is_decline(release->report.failure)) {
         return RULES_VERSION_ROLLING;
     }
@@ -97,11 +104,28 @@ static uint32_t version_needed_by_release(const struct release_command *release)
     return release->is_endless ? RULES_VERSION_ENDLESS : version_needed_by_holder(release->bound_holder);
 }
 
+static uint32_t version_needed_by_put(const struct put_timetable_command *put)
+{
+    if (constraints_need_rounds(&put->constraints)) {
+        return RULES_VERSION_ROUNDS;
+    }
+    return put->has_constraints ? RULES_VERSION_ROLLING : version_needed_by_declaration(&put->declaration);
+}
+
+static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
+{
+    if (trigger->is_for_remaining) {
+        return RULES_VERSION_ROUNDS;
+    }
+    return trigger->is_forced || trigger->rerun_of_s != 0 ? RULES_VERSION_ROLLING : RULES_VERSION_FIRINGS;
+}
+
 uint32_t rules_version_needed(const struct command *command)
 {
     switch (command->kind) {
     case COMMAND_RENEW:
-        return version_needed_by_holder(command->renew.bound_holder);
+        return command->renew.phase != PHASE_NONE ? RULES_VERSION_ROUNDS
+                                                  : version_needed_by_holder(command->renew.bound_holder);
     case COMMAND_RELEASE:
         return version_needed_by_release(&command->release);
     case COMMAND_ACQUIRE:
@@ -127,18 +151,15 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_TRANSFER:
         return RULES_VERSION_GROUPS;
     case COMMAND_PUT_TIMETABLE:
-        return command->put_timetable.has_constraints
-                   ? RULES_VERSION_ROLLING
-                   : version_needed_by_declaration(&command->put_timetable.declaration);
+        return version_needed_by_put(&command->put_timetable);
     case COMMAND_TICK:
         return command->tick.locals_s != NULL ? RULES_VERSION_LOCAL_TIMES : RULES_VERSION_FIRINGS;
     case COMMAND_DELETE_TIMETABLE:
         return slice_is_present(command->delete_timetable.agent) ? RULES_VERSION_FLEET : RULES_VERSION_FIRINGS;
     case COMMAND_RESUME:
-        return RULES_VERSION_ROLLING;
+        return slice_is_present(command->resume.host) ? RULES_VERSION_ROUNDS : RULES_VERSION_ROLLING;
     case COMMAND_TRIGGER:
-        return command->trigger.is_forced || command->trigger.rerun_of_s != 0 ? RULES_VERSION_ROLLING
-                                                                              : RULES_VERSION_FIRINGS;
+        return version_needed_by_trigger(&command->trigger);
     case COMMAND_CLEAR_OCCURRENCES:
     case COMMAND_PURGE_SCHEDULE:
         return RULES_VERSION_FIRINGS;

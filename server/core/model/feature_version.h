@@ -44,6 +44,10 @@
 #define RULES_VERSION_KEPT_RANGES        5u
 /* A grant can be returned without changing the reason of its firing. */
 #define RULES_VERSION_RETURNED_GRANTS    6u
+/* Rounds have stages, an order, reboots and tolerated failures, and a stopped member halts like one that is down. */
+#define RULES_VERSION_ROUNDS             6u
+/* A parent is judged by its locks and triggers too, and only agents decide the constraints of a job that they list. */
+#define RULES_VERSION_PARENTS            6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

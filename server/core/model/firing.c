@@ -28,6 +28,8 @@ static const char *const reason_names[FIRING_REASONS] = {
     "dependency",
     "cancelled",
     "stopped",
+    "unverified",
+    "stage",
 };
 
 const char *firing_state_name(enum firing_state state)
@@ -62,9 +64,9 @@ const char *run_report_field_out_of_range(const struct run_report *report, bool 
     if (!report->has_exit_code && report->exit_code != 0) {
         return "exit_code";
     }
-    bool may_be_reported =
-        has_failed ? report->failure <= FIRING_REASON_MAX_RUNTIME && report->failure != FIRING_REASON_REVOKED
-                   : firing_reason_is_voluntary(report->failure);
+    bool is_by_admin = report->failure == FIRING_REASON_REVOKED || report->failure == FIRING_REASON_STOPPED;
+    bool may_be_reported = has_failed ? firing_reason_is_failure(report->failure) && !is_by_admin
+                                      : firing_reason_is_voluntary(report->failure);
     return report->failure == FIRING_REASON_NONE || may_be_reported ? NULL : "reason";
 }
 

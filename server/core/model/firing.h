@@ -58,8 +58,11 @@ enum firing_reason {
     FIRING_REASON_CANCELLED,
     /* Failed. */
     FIRING_REASON_STOPPED,
+    FIRING_REASON_UNVERIFIED, /* from here on since rules 6 */
+    /* Missed. */
+    FIRING_REASON_STAGE,
 };
-#define FIRING_REASONS (FIRING_REASON_STOPPED + 1)
+#define FIRING_REASONS (FIRING_REASON_STAGE + 1)
 
 const char *firing_state_name(enum firing_state state);    /* "open", … */
 const char *firing_reason_name(enum firing_reason reason); /* "exit_code", …; "" for NONE */
@@ -68,12 +71,12 @@ bool firing_reason_parse(struct slice name, enum firing_reason *reason);
 static inline bool firing_reason_is_failure(enum firing_reason reason)
 {
     return (reason >= FIRING_REASON_EXIT_CODE && reason <= FIRING_REASON_MAX_RUNTIME) ||
-           reason == FIRING_REASON_STOPPED;
+           reason == FIRING_REASON_STOPPED || reason == FIRING_REASON_UNVERIFIED;
 }
 
 static inline bool firing_reason_is_miss(enum firing_reason reason)
 {
-    return reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_CANCELLED;
+    return (reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_CANCELLED) || reason == FIRING_REASON_STAGE;
 }
 
 /* A host may give it for not running a firing. */
@@ -120,6 +123,7 @@ struct firing_image {
     uint64_t trigger;      /* its number; 0: it is about an instant */
     uint64_t trigger_key;  /* checksum_64 of the trigger's idempotency key; else 0 */
     int64_t rerun_of_s;    /* of a trigger, since rules 5; 0: none */
+    int64_t continues_s;   /* of a trigger for the remaining hosts, since rules 6: the instant of their round; else 0 */
     enum firing_state state;
     enum firing_reason reason; /* while it is open or running: the pending one */
     uint32_t attempts;         /* without an unconfirmed grant */
@@ -127,6 +131,7 @@ struct firing_image {
     bool is_unplanned; /* its instant is no firing of the timetable, unless a tick opens it later */
     bool is_claimed;   /* an unconfirmed grant is live: the state stays, and no tick closes the record */
     bool is_forced;    /* of a trigger, since rules 5: it passes freezes */
+    bool is_solo;      /* of a trigger, since rules 6: it was for this member alone */
     bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
     bool has_exit_code;
@@ -136,6 +141,12 @@ struct firing_image {
     int64_t started_wall_ms;
     int64_t ended_wall_ms; /* 0 while it runs */
 };
+
+/* Identifies the record's round among the members of a job. Triggers sort after planned firings. */
+static inline uint64_t firing_round(const struct firing_image *record)
+{
+    return record->trigger != 0 ? (uint64_t)FIRING_NEVER_S + record->trigger : (uint64_t)record->planned_s;
+}
 
 static inline bool firing_has_been_missed(const struct firing_image *record)
 {

@@ -108,6 +108,16 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_signed(out, rolling->halt.since_wall_ms);
     put_number(out, rolling->halt.reason);
     put_number(out, rolling->pause_end_ms);
+    put_number(out, rolling->constraints.parallel_is_percent);
+    put_number(out, rolling->constraints.max_failures);
+    put_number(out, rolling->constraints.max_failures_is_percent);
+    put_number(out, rolling->constraints.reboots);
+    put_number(out, rolling->constraints.staging);
+    put_number(out, rolling->constraints.stage);
+    put_number(out, rolling->report.epoch);
+    put_signed(out, rolling->report.until_s);
+    put_number(out, rolling->report.stage);
+    put_number(out, rolling->waived_token);
 }
 
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
@@ -124,6 +134,16 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->halt.since_wall_ms = take_signed(in);
     rolling->halt.reason = (enum firing_reason)take_number(in);
     rolling->pause_end_ms = take_number(in);
+    rolling->constraints.parallel_is_percent = take_number(in) != 0;
+    rolling->constraints.max_failures = (uint32_t)take_number(in);
+    rolling->constraints.max_failures_is_percent = take_number(in) != 0;
+    rolling->constraints.reboots = take_number(in) != 0;
+    rolling->constraints.staging = (enum staging)take_number(in);
+    rolling->constraints.stage = (uint32_t)take_number(in);
+    rolling->report.epoch = take_number(in);
+    rolling->report.until_s = take_signed(in);
+    rolling->report.stage = (uint32_t)take_number(in);
+    rolling->waived_token = take_number(in);
 }
 
 /* ---- records ---- */
@@ -170,6 +190,8 @@ static void pack_record(struct packing *out, struct firing_image *record)
         put_number(out, record->trigger_key);
         put_signed(out, record->rerun_of_s);
         put_number(out, record->is_forced);
+        put_number(out, record->is_solo);
+        put_signed(out, record->continues_s);
     }
     if ((flags & RECORD_HAS_RUN) != 0) {
         put_number(out, record->token);
@@ -211,6 +233,8 @@ static void unpack_record(struct packed *in, struct firing_image *record)
         record->trigger_key = take_number(in);
         record->rerun_of_s = take_signed(in);
         record->is_forced = take_number(in) != 0;
+        record->is_solo = take_number(in) != 0;
+        record->continues_s = take_signed(in);
     }
     if ((flags & RECORD_HAS_RUN) != 0) {
         record->token = take_number(in);

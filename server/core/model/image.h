@@ -69,6 +69,10 @@ struct grant_image { /* belongs to the run with the same token */
     struct slice metadata;
     bool is_revoking;   /* its run's outcome is RUN_REVOKED already */
     struct slice group; /* it takes a slot of this one, whatever the policy says since; absent: none */
+    /* Since rules 6. */
+    bool has_reboot; /* it has had PHASE_REBOOTING, so its host counts as rebooting until the grant ends */
+    enum grant_phase phase;
+    int64_t phase_wall_ms;
 };
 struct run_image {
     uint64_t token;

@@ -164,6 +164,13 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     return true;
 }
 
+const char *grant_phase_name(enum grant_phase phase)
+{
+    static const char *const names[] = {NULL, "verifying", "rebooting"};
+    CHECK((size_t)phase < sizeof names / sizeof names[0]);
+    return names[phase];
+}
+
 bool outcome_may_be_waited_out(enum outcome_code code)
 {
     return code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL;

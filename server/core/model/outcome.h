@@ -34,7 +34,8 @@
     X(NOT_READY, "not_ready")                                                                                          \
     X(UNKNOWN_REVISION, "unknown_revision")                                                                            \
     X(HOST_IS_UP, "host_is_up")                                                                                        \
-    X(FIRING_OPEN, "firing_open")
+    X(FIRING_OPEN, "firing_open")                                                                                      \
+    X(NONE_REMAINING, "none_remaining")
 
 enum outcome_code {
 #define X(name, text) OUTCOME_##name,
@@ -56,6 +57,9 @@ struct grant_view {
     uint32_t attempt;        /* 1 …; 0 when the grant has no occurrence */
     bool is_revoking;        /* revoked, but its slot stays taken until its holder releases or its deadline passes */
     bool is_provisional;     /* not confirmed yet: ttl_ms is what it will have, remaining_ms what it has */
+    bool awaits_locks; /* only in the outcome of a renewal to PHASE_REBOOTING: the host has other work to finish */
+    enum grant_phase phase;
+    int64_t phase_wall_ms; /* since when; 0 with PHASE_NONE */
 };
 #define GRANT_ENDLESS_MS (UINT64_MAX / 2) /* longer than any time, and no sum of it and an instant overflows */
 

@@ -20,6 +20,7 @@
 #define GRANT_HAS_OTHER_MARGIN   8u /* than without a policy; and so below */
 #define GRANT_HAS_OTHER_MAX_TTL  16u
 #define GRANT_HAS_METADATA       32u
+#define GRANT_HAS_PHASE          64u
 
 static unsigned grant_flags(const struct grant_image *grant)
 {
@@ -28,7 +29,8 @@ static unsigned grant_flags(const struct grant_image *grant)
            (grant->estimate_ms != 0 ? GRANT_HAS_ESTIMATE : 0) |
            (grant->margin_ms != LIMIT_DEFAULT_MARGIN_MS ? GRANT_HAS_OTHER_MARGIN : 0) |
            (grant->max_ttl_ms != LIMIT_TTL_MS ? GRANT_HAS_OTHER_MAX_TTL : 0) |
-           (slice_is_present(grant->metadata) ? GRANT_HAS_METADATA : 0);
+           (slice_is_present(grant->metadata) ? GRANT_HAS_METADATA : 0) |
+           (grant->phase != PHASE_NONE ? GRANT_HAS_PHASE : 0);
 }
 
 /* When it was granted its run says. */
@@ -54,6 +56,10 @@ static void pack_grant(struct packing *out, struct grant_image *grant)
     }
     if ((flags & GRANT_HAS_METADATA) != 0) {
         put_slice(out, &grant->metadata);
+    }
+    if ((flags & GRANT_HAS_PHASE) != 0) {
+        put_number(out, (uint64_t)grant->phase << 1 | (grant->has_reboot ? 1u : 0u));
+        put_signed(out, grant->phase_wall_ms);
     }
 }
 
@@ -294,7 +300,7 @@ struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, str
     struct schedule_image *image = &draft->image;
     uint32_t counted_bytes = draft_count_bytes(draft); /* all strings are in there */
     size_t items =
-        6 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings + image->timetable.n_declarers;
+        7 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings + image->timetable.n_declarers;
     size_t room = counted_bytes + draft->cold.bytes.len + items * PACKED_ITEM_BYTES + UNCOUNTED_TEXT_BYTES;
     buffer_clear(scratch);
     uint8_t *begin = buffer_extend(scratch, room);
@@ -326,6 +332,10 @@ static void unpack_grant(struct packed *in, struct grant_image *grant)
     grant->margin_ms = (flags & GRANT_HAS_OTHER_MARGIN) != 0 ? take_number(in) : LIMIT_DEFAULT_MARGIN_MS;
     grant->max_ttl_ms = (flags & GRANT_HAS_OTHER_MAX_TTL) != 0 ? take_number(in) : LIMIT_TTL_MS;
     grant->metadata = (flags & GRANT_HAS_METADATA) != 0 ? take_slice(in) : (struct slice){0};
+    uint64_t phase = (flags & GRANT_HAS_PHASE) != 0 ? take_number(in) : 0;
+    grant->phase = (enum grant_phase)(phase >> 1);
+    grant->has_reboot = (phase & 1) != 0;
+    grant->phase_wall_ms = phase != 0 ? take_signed(in) : 0;
     grant->granted_ms = 0;
     grant->is_revoking = false;
 }

@@ -27,6 +27,8 @@ struct grant_view grant_view_of(const struct lock_table *table, struct schedule_
         .attempt = run->attempt,
         .is_revoking = grant->is_revoking,
         .is_provisional = run->is_unconfirmed,
+        .phase = grant->phase,
+        .phase_wall_ms = grant->phase_wall_ms,
     };
     if (grant->deadline_ms == SCHEDULE_NEVER_MS) {
         view.remaining_ms = GRANT_ENDLESS_MS;
