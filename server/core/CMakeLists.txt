@@ -4,6 +4,7 @@ baton_room(core
         commands/acquire_checks.c
         commands/acquire_constraints.c
         commands/acquire_preview.c
+        commands/acquire_turn.c
         commands/agent.c
         commands/drain.c
         commands/forget.c
@@ -11,6 +12,7 @@ baton_room(core
         commands/group.c
         commands/member.c
         commands/notifier.c
+        commands/phase.c
         commands/policy.c
         commands/renew_batch.c
         commands/renew_release.c
@@ -33,6 +35,7 @@ baton_room(core
         ledger/precedence.c
         ledger/settle.c
         ledger/soundness.c
+        ledger/stages.c
         ledger/view.c
         load.c
         lock_table.c
@@ -75,8 +78,10 @@ baton_room(core
         store/index.c
         store/index_load.c
         store/job.c
+        store/job_halt.c
         store/job_lists.c
         store/paging.c
+        store/pool_marks.c
         store/pools.c
         store/retention.c
         store/slab.c

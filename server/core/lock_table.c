@@ -100,6 +100,7 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
         table_end_run(table, draft, run, RUN_ABANDONED);
     } else if (!grant->is_revoking) { /* or it ended when it was revoked, and only its slot is freed */
         table_end_run(table, draft, run, RUN_EXPIRED);
+        run->report.failure = grant->has_reboot ? FIRING_REASON_UNVERIFIED : FIRING_REASON_NONE;
         table->expirations++;
     }
     struct run_view view = run_view_of(draft, run);
@@ -302,7 +303,7 @@ void lock_table_apply(struct lock_table *table, const struct apply_context *cont
         apply_clear_occurrences(table, command->clear_occurrences.schedule_id, outcome);
         return;
     case COMMAND_RESUME:
-        apply_resume(table, command->resume.schedule_id, outcome);
+        apply_resume(table, &command->resume, outcome);
         return;
     case COMMAND_PURGE_SCHEDULE:
         apply_purge_schedule(table, command->purge_schedule.schedule_id, outcome);

@@ -136,7 +136,7 @@ struct probe {
     uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
     bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
     bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
-    /* PARALLEL and PAUSE hold back the whole job, except a PAUSE with `is_own_pause`. GROUP_FULL without one, the whole group. */
+    /* STAGE holds back a part of a round. Any other obstacle that can be waited out holds back the whole job, except a PAUSE with `is_own_pause`. GROUP_FULL without one, the whole group. */
     enum obstacle obstacle;
     bool is_own_pause;
     /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
@@ -145,6 +145,9 @@ struct probe {
     /* Applying it would record something even if it is refused: its declaration, the reason of its firing, or a mismatch. The
      * rest of the probe is about the state without that declaration. */
     bool needs_entry;
+    /* A member's round (0: it has none), and its place in it: the lowest rank goes first. */
+    uint64_t round;
+    uint64_t rank;
 };
 void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe);
 

@@ -31,8 +31,15 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
         [OBSTACLE_PARALLEL] = FIRING_REASON_GROUP_FULL,   [OBSTACLE_PAUSE] = FIRING_REASON_GROUP_FULL,
         [OBSTACLE_HALT] = FIRING_REASON_HALTED,           [OBSTACLE_HOST_DOWN] = FIRING_REASON_HALTED,
         [OBSTACLE_DEPENDENCY] = FIRING_REASON_DEPENDENCY, [OBSTACLE_PARENT_SKIPPED] = FIRING_REASON_SKIPPED,
-        [OBSTACLE_PARENT_FROZEN] = FIRING_REASON_FROZEN,
+        [OBSTACLE_PARENT_FROZEN] = FIRING_REASON_FROZEN,  [OBSTACLE_REBOOT] = FIRING_REASON_GROUP_FULL,
+        [OBSTACLE_STAGE] = FIRING_REASON_GROUP_FULL,      [OBSTACLE_ORDER] = FIRING_REASON_GROUP_FULL,
     };
+    if (acquisition->hold.kind == HOLD_STAGE || acquisition->hold.kind == HOLD_FAULT) {
+        return FIRING_REASON_STAGE;
+    }
+    if (acquisition->obstacle == OBSTACLE_REBOOT && acquisition->code == OUTCOME_FROZEN) {
+        return FIRING_REASON_HOSTS_BUSY;
+    }
     if (acquisition->obstacle != OBSTACLE_NONE) {
         return acquisition->obstacle == OBSTACLE_DECLINED ? acquisition->command->decline
                                                           : of_obstacle[acquisition->obstacle];
@@ -54,7 +61,7 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
 
 static struct slice message_of_refusal(const struct acquisition *acquisition)
 {
-    if (acquisition->code == OUTCOME_INVALID_FIELD) {
+    if (acquisition->code == OUTCOME_INVALID_FIELD && acquisition->has_two_groups) {
         return slice_of("the policy and the job name different groups");
     }
     if (reason_of_refusal(acquisition) == FIRING_REASON_HALTED &&
@@ -67,7 +74,7 @@ static struct slice message_of_refusal(const struct acquisition *acquisition)
 
 struct traces acquire_leave_traces(const struct acquisition *acquisition)
 {
-    struct traces traces = {0};
+    struct traces traces = {.is_report = acquisition->has_new_report};
     if (slice_is_present(acquisition->key.name) && acquisition->draft->image.has_timetable) {
         struct firing_request request = request_of(acquisition);
         request.message = message_of_refusal(acquisition);
@@ -185,6 +192,9 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
     firing_note_grant(table, &request);
     draft_trim(draft, token, &table->numbers);
     table->held++;
+    if (slice_is_present(grant.group) && acquisition->group == NULL) {
+        groups_add(table, &(struct group_image){.name = grant.group, .slots = 1, .is_implicit = true});
+    }
     table_keep(table, acquisition->node, draft);
     const struct grant_image *granted = draft_find_grant(draft, token);
     outcome_set_grant(outcome, table, draft, granted);
@@ -244,7 +254,7 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
         outcome->remaining_ms = acquisition->remaining_ms;
         break;
     case OUTCOME_GROUP_FULL:
-        if (acquisition->obstacle == OBSTACLE_PARALLEL) {
+        if (acquisition->obstacle != OBSTACLE_NONE) {
             acquire_show_full_job(acquisition, outcome);
         } else {
             outcome_set_group_holders(outcome, table, acquisition->group);
@@ -295,12 +305,12 @@ static enum declaration_status acquire_state(struct lock_table *table, bool no_g
         return acquire_declare(table, no_growth, command);
     }
     const struct put_timetable_command put = acquire_as_put(command);
-    (void)statement_apply(table, no_growth, &put, outcome);
+    (void)statement_apply(table, no_growth, &put, STATED_BY_ACQUIRE, outcome);
     if (outcome->code != OUTCOME_DONE) {
         return DECLARATION_NONE;
     }
     enum declaration_status declared = acquire_declare(table, no_growth, command);
-    (void)statement_record_declarer(table, &put);
+    (void)statement_record_declarer(table, &put, STATED_BY_ACQUIRE);
     return declared;
 }
 
@@ -338,7 +348,7 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
     if (acquisition.code == OUTCOME_DONE && !acquisition.repeated) {
         acquire_grant(&acquisition, outcome);
     } else {
-        if (traces.is_mismatch || traces.is_refusal) {
+        if (traces.is_mismatch || traces.is_refusal || traces.is_report) {
             table_keep(table, acquisition.node, acquisition.draft);
         }
         acquire_show(&acquisition, outcome);

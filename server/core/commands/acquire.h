@@ -3,13 +3,16 @@
 #define BATON_CORE_COMMANDS_ACQUIRE_H
 
 #include "core/ledger/settle.h"
+#include "core/ledger/stages.h"
 #include "core/store/table.h"
 
 /* Of the trigger that an occurrence names. All zero: it names none. */
 struct asked_trigger {
     int64_t planned_s; /* its rerun_of_s, or else its instant */
+    uint64_t number;
     bool is_rerun;
     bool is_forced;
+    bool is_solo;
 };
 
 /* The first three are given, the others found. What the checks didn't get to is 0. */
@@ -43,6 +46,10 @@ struct acquisition {
     struct constraints in_force; /* with the policy's group, if that has one */
     bool has_two_groups;
     struct asked_trigger trigger;
+    struct turn turn;
+    bool is_retry;       /* of a failed host, in a halted job or by a trigger of its own */
+    bool has_new_report; /* it is in the draft */
+    struct stage_hold hold;
     const struct table_group *group; /* in force; NULL: none */
     struct table_node *node;         /* NULL: the schedule isn't remembered */
     struct schedule_draft *draft;
@@ -76,6 +83,7 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome); /* 
 struct traces {
     bool is_mismatch;
     bool is_refusal;
+    bool is_report;
 };
 struct traces acquire_leave_traces(const struct acquisition *acquisition);
 
@@ -86,6 +94,17 @@ bool acquire_refuses_request(struct acquisition *acquisition, bool applies,
 bool acquire_refuses_halt(struct acquisition *acquisition);
 bool acquire_refuses_parents(struct acquisition *acquisition);
 bool acquire_refuses_shared_slots(struct acquisition *acquisition);
+
+/* ---- acquire_turn.c: likewise ---- */
+
+void acquire_find_turn(struct acquisition *acquisition); /* once the occurrence is known */
+bool acquire_refuses_rebooting_host(struct acquisition *acquisition);
+bool acquire_refuses_stage_report(struct acquisition *acquisition);
+bool acquire_refuses_stage(struct acquisition *acquisition);
+bool acquire_refuses_order(struct acquisition *acquisition);
+uint64_t acquire_rank(const struct acquisition *acquisition); /* as in struct probe */
+
+/* ---- acquire_constraints.c: the rest ---- */
 
 bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query); /* false: it has none */
 uint64_t acquire_count_shared_slots(const struct acquisition *acquisition); /* free ones; UINT64_MAX: no job or group */

@@ -11,6 +11,7 @@
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
+#include "core/store/group.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
 
@@ -66,6 +67,9 @@ static const char *field_out_of_bounds(const struct acquire_command *command)
     if (slice_is_present(command->decline_message) && !is_within(command->decline_message, LIMIT_REASON_BYTES)) {
         return "message";
     }
+    if (command->has_stage && command->stage > LIMIT_STAGE) {
+        return "stage";
+    }
     return command->metadata.len > LIMIT_METADATA_BYTES ? "metadata" : NULL;
 }
 
@@ -87,6 +91,8 @@ static void find_trigger(struct acquisition *acquisition, struct slice occurrenc
         const struct firing_image *record = &acquisition->draft->firings[position];
         acquisition->trigger =
             (struct asked_trigger){.planned_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s,
+                                   .number = record->trigger,
+                                   .is_solo = record->is_solo,
                                    .is_rerun = record->rerun_of_s != 0,
                                    .is_forced = record->is_forced && !firing_is_closed(record)};
     }
@@ -96,6 +102,7 @@ static void find_trigger(struct acquisition *acquisition, struct slice occurrenc
 static bool acquire_refuses_rerun(struct acquisition *acquisition)
 {
     find_trigger(acquisition, acquisition->key.name);
+    acquire_find_turn(acquisition);
     return acquire_refuses_request(acquisition, acquisition->trigger.is_rerun && !acquisition->command->knows_reruns,
                                    OBSTACLE_RERUN);
 }
@@ -502,7 +509,14 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
                                        .has_new_schedule = is_new,
                                        .has_new_occurrence = slice_is_present(acquisition->key.name) &&
                                                              acquisition->history.newest == NULL};
-    const struct table_growth growth = {.bytes = grant_growth_count_bytes(&grant),
+    const struct group_image group = {.name = acquisition->in_force.group};
+    bool needs_group = slice_is_present(group.name) && acquisition->group == NULL && !acquisition->is_preview;
+    if (needs_group && table->groups.by_name.count >= LIMIT_GROUPS) {
+        acquisition->field = "groups";
+        return refuse(acquisition, OUTCOME_CAPACITY);
+    }
+    const struct table_growth growth = {.bytes = grant_growth_count_bytes(&grant) +
+                                                 (needs_group ? group_image_count_bytes(&group) : 0),
                                         .is_new = is_new,
                                         .has_policy = acquisition->draft->image.has_policy};
     bool has_room = !no_growth && table_has_room(table, growth) && table->numbers.next_token <= LIMIT_NUMBER_MAX;
@@ -547,19 +561,36 @@ static const struct policy *policy_of(struct acquisition *acquisition)
     return schedule_is_notifier(image) ? &of_notifier : rules_default_policy(table->numbers.rules_version);
 }
 
+/* The schedule's own constraints for this acquire. Those that are not stored add to the stored ones. */
+static struct constraints own_constraints(struct acquisition *acquisition)
+{
+    struct constraints *stored = &acquisition->draft->image.rolling.constraints;
+    if (!acquisition->command->has_constraints) {
+        return *stored;
+    }
+    const struct put_timetable_command put = acquire_as_put(acquisition->command);
+    if (acquisition->is_preview) {
+        const struct statement statement = statement_judge(acquisition->table, &put, STATED_BY_ACQUIRE);
+        *stored = statement.constraints;
+        acquisition->restates = !statement.has_no_effect;
+    }
+    struct constraints own = put.constraints;
+    if (acquisition->restates || constraints_are_empty(&own) ||
+        !statement_is_private(acquisition->table, &put, STATED_BY_ACQUIRE)) {
+        return *stored;
+    }
+    own.group = slice_is_present(own.group) ? own.group : stored->group;
+    own.after = slice_is_present(own.after) ? own.after : stored->after;
+    return own;
+}
+
 void acquire_open(struct acquisition *acquisition)
 {
     acquisition->draft = &acquisition->table->draft;
     acquisition->node = table_open_draft(acquisition->table, acquisition->command->schedule_id);
-    struct schedule_image *image = &acquisition->draft->image;
-    if (acquisition->is_preview && acquisition->command->has_constraints) {
-        const struct put_timetable_command put = acquire_as_put(acquisition->command);
-        const struct statement statement = statement_judge(acquisition->table, &put);
-        image->rolling.constraints = statement.constraints;
-        acquisition->restates = !statement.has_no_effect;
-    }
+    const struct constraints own = own_constraints(acquisition);
     acquisition->policy = policy_of(acquisition);
-    acquisition->in_force = job_constraints(acquisition->table, schedule_job(image), &image->rolling.constraints);
+    acquisition->in_force = job_constraints(acquisition->table, schedule_job(&acquisition->draft->image), &own);
     const struct slice declared = acquisition->in_force.group;
     if (slice_is_present(acquisition->policy->group)) {
         acquisition->in_force.group = acquisition->policy->group;
@@ -572,6 +603,7 @@ static bool acquire_refuses_conditions(struct acquisition *acquisition)
 {
     enum firing_reason decline = acquisition->command->decline;
     return acquire_refuses_request(acquisition, decline == FIRING_REASON_SKIPPED, OBSTACLE_DECLINED) ||
+           acquire_refuses_stage_report(acquisition) || acquire_refuses_rebooting_host(acquisition) ||
            acquire_refuses_halt(acquisition) || acquire_refuses_parents(acquisition) ||
            acquire_refuses_request(acquisition, decline != FIRING_REASON_NONE, OBSTACLE_DECLINED);
 }
@@ -588,7 +620,8 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
                       acquire_refuses_rerun(acquisition) || acquire_refuses_freeze(acquisition) ||
                       acquire_refuses_drain(acquisition) || acquire_refuses_conditions(acquisition) ||
                       acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
-                      acquire_refuses_shared_slots(acquisition) || acquire_refuses_quota(acquisition) ||
+                      acquire_refuses_stage(acquisition) || acquire_refuses_shared_slots(acquisition) ||
+                      acquire_refuses_order(acquisition) || acquire_refuses_quota(acquisition) ||
                       acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

@@ -4,9 +4,11 @@
 
 #include "core/commands/acquire.h"
 #include "core/ledger/parents.h"
+#include "core/model/ledger.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
+#include "core/store/job_halt.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
@@ -51,11 +53,19 @@ bool acquire_find_parents(const struct acquisition *acquisition, struct parent_q
     return true;
 }
 
+static bool is_recorded_as_paused(const struct acquisition *acquisition)
+{
+    size_t position =
+        slice_is_present(acquisition->key.name) ? ledger_find(acquisition->draft, &acquisition->key) : LEDGER_NONE;
+    return position != LEDGER_NONE && acquisition->draft->firings[position].reason == FIRING_REASON_FROZEN;
+}
+
+/* A retry is judged by the parents' firing of the run that failed, and that had succeeded. So a halt never waits for what it blocks. */
 bool acquire_refuses_parents(struct acquisition *acquisition)
 {
     const struct parent_facts *facts = &acquisition->command->parents;
     struct parent_query query;
-    if (!acquire_find_parents(acquisition, &query)) {
+    if (acquisition->is_retry || !acquire_find_parents(acquisition, &query)) {
         return false;
     }
     if (facts->hash != query.hash || (query.at_s != 0 && facts->at_s != query.at_s)) {
@@ -63,7 +73,9 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
         return true;
     }
     struct slice parent = {0};
-    enum obstacle obstacle = parents_judge(acquisition->table, &query, facts, &parent);
+    const struct child_firing child = {facts, acquisition->trigger.number, acquisition->trigger.is_rerun,
+                                       is_recorded_as_paused(acquisition)};
+    enum obstacle obstacle = parents_judge(acquisition->table, &query, &child, &parent);
     return obstacle != OBSTACLE_NONE && refuse_frozen(acquisition, obstacle, parent, acquisition->command->holder);
 }
 
@@ -76,21 +88,28 @@ struct slots {
     struct pool pauses;
 };
 
+/* Members that reboot for another job. */
+static uint64_t count_reboots(const struct acquisition *acquisition)
+{
+    return pool_count(acquisition->table, pool_of(POOL_REBOOTING, acquisition->in_force.job), 1);
+}
+
+/* A job that halts for an absent member has no slot while one reboots for another job. Otherwise that member occupies one. */
 static struct slots slots_of_job(const struct acquisition *acquisition)
 {
     const struct constraints *in_force = &acquisition->in_force;
-    return (struct slots){
-        in_force->parallel, job_count_grants(acquisition->table, in_force->job), {POOL_PAUSE_END, in_force->job}};
+    uint64_t n_reboots = count_reboots(acquisition);
+    return (struct slots){in_force->halts && n_reboots > 0 ? 0 : job_parallel(acquisition->table, in_force),
+                          job_count_grants(acquisition->table, in_force->job) + n_reboots,
+                          pool_of(POOL_PAUSE_END, in_force->job)};
 }
 
-/* Only a preview can name a group that doesn't exist yet. */
+/* A group that doesn't exist yet is created with the grant. */
 static struct slots slots_of_group(const struct acquisition *acquisition)
 {
     const struct table_group *group = groups_find(acquisition->table, acquisition->in_force.group);
-    CHECK(group != NULL || acquisition->is_preview);
-    return (struct slots){group == NULL ? 1 : group->slots,
-                          group == NULL ? 0 : group->use->held,
-                          {POOL_GROUP_PAUSE_END, acquisition->in_force.group}};
+    return (struct slots){group == NULL ? 1 : group->slots, group == NULL ? 0 : group->use->held,
+                          pool_of(POOL_GROUP_PAUSE_END, acquisition->in_force.group)};
 }
 
 static uint64_t count_free(const struct lock_table *table, struct slots slots)
@@ -137,7 +156,9 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
         acquisition->is_own_pause = true;
         return refuse_pause(acquisition, pause_end_ms);
     }
-    if (slice_is_present(in_force->job) && refuses_slots(acquisition, slots_of_job(acquisition), OBSTACLE_PARALLEL)) {
+    if (slice_is_present(in_force->job) &&
+        refuses_slots(acquisition, slots_of_job(acquisition),
+                      count_reboots(acquisition) > 0 ? OBSTACLE_REBOOT : OBSTACLE_PARALLEL)) {
         return true;
     }
     if (acquisition->has_two_groups) { /* of the policy and of the constraints; a grant can take a slot of only one */
@@ -167,9 +188,11 @@ struct slice acquire_obstacle_text(const struct acquisition *acquisition)
         [OBSTACLE_PARENT_FROZEN] = {"", " was paused"},
         [OBSTACLE_DECLINED] = {"declined by ", ""},
         [OBSTACLE_RERUN] = {"the client on ", " does not know reruns"},
+        [OBSTACLE_STAGE_REPORT] = {"", " must report its stage again"},
+        [OBSTACLE_REBOOT] = {"", " is rebooting"},
     };
     enum obstacle obstacle = acquisition->obstacle;
-    if (phrases[obstacle].before == NULL) {
+    if (acquisition->code != OUTCOME_FROZEN || phrases[obstacle].before == NULL) {
         return (struct slice){0};
     }
     bool is_of_parent = obstacle >= OBSTACLE_DEPENDENCY && obstacle <= OBSTACLE_PARENT_FROZEN;
@@ -202,9 +225,9 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
     const struct slice job = schedule_job(&acquisition->draft->image);
     outcome->has_group = true;
     outcome->group = (struct group_view){.name = job,
-                                         .slots = acquisition->in_force.parallel,
+                                         .slots = job_parallel(table, &acquisition->in_force),
                                          .held = job_count_grants(table, job),
-                                         .schedules = pool_count(table, (struct pool){POOL_MEMBER, job}, 0)};
+                                         .schedules = pool_count(table, pool_of(POOL_MEMBER, job), 0)};
     const struct table_node *plain = table_find(table, job);
     if (plain != NULL) {
         schedule_unpack(table_schedule(table, plain), &table->other);
@@ -212,7 +235,7 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
             outcome_add_group_holder(outcome, table, table->other.grants[i].token);
         }
     }
-    struct pool_cursor at = pool_seek(table, (struct pool){POOL_GRANT, job}, 0);
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_GRANT, job), 0);
     for (const struct pool_mark *mark; outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != NULL;) {
         schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
         outcome_add_group_holder(outcome, table, mark->value);

@@ -22,7 +22,7 @@ static bool needs_entry(const struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
     const struct traces traces = acquire_leave_traces(acquisition);
-    return traces.is_mismatch || traces.is_refusal || acquisition->restates ||
+    return traces.is_mismatch || traces.is_refusal || traces.is_report || acquisition->restates ||
            (command->declaration != NULL &&
             timetable_would_change(acquisition->table, command->holder, command->declaration,
                                    acquisition->table->numbers.wall_ms));
@@ -44,6 +44,8 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
         probe->free_slots = acquisition.code == OUTCOME_DONE ? count_free_slots(&acquisition) : 0;
         probe->is_full = acquisition.code == OUTCOME_LOCK_HELD &&
                          acquisition.draft->image.n_grants >= acquire_count_own_slots(&acquisition);
+        probe->round = acquisition.turn.round;
+        probe->rank = probe->round != 0 ? acquire_rank(&acquisition) : 0;
         probe->needs_entry = needs_entry(&acquisition);
     }
 }
@@ -66,7 +68,7 @@ static bool may_have_parents(const struct lock_table *table, const struct acquir
     struct slice job = entry != NULL ? entry->job : command->schedule_id;
     job = slice_is_present(command->constraints.job) ? command->constraints.job : job;
     return (entry != NULL && slice_is_present(entry->rolling.constraints.after)) ||
-           pool_first(table, (struct pool){POOL_DEPENDENT, job}, 0) != NULL;
+           pool_first(table, pool_of(POOL_DEPENDENT, job), 0) != NULL;
 }
 
 bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query)

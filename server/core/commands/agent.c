@@ -232,7 +232,7 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
 static uint32_t forget_members(struct lock_table *table, struct slice host, const struct table_agent *agent)
 {
     uint32_t n = 0;
-    struct pool_walk walk = {.pool = {POOL_HOST, host}};
+    struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
     for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
         const struct agent_tally all = agents_tally(table, host, member->id, (struct slice){0});
         if (member->rolling.membership == MEMBERSHIP_ACTIVE &&

@@ -79,12 +79,18 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome->margin_ms = grant->margin_ms;
         return;
     }
-    if (extend_grant(table, grant, run, ttl_ms)) {
+    if (phase_is_refused(table, command->phase, outcome)) {
+        return;
+    }
+    bool has_new_phase = phase_enter(table, grant, command->phase);
+    if (extend_grant(table, grant, run, ttl_ms) || has_new_phase) {
         table_keep(table, node, draft);
         grant = draft_find_grant(draft, command->token);
     }
     outcome_set_grant(outcome, table, draft, grant);
     event_tell_grant(table, EVENT_RENEWED, &outcome->grant, grant->group);
+    outcome->grant.awaits_locks =
+        command->phase == PHASE_REBOOTING && reboot_awaits_locks(table, outcome->grant.holder);
 }
 
 /* ---- release ---- */
@@ -142,6 +148,9 @@ static void release_grant(struct lock_table *table, struct grant_image *grant, e
     struct run_image *run = draft_find_run(draft, grant->token);
     bool counted = run_counts(run);
     run->is_unconfirmed &= reported == RUN_ABANDONED;
+    if (run->report.failure == FIRING_REASON_RETURNED) { /* perhaps because its stage has changed */
+        draft->image.rolling.report.until_s = 0;
+    }
     if (!grant->is_revoking) {
         table_end_run(table, draft, run, reported);
     } else {

@@ -6,6 +6,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/job.h"
@@ -131,16 +132,41 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
     }
 }
 
-void apply_resume(struct lock_table *table, struct slice schedule_id, struct outcome *outcome)
+/* The newest run whose failure a resume waives; 0: none. A failure that is no halt still holds the later stages. Without a host, a
+ * running attempt stays free to halt the job. */
+static uint64_t token_to_waive(const struct lock_table *table, struct slice host)
 {
-    struct job_walk walk = job_walk_begin(schedule_id);
+    const struct schedule_image *image = &table->draft.image;
+    bool holds_stages = rolling_stage(&image->rolling) != STAGE_LAST && member_has_failed(image);
+    for (size_t i = image->n_runs; table->numbers.rules_version >= RULES_VERSION_ROUNDS && i-- > 0;) {
+        const struct run_image *run = &image->runs[i];
+        bool is_live = schedule_image_has_grant(image, run->token);
+        if (slice_is_present(host) ? slice_equal(run->holder, host) && (is_live || holds_stages)
+                                   : holds_stages && !is_live) {
+            return run->token;
+        }
+    }
+    return 0;
+}
+
+void apply_resume(struct lock_table *table, const struct resume_command *command, struct outcome *outcome)
+{
+    struct rolling_image *rolling = &table->draft.image.rolling;
+    struct job_walk walk = job_walk_begin(command->schedule_id);
     outcome->code = OUTCOME_NOT_FOUND;
     for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
         outcome->code = OUTCOME_DONE;
-        if (table->draft.image.rolling.halt.token != 0) {
-            halt_end(table);
-            table_keep(table, node, &table->draft);
-            outcome->n_affected++;
+        uint64_t token = token_to_waive(table, command->host);
+        bool ends_halt = rolling->halt.token != 0 &&
+                         (!slice_is_present(command->host) || slice_equal(rolling->halt.holder, command->host));
+        if (!ends_halt && token <= rolling->waived_token) {
+            continue;
         }
+        if (ends_halt) {
+            halt_end(table);
+        }
+        rolling->waived_token = token > rolling->waived_token ? token : rolling->waived_token;
+        table_keep(table, node, &table->draft);
+        outcome->n_affected++;
     }
 }

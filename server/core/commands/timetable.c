@@ -76,7 +76,7 @@ static void put_timetable(struct lock_table *table, bool no_growth, const struct
     bool was_enforced = table->draft.image.timetable.definition.is_enforced;
     bool states = command->has_constraints &&
                   !timetable_judge_command(table, table_find(table, command->schedule_id), command).is_rejected;
-    bool has_changed = states && statement_apply(table, no_growth, command, outcome);
+    bool has_changed = states && statement_apply(table, no_growth, command, STATED_BY_PUT, outcome);
     if (outcome->code != OUTCOME_DONE) {
         return;
     }
@@ -86,7 +86,7 @@ static void put_timetable(struct lock_table *table, bool no_growth, const struct
         struct table_node *node = table_open_draft(table, command->schedule_id);
         has_changed |= timetable_inform(table, node, no_growth, &command->declaration);
     }
-    has_changed |= states && statement_record_declarer(table, command);
+    has_changed |= states && statement_record_declarer(table, command, STATED_BY_PUT);
     if (declared.status == DECLARATION_DECLARED && (was_enforced || command->declaration.definition.is_enforced)) {
         members_follow_timetable(table, no_growth, command->schedule_id);
         (void)table_open_draft(table, command->schedule_id);
@@ -113,7 +113,8 @@ bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_time
 {
     if (field_out_of_bounds(command) != NULL || !table_wall_is_sound(wall_ms) || put_is_forbidden(table, command) ||
         timetable_would_change(table, command->holder, &command->declaration, wall_ms) ||
-        timetable_would_inform(table, &command->declaration) || !statement_judge(table, command).has_no_effect) {
+        timetable_would_inform(table, &command->declaration) ||
+        !statement_judge(table, command, STATED_BY_PUT).has_no_effect) {
         return false;
     }
     answer_put(table, (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)},

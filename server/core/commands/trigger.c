@@ -1,7 +1,8 @@
 /* trigger: an extra firing, planned now. Its number is a token, so no name is given twice, not even after a purge or a
  * restore.
  *
- * The members of a rolling job all get the trigger under one number, or none does if one of them refuses it. */
+ * The members of a rolling job all get the trigger under one number, or none does if one of them refuses it. A trigger for the remaining
+ * hosts continues the newest round that was for all of them. */
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
@@ -17,6 +18,9 @@ static const char *field_out_of_bounds(const struct trigger_command *command)
 {
     if (command->idempotency_key.len < 1 || command->idempotency_key.len > LIMIT_OCCURRENCE_BYTES) {
         return "idempotency_key";
+    }
+    if (command->is_for_remaining && command->rerun_of_s != 0) {
+        return "remaining";
     }
     if (command->actor.len > LIMIT_NAME_BYTES) {
         return "actor";
@@ -66,16 +70,60 @@ static void check_target(const struct lock_table *table, bool no_growth, const s
     }
 }
 
-/* Opens the next schedule that gets the trigger. NULL: no more. */
-static struct table_node *next_target(struct lock_table *table, struct job_walk *walk)
+/* ---- the schedules that get it ---- */
+
+struct targets {
+    struct job_walk walk;
+    struct firing_image round; /* that a trigger for the remaining hosts continues; else zero */
+};
+
+static bool is_newer(const struct firing_image *a, const struct firing_image *b)
 {
-    struct table_node *node = job_walk_next(table, walk);
+    return a->planned_s != b->planned_s ? a->planned_s > b->planned_s : a->trigger > b->trigger;
+}
+
+/* Whether the draft has neither succeeded since the round began, nor is still going to run. */
+static bool is_remaining(struct schedule_draft *draft, const struct firing_image *round)
+{
+    for (size_t i = 0; ledger_reach(draft, i) && !is_newer(round, &draft->firings[i]); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        bool is_to_come = !firing_is_closed(record) && record->reason != FIRING_REASON_SKIPPED;
+        if (!record->is_ahead && (record->state == FIRING_SUCCEEDED || is_to_come)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Opens the next one. NULL: no more. */
+static struct table_node *next_target(struct lock_table *table, struct targets *targets)
+{
+    struct table_node *node = job_walk_next(table, &targets->walk);
     while (node != NULL &&
-           (!table->draft.image.has_timetable || job_runs_only_on_members(table, table->draft.image.id))) {
-        node = job_walk_next(table, walk);
+           (!table->draft.image.has_timetable || job_runs_only_on_members(table, table->draft.image.id) ||
+            (targets->round.planned_s != 0 && !is_remaining(&table->draft, &targets->round)))) {
+        node = job_walk_next(table, &targets->walk);
     }
     return node;
 }
+
+/* Zero: there is none. */
+static struct firing_image find_newest_round(struct lock_table *table, struct targets all)
+{
+    struct schedule_draft *draft = &table->draft;
+    struct firing_image newest = {0};
+    while (next_target(table, &all) != NULL) {
+        for (size_t i = 0; ledger_reach(draft, i) && is_newer(&draft->firings[i], &newest); i++) {
+            const struct firing_image *record = &draft->firings[i];
+            if (!record->is_solo && record->continues_s == 0 && !record->is_ahead && !record->is_unplanned) {
+                newest = (struct firing_image){.planned_s = record->planned_s, .trigger = record->trigger};
+            }
+        }
+    }
+    return newest;
+}
+
+/* ---- the command ---- */
 
 static void show_firing(struct lock_table *table, const struct trigger_command *command,
                         const struct firing_image *record, struct outcome *outcome)
@@ -85,24 +133,34 @@ static void show_firing(struct lock_table *table, const struct trigger_command *
     outcome->firing = &table->outcome_firing;
 }
 
-/* Finds the first copy of a repeat, or else the first refusal. */
+/* Finds the first copy of a repeat, or else the first refusal. A repeat is looked for in all schedules, since the trigger itself changes
+ * which ones remain. */
 static void check_targets(struct lock_table *table, bool no_growth, const struct trigger_command *command, uint64_t key,
-                          struct outcome *outcome)
+                          const struct targets *targets, struct outcome *outcome)
 {
     uint32_t n = 0;
+    uint32_t n_copies = 0;
+    bool has_timetable = false;
     bool is_rolling = false;
-    for (struct job_walk walk = job_walk_begin(command->schedule_id); next_target(table, &walk) != NULL;) {
-        const struct firing_image *first = outcome->repeated ? NULL : find_by_key(&table->draft, key);
+    for (struct targets all = {.walk = targets->walk}; next_target(table, &all) != NULL;) {
+        const struct firing_image *copy =
+            outcome->repeated && !command->is_for_remaining ? NULL : find_by_key(&table->draft, key);
+        bool is_target = targets->round.planned_s == 0 || is_remaining(&table->draft, &targets->round);
+        has_timetable = true;
         is_rolling = !slice_equal(table->draft.image.id, command->schedule_id);
-        n++;
-        if (first != NULL) {
+        n += is_target;
+        n_copies += copy != NULL;
+        if (copy != NULL && !outcome->repeated) {
             *outcome = (struct outcome){.repeated = true};
-            show_firing(table, command, first, outcome);
-        } else if (!outcome->repeated && outcome->code == OUTCOME_DONE) {
+            show_firing(table, command, copy, outcome);
+        } else if (is_target && !outcome->repeated && outcome->code == OUTCOME_DONE) {
             check_target(table, no_growth, command, n, outcome);
         }
     }
-    outcome->code = n == 0 ? OUTCOME_NO_TIMETABLE : outcome->code;
+    n = outcome->repeated && command->is_for_remaining ? n_copies : n;
+    if (n == 0) {
+        outcome->code = has_timetable ? OUTCOME_NONE_REMAINING : OUTCOME_NO_TIMETABLE;
+    }
     outcome->n_affected = is_rolling && outcome->code == OUTCOME_DONE ? n : 0;
 }
 
@@ -116,9 +174,9 @@ static bool name_is_used(struct lock_table *table, uint64_t number)
 }
 
 /* One pass, so that its cost is bounded. A member that has used up a later number in advance only loses the trigger itself. */
-static uint64_t choose_number(struct lock_table *table, struct slice job)
+static uint64_t choose_number(struct lock_table *table, struct targets targets)
 {
-    for (struct job_walk walk = job_walk_begin(job); next_target(table, &walk) != NULL;) {
+    while (next_target(table, &targets) != NULL) {
         while (table->numbers.next_token < LIMIT_NUMBER_MAX && name_is_used(table, table->numbers.next_token)) {
             table->numbers.next_token++;
         }
@@ -136,17 +194,23 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
         return;
     }
     uint64_t key = checksum_64(command->idempotency_key.base, command->idempotency_key.len);
-    check_targets(table, no_growth, command, key, outcome);
+    struct targets targets = {.walk = job_walk_begin(command->schedule_id)};
+    if (command->is_for_remaining) {
+        targets.round = find_newest_round(table, targets);
+    }
+    check_targets(table, no_growth, command, key, &targets, outcome);
     if (outcome->repeated || outcome->code != OUTCOME_DONE) {
         return;
     }
     struct firing_image record = firing_new(table->numbers.wall_ms / 1000, 0);
-    record.trigger = choose_number(table, command->schedule_id);
+    record.trigger = choose_number(table, targets);
     record.trigger_key = key;
     record.rerun_of_s = command->rerun_of_s;
     record.is_forced = command->is_forced;
-    struct job_walk walk = job_walk_begin(command->schedule_id);
-    for (struct table_node *node; (node = next_target(table, &walk)) != NULL;) {
+    record.continues_s = targets.round.planned_s;
+    for (struct table_node *node; (node = next_target(table, &targets)) != NULL;) {
+        record.is_solo = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
+                         !slice_equal(schedule_job(&draft->image), command->schedule_id);
         record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, table->numbers.wall_ms);
         (void)ledger_insert(draft, &record);
         draft->image.timetable.idle_since_s = 0;

@@ -411,10 +411,13 @@ bool declarers_disagree(const struct lock_table *table)
 bool declarers_want_other_constraints(const struct lock_table *table, struct slice holder, uint32_t hash)
 {
     const struct schedule_image *image = &table->draft.image;
+    bool only_agents =
+        table->numbers.rules_version >= RULES_VERSION_PARENTS && has_agent_up(table, name_of(holder), image->id);
     for (size_t i = 0; i < image->timetable.n_declarers; i++) {
         const struct declarer_image *declarer = &image->timetable.declarers[i];
         if (declarer->constraints_hash != 0 && declarer->constraints_hash != hash &&
-            !slice_equal(declarer->name, name_of(holder)) && is_active(table, image, declarer)) {
+            (declarer->is_agent || !only_agents) && !slice_equal(declarer->name, name_of(holder)) &&
+            is_active(table, image, declarer)) {
             return true;
         }
     }

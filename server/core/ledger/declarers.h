@@ -33,7 +33,8 @@ void declarers_recall(struct lock_table *table);
 
 /* About the definition. Other constraints are a conflict too, but raise no EVENT_MISMATCH. */
 bool declarers_disagree(const struct lock_table *table);
-/* Whether an active declarer other than `holder` has stated constraints with another hash. The draft needs no timetable. */
+/* Whether an active declarer other than `holder` has stated constraints with another hash. The draft needs no timetable.
+ * From feature version 6 on, only agents count against an agent. */
 bool declarers_want_other_constraints(const struct lock_table *table, struct slice holder, uint32_t hash);
 
 void declarers_view(const struct lock_table *table, const struct schedule_image *image, struct timetable_view *view);

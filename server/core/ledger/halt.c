@@ -51,7 +51,7 @@ static void end_attempt(struct lock_table *table, const struct run_image *run, s
     struct rolling_image *rolling = &table->draft.image.rolling;
     const struct constraints in_force =
         job_constraints(table, schedule_job(&table->draft.image), &rolling->constraints);
-    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){POOL_GROUP_PAUSE_LENGTH, group});
+    uint64_t pause_ms = job_longest_pause_ms(table, pool_of(POOL_GROUP_PAUSE_LENGTH, group));
     pause_ms = pause_ms > in_force.pause_ms ? pause_ms : in_force.pause_ms;
     if (pause_ms > 0) {
         rolling->pause_end_ms = table->numbers.now_ms + pause_ms;
@@ -59,7 +59,7 @@ static void end_attempt(struct lock_table *table, const struct run_image *run, s
     }
     if (run_closes_occurrence(run)) {
         (void)halt_end_by_run(table, run);
-    } else if (in_force.halts) {
+    } else if (in_force.halts && run->token > rolling->waived_token) {
         halt_begin(table, run, group);
     }
 }
@@ -78,8 +78,7 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;
-    if (pools_are_empty(table) ||
-        pool_first(table, (struct pool){POOL_NAMED, schedule_job(&draft->image)}, 0) == NULL) {
+    if (pools_are_empty(table) || pool_first(table, pool_of(POOL_NAMED, schedule_job(&draft->image)), 0) == NULL) {
         return;
     }
     (void)table_open_draft(table, schedule_id); /* so that the slices below outlive the next change */

@@ -3,6 +3,7 @@
  * A run that counts as an attempt keeps its slot of the job and of the group occupied for the pause. With `on_error:
  * stop`, one that does not succeed also halts the other hosts of both. The halt ends when that host succeeds in the
  * same or a later run, even if it reports late, or by a resume or a purge. A halted schedule is never evicted.
+ * store/job_halt.h says how many such failures a job tolerates.
  *
  * EVENT_HALT follows the event of the run and precedes those of its firing. For the host's other schedule of the job it
  * comes last.

@@ -3,8 +3,10 @@
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/view.h"
+#include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/fleet.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
@@ -39,7 +41,7 @@ void members_follow_timetable(struct lock_table *table, bool no_growth, struct s
 {
     struct timetable_plan plan;
     bool is_enforced = find_enforced(table, job, &plan);
-    struct pool_walk walk = {.pool = {POOL_MEMBER, job}};
+    struct pool_walk walk = {.pool = pool_of(POOL_MEMBER, job)};
     for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
         struct table_node *node = table_open_draft(table, member->id);
         struct timetable_definition *own = &table->draft.image.timetable.definition;
@@ -71,7 +73,7 @@ void member_forget(struct lock_table *table, struct slice schedule_id)
     struct table_node *node = table_open_draft(table, schedule_id);
     struct schedule_image *image = &table->draft.image;
     const struct slice job = schedule_job(image);
-    if (pool_count(table, (struct pool){POOL_MEMBER, job}, 0) == 1 && job_runs_only_on_members(table, job)) {
+    if (pool_count(table, pool_of(POOL_MEMBER, job), 0) == 1 && job_runs_only_on_members(table, job)) {
         image->rolling.membership = MEMBERSHIP_PLACEHOLDER;
         table_keep(table, node, &table->draft);
     } else {
@@ -81,7 +83,7 @@ void member_forget(struct lock_table *table, struct slice schedule_id)
 
 static const struct pool_mark *find_placeholder(const struct lock_table *table, struct slice job)
 {
-    return pool_first(table, (struct pool){POOL_PLACEHOLDER, job}, 0);
+    return pool_first(table, pool_of(POOL_PLACEHOLDER, job), 0);
 }
 
 bool members_drop_placeholder(struct lock_table *table, struct slice job)
@@ -104,7 +106,20 @@ static const struct declarer_image *outdated_declarer(const struct lock_table *t
     return own != NULL && own->constraints_hash != constraints_hash(&command->constraints) ? own : NULL;
 }
 
-struct statement statement_judge(const struct lock_table *table, const struct put_timetable_command *command)
+bool statement_is_private(const struct lock_table *table, const struct put_timetable_command *command,
+                          enum statement_source source)
+{
+    const struct schedule_image *image = &table->draft.image;
+    bool joins = slice_is_present(command->constraints.job) && image->rolling.membership != MEMBERSHIP_ACTIVE;
+    if (table->numbers.rules_version < RULES_VERSION_PARENTS || joins || !slice_is_present(command->holder) ||
+        !job_has_agent_up(table, image->id)) {
+        return false;
+    }
+    return source == STATED_BY_ACQUIRE || agents_tally(table, command->holder, image->id, slice_of(NULL)).n_up == 0;
+}
+
+struct statement statement_judge(const struct lock_table *table, const struct put_timetable_command *command,
+                                 enum statement_source source)
 {
     const struct rolling_image *rolling = &table->draft.image.rolling;
     const struct constraints *stored = &rolling->constraints;
@@ -117,6 +132,9 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
     if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
         return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
+    }
+    if (statement_is_private(table, command, source)) {
+        return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
     /* A host that lacks a group or parents does not lift those that another active host has stated. */
     if (declarers_want_other_constraints(table, command->holder, constraints_hash(&stated)) &&
@@ -144,7 +162,7 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
         return "max_schedules";
     }
     if (rolling->membership == MEMBERSHIP_NONE &&
-        pool_count(table, (struct pool){POOL_MEMBER, rolling->constraints.job}, 0) >= LIMIT_JOB_HOSTS) {
+        pool_count(table, pool_of(POOL_MEMBER, rolling->constraints.job), 0) >= LIMIT_JOB_HOSTS) {
         return "hosts";
     }
     bool needs_group = slice_is_present(group) && groups_find(table, group) == NULL;
@@ -176,11 +194,11 @@ static bool provide(struct lock_table *table, const struct table_node *node, boo
 }
 
 bool statement_apply(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
-                     struct outcome *outcome)
+                     enum statement_source source, struct outcome *outcome)
 {
     struct table_node *node = table_open_draft(table, command->schedule_id);
     struct rolling_image *rolling = &table->draft.image.rolling;
-    const struct statement statement = statement_judge(table, command);
+    const struct statement statement = statement_judge(table, command, source);
     if (statement.bad_field != NULL) {
         *outcome = (struct outcome){.code = OUTCOME_INVALID_FIELD, .field = statement.bad_field};
         return false;
@@ -190,7 +208,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
         return false;
     }
     if (!statement.is_change) {
-        return members_drop_placeholder(table, command->schedule_id);
+        return !statement.has_no_effect && members_drop_placeholder(table, command->schedule_id);
     }
     rolling->constraints = statement.constraints;
     const char *limit = exceeded_limit(table, node, command);
@@ -205,10 +223,12 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
     return true;
 }
 
-bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command)
+bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command,
+                               enum statement_source source)
 {
     struct table_node *node = table_open_draft(table, command->schedule_id);
-    const struct declarer_image *own = outdated_declarer(table, command);
+    const struct declarer_image *own =
+        statement_is_private(table, command, source) ? NULL : outdated_declarer(table, command);
     if (own != NULL) {
         table->draft.declarers[own - table->draft.declarers].constraints_hash = constraints_hash(&command->constraints);
         table_keep(table, node, &table->draft);

@@ -1,6 +1,8 @@
 #include "core/ledger/parents.h"
 
+#include "core/model/feature_version.h"
 #include "core/store/fleet.h"
+#include "core/store/freezes.h"
 #include "core/store/index.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
@@ -12,7 +14,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
     for (struct slice parent; lines_next(&after, &parent);) {
         CHECK(query->n_parents < LIMIT_PARENTS);
         struct timetable_plan *plan = &query->plans[query->n_parents++];
-        const struct pool_mark *member = pool_first(table, (struct pool){POOL_TIMED, parent}, 0);
+        const struct pool_mark *member = pool_first(table, pool_of(POOL_TIMED, parent), 0);
         if (!lock_table_plan(table, member != NULL ? member->entry->id : parent, plan)) {
             *plan = (struct timetable_plan){0};
         }
@@ -21,51 +23,96 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
     }
 }
 
-/* The index has each member's verdict on its newest firing, so only members with another newest firing are unpacked. */
-static enum parent_verdict verdict_of_members(struct lock_table *table, struct slice job, int64_t instant_s)
+struct judgement {
+    enum parent_verdict verdict;
+    struct slice schedule_id; /* that has it */
+};
+
+static bool has_corrections(const struct lock_table *table)
 {
-    const struct pool progress = {POOL_PROGRESS, job};
+    return table->numbers.rules_version >= RULES_VERSION_PARENTS;
+}
+
+static enum parent_verdict verdict_of_slot(struct lock_table *table, uint32_t slot, const struct verdict_query *query)
+{
+    schedule_unpack(table_schedule_at(table, slot), &table->other);
+    return has_corrections(table) ? verdict_on_firing(&table->other, query) : verdict_on_instant(&table->other, query);
+}
+
+/* The index has verdicts for a planned child, and for one whose trigger is newer than all of the parent's. */
+static bool index_applies(const struct lock_table *table, struct slice job, const struct verdict_query *query)
+{
+    const struct pool_mark *newest = pool_first(table, pool_of(POOL_TRIGGERED, job), 0);
+    bool follows_all = !query->is_rerun && (newest == NULL || LIMIT_NUMBER_MAX - newest->value < query->trigger);
+    return has_corrections(table) && (query->trigger == 0 || follows_all);
+}
+
+/* The index has each member's verdict on its newest firing, so only members with another newest firing are unpacked. */
+static struct judgement judge_members(struct lock_table *table, struct slice job, struct verdict_query query)
+{
+    const struct pool progress = {POOL_PROGRESS, job, query.trigger != 0};
+    bool uses_index = index_applies(table, job, &query);
     struct pool_cursor at = pool_seek(table, progress, 0);
-    enum parent_verdict first = PARENT_DRAINED;
-    for (const struct pool_mark *mark; first != PARENT_PENDING && (mark = pool_next(&at)) != NULL;) {
+    struct judgement first = {.verdict = PARENT_DRAINED};
+    for (const struct pool_mark *mark; first.verdict != PARENT_PENDING && (mark = pool_next(&at)) != NULL;) {
         enum parent_verdict verdict = (enum parent_verdict)(mark->value % PARENT_VERDICTS);
-        if (mark->value == pool_progress(instant_s, verdict)) {
-            at = pool_seek(table, progress, pool_progress(instant_s + 1, PARENT_PENDING));
-        } else {
-            schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
-            verdict = verdict_on_instant(&table->other, instant_s, drains_find(table, mark->entry->host) != NULL);
+        bool is_former = mark->entry->rolling.membership == MEMBERSHIP_NONE;
+        if (is_former && !has_corrections(table)) {
+            continue;
         }
-        first = verdict < first ? verdict : first;
+        if (uses_index && mark->value == pool_progress(query.instant_s, verdict)) {
+            at = pool_seek(table, progress, pool_progress(query.instant_s + 1, PARENT_PENDING));
+        } else {
+            query.is_excused = is_former || drains_find(table, mark->entry->host) != NULL;
+            verdict = verdict_of_slot(table, mark->entry->slot, &query);
+        }
+        first = verdict < first.verdict ? (struct judgement){verdict, mark->entry->id} : first;
     }
     return first;
 }
 
-static enum parent_verdict verdict_of_parent(struct lock_table *table, const struct timetable_plan *plan,
-                                             int64_t instant_s)
+static struct judgement judge_parent(struct lock_table *table, const struct timetable_plan *plan,
+                                     struct verdict_query query)
 {
-    if (plan->hash == 0 || instant_s < 0 || instant_s >= FIRING_NEVER_S) {
-        return PARENT_PENDING;
+    const struct judgement pending = {.verdict = PARENT_PENDING};
+    if (plan->hash == 0 || query.instant_s < 0 || query.instant_s >= FIRING_NEVER_S) {
+        return pending;
     }
-    if (pool_first(table, (struct pool){POOL_MEMBER, plan->schedule_id}, 0) != NULL) {
-        return verdict_of_members(table, plan->schedule_id, instant_s);
+    const struct table_node *plain = table_find(table, plan->schedule_id);
+    if (pool_first(table, pool_of(POOL_MEMBER, plan->schedule_id), 0) == NULL) {
+        return (struct judgement){verdict_of_slot(table, plain->slot, &query), plan->schedule_id};
     }
-    schedule_unpack(table_schedule(table, table_find(table, plan->schedule_id)), &table->other);
-    return verdict_on_instant(&table->other, instant_s, false);
+    query.is_excused = true; /* plain JOB counts only while it holds a lock */
+    bool plain_runs =
+        has_corrections(table) && plain != NULL && verdict_of_slot(table, plain->slot, &query) == PARENT_PENDING;
+    return plain_runs ? pending : judge_members(table, plan->schedule_id, query);
+}
+
+/* An ended freeze leaves no trace, so after it only the child's own record tells that it came due during one. */
+static bool pause_excuses(const struct lock_table *table, const struct child_firing *child, int64_t instant_s,
+                          struct slice paused_id)
+{
+    const struct table_freeze *freeze = freezes_find_over(table, paused_id);
+    return !has_corrections(table) || child->is_paused || child->facts->at_s == instant_s ||
+           (freeze != NULL && freeze->created_wall_ms / 1000 <= child->facts->at_s);
 }
 
 enum obstacle parents_judge(struct lock_table *table, const struct parent_query *query,
-                            const struct parent_facts *facts, struct slice *parent)
+                            const struct child_firing *child, struct slice *parent)
 {
     enum obstacle obstacle = OBSTACLE_NONE;
     for (size_t i = 0; i < query->n_parents; i++) {
-        enum parent_verdict verdict = verdict_of_parent(table, &query->plans[i], facts->instants_s[i]);
-        if (verdict == PARENT_PENDING || verdict == PARENT_DRAINED) {
+        const struct verdict_query asked = {
+            .instant_s = child->facts->instants_s[i], .trigger = child->trigger, .is_rerun = child->is_rerun};
+        const struct judgement found = judge_parent(table, &query->plans[i], asked);
+        if (found.verdict == PARENT_PENDING || found.verdict == PARENT_DRAINED ||
+            (found.verdict == PARENT_FROZEN && !pause_excuses(table, child, asked.instant_s, found.schedule_id))) {
             *parent = query->plans[i].schedule_id;
             return OBSTACLE_DEPENDENCY;
         }
-        if (verdict != PARENT_SUCCEEDED && obstacle == OBSTACLE_NONE) {
+        if (found.verdict != PARENT_SUCCEEDED && obstacle == OBSTACLE_NONE) {
             *parent = query->plans[i].schedule_id;
-            obstacle = verdict == PARENT_SKIPPED ? OBSTACLE_PARENT_SKIPPED : OBSTACLE_PARENT_FROZEN;
+            obstacle = found.verdict == PARENT_SKIPPED ? OBSTACLE_PARENT_SKIPPED : OBSTACLE_PARENT_FROZEN;
         }
     }
     return obstacle;

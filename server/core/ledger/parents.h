@@ -10,10 +10,17 @@
 
 /* Fills all but `at_s`. Each plan has the id of its parent. */
 void parents_find_plans(const struct lock_table *table, struct slice after, struct parent_query *query);
+/* The firing that waits for its parents. */
+struct child_firing {
+    const struct parent_facts *facts;
+    uint64_t trigger; /* 0: it is planned */
+    bool is_rerun;
+    bool is_paused; /* its record has the reason `frozen` */
+};
 /* NONE: all have succeeded. Otherwise `parent` names the first one that may still succeed (DEPENDENCY), or else the
  * first that was skipped or frozen. A parent without a timetable, or with only drained members, may still succeed.
- * Overwrites table->other. */
+ * From feature version 6 on, a pause excuses only a child that came due during it. Overwrites table->other. */
 enum obstacle parents_judge(struct lock_table *table, const struct parent_query *query,
-                            const struct parent_facts *facts, struct slice *parent);
+                            const struct child_firing *child, struct slice *parent);
 
 #endif

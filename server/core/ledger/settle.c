@@ -85,7 +85,7 @@ enum firing_reason firing_reason_of_failure(const struct run_image *run)
         return FIRING_REASON_REVOKED;
     }
     if (run->outcome != RUN_FAILED && run->late_outcome != RUN_FAILED) {
-        return FIRING_REASON_HOLDER_LOST;
+        return run->report.failure == FIRING_REASON_UNVERIFIED ? FIRING_REASON_UNVERIFIED : FIRING_REASON_HOLDER_LOST;
     }
     return run->report.failure != FIRING_REASON_NONE ? run->report.failure : FIRING_REASON_EXIT_CODE;
 }

@@ -1,5 +1,6 @@
 #include "core/model/verdict.h"
 
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 
 static enum parent_verdict verdict_of_record(const struct firing_image *record)
@@ -19,28 +20,108 @@ static enum parent_verdict verdict_of_record(const struct firing_image *record)
     }
 }
 
-enum parent_verdict verdict_on_instant(struct schedule_draft *draft, int64_t instant_s, bool is_drained)
+/* What the ledger has from the instant on. */
+struct evidence {
+    const struct firing_image *record; /* that stands for the firing; NULL: none */
+    bool is_made_up;                   /* by a trigger that has succeeded */
+    bool has_later_success;
+    bool has_older_record;
+};
+
+static struct evidence collect_evidence(struct schedule_draft *draft, const struct verdict_query *query)
 {
-    enum parent_verdict verdict = PARENT_PENDING;
-    bool has_record = false;
-    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= instant_s; i++) {
+    struct evidence found = {0};
+    int64_t instant_s = query->instant_s;
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
-        if (instant_s == 0 && record->trigger != 0) {
-            verdict = verdict_of_record(record);
+        if (record->planned_s < instant_s) {
+            found.has_older_record = true;
             break;
         }
         bool stands_in = record->trigger != 0 && (record->rerun_of_s == 0 || record->rerun_of_s == instant_s);
-        if (stands_in && record->state == FIRING_SUCCEEDED) {
-            return PARENT_SUCCEEDED;
+        bool precedes_child =
+            stands_in && record->trigger < query->trigger && (!query->is_rerun || record->rerun_of_s != 0);
+        if (precedes_child || (instant_s == 0 && record->trigger != 0)) {
+            found.record = record;
+            break;
         }
+        found.is_made_up |= stands_in && record->state == FIRING_SUCCEEDED;
+        found.has_later_success |= record->trigger == 0 && record->state == FIRING_SUCCEEDED;
         /* The instant's own record overrides a range, which may stand before or behind it. */
-        bool is_single = record->first_s == record->planned_s;
-        if (record->trigger == 0 && record->first_s <= instant_s && (is_single || !has_record)) {
-            verdict = verdict_of_record(record);
-            has_record = true;
+        if (record->trigger == 0 && record->first_s <= instant_s &&
+            (!firing_is_range(record) || found.record == NULL)) {
+            found.record = record;
         }
     }
-    return is_drained && verdict != PARENT_SUCCEEDED ? PARENT_DRAINED : verdict;
+    return found;
+}
+
+static enum parent_verdict verdict_of_evidence(const struct evidence *found, bool is_excused)
+{
+    enum parent_verdict verdict = found->record != NULL ? verdict_of_record(found->record) : PARENT_PENDING;
+    if (found->is_made_up || verdict == PARENT_SUCCEEDED) {
+        return PARENT_SUCCEEDED;
+    }
+    return is_excused ? PARENT_DRAINED : verdict;
+}
+
+enum parent_verdict verdict_on_instant(struct schedule_draft *draft, const struct verdict_query *query)
+{
+    const struct evidence found = collect_evidence(draft, &(struct verdict_query){.instant_s = query->instant_s});
+    return verdict_of_evidence(&found, query->is_excused);
+}
+
+/* Whether a live grant is of the instant, of a rerun of it, or of this trigger (0: none). */
+static bool firing_holds_lock(struct schedule_draft *draft, int64_t instant_s, uint64_t trigger)
+{
+    for (size_t i = 0; i < draft->image.n_grants; i++) {
+        const struct slice occurrence = draft_find_run(draft, draft->grants[i].token)->occurrence;
+        if (!slice_is_present(occurrence)) {
+            continue;
+        }
+        const struct occurrence_key key = occurrence_key_of(occurrence, RULES_VERSION_PARENTS);
+        size_t position = ledger_find(draft, &key);
+        const struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
+        if (record != NULL && (record->trigger == 0 ? record->planned_s == instant_s
+                                                    : record->trigger == trigger ||
+                                                          (instant_s != 0 && record->rerun_of_s == instant_s))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* For a firing without a record whose instant the cursor has passed. A ledger that short has dropped nothing. */
+static bool has_joined_since(const struct schedule_draft *draft, const struct evidence *found, int64_t instant_s)
+{
+    const struct schedule_image *image = &draft->image;
+    bool is_new = found->has_older_record ? image->timetable.changed_wall_ms > instant_s * 1000
+                                          : ledger_size_of(draft).n < LIMIT_FIRINGS_ASSURED;
+    return image->rolling.membership != MEMBERSHIP_NONE && is_new;
+}
+
+enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query)
+{
+    const struct schedule_image *image = &draft->image;
+    struct evidence found = collect_evidence(draft, query);
+    bool is_unrecorded = found.record == NULL && image->has_timetable && image->timetable.next_s > query->instant_s;
+    found.is_made_up |= is_unrecorded && found.has_later_success;
+    bool is_excused = query->is_excused || (is_unrecorded && has_joined_since(draft, &found, query->instant_s));
+    enum parent_verdict verdict = verdict_of_evidence(&found, is_excused);
+    uint64_t trigger = found.record != NULL ? found.record->trigger : 0;
+    bool is_running =
+        verdict == PARENT_DRAINED ? image->n_grants > 0 : firing_holds_lock(draft, query->instant_s, trigger);
+    return is_running ? PARENT_PENDING : verdict;
+}
+
+uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s)
+{
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= since_s; i++) {
+        if (draft->firings[i].trigger != 0) {
+            return draft->firings[i].trigger;
+        }
+    }
+    return 0;
 }
 
 int64_t verdict_newest_instant_s(struct schedule_draft *draft)

@@ -4,6 +4,7 @@
 #include "core/status/derive.h"
 #include "core/store/draft.h"
 #include "core/store/freezes.h"
+#include "core/store/job_halt.h"
 #include "core/store/slab.h"
 
 static void describe_definition(const struct lock_table *table, struct job_status *status)

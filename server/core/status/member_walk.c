@@ -12,7 +12,7 @@ struct slice job_next_rolling(const struct lock_table *table, struct slice prefi
     struct slice next = slice_of(NULL);
     for (size_t i = 0; !pools_are_empty(table) && i < sizeof rolling_pools / sizeof rolling_pools[0]; i++) {
         const struct pool_mark *mark =
-            pools_first_from(table, (struct pool){rolling_pools[i], has_begun ? last : prefix}, has_begun);
+            pools_first_from(table, pool_of(rolling_pools[i], has_begun ? last : prefix), has_begun);
         if (mark != NULL && (!slice_is_present(next) || slice_compare(mark->pool.name, next) < 0)) {
             next = mark->pool.name;
         }

@@ -171,9 +171,10 @@ static bool member_conflicts(const struct job_summary *summary, const struct loc
     if (agent != NULL && agent->state != AGENT_UP) {
         return false;
     }
-    const struct constraints in_force =
-        job_constraints(table, name_copy_get(&summary->walk.job), &(struct constraints){0});
-    return !constraints_equal(&image->rolling.constraints, &in_force) ||
+    const struct constraints *own = &image->rolling.constraints;
+    const struct constraints per_host = {.reboots = own->reboots, .staging = own->staging, .stage = own->stage};
+    const struct constraints in_force = job_constraints(table, name_copy_get(&summary->walk.job), &per_host);
+    return !constraints_equal(own, &in_force) ||
            (image->has_timetable &&
             (!timetable_hashes_agree(timetable_definition_hash(&image->timetable.definition), summary->typical_hash) ||
              timetable_conflicts(table, image, names) > 0));

@@ -7,34 +7,83 @@
 #include "core/store/slab.h"
 
 /* Those of the pool's first schedule; empty if it has none. */
-static const struct constraints *first_constraints(const struct lock_table *table, enum pool_kind kind,
-                                                   struct slice job)
+static const struct constraints *first_constraints(const struct lock_table *table, struct pool pool)
 {
     static const struct constraints empty = {0};
-    const struct pool_mark *mark = pool_first(table, (struct pool){kind, job}, 0);
+    const struct pool_mark *mark = pool_first(table, pool, 0);
     return mark == NULL ? &empty : &mark->entry->rolling.constraints;
 }
 
 uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses)
 {
-    return first_constraints(table, pauses.kind, pauses.name)->pause_ms;
+    return first_constraints(table, pauses)->pause_ms;
+}
+
+static uint32_t count_hosts(const struct lock_table *table, struct slice job, uint32_t amount, bool is_percent)
+{
+    return is_percent ? (uint32_t)(pool_count(table, pool_of(POOL_UNDRAINED, job), 0) * amount / 100) : amount;
+}
+
+uint32_t job_parallel(const struct lock_table *table, const struct constraints *in_force)
+{
+    uint32_t n = count_hosts(table, in_force->job, in_force->parallel, in_force->parallel_is_percent);
+    return n > 0 ? n : 1;
+}
+
+uint32_t job_max_failures(const struct lock_table *table, const struct constraints *in_force)
+{
+    return count_hosts(table, in_force->job, in_force->max_failures, in_force->max_failures_is_percent);
+}
+
+static void take_lower_parallel(const struct lock_table *table, struct constraints *in_force,
+                                const struct constraints *other)
+{
+    if (other->parallel != 0 &&
+        (in_force->parallel == 0 || job_parallel(table, other) < job_parallel(table, in_force))) {
+        in_force->parallel = other->parallel;
+        in_force->parallel_is_percent = other->parallel_is_percent;
+    }
+}
+
+static void take_fewer_failures(const struct lock_table *table, struct constraints *in_force,
+                                const struct constraints *other)
+{
+    if (other->halts && (!in_force->halts || job_max_failures(table, other) < job_max_failures(table, in_force))) {
+        in_force->halts = true;
+        in_force->max_failures = other->max_failures;
+        in_force->max_failures_is_percent = other->max_failures_is_percent;
+    }
+}
+
+/* The key of the members whose group and parents bind the others. */
+static uint64_t key_of_binding(const struct lock_table *table, struct slice job)
+{
+    const struct pool_mark *first = pool_first(table, pool_of(POOL_UNDRAINED, job), 0);
+    return table->numbers.rules_version >= RULES_VERSION_PARENTS && first != NULL && first->value == 0;
 }
 
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own)
 {
-    uint32_t parallel = pools_are_empty(table) ? 0 : first_constraints(table, POOL_PARALLEL, job)->parallel;
-    if (parallel == 0) {
+    struct constraints in_force = {.job = job, .reboots = own->reboots, .staging = own->staging, .stage = own->stage};
+    for (uint64_t key = 0; key <= 1 && !pools_are_empty(table); key++) {
+        take_lower_parallel(table, &in_force, first_constraints(table, (struct pool){POOL_PARALLEL, job, key}));
+        take_fewer_failures(table, &in_force, first_constraints(table, (struct pool){POOL_HALTING, job, key}));
+    }
+    if (in_force.parallel == 0) {
         return *own;
     }
-    uint64_t pause_ms = job_longest_pause_ms(table, (struct pool){POOL_PAUSE_LENGTH, job});
-    return (struct constraints){
-        .job = job,
-        .group = slice_is_present(own->group) ? own->group : first_constraints(table, POOL_GROUPED, job)->group,
-        .after = slice_is_present(own->after) ? own->after : first_constraints(table, POOL_DEPENDENT, job)->after,
-        .pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms,
-        .parallel = own->parallel != 0 && own->parallel < parallel ? own->parallel : parallel,
-        .halts = own->halts || first_constraints(table, POOL_HALTING, job)->halts,
-    };
+    take_lower_parallel(table, &in_force, own);
+    take_fewer_failures(table, &in_force, own);
+    uint64_t pause_ms = job_longest_pause_ms(table, pool_of(POOL_PAUSE_LENGTH, job));
+    uint64_t key = key_of_binding(table, job);
+    in_force.pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms;
+    in_force.group = slice_is_present(own->group)
+                         ? own->group
+                         : first_constraints(table, (struct pool){POOL_GROUPED, job, key})->group;
+    in_force.after = slice_is_present(own->after)
+                         ? own->after
+                         : first_constraints(table, (struct pool){POOL_DEPENDENT, job, key})->after;
+    return in_force;
 }
 
 bool job_policy(const struct lock_table *table, struct slice job, struct policy *policy)
@@ -62,7 +111,7 @@ uint32_t job_max_attempts(const struct lock_table *table)
 
 uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 {
-    uint64_t n = pool_count(table, (struct pool){POOL_GRANT, job}, 0);
+    uint64_t n = pool_count(table, pool_of(POOL_GRANT, job), 0);
     const struct table_node *plain = table_find(table, job);
     if (plain != NULL) {
         struct schedule_glance glance;
@@ -74,11 +123,22 @@ uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 
 bool job_runs_only_on_members(const struct lock_table *table, struct slice job)
 {
-    if (pool_first(table, (struct pool){POOL_TIMED, job}, 0) == NULL) {
+    if (pool_first(table, pool_of(POOL_TIMED, job), 0) == NULL) {
         return false;
     }
     struct listing_cursor lists = job_lists_seek(table, job);
     return job_lists_next(&lists) == NULL;
+}
+
+bool job_has_agent_up(const struct lock_table *table, struct slice schedule_id)
+{
+    struct listing_cursor lists = job_lists_seek(table, schedule_id);
+    for (const struct job_list *list; (list = job_lists_next(&lists)) != NULL;) {
+        if (list->n_up > 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool job_member_is_drained(const struct lock_table *table)
@@ -88,52 +148,11 @@ bool job_member_is_drained(const struct lock_table *table)
            drains_find(table, member_host(image->id, schedule_job(image))) != NULL;
 }
 
-/* ---- halts ---- */
-
-/* Every host that has failed may start, or two of them would block each other for good. */
-static bool find_failed(const struct lock_table *table, struct pool halts, struct slice holder, struct job_halt *halt)
-{
-    struct pool_cursor at = pool_seek(table, halts, 0);
-    const struct pool_mark *first = pool_next(&at);
-    for (const struct pool_mark *mark = first; mark != NULL && slice_is_present(holder); mark = pool_next(&at)) {
-        if (slice_equal(mark->entry->rolling.halt.holder, holder)) {
-            return false;
-        }
-    }
-    if (first != NULL) {
-        *halt = (struct job_halt){OBSTACLE_HALT, first->entry->rolling.halt.holder, first->entry};
-    }
-    return first != NULL;
-}
-
-static bool find_down(const struct lock_table *table, struct pool down, struct slice holder, struct job_halt *halt)
-{
-    struct pool_cursor at = pool_seek(table, down, 0);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
-        if (!slice_equal(mark->entry->host, holder)) {
-            *halt = (struct job_halt){OBSTACLE_HOST_DOWN, mark->entry->host, mark->entry};
-            return true;
-        }
-    }
-    return false;
-}
-
-struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
-                              struct slice holder)
-{
-    struct job_halt halt = {0};
-    (void)(pools_are_empty(table) || find_failed(table, (struct pool){POOL_HALT, job}, holder, &halt) ||
-           (in_force->halts && find_down(table, (struct pool){POOL_DOWN, job}, holder, &halt)) ||
-           find_failed(table, (struct pool){POOL_GROUP_HALT, in_force->group}, holder, &halt) ||
-           find_down(table, (struct pool){POOL_GROUP_DOWN, in_force->group}, holder, &halt));
-    return halt;
-}
-
 /* ---- walks ---- */
 
 struct job_walk job_walk_begin(struct slice job)
 {
-    return (struct job_walk){.named.pool = {POOL_NAMED, job}};
+    return (struct job_walk){.named.pool = pool_of(POOL_NAMED, job)};
 }
 
 struct table_node *job_walk_next(struct lock_table *table, struct job_walk *walk)

@@ -7,10 +7,13 @@
 #include "core/store/pools.h"
 
 /* The constraints in force for a schedule of `job` that has `own`. Where hosts disagree, the most careful value wins:
- * the lowest `parallel`, the longest pause, and `halts` if any member has it. A former member counts for `parallel`
- * while it has a grant. A schedule without a group or parents takes those of the first member by id that has some. The
- * result's `job` is present if the job is rolling. */
+ * the lowest `parallel` and `max_failures`, the longest pause, and `halts` if any member has it. A former member counts for `parallel`
+ * while it has a grant. A schedule without a group or parents takes those of the first member by id that has some; from feature
+ * version 6 on, while an agent is up, only of members with an agent. Stage and `reboots` are the schedule's own. The result's `job` is
+ * present if the job is rolling. */
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own);
+uint32_t job_parallel(const struct lock_table *table, const struct constraints *in_force); /* in hosts */
+uint32_t job_max_failures(const struct lock_table *table, const struct constraints *in_force);
 uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses);
 
 /* The policy of the schedule `job` (may be absent), or else that of the table's draft. Its limits count for each member
@@ -23,19 +26,9 @@ uint64_t job_count_grants(const struct lock_table *table, struct slice job); /* 
 /* Whether plain JOB only carries the policy or timetable of a rolling job: it has members with a timetable, and no
  * agent lists it. */
 bool job_runs_only_on_members(const struct lock_table *table, struct slice job);
+bool job_has_agent_up(const struct lock_table *table, struct slice schedule_id); /* that lists it */
 /* Whether the open draft is a member whose host is drained. */
 bool job_member_is_drained(const struct lock_table *table);
-
-struct job_halt {
-    enum obstacle obstacle; /* NONE, HALT or HOST_DOWN */
-    struct slice host;
-    const struct pool_entry *entry; /* of the schedule that causes it */
-};
-/* What halts `holder` (absent: anybody else): a failed host or a member that is down, first in `job` and then in its
- * group. A member that is down halts its job if `halts` is in force, and its group if its own constraints have `halts`
- * and name that group. `in_force` has the group in force, which may be the policy's. */
-struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
-                              struct slice holder);
 
 /* A walk through the schedule `job` and then, by id, those whose constraints name it. A trigger, a stop and a resume
  * apply to all of these. The table may change meanwhile. */

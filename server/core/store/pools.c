@@ -40,7 +40,8 @@ static int compare_entries(const void *unused, uint64_t a, uint64_t b)
 
 static int compare_pools(struct pool a, struct pool b)
 {
-    return a.kind != b.kind ? (int)a.kind - (int)b.kind : slice_compare(a.name, b.name);
+    int order = a.kind != b.kind ? (int)a.kind - (int)b.kind : slice_compare(a.name, b.name);
+    return order != 0 ? order : (a.key > b.key) - (a.key < b.key);
 }
 
 static int compare_mark_probe(const void *unused, const void *probe, uint64_t address)
@@ -61,69 +62,6 @@ static int compare_marks(const void *unused, uint64_t a, uint64_t b)
 
 /* ---- one entry ---- */
 
-struct marking {
-    const struct pool_entry *entry;
-    size_t n;
-    struct pool_mark marks[POOL_KINDS + DRAFT_GRANTS];
-};
-
-static void mark_if(bool applies, struct marking *marking, enum pool_kind kind, struct slice name, uint64_t value)
-{
-    if (applies && slice_is_present(name)) {
-        marking->marks[marking->n++] = (struct pool_mark){{kind, name}, value, marking->entry};
-    }
-}
-
-static void mark_member(const struct lock_table *table, struct schedule_draft *draft, struct marking *marking)
-{
-    const struct pool_entry *entry = marking->entry;
-    const struct constraints *own = &entry->rolling.constraints;
-    const struct agent_tally agents = agents_tally(table, entry->host, entry->id, (struct slice){0});
-    bool is_drained = drains_find(table, entry->host) != NULL;
-    bool is_down = agents.n_down > 0 && agents.n_up == 0 && !is_drained;
-    int64_t newest_s = verdict_newest_instant_s(draft);
-    mark_if(true, marking, POOL_MEMBER, own->job, 0);
-    mark_if(own->pause_ms > 0, marking, POOL_PAUSE_LENGTH, own->job, LIMIT_TTL_MS - own->pause_ms);
-    mark_if(own->halts, marking, POOL_HALTING, own->job, 0);
-    mark_if(slice_is_present(own->group), marking, POOL_GROUPED, own->job, 0);
-    mark_if(slice_is_present(own->after), marking, POOL_DEPENDENT, own->job, 0);
-    mark_if(draft->image.has_timetable, marking, POOL_TIMED, own->job, 0);
-    mark_if(true, marking, POOL_PROGRESS, own->job,
-            pool_progress(newest_s, verdict_on_instant(draft, newest_s, is_drained)));
-    mark_if(entry->rolling.membership == MEMBERSHIP_PLACEHOLDER, marking, POOL_PLACEHOLDER, own->job, 0);
-    mark_if(is_down, marking, POOL_DOWN, own->job, 0);
-    mark_if(own->pause_ms > 0, marking, POOL_GROUP_PAUSE_LENGTH, own->group, LIMIT_TTL_MS - own->pause_ms);
-    mark_if(is_down && own->halts, marking, POOL_GROUP_DOWN, own->group, 0);
-    mark_if(true, marking, POOL_HOST, entry->host, 0);
-}
-
-static void mark_entry(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry)
-{
-    const struct rolling_image *rolling = &entry->rolling;
-    struct marking marking;
-    marking.entry = entry;
-    marking.n = 0;
-    mark_if(true, &marking, POOL_NAMED, rolling->constraints.job, 0);
-    mark_if(rolling->membership != MEMBERSHIP_NONE || draft->image.n_grants > 0, &marking, POOL_PARALLEL,
-            rolling->constraints.job, rolling->constraints.parallel);
-    for (size_t i = 0; i < draft->image.n_grants; i++) {
-        mark_if(true, &marking, POOL_GRANT, rolling->constraints.job, draft->grants[i].token);
-    }
-    mark_if(rolling->pause_end_ms != 0, &marking, POOL_PAUSE_END, entry->job, rolling->pause_end_ms);
-    mark_if(true, &marking, POOL_GROUP_PAUSE_END, rolling->pause_group, rolling->pause_end_ms);
-    mark_if(rolling->halt.token != 0, &marking, POOL_HALT, entry->job, 0);
-    mark_if(true, &marking, POOL_GROUP_HALT, rolling->halt.group, 0);
-    if (rolling->membership != MEMBERSHIP_NONE) {
-        mark_member(table, draft, &marking);
-    }
-    if (marking.n > 0) {
-        entry->n_marks = marking.n;
-        entry->marks = malloc(marking.n * sizeof *entry->marks);
-        CHECK(entry->marks != NULL);
-        memcpy(entry->marks, marking.marks, marking.n * sizeof *entry->marks);
-    }
-}
-
 /* NULL: the schedule needs none. */
 static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slot, struct schedule_draft *draft)
 {
@@ -142,7 +80,7 @@ static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slo
     }
     entry->host = member_host(entry->id, entry->rolling.constraints.job);
     entry->job = slice_is_present(entry->host) ? entry->rolling.constraints.job : entry->id;
-    mark_entry(table, draft, entry);
+    pool_entry_mark(table, draft, entry);
     return entry;
 }
 
@@ -204,7 +142,18 @@ static void entry_replace(struct lock_table *table, struct pool_entry *before, c
 
 void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft *draft)
 {
-    entry_replace(table, entry_find(table, draft->image.id), entry_new(table, slot, draft));
+    struct pool_entry *before = entry_find(table, draft->image.id);
+    const struct pool_entry *entry = entry_new(table, slot, draft);
+    bool had_reboot = before != NULL && before->has_reboot;
+    entry_replace(table, before, entry);
+    if (entry != NULL && entry->has_reboot != had_reboot) {
+        const struct slice host = member_host(draft->image.id, schedule_job(&draft->image));
+        pools_update_host(table, host);
+        struct ordered_cursor at = agents_seek(table, host);
+        for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+            status_cache_drop_agent(table, agent);
+        }
+    }
 }
 
 void pools_remove(struct lock_table *table, struct slice schedule_id)
@@ -214,10 +163,10 @@ void pools_remove(struct lock_table *table, struct slice schedule_id)
 
 void pools_update_host(struct lock_table *table, struct slice host)
 {
-    struct pool_walk walk = {.pool = {POOL_HOST, host}};
+    struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
     for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != NULL;) {
         schedule_unpack(table_schedule_at(table, entry->slot), &table->other);
-        pools_update(table, entry->slot, &table->other);
+        entry_replace(table, entry_find(table, entry->id), entry_new(table, entry->slot, &table->other));
     }
 }
 
@@ -226,6 +175,11 @@ void pools_update_host(struct lock_table *table, struct slice host)
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id)
 {
     return entry_find(table, schedule_id);
+}
+
+bool host_is_rebooting(const struct lock_table *table, struct slice host)
+{
+    return !pools_are_empty(table) && pool_first(table, pool_of(POOL_HOST_REBOOT, host), 0) != NULL;
 }
 
 static struct pool_cursor cursor_at(const struct lock_table *table, const struct mark_key *key)

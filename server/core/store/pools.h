@@ -2,9 +2,9 @@
  *
  * Each such schedule has an entry, and the entry has marks. All marks are in one ordered set:
  *
- *     (kind, name of a job, group or host, value, schedule id)
+ *     (kind, name of a job, group or host, key, value, schedule id)
  *
- * A pool is the marks with one kind and name. Its size and its lowest value cost O(log n), so no acquire walks through the members
+ * A pool is the marks with one kind, name and key. Its size and its lowest value cost O(log n), so no acquire walks through the members
  * of its job. The index is derived from schedules, agents and drains, and is in no snapshot. An entry is replaced whenever its
  * schedule or its host changes. */
 #ifndef BATON_CORE_STORE_POOLS_H
@@ -13,37 +13,58 @@
 #include "core/model/verdict.h"
 #include "core/store/table.h"
 
-/* The value is 0 unless it is stated. */
+/* Key and value are 0 unless they are stated. A member is *absent* if agents of its host list it, none of them is up, and the host is
+ * neither drained nor rebooting. It is *present* if it is neither absent nor drained. */
 enum pool_kind {
-    /* By job. */
-    POOL_NAMED,        /* its constraints name the job: members and former members */
-    POOL_MEMBER,       /* a placeholder included, as in the next seven */
-    POOL_PARALLEL,     /* parallel; also of former members with a grant */
+    /* By job. A placeholder counts as a member. */
+    POOL_NAMED, /* its constraints name the job: members and former members */
+    POOL_MEMBER,
+    POOL_UNDRAINED,    /* 0 if its agent is up, else 1 */
+    POOL_PARALLEL,     /* parallel, with key 1 if that is a percentage; also of former members with a grant */
     POOL_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of members with a pause */
-    POOL_HALTING,      /* members with `halts` … */
-    POOL_GROUPED,      /* … with a group */
-    POOL_DEPENDENT,    /* … with parents */
-    POOL_TIMED,        /* … with a timetable */
-    POOL_PROGRESS,     /* pool_progress of a member's newest planned firing */
+    POOL_HALTING,      /* max_failures, with key 1 if that is a percentage, of members with `halts` */
+    POOL_GROUPED,      /* members with a group; again with key 1 if an agent lists them */
+    POOL_DEPENDENT,    /* likewise, with parents */
+    POOL_TIMED,        /* members with a timetable */
+    POOL_PROGRESS, /* pool_progress of the newest planned firing, with key 1 for a triggered child; also of former members with a grant */
+    POOL_TRIGGERED, /* LIMIT_NUMBER_MAX − the number of the newest trigger since that firing */
     POOL_PLACEHOLDER,
-    POOL_DOWN,      /* members whose host is not drained, has an agent down that lists them, and none up */
+    POOL_ABSENT,    /* 0 if one of its agents is down, 1 if all have stopped */
+    POOL_HALT,      /* it has failed */
+    POOL_OUT,       /* it has failed or is absent */
+    POOL_REBOOTING, /* members whose host reboots: 1 if the member has no grant and is not drained, else 0 */
     POOL_GRANT,     /* the token; not those of plain JOB */
     POOL_PAUSE_END, /* the end of the pause after a run, which may have passed */
-    POOL_HALT,
+    POOL_CURSOR,    /* the timetable's cursor, of present members */
+    POOL_STAGED,    /* members that declare a stage */
+    POOL_EPOCH,     /* LIMIT_NUMBER_MAX − the epoch of its stage report */
+    POOL_FAULT,     /* the stage, of members that have one and have failed or are absent */
+    POOL_SUCCESS,   /* the wall clock of the last success, with the stage as key */
+    /* By job, with firing_round as key. */
+    POOL_UNFINISHED, /* the stage, of members that have one and whose turn is running or to come */
+    POOL_REPORT,     /* the epoch of the report, or 0 if one is due, of waiting members that report their stage */
+    POOL_WAITING,    /* pool_rank, of members that are expected to ask for their turn */
     /* By group. */
     POOL_GROUP_PAUSE_LENGTH,
-    POOL_GROUP_DOWN,
+    POOL_GROUP_ABSENT, /* as POOL_ABSENT, of members with `halts` */
     POOL_GROUP_PAUSE_END,
     POOL_GROUP_HALT,
     /* By host. */
-    POOL_HOST, /* members */
+    POOL_HOST_REBOOT, /* schedules whose grant has a reboot */
+    POOL_HOST,        /* members */
 };
 #define POOL_KINDS (POOL_HOST + 1)
 
 struct pool {
     enum pool_kind kind;
     struct slice name; /* absent: the pool is empty */
+    uint64_t key;
 };
+
+static inline struct pool pool_of(enum pool_kind kind, struct slice name)
+{
+    return (struct pool){.kind = kind, .name = name};
+}
 
 struct pool_mark {
     struct pool pool;
@@ -57,6 +78,9 @@ struct pool_entry {
     struct slice host; /* of JOB@HOST; else absent */
     struct rolling_image rolling;
     uint32_t slot;
+    bool is_absent;
+    bool has_grant;
+    bool has_reboot;
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];
@@ -67,6 +91,14 @@ static inline uint64_t pool_progress(int64_t instant_s, enum parent_verdict verd
     return (uint64_t)instant_s * PARENT_VERDICTS + verdict;
 }
 
+/* Orders the members of a round: by stage, then by their last start. */
+uint64_t pool_rank(const struct schedule_image *image, uint32_t stage);
+uint64_t pool_rank_of_stage(uint32_t stage); /* of a member that has never started */
+/* Whether the member's last attempt failed, and no resume has waived that. */
+bool member_has_failed(const struct schedule_image *image);
+/* Sets the marks and flags of a new entry. */
+void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry);
+
 /* True for most tables, and then no constraint, halt or pause applies. */
 static inline bool pools_are_empty(const struct lock_table *table)
 {
@@ -75,7 +107,7 @@ static inline bool pools_are_empty(const struct lock_table *table)
 
 void pools_open(struct lock_table *table);
 void pools_close(struct lock_table *table);
-/* The schedule in `slot` has become `draft`. */
+/* The schedule in `slot` has become `draft`. Overwrites table->other if that begins or ends a reboot. */
 void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft *draft);
 void pools_remove(struct lock_table *table, struct slice schedule_id);
 /* An agent or the drain of this host has changed. Overwrites table->other. */
@@ -85,6 +117,7 @@ void pools_check(const struct lock_table *table);
 /* ---- reading: results are valid until the table's next change ---- */
 
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL: it has none */
+bool host_is_rebooting(const struct lock_table *table, struct slice host);
 
 struct pool_cursor {
     struct ordered_cursor at;

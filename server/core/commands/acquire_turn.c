@@ -1,0 +1,109 @@
+/* The checks of an acquire about its turn in a round: stages, their reports, and the order within a stage. ledger/stages.h has the
+ * rules. */
+#include "core/commands/acquire.h"
+#include "core/model/feature_version.h"
+#include "core/model/ledger.h"
+#include "core/store/job.h"
+#include "core/store/job_halt.h"
+
+static bool refuse_turn(struct acquisition *acquisition, enum obstacle obstacle)
+{
+    acquisition->code = OUTCOME_GROUP_FULL;
+    acquisition->obstacle = obstacle;
+    return true;
+}
+
+static uint32_t own_stage(const struct acquisition *acquisition)
+{
+    const struct rolling_image own = {.constraints = acquisition->in_force,
+                                      .report = acquisition->draft->image.rolling.report};
+    return rolling_stage(&own);
+}
+
+void acquire_find_turn(struct acquisition *acquisition)
+{
+    struct schedule_draft *draft = acquisition->draft;
+    const struct schedule_image *image = &draft->image;
+    const struct occurrence_key *key = &acquisition->key;
+    if (acquisition->table->numbers.rules_version < RULES_VERSION_ROUNDS) {
+        return;
+    }
+    acquisition->is_retry = slice_equal(image->rolling.halt.holder, acquisition->command->holder) &&
+                            (acquisition->trigger.is_solo || job_is_halted(acquisition->table, schedule_job(image)));
+    if (!slice_is_present(image->rolling.constraints.job) || acquisition->trigger.is_solo) {
+        return;
+    }
+    if (acquisition->trigger.number != 0) {
+        acquisition->turn = turn_of_record(&draft->firings[ledger_find(draft, key)], own_stage(acquisition));
+    } else if (key->is_instant && key->instant.seconds > 0 && key->instant.seconds < FIRING_NEVER_S &&
+               (image->has_timetable || acquisition->command->declaration != NULL)) {
+        acquisition->turn =
+            turn_of_record(&(struct firing_image){.planned_s = key->instant.seconds}, own_stage(acquisition));
+    }
+}
+
+static bool follows_stages(const struct acquisition *acquisition)
+{
+    return acquisition->turn.round != 0 && !acquisition->is_retry && acquisition->history.attempts == 0;
+}
+
+uint64_t acquire_rank(const struct acquisition *acquisition)
+{
+    return acquisition->is_retry ? 0 : pool_rank(&acquisition->draft->image, acquisition->turn.stage);
+}
+
+/* A notifier has no job that the reboot could cut short. */
+bool acquire_refuses_rebooting_host(struct acquisition *acquisition)
+{
+    bool is_rebooting = host_is_rebooting(acquisition->table, acquisition->command->holder) &&
+                        !schedule_is_notifier(&acquisition->draft->image);
+    return acquire_refuses_request(acquisition, is_rebooting, OBSTACLE_REBOOT);
+}
+
+/* A decline never waits in the queue, so its report is as new as it can be. */
+bool acquire_refuses_stage_report(struct acquisition *acquisition)
+{
+    const struct acquire_command *command = acquisition->command;
+    struct stage_report *stored = &acquisition->draft->image.rolling.report;
+    bool is_decline = command->decline != FIRING_REASON_NONE;
+    if (acquisition->turn.round == 0 || acquisition->in_force.staging != STAGING_REPORTED) {
+        return false;
+    }
+    if (command->has_stage) {
+        const struct stage_report report =
+            stages_take_report(acquisition->table, &acquisition->turn, command->stage, is_decline);
+        acquisition->has_new_report =
+            report.epoch != stored->epoch || report.until_s != stored->until_s || report.stage != stored->stage;
+        *stored = report;
+        acquisition->turn.stage = report.stage;
+    }
+    bool is_due = command->has_stage ? stored->until_s == 0 : follows_stages(acquisition);
+    return acquire_refuses_request(acquisition, is_due && !is_decline, OBSTACLE_STAGE_REPORT);
+}
+
+/* Without a round there are no stages, so a request that asks for one is refused. */
+bool acquire_refuses_stage(struct acquisition *acquisition)
+{
+    if (acquisition->command->constraints.staging != STAGING_NONE && acquisition->turn.round == 0 &&
+        !acquisition->trigger.is_solo) {
+        acquisition->code = OUTCOME_INVALID_FIELD;
+        acquisition->field = "stage";
+        return true;
+    }
+    if (follows_stages(acquisition)) {
+        acquisition->hold = stages_find_hold(acquisition->table, &acquisition->turn);
+    }
+    return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OBSTACLE_STAGE);
+}
+
+bool acquire_refuses_order(struct acquisition *acquisition)
+{
+    const struct lock_table *table = acquisition->table;
+    enum wait_age age = acquisition->command->wait_age;
+    if (!follows_stages(acquisition) || age == WAIT_LONG ||
+        (age == WAIT_NONE && !job_has_agent_up(table, acquisition->draft->image.id))) {
+        return false;
+    }
+    return stages_count_ahead(table, &acquisition->turn) >= acquire_count_shared_slots(acquisition) &&
+           refuse_turn(acquisition, OBSTACLE_ORDER);
+}

@@ -1,0 +1,139 @@
+#include "core/ledger/stages.h"
+
+#include "core/store/freezes.h"
+#include "core/store/pools.h"
+
+struct turn turn_of_record(const struct firing_image *record, uint32_t stage)
+{
+    return (struct turn){.round = firing_round(record),
+                         .planned_s = record->planned_s,
+                         .began_s = record->continues_s != 0 ? record->continues_s : record->planned_s,
+                         .stage = stage};
+}
+
+static struct slice own_job(const struct lock_table *table)
+{
+    return schedule_job(&table->draft.image);
+}
+
+/* ---- reports ---- */
+
+static uint64_t job_epoch(const struct lock_table *table)
+{
+    const struct pool_mark *newest = pool_first(table, pool_of(POOL_EPOCH, own_job(table)), 0);
+    uint64_t of_others = newest == NULL ? 1 : LIMIT_NUMBER_MAX - newest->value;
+    uint64_t own = table->draft.image.rolling.report.epoch;
+    return own > of_others ? own : of_others;
+}
+
+struct stage_report stages_take_report(const struct lock_table *table, const struct turn *turn, uint32_t stage,
+                                       bool is_fresh)
+{
+    struct stage_report report = table->draft.image.rolling.report;
+    uint64_t epoch = job_epoch(table);
+    bool differs = report.epoch != 0 && report.stage != stage;
+    if (report.until_s < turn->planned_s) {
+        int64_t now_s = table->numbers.wall_ms / 1000;
+        report.until_s = now_s > turn->planned_s && now_s < FIRING_NEVER_S ? now_s : turn->planned_s;
+    } else if (!is_fresh && (differs || report.epoch < epoch)) {
+        report.until_s = 0;
+        return report;
+    }
+    report.epoch = differs && epoch < LIMIT_NUMBER_MAX ? epoch + 1 : epoch;
+    report.stage = stage;
+    return report;
+}
+
+/* ---- holds ---- */
+
+/* A pause changes no mark, so it is looked up here. */
+static bool is_waited_for(const struct lock_table *table, const struct pool_entry *member)
+{
+    return !slice_equal(member->id, table->draft.image.id) &&
+           (member->has_grant || freezes_find_over(table, member->id) == NULL);
+}
+
+/* The first mark below `value` of a member that is waited for; NULL: none. */
+static const struct pool_mark *find_below(const struct lock_table *table, struct pool pool, uint64_t value)
+{
+    struct pool_cursor at = pool_seek(table, pool, 0);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL && mark->value < value;) {
+        if (is_waited_for(table, mark->entry)) {
+            return mark;
+        }
+    }
+    return NULL;
+}
+
+static const struct pool_mark *find_fault(const struct lock_table *table, const struct turn *turn)
+{
+    const struct pool faults = pool_of(POOL_FAULT, own_job(table));
+    const struct pool_mark *mark = pool_first(table, faults, 0);
+    for (; mark != NULL && mark->value < turn->stage; mark = pool_first(table, faults, mark->value + 1)) {
+        const struct pool successes = {POOL_SUCCESS, own_job(table), mark->value};
+        if (pool_first(table, successes, (uint64_t)turn->began_s * 1000) != NULL) {
+            continue;
+        }
+        /* The member's own mark has the stage that it had before this report. */
+        struct pool_cursor at = pool_seek(table, faults, mark->value);
+        for (const struct pool_mark *other; (other = pool_next(&at)) != NULL && other->value == mark->value;) {
+            if (!slice_equal(other->entry->id, table->draft.image.id)) {
+                return other;
+            }
+        }
+    }
+    return NULL;
+}
+
+static bool is_planned(const struct turn *turn)
+{
+    return turn->round == (uint64_t)turn->planned_s;
+}
+
+static struct stage_hold hold_by(enum hold_kind kind, const struct pool_mark *mark)
+{
+    return (struct stage_hold){kind, rolling_stage(&mark->entry->rolling), mark->entry->host};
+}
+
+struct stage_hold stages_find_hold(const struct lock_table *table, const struct turn *turn)
+{
+    const struct slice job = own_job(table);
+    if (table->draft.image.rolling.constraints.staging == STAGING_NONE &&
+        pool_first(table, pool_of(POOL_STAGED, job), 0) == NULL) {
+        return (struct stage_hold){0};
+    }
+    const struct pool_mark *mark = find_below(table, (struct pool){POOL_UNFINISHED, job, turn->round}, turn->stage);
+    if (mark != NULL) {
+        return hold_by(HOLD_STAGE, mark);
+    }
+    mark = find_below(table, (struct pool){POOL_REPORT, job, turn->round}, job_epoch(table));
+    if (mark != NULL) {
+        return hold_by(HOLD_REPORT, mark);
+    }
+    mark = is_planned(turn) ? find_below(table, pool_of(POOL_CURSOR, job), (uint64_t)turn->planned_s + 1) : NULL;
+    if (mark != NULL) {
+        return hold_by(HOLD_TICK, mark);
+    }
+    mark = find_fault(table, turn);
+    return mark != NULL ? hold_by(HOLD_FAULT, mark) : (struct stage_hold){0};
+}
+
+/* ---- the order ---- */
+
+static uint64_t count_below(const struct lock_table *table, struct pool pool, uint64_t value)
+{
+    return pool_count(table, pool, 0) - pool_count(table, pool, value);
+}
+
+uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct pool waiting = {POOL_WAITING, own_job(table), turn->round};
+    uint64_t rank = pool_rank(image, turn->stage);
+    uint64_t n = count_below(table, waiting, rank) - count_below(table, waiting, pool_rank_of_stage(turn->stage));
+    if (is_planned(turn) && rank != pool_rank_of_stage(turn->stage)) {
+        uint64_t n_unopened = count_below(table, pool_of(POOL_CURSOR, own_job(table)), (uint64_t)turn->planned_s + 1);
+        n += n_unopened - (n_unopened > 0 && image->timetable.next_s <= turn->planned_s ? 1 : 0);
+    }
+    return n;
+}

@@ -1,0 +1,54 @@
+/* stages: whose turn it is within a round. Private to core. Since feature version 6.
+ *
+ * Stages. A member waits while one with a lower stage is running or has yet to run. Drained, paused, skipped and absent members are not
+ * waited for. But a stage in which a member has failed or is absent holds the later ones until one of its members succeeds.
+ *
+ * Reports. A member with STAGING_REPORTED sends its stage with each acquire, and no member starts while one has yet to report. A report
+ * that differs from the member's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an
+ * outdated report is refused with OBSTACLE_STAGE_REPORT, and the member's next acquire counts as a new report. So a request that has
+ * waited in the queue never passes for a new one.
+ *
+ * Order. Within a stage, the member with the oldest last start goes first. The leader sorts its queue that way. The table only keeps a
+ * slot free for members that have not asked yet: against an acquire with WAIT_BRIEF, and against one that an agent sends before it
+ * queues. The order is therefore no reason to wait for more than LIMIT_TURN_HOLD_MS.
+ *
+ * All functions are about the member in the table's draft. */
+#ifndef BATON_CORE_LEDGER_STAGES_H
+#define BATON_CORE_LEDGER_STAGES_H
+
+#include "core/store/table.h"
+
+/* A member's place in a round. */
+struct turn {
+    uint64_t round; /* firing_round; 0: there is no round */
+    int64_t planned_s;
+    int64_t began_s; /* planned_s, or that of the round that it continues */
+    uint32_t stage;
+};
+struct turn turn_of_record(const struct firing_image *record, uint32_t stage);
+
+/* The stored report after an acquire has sent `stage`. Its `until_s` is 0 if a new one is due. `is_fresh`: the acquire cannot have
+ * waited. */
+struct stage_report stages_take_report(const struct lock_table *table, const struct turn *turn, uint32_t stage,
+                                       bool is_fresh);
+
+enum hold_kind {
+    HOLD_NONE,
+    HOLD_STAGE,  /* `host` has a lower stage, and has not finished */
+    HOLD_FAULT,  /* `host` has a lower stage without a success, and has failed or is absent */
+    HOLD_REPORT, /* `host` has yet to report its stage */
+    HOLD_TICK,   /* the round has not been opened for `host` yet */
+};
+
+struct stage_hold {
+    enum hold_kind kind;
+    uint32_t stage;    /* of `host`, with STAGE and FAULT */
+    struct slice host; /* valid until the table's next change */
+};
+/* What keeps the member from starting. Its report in the draft may be newer than the stored one. */
+struct stage_hold stages_find_hold(const struct lock_table *table, const struct turn *turn);
+
+/* How many members go before it, or may once the round is open for them. */
+uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn);
+
+#endif

@@ -1,0 +1,147 @@
+#include "core/store/job_halt.h"
+
+#include <stdio.h>
+
+#include "core/model/feature_version.h"
+#include "core/store/job.h"
+
+static bool has_failed(const struct lock_table *table, struct pool halts, struct slice holder)
+{
+    struct pool_cursor at = pool_seek(table, halts, 0);
+    for (const struct pool_mark *mark; slice_is_present(holder) && (mark = pool_next(&at)) != NULL;) {
+        if (slice_equal(mark->entry->rolling.halt.holder, holder)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct job_halt halt_by(const struct pool_mark *mark)
+{
+    const struct pool_entry *entry = mark->entry;
+    bool is_absence = mark->pool.kind == POOL_ABSENT || mark->pool.kind == POOL_GROUP_ABSENT;
+    return is_absence ? (struct job_halt){OBSTACLE_HOST_DOWN, entry->host, entry}
+                      : (struct job_halt){OBSTACLE_HALT, entry->rolling.halt.holder, entry};
+}
+
+/* The first absent member on another host; NULL: none. */
+static const struct pool_mark *find_absent(const struct lock_table *table, struct pool absent, struct slice holder)
+{
+    struct pool_cursor at = pool_seek(table, absent, 0);
+    const struct pool_mark *mark = pool_next(&at);
+    while (mark != NULL && slice_equal(mark->entry->host, holder)) {
+        mark = pool_next(&at);
+    }
+    return mark;
+}
+
+/* ---- feature version 5 ---- */
+
+static const struct pool_mark *find_any(const struct lock_table *table, struct pool halts, struct pool absent,
+                                        struct slice holder)
+{
+    const struct pool_mark *failed = has_failed(table, halts, holder) ? NULL : pool_first(table, halts, 0);
+    const struct pool_mark *down = find_absent(table, absent, holder);
+    return failed != NULL ? failed : down != NULL && down->value == 0 ? down : NULL;
+}
+
+static const struct pool_mark *find_in_version_5(const struct lock_table *table, struct slice job,
+                                                 const struct constraints *in_force, struct slice holder)
+{
+    const struct pool absent = pool_of(POOL_ABSENT, in_force->halts ? job : slice_of(NULL));
+    const struct pool_mark *mark = find_any(table, pool_of(POOL_HALT, job), absent, holder);
+    return mark != NULL ? mark
+                        : find_any(table, pool_of(POOL_GROUP_HALT, in_force->group),
+                                   pool_of(POOL_GROUP_ABSENT, in_force->group), holder);
+}
+
+/* ---- since feature version 6 ---- */
+
+/* A host that asks is evidently there, so its own absence does not count. */
+static bool is_only_absent(const struct lock_table *table, struct slice job, struct slice holder)
+{
+    char id[2 * LIMIT_NAME_BYTES + 2];
+    (void)snprintf(id, sizeof id, "%.*s@%.*s", SLICE_PRINT(job),
+                   SLICE_PRINT(slice_is_present(holder) ? holder : slice_of("")));
+    const struct pool_entry *entry = pools_find(table, slice_of(id));
+    return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0 && slice_equal(entry->job, job);
+}
+
+static bool exceeds_max_failures(const struct lock_table *table, struct slice job, const struct constraints *in_force,
+                                 struct slice holder)
+{
+    uint64_t n = pool_count(table, pool_of(in_force->halts ? POOL_OUT : POOL_HALT, job), 0);
+    if (n > 0 && in_force->halts && is_only_absent(table, job, holder)) {
+        n--;
+    }
+    return n > job_max_failures(table, in_force);
+}
+
+static bool is_halted_for(const struct lock_table *table, struct slice job, struct slice holder)
+{
+    const struct constraints in_force = job_constraints(table, job, &(struct constraints){0});
+    return exceeds_max_failures(table, job, &in_force, holder);
+}
+
+bool job_is_halted(const struct lock_table *table, struct slice job)
+{
+    return is_halted_for(table, job, slice_of(NULL));
+}
+
+/* Every host that has failed may start, or two of them would block each other for good. */
+static const struct pool_mark *find_in_job(const struct lock_table *table, struct slice job,
+                                           const struct constraints *in_force, struct slice holder)
+{
+    const struct pool halts = pool_of(POOL_HALT, job);
+    if (!exceeds_max_failures(table, job, in_force, holder) || has_failed(table, halts, holder)) {
+        return NULL;
+    }
+    return pool_count(table, halts, 0) > job_max_failures(table, in_force)
+               ? pool_first(table, halts, 0)
+               : find_absent(table, pool_of(POOL_ABSENT, job), holder);
+}
+
+/* The first mark of the group's pool that belongs to another job, which is halted. The marks of a job mostly stand together. */
+static const struct pool_mark *find_in_group(const struct lock_table *table, struct pool pool, struct slice own_job,
+                                             struct slice holder)
+{
+    struct slice cleared = own_job;
+    struct pool_cursor at = pool_seek(table, pool, 0);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        const struct slice job = mark->entry->job;
+        if (slice_equal(job, cleared) || slice_equal(job, own_job) ||
+            (slice_is_present(holder) && slice_equal(mark->entry->host, holder))) {
+            continue;
+        }
+        if (is_halted_for(table, job, holder)) {
+            return mark;
+        }
+        cleared = job;
+    }
+    return NULL;
+}
+
+static const struct pool_mark *find_in_version_6(const struct lock_table *table, struct slice job,
+                                                 const struct constraints *in_force, struct slice holder)
+{
+    const struct pool group_halts = pool_of(POOL_GROUP_HALT, in_force->group);
+    const struct pool_mark *mark = find_in_job(table, job, in_force, holder);
+    if (mark != NULL || !slice_is_present(in_force->group)) {
+        return mark;
+    }
+    mark = find_in_group(table, group_halts, job, holder);
+    mark = mark != NULL ? mark : find_in_group(table, pool_of(POOL_GROUP_ABSENT, in_force->group), job, holder);
+    return mark != NULL && has_failed(table, group_halts, holder) ? NULL : mark;
+}
+
+struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
+                              struct slice holder)
+{
+    if (pools_are_empty(table)) {
+        return (struct job_halt){0};
+    }
+    const struct pool_mark *mark = table->numbers.rules_version >= RULES_VERSION_ROUNDS
+                                       ? find_in_version_6(table, job, in_force, holder)
+                                       : find_in_version_5(table, job, in_force, holder);
+    return mark != NULL ? halt_by(mark) : (struct job_halt){0};
+}

@@ -1,0 +1,209 @@
+/* Which pools a schedule is in. The marks depend on the schedule, on its host's agents, drain and reboot, and on nothing else: neither on
+ * the time nor on the feature version. */
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/model/ledger.h"
+#include "core/store/fleet.h"
+#include "core/store/pools.h"
+
+#define RANK_TIME_BITS 44u
+static_assert(STAGE_LAST < 1u << (64 - RANK_TIME_BITS), "a stage fits above the time");
+
+/* A schedule has at most two marks of a kind, one more for each grant, and three for each record. */
+#define MARKS_MAX (2 * POOL_KINDS + DRAFT_GRANTS + 3 * DRAFT_FIRINGS)
+
+struct marking {
+    struct schedule_draft *draft;
+    struct pool_entry *entry;
+    struct agent_tally agents;
+    bool is_drained;
+    size_t n;
+    struct pool_mark marks[MARKS_MAX];
+};
+
+static void mark_if(bool applies, struct marking *marking, struct pool pool, uint64_t value)
+{
+    if (applies && slice_is_present(pool.name)) {
+        CHECK(marking->n < MARKS_MAX);
+        marking->marks[marking->n++] = (struct pool_mark){pool, value, marking->entry};
+    }
+}
+
+/* NULL: it has no attempt among its kept runs. */
+static const struct run_image *last_attempt(const struct schedule_image *image)
+{
+    for (size_t i = image->n_runs; i-- > 0;) {
+        if (run_counts(&image->runs[i]) && !schedule_image_has_grant(image, image->runs[i].token)) {
+            return &image->runs[i];
+        }
+    }
+    return NULL;
+}
+
+uint64_t pool_rank_of_stage(uint32_t stage)
+{
+    return (uint64_t)stage << RANK_TIME_BITS;
+}
+
+uint64_t pool_rank(const struct schedule_image *image, uint32_t stage)
+{
+    const uint64_t latest = (UINT64_C(1) << RANK_TIME_BITS) - 1;
+    const struct run_image *run = last_attempt(image);
+    uint64_t started = run == NULL ? 0 : run->granted_ms + 1;
+    return pool_rank_of_stage(stage) | (started < latest ? started : latest);
+}
+
+bool member_has_failed(const struct schedule_image *image)
+{
+    const struct run_image *run = last_attempt(image);
+    return image->rolling.halt.token != 0 ||
+           (run != NULL && !run_closes_occurrence(run) && run->token > image->rolling.waived_token);
+}
+
+/* ---- as a parent ---- */
+
+static void mark_progress(struct marking *marking)
+{
+    struct schedule_draft *draft = marking->draft;
+    const struct slice job = marking->entry->job;
+    struct verdict_query query = {.instant_s = verdict_newest_instant_s(draft),
+                                  .is_excused =
+                                      marking->is_drained || draft->image.rolling.membership == MEMBERSHIP_NONE};
+    mark_if(true, marking, pool_of(POOL_PROGRESS, job),
+            pool_progress(query.instant_s, verdict_on_firing(draft, &query)));
+    query.trigger = LIMIT_NUMBER_MAX + 1;
+    mark_if(true, marking, (struct pool){POOL_PROGRESS, job, 1},
+            pool_progress(query.instant_s, verdict_on_firing(draft, &query)));
+    uint64_t trigger = verdict_newest_trigger(draft, query.instant_s);
+    mark_if(trigger != 0, marking, pool_of(POOL_TRIGGERED, job), LIMIT_NUMBER_MAX - trigger);
+}
+
+/* ---- in a round ---- */
+
+/* The reasons with which a host has said that it won't ask for now, or was told so. */
+static bool stands_aside(enum firing_reason reason)
+{
+    return firing_reason_is_decline(reason) || reason == FIRING_REASON_FROZEN ||
+           reason == FIRING_REASON_COULD_NOT_START;
+}
+
+static void mark_turn(struct marking *marking, const struct firing_image *record)
+{
+    const struct schedule_image *image = &marking->draft->image;
+    const struct rolling_image *rolling = &image->rolling;
+    const struct slice job = marking->entry->job;
+    uint64_t round = firing_round(record);
+    uint32_t stage = rolling_stage(rolling);
+    bool is_running = record->state == FIRING_RUNNING || record->is_claimed;
+    bool is_to_come = firing_is_waiting(record) && record->reason != FIRING_REASON_SKIPPED && !marking->is_drained &&
+                      !marking->entry->is_absent;
+    mark_if(stage != STAGE_LAST && (is_running || is_to_come), marking, (struct pool){POOL_UNFINISHED, job, round},
+            stage);
+    mark_if(is_to_come && rolling->constraints.staging == STAGING_REPORTED, marking,
+            (struct pool){POOL_REPORT, job, round},
+            rolling->report.until_s >= record->planned_s ? rolling->report.epoch : 0);
+    mark_if(is_to_come && !stands_aside(record->reason), marking, (struct pool){POOL_WAITING, job, round},
+            pool_rank(image, stage));
+}
+
+static void mark_turns(struct marking *marking)
+{
+    const struct schedule_image *image = &marking->draft->image;
+    const struct stage_report *report = &image->rolling.report;
+    const struct slice job = marking->entry->job;
+    bool is_absent = marking->entry->is_absent;
+    uint32_t stage = rolling_stage(&image->rolling);
+    mark_if(image->has_timetable && !is_absent && !marking->is_drained, marking, pool_of(POOL_CURSOR, job),
+            (uint64_t)image->timetable.next_s);
+    mark_if(report->epoch != 0, marking, pool_of(POOL_EPOCH, job), LIMIT_NUMBER_MAX - report->epoch);
+    if (stage != STAGE_LAST) {
+        mark_if(is_absent || member_has_failed(image), marking, pool_of(POOL_FAULT, job), stage);
+        mark_if(image->has_success && image->last_success_wall_ms > 0, marking, (struct pool){POOL_SUCCESS, job, stage},
+                (uint64_t)image->last_success_wall_ms);
+    }
+    for (size_t i = 0; i < image->n_firings; i++) {
+        if (!image->firings[i].is_solo && (!firing_is_closed(&image->firings[i]) || image->firings[i].is_claimed)) {
+            mark_turn(marking, &image->firings[i]);
+        }
+    }
+}
+
+/* ---- as a member ---- */
+
+static void mark_constraints(struct marking *marking)
+{
+    const struct constraints *own = &marking->entry->rolling.constraints;
+    const struct agent_tally *agents = &marking->agents;
+    bool has_agent = agents->n_up + agents->n_down + agents->n_stopped > 0;
+    mark_if(own->pause_ms > 0, marking, pool_of(POOL_PAUSE_LENGTH, own->job), LIMIT_TTL_MS - own->pause_ms);
+    mark_if(own->pause_ms > 0, marking, pool_of(POOL_GROUP_PAUSE_LENGTH, own->group), LIMIT_TTL_MS - own->pause_ms);
+    mark_if(own->halts, marking, (struct pool){POOL_HALTING, own->job, own->max_failures_is_percent},
+            own->max_failures);
+    mark_if(own->staging != STAGING_NONE, marking, pool_of(POOL_STAGED, own->job), 0);
+    for (uint64_t key = 0; key <= (has_agent ? 1u : 0u); key++) {
+        mark_if(slice_is_present(own->group), marking, (struct pool){POOL_GROUPED, own->job, key}, 0);
+        mark_if(slice_is_present(own->after), marking, (struct pool){POOL_DEPENDENT, own->job, key}, 0);
+    }
+}
+
+static void mark_member(const struct lock_table *table, struct marking *marking)
+{
+    struct pool_entry *entry = marking->entry;
+    const struct schedule_image *image = &marking->draft->image;
+    const struct constraints *own = &entry->rolling.constraints;
+    const struct agent_tally agents = marking->agents = agents_tally(table, entry->host, entry->id, (struct slice){0});
+    bool is_rebooting = host_is_rebooting(table, entry->host);
+    marking->is_drained = drains_find(table, entry->host) != NULL;
+    entry->is_absent =
+        agents.n_up == 0 && agents.n_down + agents.n_stopped > 0 && !marking->is_drained && !is_rebooting;
+    mark_if(true, marking, pool_of(POOL_MEMBER, own->job), 0);
+    mark_if(true, marking, pool_of(POOL_HOST, entry->host), 0);
+    mark_if(!marking->is_drained, marking, pool_of(POOL_UNDRAINED, own->job), agents.n_up == 0);
+    mark_if(image->has_timetable, marking, pool_of(POOL_TIMED, own->job), 0);
+    mark_if(entry->rolling.membership == MEMBERSHIP_PLACEHOLDER, marking, pool_of(POOL_PLACEHOLDER, own->job), 0);
+    mark_if(entry->is_absent, marking, pool_of(POOL_ABSENT, own->job), agents.n_down == 0);
+    mark_if(entry->is_absent && own->halts, marking, pool_of(POOL_GROUP_ABSENT, own->group), agents.n_down == 0);
+    mark_if(is_rebooting, marking, pool_of(POOL_REBOOTING, own->job), image->n_grants == 0 && !marking->is_drained);
+    mark_constraints(marking);
+    mark_turns(marking);
+}
+
+/* ---- any schedule ---- */
+
+void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry)
+{
+    const struct rolling_image *rolling = &entry->rolling;
+    const struct constraints *own = &rolling->constraints;
+    struct marking marking;
+    marking.draft = draft;
+    marking.entry = entry;
+    marking.is_drained = false;
+    marking.n = 0;
+    entry->has_grant = draft->image.n_grants > 0;
+    if (rolling->membership != MEMBERSHIP_NONE) {
+        mark_member(table, &marking);
+    }
+    if (slice_is_present(own->job) && (rolling->membership != MEMBERSHIP_NONE || draft->image.n_grants > 0)) {
+        mark_if(true, &marking, (struct pool){POOL_PARALLEL, own->job, own->parallel_is_percent}, own->parallel);
+        mark_progress(&marking);
+    }
+    for (size_t i = 0; i < draft->image.n_grants; i++) {
+        mark_if(true, &marking, pool_of(POOL_GRANT, own->job), draft->grants[i].token);
+        entry->has_reboot |= draft->grants[i].has_reboot;
+    }
+    mark_if(true, &marking, pool_of(POOL_NAMED, own->job), 0);
+    mark_if(entry->has_reboot, &marking, pool_of(POOL_HOST_REBOOT, entry->host), 0);
+    mark_if(rolling->pause_end_ms != 0, &marking, pool_of(POOL_PAUSE_END, entry->job), rolling->pause_end_ms);
+    mark_if(true, &marking, pool_of(POOL_GROUP_PAUSE_END, rolling->pause_group), rolling->pause_end_ms);
+    mark_if(rolling->halt.token != 0, &marking, pool_of(POOL_HALT, entry->job), 0);
+    mark_if(true, &marking, pool_of(POOL_GROUP_HALT, rolling->halt.group), 0);
+    mark_if(rolling->halt.token != 0 || entry->is_absent, &marking, pool_of(POOL_OUT, entry->job), 0);
+    if (marking.n > 0) {
+        entry->n_marks = marking.n;
+        entry->marks = malloc(marking.n * sizeof *entry->marks);
+        CHECK(entry->marks != NULL);
+        memcpy(entry->marks, marking.marks, marking.n * sizeof *entry->marks);
+    }
+}
