@@ -83,6 +83,7 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
     reconfigure_complete(replica, &command);
     if (item->waiter != NULL) {
         facts_refresh(replica, packing->stamp.wall, &command.acquire);
+        command.acquire.wait_age = waiter_age(item->waiter, replica_now_ns(replica));
     } else {
         facts_resolve(replica, packing->stamp.wall, &command);
     }

@@ -44,7 +44,9 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     --*left;
     replica->waiters->n_looks++;
     facts_refresh(replica, replica_wall_time(replica), &waiter->command);
+    waiter->command.wait_age = waiter_age(waiter, replica_now_ns(replica));
     lock_table_probe(replica->table, &waiter->command, &probe);
+    waiter->awaits_stage = probe.obstacle == OBSTACLE_STAGE;
     return probe;
 }
 
@@ -111,9 +113,8 @@ static uint64_t state_time_ms(const struct replica *replica)
 }
 
 /* Or before; looking once too often does no harm. */
-static void look_again_at(struct replica *replica, struct wait_queue *queue, uint64_t at_ms)
+static void look_again_at(struct replica *replica, struct wait_queue *queue, uint64_t at_ns)
 {
-    uint64_t at_ns = clock_mono_ns(replica, at_ms);
     if (queue->cool.place == 0 || queue->cool.key > at_ns) {
         min_heap_put(&replica->waiters->cools, &queue->cool, at_ns);
     }
@@ -138,7 +139,7 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
     if (clock_now_ms(replica) >= over_ms) {
         return call_if_room(replica, waiter, 1, 1, 0);
     }
-    look_again_at(replica, queue, over_ms);
+    look_again_at(replica, queue, clock_mono_ns(replica, over_ms));
     if (is_shared) {
         return QUEUE_BLOCKED;
     }
@@ -163,7 +164,7 @@ static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, 
         ending += ends;
     }
     if (ending == 0 && view.n_holders > 0 && !grant_is_endless(&view.holders[0])) { /* who ends first is at [0] */
-        look_again_at(replica, queue, state_ms + view.holders[0].remaining_ms);
+        look_again_at(replica, queue, clock_mono_ns(replica, state_ms + view.holders[0].remaining_ms));
     }
     return ending;
 }
@@ -172,6 +173,17 @@ static enum verdict wait_until_free(struct replica *replica, struct waiter *wait
 {
     uint64_t ending = count_ending(replica, waiter->queue, waiter->command.schedule_id);
     return ending == 0 ? schedule_blocked(waiter) : call_if_room(replica, waiter, ending, ending, ending);
+}
+
+static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter, enum obstacle obstacle)
+{
+    if (obstacle == OBSTACLE_ORDER) {
+        look_again_at(replica, waiter->queue, waiter_hold_end_ns(waiter));
+    }
+    if (obstacle == OBSTACLE_STAGE) {
+        return PASSED_OVER;
+    }
+    return obstacle == OBSTACLE_NONE ? GROUP_BLOCKED : QUEUE_BLOCKED;
 }
 
 /* Members may name different groups, so a queue follows the waiter whose turn it is. One whose schedule has joined a job, or was
@@ -213,7 +225,7 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
     case OUTCOME_COOLING_DOWN:
         return wait_until_cool(replica, waiter, &said);
     case OUTCOME_GROUP_FULL:
-        return said.obstacle == OBSTACLE_PARALLEL ? QUEUE_BLOCKED : GROUP_BLOCKED;
+        return wait_for_turn(replica, waiter, said.obstacle);
     default:
         return said.is_full ? wait_until_free(replica, waiter) : PASSED_OVER;
     }
@@ -221,14 +233,26 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
 
 /* ---- queues and groups ---- */
 
+/* Whom to look at after one that was passed over. If that one waits for a stage, so do the rest of its round that did at their last probe,
+ * because they stand in the order of their stages. */
+static struct waiter *waiter_behind(const struct waiter *passed)
+{
+    for (struct chain_link *link = passed->place.next; link != NULL; link = link->next) {
+        struct waiter *waiter = OWNER_OF(link, struct waiter, place);
+        if (!passed->awaits_stage || !waiter->awaits_stage || waiter->order.round != passed->order.round) {
+            return waiter;
+        }
+    }
+    return NULL;
+}
+
 /* False: its group is full. */
 static bool look_at_next(struct replica *replica, struct wait_queue *queue, struct waiter *next, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
     enum verdict verdict = look_at(replica, next, left);
     if (verdict == PASSED_OVER) {
-        struct chain_link *behind = next->place.next;
-        queue->next = behind == NULL ? NULL : OWNER_OF(behind, struct waiter, place);
+        queue->next = waiter_behind(next);
     } else if (verdict == QUEUE_BLOCKED || (verdict == GROUP_BLOCKED && queue->group == NULL)) {
         wait_queue_block(waiters, queue);
     }

@@ -152,6 +152,7 @@ void facts_resolve(struct replica *replica, struct replica_wall_time now, struct
 {
     if (command->kind == COMMAND_ACQUIRE) {
         command->acquire.facts = (struct firing_facts){0};
+        command->acquire.wait_age = WAIT_NONE;
         facts_refresh(replica, now, &command->acquire);
     } else if (command->kind == COMMAND_PUT_TIMETABLE) {
         struct put_timetable_command *put = &command->put_timetable;

@@ -153,6 +153,7 @@ static struct waiter *waiter_new(struct waiters *waiters, const struct acquire_c
     waiter->command = *command;
     waiter->command.facts = (struct firing_facts){0};
     waiter->command.parents = (struct parent_facts){0};
+    waiter->command.wait_age = WAIT_NONE;
     if (command->declaration != NULL) {
         waiter->declaration = *command->declaration;
         waiter->command.declaration = &waiter->declaration;
@@ -215,18 +216,47 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     }
 }
 
-static bool waiter_precedes(struct chain_link *link, struct chain_link *other)
+uint64_t waiter_hold_end_ns(const struct waiter *waiter)
 {
-    return OWNER_OF(link, struct waiter, place)->planned_s < OWNER_OF(other, struct waiter, place)->planned_s;
+    uint64_t half_ns = waiter->until_ns > waiter->arrived_ns ? (waiter->until_ns - waiter->arrived_ns) / 2 : 0;
+    uint64_t most_ns = (uint64_t)LIMIT_TURN_HOLD_MS * 1000000;
+    return waiter->arrived_ns + (half_ns < most_ns ? half_ns : most_ns);
 }
 
-static void take_place(struct waiter *waiter)
+enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns)
+{
+    if (!waiter->is_in_round) {
+        return WAIT_NONE;
+    }
+    return now_ns < waiter_hold_end_ns(waiter) ? WAIT_BRIEF : WAIT_LONG;
+}
+
+static bool waiter_precedes(struct chain_link *link, struct chain_link *other)
+{
+    const struct wait_order *a = &OWNER_OF(link, struct waiter, place)->order;
+    const struct wait_order *b = &OWNER_OF(other, struct waiter, place)->order;
+    if (a->planned_s != b->planned_s) {
+        return a->planned_s < b->planned_s;
+    }
+    return a->round != b->round ? a->round < b->round : a->rank < b->rank;
+}
+
+static void take_place(struct waiter *waiter, struct lock_table *table)
 {
     struct chain *waiters = &waiter->queue->waiters;
+    struct probe probe = {0};
+    if (waiter->is_member) {
+        lock_table_probe(table, &waiter->command, &probe);
+    }
+    waiter->is_in_round = probe.round != 0;
+    waiter->order =
+        waiters->last != NULL ? OWNER_OF(waiters->last, struct waiter, place)->order : (struct wait_order){0};
     if (waiter->command.facts.is_planned) {
-        waiter->planned_s = waiter->command.facts.instant_s;
-    } else {
-        waiter->planned_s = waiters->last != NULL ? OWNER_OF(waiters->last, struct waiter, place)->planned_s : 0;
+        waiter->order.planned_s = waiter->command.facts.instant_s;
+    }
+    if (waiter->is_in_round) {
+        waiter->order.round = probe.round;
+        waiter->order.rank = probe.rank;
     }
     chain_insert_sorted(waiters, &waiter->place, waiter_precedes);
     waiter->has_overtaken = waiter->place.next != NULL;
@@ -245,7 +275,7 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
     waiter->next_token = counts.next_token;
-    take_place(waiter);
+    take_place(waiter, table);
     for (enum duplicate_kind kind = 0; kind < DUPLICATE_KINDS; kind++) {
         duplicates_join(waiters, waiter, kind);
     }

@@ -13,7 +13,8 @@
  *                                          others wait, and it would be refused
  *
  * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job, and keep their places whatever happens to them
- * there; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings.
+ * there; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings,
+ * and that the members of one round stand in the order of their ranks.
  * A job is one schedule, or a rolling job with its members.
  * Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
  * occurrence, or the same key. */
@@ -60,7 +61,7 @@ struct wait_group { /* queues that take its slots; lives as long as there are an
 struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct hashed_link by_id;
     struct chain_link all;
-    struct chain waiters; /* by `planned_s`, then by arrival */
+    struct chain waiters; /* by `order`, then by arrival */
     struct wait_group *group;
     struct chain_link of_group;
     struct chain_link ready;        /* it has no group, and wants a look */
@@ -95,6 +96,13 @@ struct duplicates { /* waiters of a schedule that one outcome may concern all */
     uint64_t n_hopes;        /* of a schedule */
 };
 
+/* A waiter takes what it lacks from the one before it. */
+struct wait_order {
+    int64_t planned_s; /* of its firing */
+    uint64_t round;    /* these two as in struct probe */
+    uint64_t rank;
+};
+
 struct waiter {
     enum waiter_state state;
     bool is_last;             /* what comes out of it next is its answer */
@@ -105,6 +113,8 @@ struct waiter {
     bool has_declared;        /* an earlier try installed its timetable */
     bool has_overtaken;       /* it was put before a later firing */
     bool is_member;           /* its queue is named after its job, not its schedule */
+    bool is_in_round;         /* it has a round and a rank of its own */
+    bool awaits_stage;        /* by its last probe */
     struct operation *own;    /* NULL: another member's */
     struct chain_link origin; /* in `own` or `foreign` */
     uint64_t member_id;       /* who passed it on, or to whom it was passed on */
@@ -117,7 +127,7 @@ struct waiter {
     uint64_t until_ns;        /* the end of its wait */
     struct wait_queue *queue; /* NULL: in none */
     struct chain_link place;  /* in it */
-    int64_t planned_s;        /* of its firing. Any other waiter has that of the one before it */
+    struct wait_order order;
     uint64_t arrival;
     uint64_t arrived_ns;
     uint64_t next_token;       /* the table's, on arrival */
@@ -172,6 +182,10 @@ void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_sta
 uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
+
+/* Until then the member leaves its turn to those that go before it: for LIMIT_TURN_HOLD_MS, or half of its wait. */
+uint64_t waiter_hold_end_ns(const struct waiter *waiter);
+enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
 /* Joins the queue of its job, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
  * NEW. */
