@@ -49,6 +49,7 @@ static const struct api_code_row rows[] = {
     {"unknown_revision", 409, "The revision is unknown"},
     {"host_is_up", 409, "The host is up"},
     {"firing_open", 409, "The firing is still open"},
+    {"none_remaining", 409, "No host remains"},
 };
 #define N_ROWS (sizeof rows / sizeof rows[0])
 

@@ -1,17 +1,65 @@
 /* constraints: the `constraints` object of requests and responses. */
+#include <stdio.h>
+
 #include "api/field.h"
 #include "api/render.h"
 
+/* The members of a `constraints` object are parsed into an acquire of their own. */
+static struct constraints *constraints_of(const struct given *given)
+{
+    return &given->request->command.acquire.constraints;
+}
+
+static bool take_count(const struct given *given, uint32_t *count)
+{
+    json_int_t number = json_integer_value(given->value);
+    *count = (uint32_t)number;
+    return json_is_integer(given->value) && number >= (json_int_t)given->row->min &&
+           number <= (json_int_t)given->row->max;
+}
+
+static bool take_percent(const struct given *given, uint32_t *percent)
+{
+    struct slice text = string_of(given->value);
+    uint64_t number = 0;
+    if (text.len < 2 || text.base[--text.len] != '%') {
+        return false;
+    }
+    bool is_valid = slice_equal(text, slice_of("0")) ? given->row->min == 0 : number_parse(text, 100, &number);
+    *percent = (uint32_t)number;
+    return is_valid;
+}
+
 bool parse_parallel(const struct given *given)
 {
-    json_int_t number = json_integer_value(given->value); /* 0 for any other type */
-    bool is_all = slice_equal(string_of(given->value), slice_of("all"));
-    if (!is_all && (number < 1 || number > LIMIT_JOB_HOSTS)) {
-        return refuse_value(given, "be an integer from 1 to %u, or \"all\"", LIMIT_JOB_HOSTS);
+    struct constraints *constraints = constraints_of(given);
+    if (slice_equal(string_of(given->value), slice_of("all"))) {
+        constraints->parallel = PARALLEL_ALL;
+        return true;
     }
-    uint32_t parallel = is_all ? PARALLEL_ALL : (uint32_t)number;
-    request_set(given->request, given->row->at, &parallel, sizeof parallel);
-    return true;
+    constraints->parallel_is_percent = take_percent(given, &constraints->parallel);
+    return constraints->parallel_is_percent || take_count(given, &constraints->parallel) ||
+           refuse_value(given, "be an integer from 1 to %u, or \"all\", or a percentage from \"1%%\" to \"100%%\"",
+                        LIMIT_JOB_HOSTS);
+}
+
+bool parse_max_failures(const struct given *given)
+{
+    struct constraints *constraints = constraints_of(given);
+    bool is_percent = take_percent(given, &constraints->max_failures);
+    constraints->max_failures_is_percent = is_percent && constraints->max_failures > 0;
+    return is_percent || take_count(given, &constraints->max_failures) ||
+           refuse_value(given, "be an integer from 0 to %u, or a percentage from \"0%%\" to \"100%%\"",
+                        LIMIT_JOB_HOSTS);
+}
+
+bool parse_stage(const struct given *given)
+{
+    struct constraints *constraints = constraints_of(given);
+    bool is_reported = slice_equal(string_of(given->value), slice_of("reported"));
+    constraints->staging = is_reported ? STAGING_REPORTED : STAGING_FIXED;
+    return is_reported || take_count(given, &constraints->stage) ||
+           refuse_value(given, "be an integer from 0 to %u, or \"reported\"", LIMIT_STAGE);
 }
 
 bool parse_on_error(const struct given *given)
@@ -63,7 +111,7 @@ static bool has_member(const json_t *object, const char *name)
 
 static bool check_without_job(const struct given *object)
 {
-    static const char *const names[] = {"parallel", "pause_ms", "on_error"};
+    static const char *const names[] = {"parallel", "pause_ms", "on_error", "max_failures", "stage", "reboots"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (has_member(object->value, names[i])) {
             return refuse_member(object, API_INVALID_FIELD, names[i],
@@ -93,7 +141,12 @@ bool parse_constraints(const struct given *given)
         constraints->parallel = 1;
     }
     if (has_job && !has_member(given->value, "on_error")) {
-        constraints->halts = constraints->parallel != PARALLEL_ALL;
+        constraints->halts = constraints->parallel != PARALLEL_ALL || constraints->staging != STAGING_NONE ||
+                             constraints->reboots || constraints->max_failures > 0;
+    }
+    if (has_job && !constraints->halts && constraints->max_failures > 0) {
+        return refuse_member(&object, API_INVALID_FIELD, "max_failures",
+                             "The field max_failures applies only with on_error \"stop\". Omit one of the two.");
     }
     request_set(given->request, given->row->at, constraints, sizeof *constraints);
     return has_job || check_without_job(&object);
@@ -118,6 +171,33 @@ bool check_constraints(const struct constraints *constraints, struct slice sched
                   "A job cannot run after itself. Remove its own id from constraints.after.");
 }
 
+void render_host_count(struct json_writer *json, const char *key, uint32_t amount, bool is_percent)
+{
+    char text[16];
+    if (is_percent) {
+        (void)snprintf(text, sizeof text, "%u%%", amount);
+        json_put_word(json, key, text);
+    } else if (amount == PARALLEL_ALL) {
+        json_put_word(json, key, "all");
+    } else {
+        json_put_number(json, key, amount);
+    }
+}
+
+/* Those at their defaults are left out. */
+static void put_round_keys(struct json_writer *json, const struct constraints *constraints)
+{
+    if (constraints->max_failures > 0) {
+        render_host_count(json, "max_failures", constraints->max_failures, constraints->max_failures_is_percent);
+    }
+    if (constraints->staging == STAGING_FIXED) {
+        json_put_number(json, "stage", constraints->stage);
+    } else if (constraints->staging == STAGING_REPORTED) {
+        json_put_word(json, "stage", "reported");
+    }
+    json_put_flag_if_set(json, "reboots", constraints->reboots);
+}
+
 void render_constraints(struct json_writer *json, const struct constraints *constraints)
 {
     if (constraints_are_empty(constraints)) {
@@ -126,13 +206,10 @@ void render_constraints(struct json_writer *json, const struct constraints *cons
     json_begin(json, "constraints", '{');
     if (slice_is_present(constraints->job)) {
         json_put_text(json, "job", constraints->job);
-        if (constraints->parallel == PARALLEL_ALL) {
-            json_put_word(json, "parallel", "all");
-        } else {
-            json_put_number(json, "parallel", constraints->parallel);
-        }
+        render_host_count(json, "parallel", constraints->parallel, constraints->parallel_is_percent);
         json_put_number(json, "pause_ms", constraints->pause_ms);
         json_put_word(json, "on_error", constraints->halts ? "stop" : "continue");
+        put_round_keys(json, constraints);
     }
     json_put_text_or_null(json, "group", constraints->group);
     json_begin(json, "after", '[');

@@ -24,7 +24,10 @@ enum field_kind {
     FIELD_JOBS,         /* array of schedule ids; lines in its command */
     FIELD_REVISION,     /* string of 16 hexadecimal digits, a number in its command */
     FIELD_CONSTRAINTS,  /* object with a table of its own */
-    FIELD_PARALLEL,     /* a count, or "all" */
+    FIELD_PARALLEL,     /* a count, a percentage, or "all" */
+    FIELD_MAX_FAILURES, /* a count or a percentage */
+    FIELD_STAGE,        /* a number, or "reported" */
+    FIELD_PHASE,        /* string; an enum grant_phase in its command */
     FIELD_ON_ERROR,     /* "stop" or "continue"; a flag in its command */
     FIELD_PARENTS,      /* array of distinct job ids; lines in its command */
     FIELD_DECLINE,      /* string; an enum firing_reason in its command */
@@ -96,6 +99,8 @@ bool complete_command(struct api_request *request, struct api_answer *answer) MU
 
 bool parse_constraints(const struct given *given) MUST_CHECK;
 bool parse_parallel(const struct given *given) MUST_CHECK;
+bool parse_max_failures(const struct given *given) MUST_CHECK;
+bool parse_stage(const struct given *given) MUST_CHECK;
 bool parse_on_error(const struct given *given) MUST_CHECK;
 bool parse_parents(const struct given *given) MUST_CHECK;
 /* Checks them against the rest of the request. */

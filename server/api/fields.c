@@ -39,6 +39,9 @@ static const struct field_row constraints_object_fields[] = {
     {"parallel", FIELD_PARALLEL, .min = 1, .max = LIMIT_JOB_HOSTS, .at = CONSTRAINT(parallel)},
     {"pause_ms", FIELD_NUMBER, .max = LIMIT_TTL_MS, .at = CONSTRAINT(pause_ms)},
     {"on_error", FIELD_ON_ERROR, .at = CONSTRAINT(halts)},
+    {"max_failures", FIELD_MAX_FAILURES, .max = LIMIT_JOB_HOSTS, .at = CONSTRAINT(max_failures)},
+    {"stage", FIELD_STAGE, .max = LIMIT_STAGE, .at = CONSTRAINT(stage)},
+    {"reboots", FIELD_FLAG, .at = CONSTRAINT(reboots)},
     {"group", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = CONSTRAINT(group)},
     {"after", FIELD_PARENTS, .max = LIMIT_PARENTS, .at = CONSTRAINT(after)},
 };
@@ -52,6 +55,7 @@ static const struct field_row trigger_fields[] = {
     {"reason", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.trigger.reason)},
     {"force", FIELD_FLAG, .at = AT(command.trigger.is_forced)},
     {"rerun_of", FIELD_INSTANT, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.trigger.rerun_of_s)},
+    {"remaining", FIELD_FLAG, .at = AT(command.trigger.is_for_remaining)},
 };
 
 static const struct field_row stop_fields[] = {
@@ -72,6 +76,8 @@ static const struct field_row stop_fields[] = {
     {"timetable", FIELD_TIMETABLE, .given_at = AT(timetable.is_given)},                                                \
     {"constraints", FIELD_CONSTRAINTS, .at = AT(command.acquire.constraints),                                          \
      .given_at = AT(command.acquire.has_constraints)},                                                                 \
+    {"stage", FIELD_COUNT, .max = LIMIT_STAGE, .at = AT(command.acquire.stage),                                        \
+     .given_at = AT(command.acquire.has_stage)},                                                                       \
     {"decline", FIELD_DECLINE, .at = AT(command.acquire.decline)},                                                     \
     {"message", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.acquire.decline_message)},                     \
     {"reruns", FIELD_FLAG, .at = AT(command.acquire.knows_reruns)},                                                    \
@@ -105,7 +111,7 @@ static const struct field_row acquire_batch_item_fields[] = {
         "ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.ttl_ms),                     \
                                 .given_at = AT(command.renew.has_ttl)                                                  \
     }
-static const struct field_row renew_fields[] = {TOKEN, TTL};
+static const struct field_row renew_fields[] = {TOKEN, TTL, {"phase", FIELD_PHASE, .at = AT(command.renew.phase)}};
 
 static const struct field_row renew_batch_fields[] = {
     {"locks", FIELD_RENEWALS, .required = true, .min = 1, .max = LIMIT_RENEWALS, .at = AT(command.renew_batch)},
@@ -277,12 +283,15 @@ static const char *json_type_name(enum field_kind kind)
     case FIELD_INCARNATION:
     case FIELD_ON_ERROR:
     case FIELD_DECLINE:
+    case FIELD_PHASE:
     case FIELD_INSTANT:
         return "string";
     case FIELD_NUMBER:
     case FIELD_COUNT:
         return "integer";
     case FIELD_PARALLEL:
+    case FIELD_MAX_FAILURES:
+    case FIELD_STAGE:
         return "integer string";
     case FIELD_FLAG:
         return "boolean";

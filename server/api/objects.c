@@ -18,6 +18,11 @@ void render_lock_members(struct json_writer *json, const struct grant_view *gran
     json_put_number_or_null(json, "attempt", grant->attempt != 0, grant->attempt);
     json_put_flag_if_set(json, "revoking", grant->is_revoking);
     json_put_flag_if_set(json, "provisional", grant->is_provisional);
+    if (grant->phase != PHASE_NONE) {
+        json_put_word(json, "phase", grant_phase_name(grant->phase));
+        json_put_instant(json, "phase_since", grant->phase_wall_ms);
+    }
+    json_put_flag_if_set(json, "awaits_locks", grant->awaits_locks);
     if (form == LOCK_WITHOUT_METADATA) {
         return;
     }

@@ -69,7 +69,8 @@ static bool parse_reason(const struct api_pair *pair, struct api_request *reques
             (firing_reason_is_failure(*reason) || firing_reason_is_decline(*reason)) &&
             *reason != FIRING_REASON_REVOKED && *reason != FIRING_REASON_STOPPED) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
-                  "The query parameter reason must be exit_code, interrupted, max_runtime or holder_lost. With "
+                  "The query parameter reason must be exit_code, interrupted, max_runtime, unverified or holder_lost. "
+                  "With "
                   "outcome=abandoned, it must be declined, skipped, hosts_busy or returned.");
 }
 
@@ -270,7 +271,8 @@ static bool parse_purge(const struct api_pair *pair, struct api_request *request
 static bool parse_holder(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     bool withdraws = request->route == API_TIMETABLE_DELETE;
-    *(withdraws ? &request->command.delete_timetable.holder : &request->list.holder) = pair->value;
+    struct slice *holder = request->route == API_HALT_DELETE ? &request->command.resume.host : &request->list.holder;
+    *(withdraws ? &request->command.delete_timetable.holder : holder) = pair->value;
     return text_is_visible(pair->value, LIMIT_NAME_BYTES) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
                   "The query parameter holder must be 1 to %u bytes of printable ASCII without spaces.",

@@ -75,6 +75,8 @@ static const struct refusal_row refusals[] = {
     {OUTCOME_FIRING_OPEN, "the firing is still open",
      "This firing, or a rerun of it, is still open or running, so nothing was changed. Wait until it has ended, or "
      "stop it with POST /schedules/ID/stop."},
+    {OUTCOME_NONE_REMAINING, "no host remains",
+     "Every host has succeeded since the newest round began, or is still going to run in it. Nothing was changed."},
 };
 
 /* A reason names no job or host: the `refused` event shows it to readers who may not see the other jobs of a group. */
@@ -96,6 +98,11 @@ static const struct {
     [OBSTACLE_DECLINED] = {"the host declined to run it", "To run it, send the request without decline."},
     [OBSTACLE_RERUN] = {"this trigger reruns an earlier firing",
                         "Send \"reruns\": true, and run the job for the grant's rerun_of."},
+    [OBSTACLE_STAGE_REPORT] = {"the host must report its stage", "Determine the stage anew, and send it as stage."},
+    [OBSTACLE_REBOOT] = {"a host is rebooting", "Try again when it has been verified."},
+    [OBSTACLE_STAGE] = {"hosts of an earlier stage go first",
+                        "Send wait_ms. `baton status JOB` shows which hosts these are."},
+    [OBSTACLE_ORDER] = {"hosts with an older last start go first", "Send wait_ms."},
 };
 
 static const struct refusal_row *refusal_row(enum outcome_code code)
@@ -297,6 +304,15 @@ static const char *firing_detail(const struct api_request *request, const struct
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
         return "The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.";
     }
+    if (outcome->code == OUTCOME_INVALID_FIELD && strcmp(outcome->field, "stage") == 0) {
+        return "A stage orders the hosts of a round, so it needs a timetable, and one of its firings as occurrence.";
+    }
+    if (outcome->code == OUTCOME_INVALID_FIELD && strcmp(outcome->field, "phase") == 0) {
+        return "Only a member of a rolling job can reboot. Acquire the lock with constraints.job.";
+    }
+    if (outcome->code == OUTCOME_INVALID_FIELD && strcmp(outcome->field, "remaining") == 0) {
+        return "The fields remaining and rerun_of exclude each other. Send one of them.";
+    }
     if (is_too_early(outcome)) {
         return "The timetable is enforced, and this occurrence is more than an hour ahead of the service's clock. "
                "Check this host's clock, or omit occurrence to get the firing that is due.";
@@ -328,11 +344,12 @@ static const char *fleet_detail(const struct api_request *request, enum outcome_
     return NULL;
 }
 
-static void write_obstacle(const struct outcome *outcome, struct buffer *detail)
+static void write_obstacle(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
 {
     enum obstacle obstacle = outcome->notes.obstacle;
     const struct freeze_view *cause = &outcome->freeze;
-    buffer_printf(detail, "The lock was not granted: %s", obstacles[obstacle].reason);
+    buffer_printf(detail, "The %s was not granted: %s", request->route == API_RENEW ? "reboot" : "lock",
+                  obstacles[obstacle].reason);
     if (slice_equal(cause->scope, slice_of("*"))) {
         buffer_printf(detail, " (on a host of a job outside the token's prefixes)");
     } else if (obstacle == OBSTACLE_HALT || obstacle == OBSTACLE_HOST_DOWN) {
@@ -351,7 +368,7 @@ static void write_detail(const struct api_request *request, const struct outcome
     if (special != NULL) {
         buffer_printf(detail, "%s", special);
     } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
-        write_obstacle(outcome, detail);
+        write_obstacle(request, outcome, detail);
     } else if (is_drained(outcome)) {
         struct slice host = request->command.acquire.holder;
         buffer_printf(

@@ -41,7 +41,7 @@ static const struct api_route_row rows[] = {
     {"GET", SCHEDULE_PATH "/rounds", API_ROUNDS, API_KIND_READ, "occurrence limit consistency"},
     {"POST", SCHEDULE_PATH "/trigger", API_TRIGGER, API_KIND_WRITE, ""},
     {"POST", SCHEDULE_PATH "/stop", API_STOP, API_KIND_WRITE, ""},
-    {"DELETE", SCHEDULE_PATH "/halt", API_HALT_DELETE, API_KIND_WRITE, ""},
+    {"DELETE", SCHEDULE_PATH "/halt", API_HALT_DELETE, API_KIND_WRITE, "holder"},
     {"DELETE", SCHEDULE_PATH "/occurrences", API_OCCURRENCES_CLEAR, API_KIND_WRITE, ""},
     {"POST", ACQUIRES_PATH, API_ACQUIRE_BATCH, API_KIND_WRITE, ""},
     {"POST", RENEWALS_PATH, API_RENEW_BATCH, API_KIND_WRITE, ""},

@@ -192,6 +192,17 @@ static bool parse_decline(const struct given *given)
     return true;
 }
 
+static bool parse_phase(const struct given *given)
+{
+    for (enum grant_phase phase = PHASE_VERIFYING; phase <= PHASE_REBOOTING; phase++) {
+        if (slice_equal(string_of(given->value), slice_of(grant_phase_name(phase)))) {
+            request_set(given->request, given->row->at, &phase, sizeof phase);
+            return true;
+        }
+    }
+    return refuse_value(given, "be \"verifying\" or \"rebooting\"");
+}
+
 static bool parse_instant(const struct given *given)
 {
     struct instant instant;
@@ -246,6 +257,12 @@ bool take_value(const struct given *given)
         return parse_constraints(given);
     case FIELD_PARALLEL:
         return parse_parallel(given);
+    case FIELD_MAX_FAILURES:
+        return parse_max_failures(given);
+    case FIELD_STAGE:
+        return parse_stage(given);
+    case FIELD_PHASE:
+        return parse_phase(given);
     case FIELD_ON_ERROR:
         return parse_on_error(given);
     case FIELD_PARENTS:

@@ -70,9 +70,26 @@ static void prepare_constraints(const struct request *request, const struct cons
     }
 }
 
+static bool refuse_too_new(struct request *request, const char *detail)
+{
+    request_count_unproposed(request, OPERATION_NOT_READY);
+    request_refuse(request, API_NOT_READY, detail);
+    return false;
+}
+
 /* Refused by the replica instead, the command would fail the rest of its batch too. */
 static bool check_feature_version(struct request *request)
 {
+    char detail[LIMIT_NAME_BYTES + 512];
+    const char *awaited = replica_rules_wait_for(request->service->replica, RULES_VERSION_ROUNDS);
+    if (rules_version_needed(&request->parsed.command) >= RULES_VERSION_ROUNDS && awaited != NULL) {
+        (void)snprintf(detail, sizeof detail,
+                       "Stages, reboots, phases, max_failures, percentages, triggers for the remaining hosts and "
+                       "resumes of one host "
+                       "require cluster feature version %u: %s.",
+                       RULES_VERSION_ROUNDS, awaited);
+        return refuse_too_new(request, detail);
+    }
     if (rules_version_needed(&request->parsed.command) < RULES_VERSION_ROLLING || !cluster_lacks_fleet(request)) {
         return true;
     }
@@ -83,14 +100,11 @@ static bool check_feature_version(struct request *request)
         request_answer(request, &answer);
         return false;
     }
-    char detail[LIMIT_NAME_BYTES + 512];
     (void)snprintf(
         detail, sizeof detail,
         "Constraints, declines, forced triggers, reruns, @manual and @at require cluster feature version %u: %s.",
         RULES_VERSION_ROLLING, replica_rules_wait_for(request->service->replica, RULES_VERSION_ROLLING));
-    request_count_unproposed(request, OPERATION_NOT_READY);
-    request_refuse(request, API_NOT_READY, detail);
-    return false;
+    return refuse_too_new(request, detail);
 }
 
 /* The agent's name lies in the query, which http forgets while the request waits. */
@@ -151,7 +165,7 @@ static void prepare_acquire(struct request *request)
 static void prepare_release(struct request *request)
 {
     struct release_command *release = &request->parsed.command.release;
-    if (firing_reason_is_voluntary(release->report.failure) &&
+    if ((firing_reason_is_voluntary(release->report.failure) || release->report.failure == FIRING_REASON_UNVERIFIED) &&
         replica_rules_wait_for(request->service->replica, rules_version_needed(&request->parsed.command)) != NULL) {
         if (release->report.failure == FIRING_REASON_RETURNED) {
             release->report = (struct run_report){0}; /* a message alone would make it a failed start */
@@ -177,6 +191,11 @@ bool request_prepare_declaration(struct request *request)
         return check_feature_version(request);
     case COMMAND_TRIGGER:
         return check_feature_version(request);
+    case COMMAND_RENEW:
+        return request->parsed.command.renew.phase == PHASE_NONE || check_feature_version(request);
+    case COMMAND_RESUME: /* the host lies in the query too */
+        request->parsed.command.resume.host = request_copy(request, request->parsed.command.resume.host);
+        return !slice_is_present(request->parsed.command.resume.host) || check_feature_version(request);
     case COMMAND_RELEASE:
         prepare_release(request);
         return true;

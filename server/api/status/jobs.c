@@ -35,6 +35,8 @@ static const char *const reason_phrases[FIRING_REASONS] = {
     [FIRING_REASON_DEPENDENCY] = "was missed because a job that it runs after had not succeeded",
     [FIRING_REASON_CANCELLED] = "was stopped by an admin before it started",
     [FIRING_REASON_STOPPED] = "was stopped by an admin",
+    [FIRING_REASON_UNVERIFIED] = "was not verified in time",
+    [FIRING_REASON_STAGE] = "was missed because an earlier stage had not finished",
 };
 
 /* Where a host of a rolling job needs other words. */
@@ -244,10 +246,10 @@ static void put_constraints(struct json_writer *json, const struct constraints *
     }
     json_begin(json, "constraints", '{');
     json_put_word(json, "hosts", is_rolling ? "each" : "one");
-    if (constraints->parallel == PARALLEL_ALL) {
-        json_put_word(json, "parallel", "all");
+    if (is_rolling) {
+        render_host_count(json, "parallel", constraints->parallel, constraints->parallel_is_percent);
     } else {
-        json_put_number_or_null(json, "parallel", is_rolling, constraints->parallel);
+        json_put_null(json, "parallel");
     }
     json_put_number_or_null(json, "pause_ms", is_rolling, constraints->pause_ms);
     json_put_text_or_null(json, "on_error", slice_of(!is_rolling ? NULL : constraints->halts ? "stop" : "continue"));
