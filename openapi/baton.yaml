@@ -214,11 +214,13 @@ paths:
         **`constraints`, `decline` and `reruns`** are not compared in a retry either, but are never ignored. Until every member
         supports cluster feature version 5 they return 503 `not_ready`, as does a timetable with `@manual` or `@at`. Only
         `"constraints": {}` is accepted then. A rejection that they cause has `blocked_by`.
+        Percentages, `max_failures`, `stage` and `reboots` need version 6 in the same way.
 
         **A holder has at most one slot** of a schedule: its second request is rejected with `lock_held`.
 
         **Waiting**: with `wait_ms`, a request is queued instead of failing with `lock_held`, `group_full` or `cooling_down`.
-        Waiters are served FIFO, except that a planned firing goes before later firings of the same job.
+        Waiters are served FIFO, except that a planned firing goes before later firings of the same job, and that the members
+        of a round go by stage and then by their last start, oldest first.
         Any other result is returned immediately, even if it arises during the wait. Closing the
         connection cancels the wait. If the leader is lost during the wait, the response is 503 if the request was never
         proposed, otherwise 504. After a wait, renew immediately and measure the TTL from before that renewal. If the node has
@@ -228,8 +230,9 @@ paths:
         **Order of checks**: request validation, `idempotency_conflict`, `grant_ended`, `ttl_too_short`, `ttl_too_long`,
         `no_timetable`, `outside_window`, `occurrence_done`, the same occurrence is running (`lock_held`), `attempts_exhausted`,
         `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`. Within `frozen`: `rerun`, freezes, the drain, a decline
-        as `skipped`, `halt` and `host_down`, the parents, any other decline. After the schedule's own `cooling_down`: the job's
-        slots and pauses, then the group's. Constraints that cannot be stored are `capacity` before any of these.
+        as `skipped`, `stage_report`, `reboot`, `halt` and `host_down`, the parents, any other decline. After the schedule's own
+        `cooling_down`: `stage`, the job's slots and pauses, the group's, then `order`. Constraints that cannot be stored are
+        `capacity` before any of these.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -436,13 +439,13 @@ paths:
         - name: reason
           in: query
           description: >-
-            The reason in the ledger. The first four values require `outcome=failed`, whose default is `exit_code`. The others
+            The reason in the ledger. The first five values require `outcome=failed`, whose default is `exit_code`. The others
             require `outcome=abandoned`, and are ignored below cluster feature version 5. `returned` withdraws the request and
-            leaves the firing's reason as it was, if the grant is still live; it is ignored below version 6. Without a reason, an
-            abandoned grant may count as a failed start (`could_not_start`).
+            leaves the firing's reason as it was, if the grant is still live. `unverified` and `returned` are ignored below
+            version 6. Without a reason, an abandoned grant may count as a failed start (`could_not_start`).
           schema:
             type: string
-            enum: [exit_code, interrupted, max_runtime, holder_lost, declined, skipped, hosts_busy, returned]
+            enum: [exit_code, interrupted, max_runtime, unverified, holder_lost, declined, skipped, hosts_busy, returned]
           example: max_runtime
       responses:
         "200":
@@ -508,7 +511,22 @@ paths:
         "400": {$ref: "#/components/responses/BadRequestWithBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "409": {$ref: "#/components/responses/LockLost"}
+        "409":
+          description: >-
+            `lock_lost`: no active grant has this token. Stop the job, or acquire the lock again before it continues. `group_full`:
+            the host may not reboot yet. The lock is still held, but was not renewed.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/problem+json:
+              schema:
+                oneOf:
+                  - $ref: "#/components/schemas/LockLost"
+                  - $ref: "#/components/schemas/GroupFull"
+              examples:
+                lock_lost: {$ref: "#/components/examples/lock_lost"}
+                group_full: {$ref: "#/components/examples/reboot_refused"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422": {$ref: "#/components/responses/TtlRefused"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
@@ -1103,7 +1121,7 @@ paths:
         The firing is named `trigger-N`. Its window is the timetable's `window_ms`, or an hour if that is not set. One of the
         schedule's agents runs it. An acquire whose occurrence the service assigns also gets it, if the planned firing is done
         or outside its window. A schedule can have at most 8 open or running triggers (507). For a rolling job, the same firing
-        opens on every member. `force` and `rerun_of` return 503 below cluster feature version 5.
+        opens on every member. `force` and `rerun_of` return 503 below cluster feature version 5, and `remaining` below 6.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -1152,15 +1170,19 @@ paths:
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "409":
-          description: The firing that `rerun_of` names has not ended.
+          description: The firing that `rerun_of` names has not ended, or `remaining` finds no host.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
           content:
             application/problem+json:
-              schema: {$ref: "#/components/schemas/FiringOpen"}
+              schema:
+                oneOf:
+                  - $ref: "#/components/schemas/FiringOpen"
+                  - $ref: "#/components/schemas/NoneRemaining"
               examples:
                 firing_open: {$ref: "#/components/examples/firing_open"}
+                none_remaining: {$ref: "#/components/examples/none_remaining"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422":
           description: The schedule has no timetable.
@@ -1240,11 +1262,20 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Resume a halted rolling job
       description: >-
-        Ends the halts that failures of this job, or of the member `JOB@HOST`, have caused. It does not end those of other jobs
-        in its group, nor that of a host that is down. A repeated request also ends halts that have begun since.
+        Ends the halts that failures of this job, or of the member `JOB@HOST`, have caused, and lets later stages start
+        after a stage that failed. It does not end the halts of other jobs in its group, nor that of an absent host: drain that
+        host. A repeated request also ends halts that have begun since.
+      parameters:
+        - name: holder
+          in: query
+          description: >-
+            Ends only this host's halt. If the host holds a lock of the job, the end of that lock causes no halt either. The host is
+            not drained. Returns 503 below cluster feature version 6.
+          schema: {$ref: "#/components/schemas/Holder"}
+          example: host-a
       responses:
         "200":
-          description: The job has no halts of its own now.
+          description: The job, or with `holder` that host, has no halts of its own now.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3692,6 +3723,26 @@ components:
         status: 409
         code: firing_open
         detail: This firing, or a rerun of it, is still open or running, so nothing was changed.
+    none_remaining:
+      summary: The round is complete
+      value:
+        type: urn:baton:problem:none_remaining
+        title: No host remains
+        status: 409
+        code: none_remaining
+        detail: Every host has succeeded since the newest round began, or is still going to run in it. Nothing was changed.
+    reboot_refused:
+      summary: Another member of the job is rebooting
+      value:
+        type: urn:baton:problem:group_full
+        title: The group is full
+        status: 409
+        code: group_full
+        detail: "The reboot was not granted: a host is rebooting. Try again when it has been verified."
+        group: patch
+        held: 1
+        holders: []
+        blocked_by: reboot
     host_is_up:
       summary: The agent still runs
       value:
@@ -4379,7 +4430,8 @@ components:
           description: >-
             Restricts when the lock is granted. They are stored with the schedule and bind every later acquire. If omitted, the
             stored ones stay. `{}` clears `group` and `after` once no other active declarer has them. Job, group and parents must
-            lie within the token's prefixes. Needs cluster feature version 5.
+            lie within the token's prefixes. While an agent that is up lists the schedule, only agents change the stored ones, and
+            the `group` and `after` of an acquire bind only that acquire. Needs cluster feature version 5.
           type: [object, "null"]
           additionalProperties: false
           properties: &constraints_properties
@@ -4393,11 +4445,13 @@ components:
               maxLength: 256
               pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
             parallel:
-              description: Requires `job`. How many hosts may run at a time, or `all`. 1 if omitted.
+              description: >-
+                Requires `job`. How many hosts may run at a time: a number, `all`, or a percentage of the undrained members such as
+                `25%`, which is rounded down to at least 1. 1 if omitted.
               type: [integer, string, "null"]
               minimum: 1
               maximum: 10000
-              pattern: "^all$"
+              pattern: "^(all|([1-9][0-9]?|100)%)$"
             pause_ms:
               description: "Requires `job`. How long a slot stays unused after a run. Default: 0."
               type: [integer, "null"]
@@ -4405,10 +4459,33 @@ components:
               maximum: 604800000
             on_error:
               description: >-
-                Requires `job`. With `stop`, an attempt that doesn't succeed or a host that is down halts the other hosts of job
-                and group. If omitted, it is `stop`, or `continue` when `parallel` is `all`.
+                Requires `job`. With `stop`, an attempt that doesn't succeed or an absent host (its agent is down or stopped, and
+                it is not drained) halts the other hosts of job and group. If omitted, it is `stop`; or `continue` when `parallel`
+                is `all` and there is no `max_failures`, `stage` or `reboots`.
               type: [string, "null"]
               enum: [stop, continue, null]
+            max_failures:
+              description: >-
+                Requires `job`, and `on_error: stop` if it is above 0. How many hosts may have failed or be absent without a halt: a
+                number, or a percentage of the undrained members such as `10%`, rounded down. 0 if omitted.
+              type: [integer, string, "null"]
+              minimum: 0
+              maximum: 10000
+              pattern: "^([1-9]?[0-9]|100)%$"
+            stage:
+              description: >-
+                Requires `job`, a timetable, and one of its firings as the occurrence. The member starts only when all members with
+                a lower stage have finished the round. With `reported`, each acquire states the number in its own `stage`. A member
+                without a stage goes last.
+              type: [integer, string, "null"]
+              minimum: 0
+              maximum: 1000000
+              pattern: "^reported$"
+            reboots:
+              description: >-
+                Requires `job`. The job may reboot its host (see `phase` of a renewal), so a cluster that cannot coordinate reboots
+                refuses it. Default: false.
+              type: [boolean, "null"]
             group:
               description: >-
                 Jobs of one group share its slots, pause and halt. A missing group is created with one slot, and is deleted when
@@ -4494,6 +4571,13 @@ components:
             Send the request again; it joins the end of the queue. Default: false.
           type: [boolean, "null"]
         constraints: *request_constraints
+        stage: &acquire_stage
+          description: >-
+            The host's current stage, if its constraints have `"stage": "reported"`. Determine it anew before each request. Not
+            compared in a retry.
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 1000000
         decline: &acquire_decline
           description: >-
             Records why this host does not run the firing. The request is never granted and never waits. It returns `frozen` with
@@ -4539,6 +4623,7 @@ components:
               timetable: *acquire_timetable
               provisional: *acquire_provisional
               constraints: *request_constraints
+              stage: *acquire_stage
               decline: *acquire_decline
               message: *acquire_message
               overlap: *acquire_overlap
@@ -4558,6 +4643,15 @@ components:
           minimum: 1
           maximum: 9007199254740991
           examples: [900000]
+        phase:
+          description: >-
+            What the holder does now; if omitted, the phase stays. `verifying` only informs. `rebooting` is for a member of a
+            rolling job, and is refused with `group_full` while `parallel` other members are rebooting, for whatever job. Once it is
+            granted, the host gets no new locks until this grant ends, and its other rolling jobs wait for it. Repeat the request
+            until the response has no `awaits_locks`, then reboot. If the grant then expires, its run fails as `unverified`. Returns
+            503 below cluster feature version 6.
+          type: [string, "null"]
+          enum: [verifying, rebooting, null]
     RenewBatchRequest:
       type: object
       additionalProperties: false
@@ -4821,6 +4915,11 @@ components:
           minLength: 1
           maxLength: 128
           examples: ["2026-03-01T02:00:00Z"]
+        remaining:
+          description: >-
+            Opens the firing only on the hosts that have not succeeded since the newest round began, and whose firing is no longer
+            open. Not together with `rerun_of`. Default: false.
+          type: [boolean, "null"]
     StopRequest:
       description: Who stops a job and why, for its runs and the log.
       type: object
@@ -4881,9 +4980,22 @@ components:
           type: [object, "null"]
           additionalProperties: true
           examples: [{pid: 4711}]
+        phase: &lock_phase
+          description: Only after a renewal with `phase`.
+          type: string
+          enum: [verifying, rebooting]
+        phase_since: &lock_phase_since
+          description: Only with `phase`. When that phase began.
+          $ref: "#/components/schemas/Instant"
+        awaits_locks:
+          description: >-
+            Only in the response to `"phase": "rebooting"`, while the host holds other locks that expire and are not in that phase.
+            Don't reboot yet.
+          type: boolean
+          const: true
     Grant:
       description: >-
-        The response to an acquire. The optional fields other than `planned_at` and `rerun_of` require a request with
+        The response to an acquire. The optional fields other than `planned_at`, `rerun_of` and the phase require a request with
         `timetable`, `constraints`, `provisional` or `standby`.
       type: object
       additionalProperties: false
@@ -4903,6 +5015,8 @@ components:
           description: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.
           type: boolean
           const: true
+        phase: *lock_phase
+        phase_since: *lock_phase_since
         attempts_left:
           description: Only with an occurrence. The number of attempts that remain if the current one fails.
           type: integer
@@ -4946,6 +5060,8 @@ components:
           type: boolean
           const: true
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        phase: *lock_phase
+        phase_since: *lock_phase_since
     HeldLock:
       description: A grant without its metadata.
       type: object
@@ -4963,6 +5079,8 @@ components:
         attempt: {$ref: "#/components/schemas/Lock/properties/attempt"}
         revoking: {$ref: "#/components/schemas/ListedLock/properties/revoking"}
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        phase: *lock_phase
+        phase_since: *lock_phase_since
     LockList:
       type: object
       additionalProperties: false
@@ -5104,7 +5222,7 @@ components:
       required: [resumed]
       properties:
         resumed:
-          description: The number of halts that have ended.
+          description: The number of hosts whose halt has ended or was waived.
           type: integer
           minimum: 0
     Schedule:
@@ -5583,12 +5701,12 @@ components:
           type: string
           enum: [open, running, succeeded, failed, missed]
         reason:
-          description: Why it failed (the first six values) or was missed (the others); otherwise null.
+          description: Why it failed (the first seven values) or was missed (the others); otherwise null.
           type: [string, "null"]
           enum:
-            [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped,
+            [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
-             halted, declined, skipped, hosts_busy, dependency, cancelled, null]
+             halted, declined, skipped, hosts_busy, dependency, cancelled, stage, null]
         attempts:
           description: The number of attempts started.
           type: integer
@@ -5639,9 +5757,9 @@ components:
             and refusals, declines and abandoned grants replace it by a fixed precedence.
           type: string
           enum:
-            [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped,
+            [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
-             halted, declined, skipped, hosts_busy, dependency, cancelled]
+             halted, declined, skipped, hosts_busy, dependency, cancelled, stage]
         trigger:
           description: Only for a firing that an admin triggered.
           type: boolean
@@ -5861,10 +5979,10 @@ components:
               type: string
               enum: [one, each]
             parallel:
-              description: Hosts at a time, or `all`.
+              description: Hosts at a time, a percentage such as `25%`, or `all`.
               type: [integer, string, "null"]
               minimum: 1
-              maxLength: 3
+              maxLength: 4
             pause_ms:
               description: The time before a slot goes to the next host.
               type: [integer, "null"]
@@ -6414,6 +6532,8 @@ components:
           maxLength: 256
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        phase: *lock_phase
+        phase_since: *lock_phase_since
         job: &event_job
           description: Only if the schedule belongs to a rolling job. That job's id.
           $ref: "#/components/schemas/ScheduleId"
@@ -6736,7 +6856,7 @@ components:
         reason:
           description: Why the attempt didn't succeed.
           type: string
-          enum: [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped]
+          enum: [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified]
         ended:
           description: Whether the halt has ended.
           type: boolean
@@ -6765,7 +6885,9 @@ components:
         blocked_by:
           description: Only if the response has it.
           type: string
-          enum: [parallel, pause, halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun]
+          enum:
+            [parallel, pause, halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun,
+             stage_report, reboot, stage, order]
     AdminEvent:
       description: An admin token was used for an admin-only operation.
       type: object
@@ -7297,9 +7419,10 @@ components:
             Only if the cause is no freeze or drain; `remaining_ms` then means nothing, so poll until the window ends. For `halt`
             and `host_down`, `actor` is the host that caused it and `scope` its job, or `another-host` and `*` if the token doesn't
             cover that job. For `dependency`, `parent_skipped` and `parent_frozen`, `scope` is the parent. `declined` is the
-            response to `decline`, and `rerun` asks for `reruns`.
+            response to `decline`, and `rerun` asks for `reruns`. `stage_report` asks for a new `stage`: determine it and retry at
+            once. With `reboot`, the holder's own host is rebooting.
           type: string
-          enum: [halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun]
+          enum: [halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun, stage_report, reboot]
     LockHeld:
       description: >-
         Every slot is occupied, or this holder or occurrence already has one. Don't run the job: the current holder runs it. To
@@ -7406,9 +7529,12 @@ components:
         unplanned: *grant_unplanned
         timetable: *grant_timetable
         blocked_by:
-          description: Only if the cause is the job's `parallel`. `group` is then the job's id.
+          description: >-
+            Only if the cause is the rolling job, whose id is then in `group`. `parallel`: its slots are taken. `stage`: a member with
+            a lower stage has not finished, or a member has yet to report its stage. `order`: the free slots are kept, for a few
+            seconds, for members whose last start is older. `reboot`: a member is rebooting.
           type: string
-          enum: [parallel]
+          enum: [parallel, stage, order, reboot]
     OutsideWindow:
       description: >-
         The service was to assign the current firing, but none is due; or the timetable is enforced, and the occurrence is more
@@ -7535,6 +7661,17 @@ components:
         title: {$ref: "#/components/schemas/ProblemTitle"}
         status: {const: 409}
         code: {const: firing_open}
+        detail: {$ref: "#/components/schemas/ProblemDetail"}
+    NoneRemaining:
+      description: Every host has succeeded in the newest round, or its firing is still open. There is nothing to trigger.
+      type: object
+      additionalProperties: false
+      required: [type, title, status, code, detail]
+      properties:
+        type: {const: "urn:baton:problem:none_remaining"}
+        title: {$ref: "#/components/schemas/ProblemTitle"}
+        status: {const: 409}
+        code: {const: none_remaining}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     LastVoter:
       description: >-

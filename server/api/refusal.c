@@ -542,6 +542,8 @@ static void render_refusal_whole(const struct api_request *request, const struct
     render_refusal_members(&json, request, outcome);
     if (request->route == API_ACQUIRE && answer->status == 409) {
         render_acquire_notes(&json, request, outcome);
+    } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
+        json_put_word(&json, "blocked_by", obstacle_name(outcome->notes.obstacle));
     }
     answer_end(&json);
 }
