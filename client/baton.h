@@ -90,7 +90,7 @@ struct baton_result {
      * "unknown_host", "wrong_scheme" or "not_baton". */
     char endpoint_error[16];
     /* The constraint behind `code`, or "": "parallel", "pause", "halt", "host_down", "dependency", "parent_skipped",
-     * "parent_frozen", "declined" or "rerun". */
+     * "parent_frozen", "declined", "rerun", "stage", "stage_report", "order" or "reboot". */
     char blocked_by[16];
     uint64_t reserved[1];
 };
@@ -139,18 +139,32 @@ struct baton_timetable {
     uint64_t reserved[8];
 };
 
-#define BATON_PARALLEL_ALL UINT64_MAX
+#define BATON_PARALLEL_ALL    UINT64_MAX
+#define BATON_PERCENT(number) (UINT64_C(1) << 32 | (number)) /* of the job's undrained hosts, rounded down */
+
+/* Bits of baton_constraints.flags. */
+enum baton_constraint_flag {
+    BATON_FIXED_STAGE = 1 << 0, /* `stage` is this host's stage in every round */
+    /* `stage` is its stage at present. Determine it before each request, and again before the job starts. */
+    BATON_REPORTED_STAGE = 1 << 1,
+    BATON_REBOOTS = 1 << 2, /* the host may reboot during its turn */
+};
 
 /* When a schedule may start. The service stores and enforces them; one that can't refuses the request. Zero, or NULL, is the
  * default of each. All zero withdraws the group and parents that this holder has stated before. */
 struct baton_constraints {
     const char *job;          /* makes the schedule JOB@HOLDER a host of this rolling job; BATON_EACH_HOST sets it */
-    uint64_t parallel;        /* hosts at a time, or BATON_PARALLEL_ALL; default: 1 */
+    uint64_t parallel;        /* hosts at a time: a number, BATON_PERCENT or BATON_PARALLEL_ALL; default: 1 */
     uint64_t pause_ms;        /* before a host's slot goes to the next */
     const char *on_error;     /* "stop" halts the other hosts; default, except "continue" with BATON_PARALLEL_ALL */
     const char *group;        /* its jobs share slots, pause and halt; needs no rolling job */
     const char *const *after; /* NULL-terminated: up to 8 jobs that must have succeeded; needs no rolling job */
-    uint64_t reserved[8];
+    /* These and BATON_PERCENT need cluster feature version 6. With one of these, on_error defaults to "stop". */
+    uint64_t
+        max_failures; /* hosts that may have failed or be absent before the others halt: a number or BATON_PERCENT */
+    uint64_t stage;   /* with a flag for it: the hosts of lower stages finish a round first. Needs a timetable. */
+    uint64_t flags;   /* enum baton_constraint_flag */
+    uint64_t reserved[5];
 };
 
 /* Bits of baton_request.flags. */

@@ -35,7 +35,7 @@ static bool has_unknown_field(const struct baton_result *result)
 
 bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result)
 {
-    return strstr(result->text, "feature version 5") != NULL ||
+    return strstr(result->text, "cluster feature version") != NULL ||
            (has_unknown_field(result) && acquire_body_is_restricted(body));
 }
 

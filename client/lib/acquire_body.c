@@ -28,6 +28,12 @@ static const char *constraints_complaint(const struct baton_constraints *constra
     if (constraints->job == NULL && (constraints->parallel != 0 || constraints->pause_ms != 0 || on_error != NULL)) {
         return "parallel, pause_ms, on_error: they need BATON_EACH_HOST";
     }
+    if (constraints->job == NULL && (constraints->max_failures != 0 || constraints->flags != 0)) {
+        return "max_failures, flags: they need BATON_EACH_HOST";
+    }
+    if (constraints->stage != 0 && (constraints->flags & (BATON_FIXED_STAGE | BATON_REPORTED_STAGE)) == 0) {
+        return "stage: it needs BATON_FIXED_STAGE or BATON_REPORTED_STAGE";
+    }
     if (on_error != NULL && strcmp(on_error, "stop") != 0 && strcmp(on_error, "continue") != 0) {
         return "on_error: it is \"stop\" or \"continue\"";
     }
@@ -112,12 +118,29 @@ static bool put_list(json_t *body, const char *key, const char *const *texts)
     return is_put;
 }
 
+static bool put_host_count(json_t *body, const char *key, uint64_t count)
+{
+    if (count == BATON_PARALLEL_ALL) {
+        return put_text(body, key, "all");
+    }
+    return count > BATON_PERCENT(100) || count < BATON_PERCENT(0)
+               ? put_number(body, key, count)
+               : json_object_set_new(body, key, json_sprintf("%d%%", (int)(count - BATON_PERCENT(0)))) == 0;
+}
+
+static bool put_stage(json_t *body, const struct baton_constraints *constraints)
+{
+    return json_object_set_new(body, "stage", json_integer((json_int_t)constraints->stage)) == 0;
+}
+
 json_t *acquire_body_constraints(const struct baton_constraints *constraints)
 {
     json_t *object = json_object();
-    bool is_all = constraints->parallel == BATON_PARALLEL_ALL;
-    if (!put_text(object, "job", constraints->job) ||
-        !(is_all ? put_text(object, "parallel", "all") : put_number(object, "parallel", constraints->parallel)) ||
+    if (!put_text(object, "job", constraints->job) || !put_host_count(object, "parallel", constraints->parallel) ||
+        !put_host_count(object, "max_failures", constraints->max_failures) ||
+        ((constraints->flags & BATON_FIXED_STAGE) != 0 && !put_stage(object, constraints)) ||
+        ((constraints->flags & BATON_REPORTED_STAGE) != 0 && !put_text(object, "stage", "reported")) ||
+        !put_flag(object, "reboots", (constraints->flags & BATON_REBOOTS) != 0) ||
         !put_number(object, "pause_ms", constraints->pause_ms) ||
         !put_text(object, "on_error", constraints->on_error) || !put_text(object, "group", constraints->group) ||
         !put_list(object, "after", constraints->after)) {
@@ -151,6 +174,10 @@ static const char *fill(json_t *body, const struct baton_request *request)
     if (request->constraints != NULL &&
         json_object_set_new(body, "constraints", acquire_body_constraints(request->constraints)) != 0) {
         return "constraints: its strings must be UTF-8";
+    }
+    if (request->constraints != NULL && (request->constraints->flags & BATON_REPORTED_STAGE) != 0 &&
+        !put_stage(body, request->constraints)) {
+        return "no memory for the request";
     }
     if (request->decline != NULL &&
         (!put_text(body, "decline", request->decline) || !put_text(body, "message", request->message))) {

@@ -248,7 +248,9 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
     }
     constraints->job = spec->id;
     if (constraints->on_error == NULL) {
-        constraints->on_error = constraints->parallel == BATON_PARALLEL_ALL ? "continue" : "stop";
+        bool is_independent =
+            constraints->parallel == BATON_PARALLEL_ALL && constraints->flags == 0 && constraints->max_failures == 0;
+        constraints->on_error = is_independent ? "continue" : "stop";
     }
     char *member = allocate(reader, BATON_NAME_MAX + 1);
     if (member != NULL && !name_member(spec->id, holder, member, &result)) {
