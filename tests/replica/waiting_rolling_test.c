@@ -29,7 +29,7 @@ static int setup(void **state)
 {
     struct round *r = calloc(1, sizeof *r);
     assert_non_null(r);
-    r->leader = firings_begin_under(&r->cluster, 3, RULES_VERSION_ROLLING, 960);
+    r->leader = firings_begin_under(&r->cluster, 3, RULES_VERSION_ROUNDS, 960);
     r->declaration = declaration_every(3600000);
     r->acquire = (struct acquire_command){.occurrence = slice_of(NOON),
                                           .has_ttl = true,
@@ -244,6 +244,69 @@ static void an_earlier_firing_goes_first(void **state)
     }
 }
 
+/* Hosts 0 to 2 run in this order. The next round begins with all of them known, and none asking. */
+static void run_first_round(struct round *r)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        start(r, i);
+        finish(r, i, RUN_SUCCEEDED);
+    }
+    firings_set_time(&r->cluster, NOON_S + HOUR_S);
+    r->acquire.occurrence = slice_of("2027-03-01T13:00:00Z");
+}
+
+static void the_oldest_last_start_goes_first(void **state)
+{
+    struct round *r = *state;
+    run_first_round(r);
+    enqueue(r, 2, 2);
+    enqueue(r, 1, 1);
+    start(r, 0);
+    for (unsigned i = 0; i < 2; i++) {
+        finish(r, i, RUN_SUCCEEDED);
+        expect_granted(&r->cluster, &r->hosts[i + 1]);
+    }
+}
+
+static void a_host_that_does_not_ask_holds_the_others_briefly(void **state)
+{
+    struct round *r = *state;
+    run_first_round(r);
+    enqueue(r, 2, 2);
+    uint64_t began_ms = cluster_now_ms(&r->cluster);
+    enqueue(r, 1, 1);
+    without_ticks(r);
+    expect_granted(&r->cluster, &r->hosts[1]);
+    assert_in_range(cluster_now_ms(&r->cluster) - began_ms, LIMIT_TURN_HOLD_MS, LIMIT_TURN_HOLD_MS + LATE_MS);
+    expect_waits(r, 2);
+}
+
+static void a_release_looks_at_few_of_a_later_stage(void **state)
+{
+    struct round *r = *state;
+    const struct waiters *waiters = r->leader->replica->waiters;
+    r->acquire.constraints.parallel = PARALLEL_ALL;
+    r->acquire.constraints.staging = STAGING_FIXED;
+    for (unsigned i = 0; i < 10; i++) {
+        start(r, i);
+    }
+    r->acquire.constraints.stage = 1;
+    for (unsigned i = 10; i < MANY; i++) {
+        ask_host(r, r->leader, i);
+    }
+    cluster_run(&r->cluster, 2000);
+    assert_int_equal(ledger_record(r->leader, "job@h999", 0).reason, FIRING_REASON_STAGE);
+    without_ticks(r);
+    for (unsigned i = 0; i < 9; i++) {
+        uint64_t looks = waiters->n_looks;
+        finish(r, i, RUN_SUCCEEDED);
+        expect_waits(r, 10);
+        assert_in_range(waiters->n_looks - looks, 1, 5);
+    }
+    finish(r, 9, RUN_SUCCEEDED);
+    expect_all(r, 10, MANY - 1, OUTCOME_DONE);
+}
+
 /* ---- what makes room ---- */
 
 static void pauses_that_end_together_free_all_their_slots(void **state)
@@ -442,6 +505,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(plain_job_and_its_group_wait_in_order, setup, teardown),
         cmocka_unit_test_setup_teardown(a_newcomer_is_recorded_and_does_not_overtake, setup, teardown),
         cmocka_unit_test_setup_teardown(an_earlier_firing_goes_first, setup, teardown),
+        cmocka_unit_test_setup_teardown(the_oldest_last_start_goes_first, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_host_that_does_not_ask_holds_the_others_briefly, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_release_looks_at_few_of_a_later_stage, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),
         cmocka_unit_test_setup_teardown(pauses_that_end_together_free_all_their_slots, setup, teardown),
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),

@@ -1,0 +1,405 @@
+/* The outcomes that an unattended round relies on, each as one story. The reference model covers their combinations. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "firings.h"
+
+#define HOSTS    6u
+#define HOUR_S   3600
+#define NO_STAGE UINT32_MAX
+
+struct fleet {
+    struct fixture f;
+    struct constraints constraints[HOSTS];
+    uint64_t tokens[HOSTS];
+    int64_t round_s;
+    const char *trigger; /* asked for instead of the round; NULL: none */
+    char trigger_name[FIRING_NAME_BYTES];
+};
+
+static const char *const hosts[HOSTS] = {"h0", "h1", "h2", "h3", "h4", "h5"};
+static const char *const ids[HOSTS] = {"job@h0", "job@h1", "job@h2", "job@h3", "job@h4", "job@h5"};
+static const struct constraints one_at_a_time = {.parallel = 1, .halts = true};
+
+static const struct outcome *apply(struct fleet *fleet, struct command command)
+{
+    return fixture_apply(&fleet->f, &command);
+}
+
+static struct declaration hourly(void)
+{
+    return (struct declaration){.definition = every((struct timetable_definition){.every_ms = HOUR_MS})};
+}
+
+static void beat(struct fleet *fleet, unsigned i, bool is_stopping)
+{
+    char jobs[16];
+    (void)snprintf(jobs, sizeof jobs, "%s\n", ids[i]);
+    const struct agent_report report = {slice_of("1"), 24 * HOUR_MS, slice_of(jobs), slice_of("")};
+    const struct heartbeat_command heartbeat = {slice_of(hosts[i]), slice_of("a"), .report = report,
+                                                .is_stopping = is_stopping};
+    expect_code(apply(fleet, (struct command){COMMAND_HEARTBEAT, .heartbeat = heartbeat}), OUTCOME_DONE);
+}
+
+static void join(struct fleet *fleet, unsigned i, struct constraints constraints)
+{
+    constraints.job = slice_of("job");
+    fleet->constraints[i] = constraints;
+    beat(fleet, i, false);
+    struct command put = firings_put_command(&fleet->f, hosts[i], hourly());
+    put.put_timetable.schedule_id = slice_of(ids[i]);
+    put.put_timetable.has_constraints = true;
+    put.put_timetable.constraints = constraints;
+    expect_code(apply(fleet, put), OUTCOME_DONE);
+}
+
+static void tick(struct fleet *fleet, unsigned i)
+{
+    int64_t instants_s[LIMIT_TICK_INSTANTS];
+    (void)apply(fleet, firings_tick_command_of(&fleet->f, slice_of(ids[i]), instants_s));
+}
+
+static void begin_round(struct fleet *fleet, int64_t at_s)
+{
+    fleet->round_s = at_s;
+    firings_at(&fleet->f, at_s + 5);
+    for (unsigned i = 0; i < HOSTS; i++) {
+        tick(fleet, i);
+    }
+}
+
+static void open_fleet(struct fleet *fleet, unsigned n, struct constraints constraints)
+{
+    *fleet = (struct fleet){0};
+    firings_open(&fleet->f);
+    for (unsigned i = 0; i < n; i++) {
+        join(fleet, i, constraints);
+    }
+    begin_round(fleet, 0);
+}
+
+/* Host i has the fixed stage stages[i]. */
+static void open_staged(struct fleet *fleet, const uint32_t stages[HOSTS], struct constraints constraints)
+{
+    *fleet = (struct fleet){0};
+    firings_open(&fleet->f);
+    for (unsigned i = 0; i < HOSTS; i++) {
+        constraints.staging = stages[i] == NO_STAGE ? STAGING_NONE : STAGING_FIXED;
+        constraints.stage = stages[i] == NO_STAGE ? 0 : stages[i];
+        join(fleet, i, constraints);
+    }
+    begin_round(fleet, 0);
+}
+
+static struct command request_of(struct fleet *fleet, unsigned i)
+{
+    const struct declaration declaration = hourly();
+    struct command command = firings_acquire_command(
+        &fleet->f, (struct firing_ask){.holder = hosts[i], .at_s = fleet->round_s, .occurrence = fleet->trigger});
+    command.acquire.schedule_id = slice_of(ids[i]);
+    command.acquire.has_constraints = true;
+    command.acquire.constraints = fleet->constraints[i];
+    command.acquire.wait_age = WAIT_LONG;
+    firings_resolve(&declaration.definition, T0_S + fleet->round_s, &command.acquire.facts);
+    return command;
+}
+
+static enum obstacle send(struct fleet *fleet, unsigned i, struct command command)
+{
+    const struct outcome *outcome = apply(fleet, command);
+    assert_true((outcome->code == OUTCOME_DONE) == (outcome->notes.obstacle == OBSTACLE_NONE));
+    fleet->tokens[i] = outcome->code == OUTCOME_DONE ? outcome->grant.token : fleet->tokens[i];
+    return outcome->notes.obstacle;
+}
+
+static enum obstacle ask(struct fleet *fleet, unsigned i)
+{
+    return send(fleet, i, request_of(fleet, i));
+}
+
+static enum obstacle report(struct fleet *fleet, unsigned i, uint32_t stage)
+{
+    struct command command = request_of(fleet, i);
+    command.acquire.has_stage = true;
+    command.acquire.stage = stage;
+    return send(fleet, i, command);
+}
+
+static void end(struct fleet *fleet, unsigned i, enum run_outcome outcome)
+{
+    expect_code(fixture_release(&fleet->f, ids[i], fleet->tokens[i], (int)outcome), OUTCOME_DONE);
+}
+
+static void run(struct fleet *fleet, unsigned i, enum run_outcome outcome)
+{
+    assert_int_equal(ask(fleet, i), OBSTACLE_NONE);
+    end(fleet, i, outcome);
+}
+
+static void drain(struct fleet *fleet, unsigned i)
+{
+    const struct put_drain_command command = {slice_of(hosts[i]), slice_of("ops"), slice_of("why"), 0};
+    expect_code(apply(fleet, (struct command){COMMAND_PUT_DRAIN, .put_drain = command}), OUTCOME_DONE);
+}
+
+static void resume(struct fleet *fleet, const char *host)
+{
+    expect_code(apply(fleet, (struct command){COMMAND_RESUME, .resume = {slice_of("job"), slice_of(host)}}),
+                OUTCOME_DONE);
+}
+
+static const struct outcome *trigger(struct fleet *fleet, const char *id, const char *key, bool is_for_remaining)
+{
+    const struct trigger_command command = {slice_of(id), slice_of(key), .is_for_remaining = is_for_remaining};
+    const struct outcome *outcome = apply(fleet, (struct command){COMMAND_TRIGGER, .trigger = command});
+    if (outcome->code == OUTCOME_DONE) {
+        (void)firing_name(&outcome->firing->record, fleet->trigger_name);
+        fleet->trigger = fleet->trigger_name;
+    }
+    return outcome;
+}
+
+static const struct outcome *renew(struct fleet *fleet, const char *id, uint64_t token, enum grant_phase phase)
+{
+    return apply(fleet, (struct command){COMMAND_RENEW, .renew = {slice_of(id), token, .phase = phase}});
+}
+
+static void reload(struct fleet *fleet)
+{
+    struct lock_table *loaded = table_copy(fleet->f.table);
+    expect_equal_digests(fleet->f.table, loaded);
+    lock_table_close(fleet->f.table);
+    fleet->f.table = loaded;
+}
+
+/* ---- absent and failed hosts ---- */
+
+static void a_host_that_stopped_after_its_turn_halts_the_next(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 3, one_at_a_time);
+    run(&fleet, 0, RUN_SUCCEEDED);
+    beat(&fleet, 0, true);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_HOST_DOWN);
+    beat(&fleet, 0, false);
+    run(&fleet, 1, RUN_FAILED);
+    beat(&fleet, 0, true);
+    (void)trigger(&fleet, ids[1], "retry", false);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    fixture_close(&fleet.f);
+}
+
+static void failed_and_absent_hosts_count_together_and_once(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, HOSTS,
+               (struct constraints){.parallel = 1, .halts = true, .max_failures = 34, .max_failures_is_percent = true});
+    run(&fleet, 0, RUN_FAILED);
+    beat(&fleet, 0, true);
+    beat(&fleet, 1, true);
+    run(&fleet, 2, RUN_FAILED);
+    assert_int_equal(ask(&fleet, 3), OBSTACLE_HOST_DOWN);
+    beat(&fleet, 1, false);
+    run(&fleet, 3, RUN_SUCCEEDED);
+    drain(&fleet, 5); /* 34 % of five hosts is one */
+    assert_int_equal(ask(&fleet, 4), OBSTACLE_HALT);
+    fixture_close(&fleet.f);
+}
+
+static void a_resume_of_one_host_waives_the_halt_that_is_to_come(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 3, (struct constraints){.parallel = 2, .halts = true});
+    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_NONE);
+    resume(&fleet, hosts[0]);
+    reload(&fleet);
+    end(&fleet, 0, RUN_FAILED);
+    assert_int_equal(ask(&fleet, 2), OBSTACLE_NONE);
+    end(&fleet, 1, RUN_FAILED);
+    begin_round(&fleet, HOUR_S);
+    assert_int_equal(ask(&fleet, 0), OBSTACLE_HALT);
+    fixture_close(&fleet.f);
+}
+
+static void a_trigger_for_the_remaining_hosts_leaves_out_the_others(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 4, (struct constraints){.parallel = 1});
+    run(&fleet, 0, RUN_SUCCEEDED);
+    run(&fleet, 1, RUN_FAILED);
+    run(&fleet, 2, RUN_FAILED);
+    (void)trigger(&fleet, ids[1], "solo", false);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    assert_int_equal(trigger(&fleet, "job", "first", true)->n_affected, 1); /* h3 is still going to run */
+    run(&fleet, 2, RUN_SUCCEEDED);
+    assert_true(trigger(&fleet, "job", "first", true)->repeated);
+    expect_code(trigger(&fleet, "job", "second", true), OUTCOME_NONE_REMAINING);
+    fixture_close(&fleet.f);
+}
+
+/* ---- stages ---- */
+
+static const uint32_t canary_and_zones[HOSTS] = {0, 1, 1, LIMIT_STAGE, LIMIT_STAGE, NO_STAGE};
+
+static void stages_run_in_order_and_are_bounded(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_staged(&fleet, canary_and_zones, (struct constraints){.parallel = PARALLEL_ALL, .halts = true});
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    run(&fleet, 0, RUN_SUCCEEDED);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_NONE);
+    run(&fleet, 2, RUN_SUCCEEDED);
+    drain(&fleet, 1);
+    assert_int_equal(ask(&fleet, 3), OBSTACLE_STAGE);
+    end(&fleet, 1, RUN_SUCCEEDED);
+    run(&fleet, 3, RUN_SUCCEEDED);
+    assert_int_equal(ask(&fleet, 5), OBSTACLE_STAGE);
+    (void)fixture_put_freeze(&fleet.f, ids[4], MINUTE_MS);
+    run(&fleet, 5, RUN_SUCCEEDED);
+    fleet.constraints[4].stage++;
+    expect_code(apply(&fleet, request_of(&fleet, 4)), OUTCOME_INVALID_FIELD);
+    fixture_close(&fleet.f);
+}
+
+static void a_stage_waits_until_the_round_is_open_for_all(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_staged(&fleet, canary_and_zones, one_at_a_time);
+    fleet.round_s = HOUR_S;
+    firings_at(&fleet.f, HOUR_S);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    fixture_close(&fleet.f);
+}
+
+static void a_tolerated_canary_holds_the_later_stages_until_it_is_resumed(void **state)
+{
+    (void)state;
+    const struct constraints tolerant[] = {{.parallel = 1, .halts = true, .max_failures = 2}, {.parallel = 1}};
+    for (size_t i = 0; i < 2; i++) {
+        struct fleet fleet;
+        open_staged(&fleet, canary_and_zones, tolerant[i]);
+        run(&fleet, 0, RUN_FAILED);
+        assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+        resume(&fleet, NULL);
+        run(&fleet, 1, RUN_FAILED);
+        run(&fleet, 2, RUN_SUCCEEDED);
+        run(&fleet, 3, RUN_SUCCEEDED);
+        begin_round(&fleet, HOUR_S);
+        assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+        fixture_close(&fleet.f);
+    }
+}
+
+/* The leader, which has stage 2, moves from h2 to h1 during the turn of h0. */
+static void a_changed_stage_makes_the_others_report_again(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 3, (struct constraints){.parallel = 1, .halts = true, .staging = STAGING_REPORTED});
+    assert_int_equal(report(&fleet, 0, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE_REPORT);
+    assert_int_equal(report(&fleet, 1, 1), OBSTACLE_STAGE);
+    assert_int_equal(report(&fleet, 2, 2), OBSTACLE_STAGE);
+    assert_int_equal(report(&fleet, 0, 1), OBSTACLE_NONE);
+    end(&fleet, 0, RUN_SUCCEEDED);
+    assert_int_equal(report(&fleet, 1, 1), OBSTACLE_NONE);
+    const struct release_command returned = {slice_of(ids[1]), fleet.tokens[1], true, RUN_ABANDONED,
+                                             .report.failure = FIRING_REASON_RETURNED};
+    expect_code(apply(&fleet, (struct command){COMMAND_RELEASE, .release = returned}), OUTCOME_DONE);
+    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE);
+    reload(&fleet);
+    assert_int_equal(report(&fleet, 2, 2), OBSTACLE_STAGE_REPORT);
+    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE);
+    assert_int_equal(report(&fleet, 2, 1), OBSTACLE_STAGE);
+    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE_REPORT);
+    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE);
+    assert_int_equal(report(&fleet, 2, 1), OBSTACLE_NONE);
+    fixture_close(&fleet.f);
+}
+
+/* ---- reboots ---- */
+
+static uint64_t take(struct fleet *fleet, const char *job, unsigned i)
+{
+    char id[16];
+    (void)snprintf(id, sizeof id, "%s@%s", job, hosts[i]);
+    struct command command =
+        firings_acquire_command(&fleet->f, (struct firing_ask){.holder = hosts[i], .is_bare = true});
+    command.acquire.schedule_id = slice_of(id);
+    command.acquire.has_constraints = true;
+    command.acquire.constraints = (struct constraints){.job = slice_of(job), .parallel = 1};
+    return apply(fleet, command)->grant.token;
+}
+
+static void one_host_reboots_at_a_time_for_whatever_job(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 3, one_at_a_time);
+    uint64_t other = take(&fleet, "other", 1);
+    uint64_t backup = fixture_grant(&fleet.f, (struct ask){.id = "backup", .holder = hosts[1], .ttl_ms = MINUTE_MS});
+    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    expect_code(renew(&fleet, "backup", backup, PHASE_REBOOTING), OUTCOME_INVALID_FIELD);
+    assert_true(renew(&fleet, "other@h1", other, PHASE_REBOOTING)->grant.awaits_locks);
+    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_GROUP_FULL);
+    expect_code(fixture_release(&fleet.f, "backup", backup, RUN_SUCCEEDED), OUTCOME_DONE);
+    assert_false(renew(&fleet, "other@h1", other, PHASE_REBOOTING)->grant.awaits_locks);
+    assert_int_equal(fixture_acquire(&fleet.f, (struct ask){.id = "backup", .holder = hosts[1], .ttl_ms = MINUTE_MS})
+                         ->notes.obstacle,
+                     OBSTACLE_REBOOT);
+    end(&fleet, 0, RUN_SUCCEEDED);
+    beat(&fleet, 1, true);
+    reload(&fleet);
+    assert_int_equal(ask(&fleet, 2), OBSTACLE_REBOOT);
+    beat(&fleet, 1, false);
+    expect_code(renew(&fleet, "other@h1", other, PHASE_VERIFYING), OUTCOME_DONE);
+    assert_int_equal(ask(&fleet, 2), OBSTACLE_REBOOT);
+    expect_code(fixture_release(&fleet.f, "other@h1", other, RUN_SUCCEEDED), OUTCOME_DONE);
+    assert_int_equal(ask(&fleet, 2), OBSTACLE_NONE);
+    fixture_close(&fleet.f);
+}
+
+static void a_host_that_does_not_return_fails_and_halts_the_job(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 3, (struct constraints){.parallel = 2, .halts = true});
+    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_DONE);
+    beat(&fleet, 0, true);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    fleet.f.now_ms += MINUTE_MS;
+    assert_int_equal(ask(&fleet, 2), OBSTACLE_HALT);
+    expect_firing_events("timetable, timetable, timetable, failed 0 unverified");
+    reload(&fleet);
+    fixture_close(&fleet.f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_host_that_stopped_after_its_turn_halts_the_next),
+        cmocka_unit_test(failed_and_absent_hosts_count_together_and_once),
+        cmocka_unit_test(a_resume_of_one_host_waives_the_halt_that_is_to_come),
+        cmocka_unit_test(a_trigger_for_the_remaining_hosts_leaves_out_the_others),
+        cmocka_unit_test(stages_run_in_order_and_are_bounded),
+        cmocka_unit_test(a_stage_waits_until_the_round_is_open_for_all),
+        cmocka_unit_test(a_tolerated_canary_holds_the_later_stages_until_it_is_resumed),
+        cmocka_unit_test(a_changed_stage_makes_the_others_report_again),
+        cmocka_unit_test(one_host_reboots_at_a_time_for_whatever_job),
+        cmocka_unit_test(a_host_that_does_not_return_fails_and_halts_the_job),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
