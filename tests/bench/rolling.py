@@ -17,6 +17,7 @@ import systems
 from harness import STARTED, Cluster, Node, check, equal, unique, wait_for
 
 HOSTS = (100, 300, 1000)
+STAGES = 10
 AGENTS = 10
 JOB_S = 0.1
 
@@ -32,10 +33,12 @@ def open_round(node: Node, job: str, hosts: int) -> str:
 class Host:
     """An HTTP client with one connection."""
 
-    def __init__(self, node: Node, job: str, name: str) -> None:
+    def __init__(self, node: Node, job: str, name: str, stage: int | None) -> None:
         self.connection = http.client.HTTPConnection("127.0.0.1", node.http_port, timeout=60)
         self.schedule = f"{job}@{name}"
-        self.fields = {"holder": name, "constraints": {"job": job}}
+        constraints = {"job": job} if stage is None else {"job": job, "stage": "reported", "max_failures": "10%"}
+        self.fields = {"holder": name, "constraints": constraints}
+        self.report = {} if stage is None else {"stage": stage}
 
     def send(self, method: str, path: str, **fields: object) -> None:
         self.connection.request(method, path, json.dumps(self.fields | fields) if fields else None)
@@ -52,7 +55,7 @@ def take_turns(hosts: list[Host], occurrence: str) -> list[float]:
     ends: list[float] = []
     with selectors.DefaultSelector() as waiting:
         for host in hosts:
-            host.send("POST", f"/locks/{host.schedule}", occurrence=occurrence, ttl_ms=60000, wait_ms=600000)
+            host.send("POST", f"/locks/{host.schedule}", occurrence=occurrence, ttl_ms=60000, wait_ms=600000, **host.report)
             waiting.register(host.connection.sock, selectors.EVENT_READ, host)
         while len(ends) < len(hosts):
             ready = waiting.select(60)
@@ -65,15 +68,17 @@ def take_turns(hosts: list[Host], occurrence: str) -> list[float]:
     return ends
 
 
-def http_round(nodes: list[Node], count: int) -> Figures:
+def http_round(nodes: list[Node], count: int, is_staged: bool = False) -> Figures:
+    """Measures the job's second round, in which every host has a last start."""
     job = unique("rolling")
-    hosts = [Host(nodes[number % len(nodes)], job, f"host-{number}") for number in range(count)]
+    hosts = [Host(nodes[number % len(nodes)], job, f"host-{number}", number % STAGES if is_staged else None) for number in range(count)]
     with contextlib.ExitStack() as connections:
         for host in hosts:
             connections.callback(host.connection.close)
             host.send("PUT", f"/schedules/{host.schedule}/timetable", cron="@manual", timezone="UTC")
         for host in hosts:
             host.receive()
+        take_turns(hosts, open_round(nodes[0], job, count))
         used_s = sum(map(cpu.used_seconds, nodes))
         ends = take_turns(hosts, open_round(nodes[0], job, count))
         cpu_ms = (sum(map(cpu.used_seconds, nodes)) - used_s) * 1000
@@ -113,14 +118,22 @@ def agent_round(nodes: list[Node]) -> Figures:
     return {"cpu_ms": cpu_ms, "host_cpu_us": cpu_ms * 1000 / AGENTS, "handover_ms": statistics.median(gaps_s) * 1000}
 
 
-def measure(rounds: int) -> dict[str, dict[str, list[float]]]:
+def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]]]:
     STARTED.clear()  # whose logs a failure shows
     crowd.allow_files(4 * max(HOSTS))
     seen: dict[str, list[Figures]] = {}
-    with Cluster() as cluster:
+    most = max(HOSTS)
+    with Cluster() as cluster, Cluster() as before:
         cluster.start().leader()
+        if against is not None:
+            for node in before.nodes:
+                node.binary = against
+            before.start().leader()
         for _ in range(rounds):
             for count in HOSTS:
                 seen.setdefault(f"{count} HTTP clients", []).append(http_round(cluster.nodes, count))
+            if against is not None:
+                seen.setdefault(f"{most} HTTP clients, baton before", []).append(http_round(before.nodes, most))
+            seen.setdefault(f"{most} HTTP clients in stages", []).append(http_round(cluster.nodes, most, is_staged=True))
             seen.setdefault(f"{AGENTS} agents", []).append(agent_round(cluster.nodes))
     return {case: {figure: [one[figure] for one in figures] for figure in figures[0]} for case, figures in seen.items()}
