@@ -223,9 +223,10 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
 {
     struct lock_table *table = acquisition->table;
     const struct slice job = schedule_job(&acquisition->draft->image);
+    uint32_t parallel = job_parallel(table, &acquisition->in_force);
     outcome->has_group = true;
     outcome->group = (struct group_view){.name = job,
-                                         .slots = job_parallel(table, &acquisition->in_force),
+                                         .slots = parallel == PARALLEL_ALL ? LIMIT_GROUP_SLOTS : parallel,
                                          .held = job_count_grants(table, job),
                                          .schedules = pool_count(table, pool_of(POOL_MEMBER, job), 0)};
     const struct table_node *plain = table_find(table, job);
