@@ -4573,8 +4573,8 @@ components:
         constraints: *request_constraints
         stage: &acquire_stage
           description: >-
-            The host's current stage, if its constraints have `"stage": "reported"`. Determine it anew before each request. Not
-            compared in a retry.
+            Requires `constraints` with `"stage": "reported"`. The host's current stage. Determine it anew before each request.
+            Not compared in a retry.
           type: [integer, "null"]
           minimum: 0
           maximum: 1000000

@@ -100,6 +100,11 @@ static bool complete_acquire(struct api_request *request, struct api_answer *ans
         return refuse(answer, API_INVALID_FIELD, slice_of("message"),
                       "The field message requires decline. To describe a lock, send metadata.");
     }
+    if (acquire->has_stage && acquire->constraints.staging != STAGING_REPORTED) {
+        return refuse(answer, API_INVALID_FIELD, slice_of("stage"),
+                      "The field stage requires constraints with \"stage\": \"reported\". Send a stage that never "
+                      "changes as constraints.stage.");
+    }
     request->wants_notes |= acquire->has_constraints;
     return check_constraints(&acquire->constraints, acquire->schedule_id, acquire->holder, answer);
 }

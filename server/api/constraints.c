@@ -142,7 +142,7 @@ bool parse_constraints(const struct given *given)
     }
     if (has_job && !has_member(given->value, "on_error")) {
         constraints->halts = constraints->parallel != PARALLEL_ALL || constraints->staging != STAGING_NONE ||
-                             constraints->reboots || constraints->max_failures > 0;
+                             constraints->reboots || has_member(given->value, "max_failures");
     }
     if (has_job && !constraints->halts && constraints->max_failures > 0) {
         return refuse_member(&object, API_INVALID_FIELD, "max_failures",

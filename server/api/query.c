@@ -70,8 +70,7 @@ static bool parse_reason(const struct api_pair *pair, struct api_request *reques
             *reason != FIRING_REASON_REVOKED && *reason != FIRING_REASON_STOPPED) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
                   "The query parameter reason must be exit_code, interrupted, max_runtime, unverified or holder_lost. "
-                  "With "
-                  "outcome=abandoned, it must be declined, skipped, hosts_busy or returned.");
+                  "With outcome=abandoned, it must be declined, skipped, hosts_busy or returned.");
 }
 
 static bool check_report(const struct release_command *release, struct api_answer *answer)

@@ -184,6 +184,15 @@ static const char *field_detail(enum api_route route, const char *field)
     if (field_is(field, "rerun_of")) {
         return "The field rerun_of lies in the future. Send the planned_at of a past firing.";
     }
+    if (field_is(field, "remaining")) {
+        return "The fields remaining and rerun_of exclude each other. Send one of them.";
+    }
+    if (field_is(field, "stage")) {
+        return "A stage orders the hosts of a round. Declare a timetable, and send one of its firings as occurrence.";
+    }
+    if (field_is(field, "phase")) {
+        return "Only a member of a rolling job can reboot. Acquire the lock with constraints.job.";
+    }
     if (route == API_TIMETABLE_PUT || route == API_TIMETABLE_DELETE) {
         return "The leader cannot evaluate this timetable. Install the same batond and tzdata on all nodes.";
     }
@@ -303,15 +312,6 @@ static const char *firing_detail(const struct api_request *request, const struct
     }
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
         return "The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.";
-    }
-    if (outcome->code == OUTCOME_INVALID_FIELD && strcmp(outcome->field, "stage") == 0) {
-        return "A stage orders the hosts of a round, so it needs a timetable, and one of its firings as occurrence.";
-    }
-    if (outcome->code == OUTCOME_INVALID_FIELD && strcmp(outcome->field, "phase") == 0) {
-        return "Only a member of a rolling job can reboot. Acquire the lock with constraints.job.";
-    }
-    if (outcome->code == OUTCOME_INVALID_FIELD && strcmp(outcome->field, "remaining") == 0) {
-        return "The fields remaining and rerun_of exclude each other. Send one of them.";
     }
     if (is_too_early(outcome)) {
         return "The timetable is enforced, and this occurrence is more than an hour ahead of the service's clock. "

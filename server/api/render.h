@@ -35,8 +35,8 @@ void render_acquire_notes(struct json_writer *json, const struct api_request *re
 
 /* ---- constraints.c ---- */
 
-void render_host_count(struct json_writer *json, const char *key, uint32_t amount,
-                       bool is_percent);                                                  /* 2, "25%" or "all" */
+/* 2, "25%" or "all". */
+void render_host_count(struct json_writer *json, const char *key, uint32_t amount, bool is_percent);
 void render_constraints(struct json_writer *json, const struct constraints *constraints); /* nothing for empty ones */
 
 /* ---- hosts.c ---- */

@@ -81,17 +81,18 @@ static bool refuse_too_new(struct request *request, const char *detail)
 static bool check_feature_version(struct request *request)
 {
     char detail[LIMIT_NAME_BYTES + 512];
-    const char *awaited = replica_rules_wait_for(request->service->replica, RULES_VERSION_ROUNDS);
-    if (rules_version_needed(&request->parsed.command) >= RULES_VERSION_ROUNDS && awaited != NULL) {
+    uint32_t needed = rules_version_needed(&request->parsed.command);
+    const char *awaited =
+        needed < RULES_VERSION_ROLLING ? NULL : replica_rules_wait_for(request->service->replica, needed);
+    if (awaited == NULL) {
+        return true;
+    }
+    if (needed >= RULES_VERSION_ROUNDS) {
         (void)snprintf(detail, sizeof detail,
                        "Stages, reboots, phases, max_failures, percentages, triggers for the remaining hosts and "
-                       "resumes of one host "
-                       "require cluster feature version %u: %s.",
-                       RULES_VERSION_ROUNDS, awaited);
+                       "resumes of one host require cluster feature version %u: %s.",
+                       needed, awaited);
         return refuse_too_new(request, detail);
-    }
-    if (rules_version_needed(&request->parsed.command) < RULES_VERSION_ROLLING || !cluster_lacks_fleet(request)) {
-        return true;
     }
     if (request->parsed.command.kind == COMMAND_ACQUIRE && request->parsed.command.acquire.may_overlap) {
         struct api_answer answer; /* as from an older node, so that the client asks again without the field */
@@ -103,7 +104,7 @@ static bool check_feature_version(struct request *request)
     (void)snprintf(
         detail, sizeof detail,
         "Constraints, declines, forced triggers, reruns, @manual and @at require cluster feature version %u: %s.",
-        RULES_VERSION_ROLLING, replica_rules_wait_for(request->service->replica, RULES_VERSION_ROLLING));
+        needed, awaited);
     return refuse_too_new(request, detail);
 }
 
@@ -190,9 +191,8 @@ bool request_prepare_declaration(struct request *request)
         prepare_acquire(request);
         return check_feature_version(request);
     case COMMAND_TRIGGER:
-        return check_feature_version(request);
     case COMMAND_RENEW:
-        return request->parsed.command.renew.phase == PHASE_NONE || check_feature_version(request);
+        return check_feature_version(request);
     case COMMAND_RESUME: /* the host lies in the query too */
         request->parsed.command.resume.host = request_copy(request, request->parsed.command.resume.host);
         return !slice_is_present(request->parsed.command.resume.host) || check_feature_version(request);

@@ -143,6 +143,9 @@ static void a_field_that_only_the_state_can_miss_says_what_to_send(void **state)
         {"outcome",
          "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or outcome=abandoned."},
         {"holder", "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder."},
+        {"stage",
+         "A stage orders the hosts of a round. Declare a timetable, and send one of its firings as occurrence."},
+        {"phase", "Only a member of a rolling job can reboot. Acquire the lock with constraints.job."},
         {"metadata", "The field is missing or has an invalid value. See /openapi.yaml for the allowed values."},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -258,6 +261,7 @@ static void every_refusal_has_its_reason(void **state)
         {OUTCOME_UNKNOWN_REVISION, "the agent's revision is unknown"},
         {OUTCOME_HOST_IS_UP, "the host is up"},
         {OUTCOME_FIRING_OPEN, "the firing is still open"},
+        {OUTCOME_NONE_REMAINING, "no host remains"},
     };
 #define X(name, text) +1
     assert_int_equal(sizeof cases / sizeof cases[0], 0 OUTCOME_TABLE(X) - 1); /* all but done */

@@ -38,6 +38,7 @@ static void assert_renew_equal(const struct renew_command *a, const struct renew
     assert_int_equal(a->has_ttl, b->has_ttl);
     assert_int_equal(a->ttl_ms, b->ttl_ms);
     assert_slice_equal(a->bound_holder, b->bound_holder);
+    assert_int_equal(a->phase, b->phase);
 }
 
 static void assert_facts_equal(const struct member_facts *a, const struct member_facts *b)
@@ -180,6 +181,9 @@ static void assert_grant_equal(const struct grant_view *a, const struct grant_vi
     assert_int_equal(a->attempt, b->attempt);
     assert_int_equal(a->is_revoking, b->is_revoking);
     assert_int_equal(a->is_provisional, b->is_provisional);
+    assert_int_equal(a->phase, b->phase);
+    assert_int_equal(a->phase_wall_ms, b->phase_wall_ms);
+    assert_int_equal(a->awaits_locks, b->awaits_locks);
 }
 
 static void assert_run_equal(const struct run_view *a, const struct run_view *b)

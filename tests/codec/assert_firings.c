@@ -29,6 +29,12 @@ static void assert_constraints_equal(const struct constraints *a, const struct c
     SAME(pause_ms);
     SAME(parallel);
     SAME(halts);
+    SAME(parallel_is_percent);
+    SAME(max_failures);
+    SAME(max_failures_is_percent);
+    SAME(reboots);
+    SAME(staging);
+    SAME(stage);
 }
 
 void assert_report_equal(const struct run_report *a, const struct run_report *b)
@@ -50,6 +56,8 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(trigger_key);
     SAME(rerun_of_s);
     SAME(is_forced);
+    SAME(is_solo);
+    SAME(continues_s);
     SAME(state);
     SAME(reason);
     SAME(attempts);
@@ -93,6 +101,9 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(is_standby);
     SAME(knows_reruns);
     SAME(may_overlap);
+    SAME(has_stage);
+    SAME(stage);
+    SAME(wait_age);
     SAME(decline);
     SAME_SLICE(decline_message);
     SAME(has_constraints);
@@ -160,9 +171,11 @@ void assert_timetable_command_equal(const struct command *a, const struct comman
         SAME_SLICE(trigger.reason);
         SAME(trigger.rerun_of_s);
         SAME(trigger.is_forced);
+        SAME(trigger.is_for_remaining);
         break;
     case COMMAND_RESUME:
         SAME_SLICE(resume.schedule_id);
+        SAME_SLICE(resume.host);
         break;
     case COMMAND_CLEAR_OCCURRENCES:
         SAME_SLICE(clear_occurrences.schedule_id);

@@ -341,7 +341,7 @@ static void hostile_results_are_refused(void **state)
     assert_false(DECODE(f, "\x08\1\x82\1\x18\x08\x0e\x22\x14" RUN "\x70\1")); /* which this freed */
     assert_true(DECODE(f, "\x08\1\x82\1\x16\x08\x0e\x2a\x12" GRANT));
     assert_int_equal(f->frame.outcomes.results[0].outcome.results[0].n_holders, 1);
-    assert_false(DECODE(f, "\x08\1\x82\1\x18\x08\x0e\x2a\x14" GRANT "\x78\1")); /* a field that isn't known */
+    assert_false(DECODE(f, "\x08\1\x82\1\x19\x08\x0e\x2a\x15" GRANT "\xf8\7\1")); /* a field that isn't known */
     assert_false(DECODE(f, "\x08\1\x82\1\4\x08\x0e\x50\1"));
     assert_false(DECODE(f, "\x08\1\x82\1\7\x08\x0e\x82\1\2\x08\x0e")); /* results of a result */
 }

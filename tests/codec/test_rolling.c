@@ -1,4 +1,4 @@
-/* Constraints, declines, stops, reruns and halts in entries, frames and snapshots. */
+/* Constraints, declines, stops, reruns, halts, stages and reboots in entries, frames and snapshots. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,7 +23,7 @@
     TEXT(id), TEXT(host), .occurrence = TEXT("trigger-1"), .idempotency_key = TEXT("k"), .has_ttl = true,              \
                           .ttl_ms = 90000
 
-static const struct command commands[] = {
+static const struct command rolling_commands[] = {
     {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@a"), TEXT("a"), HOURLY, MEMBER}},
     {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@b"), TEXT("b"), HOURLY, MEMBER}},
     {COMMAND_PUT_TIMETABLE,
@@ -40,16 +40,66 @@ static const struct command commands[] = {
      .release = {TEXT("c"), 9, .has_outcome = true, .outcome = RUN_ABANDONED, .report.failure = FIRING_REASON_SKIPPED}},
     {COMMAND_RESUME, .resume = {TEXT("k")}},
 };
-#define N_COMMANDS (sizeof commands / sizeof commands[0])
+
+#define REPORTS                                                                                                        \
+    .has_constraints = true, .constraints = {TEXT("j"),                                                                \
+                                             .parallel = 100,                                                          \
+                                             .parallel_is_percent = true,                                              \
+                                             .halts = true,                                                            \
+                                             .max_failures = 10,                                                       \
+                                             .max_failures_is_percent = true,                                          \
+                                             .reboots = true,                                                          \
+                                             .staging = STAGING_REPORTED}
+#define STAGED                                                                                                         \
+    .has_constraints = true, .constraints = {TEXT("j"), .parallel = 1, .staging = STAGING_FIXED, .stage = LIMIT_STAGE}
+
+static const struct command round_commands[] = {
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@a"), TEXT("a"), HOURLY, REPORTS}},
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@b"), TEXT("b"), HOURLY, STAGED}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("k")}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("j@a", "a"), REPORTS, .has_stage = true, .stage = 3, .wait_age = WAIT_BRIEF}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("j@b", "b"), .wait_age = WAIT_LONG}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("c", "a")}},
+    {COMMAND_RENEW, .renew = {TEXT("j@a"), 2, .phase = PHASE_REBOOTING}},
+    {COMMAND_RELEASE,
+     .release = {TEXT("c"), 3, .has_outcome = true, .outcome = RUN_FAILED, .report.failure = FIRING_REASON_UNVERIFIED}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS("j@b", "b"), REPORTS, .has_stage = true}},
+    {COMMAND_RESUME, .resume = {TEXT("j"), TEXT("a")}},
+    {COMMAND_REVOKE, .revoke = {TEXT("j@b"), TEXT("ops"), TEXT("why"), .is_stop = true}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("l"), .is_for_remaining = true}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("m"), .is_for_remaining = true}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j@b"), TEXT("n")}},
+};
+
+/* The commands of one feature version, and their golden files. */
+struct script {
+    uint32_t rules_version;
+    const struct command *commands;
+    size_t n_commands;
+    const char *entry_file;
+    const char *snapshot_file;
+};
+
+static const struct script scripts[] = {
+    {RULES_VERSION_ROLLING, rolling_commands, sizeof rolling_commands / sizeof rolling_commands[0], "entry_rolling",
+     "chunks_rolling"},
+    {RULES_VERSION_ROUNDS, round_commands, sizeof round_commands / sizeof round_commands[0], "entry_rounds",
+     "chunks_rounds"},
+};
+#define N_SCRIPTS (sizeof scripts / sizeof scripts[0])
 
 static void the_commands_keep_their_bytes(void **state)
 {
     struct fixture *f = *state;
-    const struct entry entry = {.rules_version = RULES_VERSION_ROLLING, .commands = commands, .n_commands = N_COMMANDS};
-    entry_encode(&entry, &f->body);
-    assert_golden("entry_rolling", buffer_slice(&f->body));
-    for (size_t i = 0; i < N_COMMANDS; i++) {
-        assert_true(fixture_command_is_taken(f, commands[i]));
+    for (const struct script *script = scripts; script < scripts + N_SCRIPTS; script++) {
+        const struct entry entry = {
+            .rules_version = script->rules_version, .commands = script->commands, .n_commands = script->n_commands};
+        buffer_clear(&f->body);
+        entry_encode(&entry, &f->body);
+        assert_golden(script->entry_file, buffer_slice(&f->body));
+        for (size_t i = 0; i < script->n_commands; i++) {
+            assert_true(fixture_command_is_taken(f, script->commands[i]));
+        }
     }
 }
 
@@ -64,22 +114,28 @@ static void malformed_commands_are_not_sent(void **state)
         {ASKS("c", "a"), .decline_message = TEXT("why")},
         {ASKS("c", "a"), .decline = FIRING_REASON_SKIPPED, .decline_message = TEXT("\xff")},
         {ASKS("c", "a"), .parents = {7, NOW_S, {[LIMIT_PARENTS - 1] = INT64_MAX}}},
+        {ASKS("c", "a"), .has_stage = true, .stage = LIMIT_STAGE + 1},
+        {ASKS("c", "a"), .wait_age = WAIT_LONG + 1},
     };
     for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
         assert_false(fixture_command_is_taken(*state, (struct command){COMMAND_ACQUIRE, .acquire = wrong[i]}));
     }
     assert_false(fixture_command_is_taken(
         *state, (struct command){COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("k"), .rerun_of_s = INT64_MIN}}));
+    assert_false(fixture_command_is_taken(
+        *state, (struct command){COMMAND_RENEW, .renew = {TEXT("j"), 1, .phase = PHASE_REBOOTING + 1}}));
+    assert_false(
+        fixture_command_is_taken(*state, (struct command){COMMAND_RESUME, .resume = {TEXT("j"), TEXT("a b")}}));
 }
 
 static void an_unknown_obstacle_is_refused(void **state)
 {
-    assert_true(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x02", 7));
-    assert_false(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0a", 7));
+    assert_true(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0d", 7));
+    assert_false(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0e", 7));
 }
 
 /* Each outcome is also sent through a frame. */
-static struct lock_table *table_of_commands(struct fixture *f)
+static struct lock_table *table_of_commands(struct fixture *f, const struct script *script)
 {
     struct lock_table *table = lock_table_open();
     const struct apply_context context = {
@@ -87,13 +143,13 @@ static struct lock_table *table_of_commands(struct fixture *f)
     struct frame_operation_result result = {.status = OPERATION_APPLIED};
     const struct frame frame = {FRAME_OUTCOMES, .outcomes = {.results = &result, .n_results = 1}};
     lock_table_advance(table, &context);
-    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_ROLLING}},
+    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {script->rules_version}},
                      &result.outcome);
     struct apply_context next = context;
     next.index++;
     lock_table_advance(table, &next);
-    for (size_t i = 0; i < N_COMMANDS; i++) {
-        struct command command = commands[i];
+    for (size_t i = 0; i < script->n_commands; i++) {
+        struct command command = script->commands[i];
         if (command.kind == COMMAND_PUT_TIMETABLE) {
             command.put_timetable.facts.declared_hash =
                 timetable_instants_hash(&command.put_timetable.declaration.definition);
@@ -106,10 +162,9 @@ static struct lock_table *table_of_commands(struct fixture *f)
 }
 
 /* The golden file has each chunk behind its length, as the fuzzer reads them. */
-static void outcomes_and_a_snapshot_keep_all_of_it(void **state)
+static void assert_snapshot_is_complete(struct fixture *f, const struct script *script)
 {
-    struct fixture *f = *state;
-    struct lock_table *table = table_of_commands(f);
+    struct lock_table *table = table_of_commands(f, script);
     struct lock_table *copy = lock_table_open();
     struct lock_table_frozen *frozen = lock_table_freeze(table);
     struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
@@ -122,7 +177,7 @@ static void outcomes_and_a_snapshot_keep_all_of_it(void **state)
         buffer_append(&chunks, f->body.base, f->body.len);
     }
     assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
-    assert_golden("chunks_rolling", buffer_slice(&chunks));
+    assert_golden(script->snapshot_file, buffer_slice(&chunks));
     buffer_close(&chunks);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
@@ -132,6 +187,13 @@ static void outcomes_and_a_snapshot_keep_all_of_it(void **state)
     assert_true(digest128_equal(&digests[0], &digests[1]));
     lock_table_close(table);
     lock_table_close(copy);
+}
+
+static void outcomes_and_a_snapshot_keep_all_of_it(void **state)
+{
+    for (size_t i = 0; i < N_SCRIPTS; i++) {
+        assert_snapshot_is_complete(*state, &scripts[i]);
+    }
 }
 
 int main(void)

@@ -14,6 +14,7 @@ from test_freezes import freeze, test_there_are_at_most_a_thousand  # noqa: F401
 from test_groups import put_group
 from test_host_api import test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed  # noqa: F401: named below
 from test_members import test_leadership_goes_where_it_is_wanted, test_what_cannot_be_done_is_refused  # noqa: F401: named below
+from test_rounds_api import test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger  # noqa: F401: named below
 from test_schedules import put, revoke
 from test_tokens import test_unknown_tokens_are_limited_by_address  # noqa: F401: named below
 
@@ -122,6 +123,7 @@ ELSEWHERE = {
     (409, "unknown_revision"): "test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed",
     (409, "host_is_up"): "test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed",
     (409, "firing_open"): "test_a_forced_rerun_opens_on_every_host_and_can_be_stopped",
+    (409, "none_remaining"): "test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger",
     (507, "capacity"): "test_there_are_at_most_a_thousand",
     (409, "change_in_progress"): "test_what_cannot_be_done_is_refused",
     (409, "name_in_use"): "test_what_cannot_be_done_is_refused",

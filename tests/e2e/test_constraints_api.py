@@ -63,7 +63,10 @@ def test_a_timetable_shows_its_constraints_with_their_defaults() -> None:
     defaults = {"job": job, "parallel": 1, "pause_ms": 0, "on_error": "stop", "group": None, "after": []}
     most = {"parallel": LIMIT["JOB_HOSTS"], "group": job, "after": [str(i) * 256 for i in range(LIMIT["PARENTS"])]}
     for given, implied in (({}, {}), ({"parallel": "all"}, {"on_error": "continue"}), ({"parallel": "all", "on_error": "stop"}, {}),
-                           ({"on_error": None, "after": []}, {"on_error": "stop"}), (most, {})):  # fmt: skip
+                           ({"on_error": None, "after": []}, {"on_error": "stop"}),
+                           ({"parallel": "all", "stage": 0}, {}), ({"parallel": "all", "reboots": True}, {}),
+                           ({"parallel": "all", "max_failures": "100%"}, {}), ({"parallel": "1%", "stage": "reported"}, {}),
+                           ({"max_failures": LIMIT["JOB_HOSTS"], "stage": LIMIT["STAGE"]}, {}), (most, {})):  # fmt: skip
         join(node, job, "h", **given)
         equal(done(timetable(node, f"{job}@h"))["constraints"], {**defaults, **given, **implied}, repr(given))
     equal(done(withdraw(node, f"{job}@h", "h"))["constraints"], {**defaults, **most}, "in a withdrawal")
@@ -79,7 +82,10 @@ def test_invalid_constraints_are_refused_and_change_nothing() -> None:
     member = f"{job}@h"
     wrong: dict[str, list[object]] = {
         "job": ["", "other", member, 1],
-        "parallel": [0, -1, LIMIT["JOB_HOSTS"] + 1, 2**32 - 1, "1", "ALL", 1.5, True],
+        "parallel": [0, -1, LIMIT["JOB_HOSTS"] + 1, 2**32 - 1, "1", "ALL", 1.5, True, "%", "0%", "101%", "05%", "2.5%", "25 %"],
+        "max_failures": [-1, LIMIT["JOB_HOSTS"] + 1, "1", "all", "-1%", "00%", "101%", True],
+        "stage": [-1, LIMIT["STAGE"] + 1, "1", "cat /etc/stage", 1.5],
+        "reboots": [1, "true"],
         "pause_ms": [-1, LIMIT["TTL_MS"] + 1, "2m"],
         "on_error": ["halt", False],
         "group": ["", "a b"],
@@ -87,6 +93,8 @@ def test_invalid_constraints_are_refused_and_change_nothing() -> None:
     }
     cases = [(field, {"job": job, field: value}) for field, values in wrong.items() for value in values]
     cases += [("parallel", {"parallel": 1}), ("pause_ms", {"pause_ms": 0}), ("on_error", {"on_error": "continue"})]
+    cases += [("max_failures", {"max_failures": 0}), ("stage", {"stage": 0}), ("reboots", {"reboots": True})]
+    cases += [("max_failures", {"job": job, "on_error": "continue", "max_failures": 1})]
     for field, constraints in cases:
         for answer in (ask(node, job, "h", constraints=constraints),
                        put_timetable(node, member, cron=CRON, holder="h", constraints=constraints)):  # fmt: skip
@@ -97,9 +105,12 @@ def test_invalid_constraints_are_refused_and_change_nothing() -> None:
         ("holder", put_timetable(node, member, cron=CRON, constraints={"job": job})),
         ("decline", ask(node, job, "h", decline="halted")),
         ("message", ask(node, job, "h", message="without a decline")),
+        ("stage", ask(node, job, "h", stage=1, constraints={"job": job, "stage": 1})),
+        ("stage", ask(node, job, "h", stage=LIMIT["STAGE"] + 1, constraints={"job": job, "stage": "reported"})),
         *(("reason", node.request("DELETE", f"/locks/{member}?token=1&outcome={outcome}&reason={reason}"))
           for outcome, reason in (("failed", "skipped"), ("failed", "stopped"), ("abandoned", "exit_code"),
-                                  ("failed", "returned"), ("abandoned", "nobody_asked"))),
+                                  ("failed", "returned"), ("abandoned", "nobody_asked"), ("abandoned", "unverified"),
+                                  ("failed", "stage"))),
     ):  # fmt: skip
         equal(problem(answer, 400, "invalid_field")["field"], field, repr(answer))
     for method, verb in (("POST", "stop"), ("DELETE", "halt")):

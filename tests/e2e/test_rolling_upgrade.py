@@ -127,11 +127,13 @@ def has_version_5(node):
 
 
 def has_version_6(node):
-    """No request needs it yet. Before it, both programs apply all that version 5 added, and their hashes are compared."""
+    """Before it, both programs apply all that version 5 added, and their hashes are compared."""
     check(has_version_5(node), "version 5 is in force throughout")
     if rules_of(node) < 6:
         upgrade_fleet.fill(node, unique("mixed"))
-    return rules_of(node) >= 6
+    job = unique("staged")
+    staged = {"holder": "h", "cron": "@yearly", "constraints": {"job": job, "stage": 1}}
+    return is_accepted(node.request("PUT", f"/schedules/{job}@h/timetable", staged), 6)
 
 
 def upgrade_from(version, has_what_is_new):

@@ -107,6 +107,11 @@ def corpora():
             "constraints": b'POST /locks/j@h\n{"holder":"h","decline":"skipped","message":"m","reruns":true,"constraints":'
                            b'{"job":"j","parallel":"all","pause_ms":1,"on_error":"stop","group":"g","after":["a","b"]}}',
             "rerun": b'POST /schedules/j/trigger\n{"force":true,"rerun_of":"2026-03-01T02:00:00Z"}',
+            "stages": b'POST /locks/j@h\n{"holder":"h","stage":2,"constraints":'
+                      b'{"job":"j","parallel":"25%","max_failures":"10%","stage":"reported","reboots":true}}',
+            "phase": b'POST /locks/j@h/renew\n{"token":1,"phase":"rebooting"}',
+            "remaining": b'POST /schedules/j/trigger\n{"remaining":true}',
+            "resume": b"DELETE /schedules/j/halt?holder=h\n",
             "stop": b"POST /schedules/j/stop\n",
             "undrain": b"DELETE /hosts/h/drain\n",
             "notifier": b"PUT /notifiers/a\n{}",
@@ -116,9 +121,10 @@ def corpora():
             "withdrawal": b"DELETE /schedules/a/timetable?holder=h&agent=main\n",
         },
         "batch": {name: body for name, (kind, body) in known.items() if KINDS[kind - 1] == "operations"},
-        "entry": {name: golden(name) for name in ("entry", "entry_newer", "entry_firings", "entry_rolling")},
+        "entry": {name: golden(name) for name in ("entry", "entry_newer", "entry_firings", "entry_rolling", "entry_rounds")},
         "segment": segments(),
-        "snapshot": {"groups": b"".join(struct.pack("<H", len(chunk)) + chunk for chunk in chunks), "rolling": golden("chunks_rolling")},
+        "snapshot": {"groups": b"".join(struct.pack("<H", len(chunk)) + chunk for chunk in chunks), "rolling": golden("chunks_rolling"),
+                     "rounds": golden("chunks_rounds")},
         "backup": {"sealed": sealed, "unsealed": unsealed},
         "frame": {name: bytes([kind]) + body for name, (kind, body) in known.items()},
         "handshake": {

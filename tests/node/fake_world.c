@@ -286,7 +286,7 @@ struct replica_wall_time replica_wall_time(struct replica *replica)
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
 {
     replica->rules_wait_for_version = version;
-    return replica->rules_wait_for;
+    return version > replica->rules_supported ? replica->rules_wait_for : NULL;
 }
 
 const char *replica_role_name(enum replica_role role)

@@ -75,6 +75,7 @@ struct replica {
     int64_t wall_ms;                 /* what replica_wall_time says */
     const char *rules_wait_for;      /* what keeps the rules from being raised; NULL: nothing */
     uint32_t rules_wait_for_version; /* which was asked for last */
+    uint32_t rules_supported;        /* `rules_wait_for` applies only above it */
     struct replica_image *image;     /* wants the table, or has it */
     struct lock_table_frozen *frozen;
 };

@@ -71,6 +71,40 @@ static void an_old_cluster_gets_a_timetable_without_the_dst_marker(void **state)
     rig_close(&rig);
 }
 
+static void an_old_cluster_refuses_what_it_cannot_enforce(void **state)
+{
+    (void)state;
+    static const char *const requests[][3] = {
+        {"POST", "/locks/j@h", "{\"holder\": \"h\", \"constraints\": {\"job\": \"j\", \"parallel\": \"100%\"}}"},
+        {"POST", "/locks/j@h", "{\"holder\": \"h\", \"constraints\": {\"job\": \"j\", \"max_failures\": 1}}"},
+        {"POST", "/locks/j@h", "{\"holder\": \"h\", \"constraints\": {\"job\": \"j\", \"reboots\": true}}"},
+        {"PUT", "/schedules/j@h/timetable",
+         "{\"holder\": \"h\", \"cron\": \"@daily\", \"constraints\": {\"job\": \"j\", \"stage\": 0}}"},
+        {"POST", "/locks/j@h/renew", "{\"token\": 1, \"phase\": \"verifying\"}"},
+        {"POST", "/schedules/j/trigger", "{\"remaining\": true}"},
+        {"DELETE", "/schedules/j/halt?holder=h", ""},
+    };
+    struct rig rig;
+    struct exchange exchange;
+    rig_open(&rig, LIMIT_REQUESTS);
+    rig.replica.rules_wait_for = "n3 only supports feature version 5";
+    rig.replica.rules_supported = 5;
+    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+        rig_ask(&rig, &exchange, requests[i][0], requests[i][1], requests[i][2]);
+        assert_int_equal(rig.replica.n_operations, 0);
+        assert_true(exchange_body_has(&exchange, "\"not_ready\""));
+        assert_true(exchange_body_has(&exchange, "feature version 6: n3 only supports feature version 5"));
+        exchange_close(&exchange);
+    }
+    const struct release_command *release =
+        &proposed(&rig, &exchange, "DELETE", "/locks/a?token=1&outcome=failed&reason=unverified&message=m", "")
+             ->release;
+    assert_true(release->outcome == RUN_FAILED && release->report.failure == FIRING_REASON_NONE);
+    assert_true(slice_equal(release->report.message, slice_of("m")));
+    drop(&rig, &exchange);
+    rig_close(&rig);
+}
+
 static void the_query_is_copied_into_the_command(void **state)
 {
     (void)state;
@@ -83,6 +117,10 @@ static void the_query_is_copied_into_the_command(void **state)
     command = proposed(&rig, &exchange, "DELETE", "/schedules/a/timetable?holder=kept", "");
     assert_ptr_not_equal(command->delete_timetable.holder.base, exchange.query[0].value.base);
     assert_false(command->delete_timetable.is_admin);
+    drop(&rig, &exchange);
+    command = proposed(&rig, &exchange, "DELETE", "/schedules/a/halt?holder=kept", "");
+    assert_true(slice_equal(command->resume.host, slice_of("kept")));
+    assert_ptr_not_equal(command->resume.host.base, exchange.query[0].value.base);
     drop(&rig, &exchange);
     rig_close(&rig);
 }
@@ -280,6 +318,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_old_cluster_gets_requests_without_the_new_fields),
         cmocka_unit_test(an_old_cluster_gets_a_timetable_without_the_dst_marker),
+        cmocka_unit_test(an_old_cluster_refuses_what_it_cannot_enforce),
         cmocka_unit_test(the_query_is_copied_into_the_command),
         cmocka_unit_test(without_tokens_a_host_is_no_admin),
         cmocka_unit_test(only_a_leader_that_has_caught_up_counts_misses),

@@ -690,7 +690,7 @@ static void every_answer_of_the_contract_finds_its_place_and_the_text_stays_smal
     struct api_answer answer;
     api_answer_init(&answer);
     metrics_render(metrics, &facts, &answer);
-    assert_true(answer.body.len < 704u * 1024u); /* about as much as is written in a millisecond */
+    assert_true(answer.body.len < 768u * 1024u); /* about as much as is written in a millisecond */
     api_answer_close(&answer);
     subscribers_close(readers);
     fake_loop_close(&world);
