@@ -31,11 +31,11 @@ static void mark_if(bool applies, struct marking *marking, struct pool pool, uin
     }
 }
 
-/* NULL: it has no attempt among its kept runs. */
-static const struct run_image *last_attempt(const struct schedule_image *image)
+/* NULL: it has no such attempt among its kept runs. */
+static const struct run_image *last_attempt(const struct schedule_image *image, bool may_be_live)
 {
     for (size_t i = image->n_runs; i-- > 0;) {
-        if (run_counts(&image->runs[i]) && !schedule_image_has_grant(image, image->runs[i].token)) {
+        if (run_counts(&image->runs[i]) && (may_be_live || !schedule_image_has_grant(image, image->runs[i].token))) {
             return &image->runs[i];
         }
     }
@@ -50,14 +50,14 @@ uint64_t pool_rank_of_stage(uint32_t stage)
 uint64_t pool_rank(const struct schedule_image *image, uint32_t stage)
 {
     const uint64_t latest = (UINT64_C(1) << RANK_TIME_BITS) - 1;
-    const struct run_image *run = last_attempt(image);
+    const struct run_image *run = last_attempt(image, true);
     uint64_t started = run == NULL ? 0 : run->granted_ms + 1;
     return pool_rank_of_stage(stage) | (started < latest ? started : latest);
 }
 
 bool member_has_failed(const struct schedule_image *image)
 {
-    const struct run_image *run = last_attempt(image);
+    const struct run_image *run = last_attempt(image, false);
     return image->rolling.halt.token != 0 ||
            (run != NULL && !run_closes_occurrence(run) && run->token > image->rolling.waived_token);
 }

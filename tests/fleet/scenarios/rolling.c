@@ -22,6 +22,19 @@ SCENARIO(agents_take_turns_and_a_restarted_one_resumes_the_round)
     expect_firing("compact@db-2", "03:00", "{'state': 'succeeded'}");
 }
 
+SCENARIO(a_host_that_runs_into_the_next_round_goes_last_in_it)
+{
+    const char *yaml = "jobs: [{schedule: compact, cron: '0 * * * *', hosts: each, shell: compact}]";
+    program_install("db-1", "compact", 10 * MINUTE_MS, 0);
+    program_install("db-2", "compact", HOUR_MS, 0);
+    agent_start("db-1", yaml);
+    advance_to("03:00:10");
+    agent_start("db-2", yaml);
+    advance_to("04:21");
+    expect_runs("compact@db-1 03:00 on db-1 at 03:00", "compact@db-2 03:00 on db-2 next",
+                "compact@db-1 04:00 on db-1 next", "compact@db-2 04:00 on db-2 next");
+}
+
 SCENARIO(a_failure_halts_the_other_agents_until_it_is_resumed)
 {
     const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, success_codes: [0, 3], shell: compact}]";
