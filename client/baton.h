@@ -141,11 +141,13 @@ struct baton_timetable {
 
 #define BATON_PARALLEL_ALL    UINT64_MAX
 #define BATON_PERCENT(number) (UINT64_C(1) << 32 | (number)) /* of the job's undrained hosts, rounded down */
+#define BATON_NO_STAGE        UINT64_MAX
 
 /* Bits of baton_constraints.flags. */
 enum baton_constraint_flag {
     BATON_FIXED_STAGE = 1 << 0, /* `stage` is this host's stage in every round */
-    /* `stage` is its stage at present. Determine it before each request, and again before the job starts. */
+    /* `stage` is its stage at present, or BATON_NO_STAGE. Determine it before each call, and again before the job starts. A
+     * refusal with "stage_report" asks for a new one at once. */
     BATON_REPORTED_STAGE = 1 << 1,
     BATON_REBOOTS = 1 << 2, /* the host may reboot during its turn */
 };
@@ -228,7 +230,8 @@ struct baton_ending {
     enum baton_outcome outcome;
     bool has_exit_code;
     int exit_code;
-    /* Of BATON_FAILED: "exit_code", "interrupted", "max_runtime" or "holder_lost". Of BATON_ABANDONED: "declined" or "skipped". */
+    /* Of BATON_FAILED: "exit_code", "interrupted", "max_runtime" or "holder_lost". Of BATON_ABANDONED: "declined", "skipped",
+     * or "returned" by a caller that asks again. */
     const char *reason;
     const char *message; /* shown with the run; cut to 1 KiB */
     /* How long to go on trying after the lock's deadline: a late success still prevents another attempt. */

@@ -1,4 +1,4 @@
-/* only_if, skip_if and `limit` before a lock request. The second check, under a grant, is for `baton run`. */
+/* only_if, skip_if, the stage command and `limit` before a lock request. The second check, under a grant, is for `baton run`. */
 #include <stdio.h>
 #include <sys/epoll.h>
 
@@ -34,6 +34,7 @@ void condition_start(struct agent *agent, struct pending *pending)
         uint64_t left_ms = firing_left_ms(&pending->firing, agent->now.wall_ms);
         pending->check = check_start(&(struct check_options){.only_if = job->spec.only_if,
                                                              .skip_if = job->spec.skip_if,
+                                                             .stage = job->spec.stage,
                                                              .environment = environment.list,
                                                              .user = job->spec.user,
                                                              .directory = job->spec.directory,
@@ -63,6 +64,7 @@ void condition_poll(struct agent *agent, struct pending *pending)
     if (decline.reason != DECLINE_NONE) {
         condition_decline(agent, pending, &decline);
     } else {
-        pending_tell(pending, FIRING_CHECK_PASSED, &agent->now);
+        (void)pending_decide(pending, &(struct firing_response){.event = FIRING_CHECK_PASSED, .decline = &decline},
+                             &agent->now);
     }
 }

@@ -73,6 +73,7 @@ static enum outcome_skip skip_of_refusal(const struct baton_result *result)
         enum outcome_skip skip;
     } obstacles[] = {{"halt", SKIP_HALTED},
                      {"host_down", SKIP_HALTED},
+                     {"reboot", SKIP_HOSTS_BUSY},
                      {"dependency", SKIP_DEPENDENCY},
                      {"parent_skipped", SKIP_SKIPPED}};
     for (size_t i = 0; i < sizeof obstacles / sizeof obstacles[0]; i++) {

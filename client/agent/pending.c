@@ -20,7 +20,8 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .is_member = job->spec.is_rolling,
         /* The service enforces those that an edit removes until it has the new declaration. */
         .has_constraints = firing->rules.has_constraints || spec_has_constraints(&job->spec),
-        .has_checks = job->spec.only_if != NULL || job->spec.skip_if != NULL,
+        .has_checks = spec_has_checks(&job->spec),
+        .reports_stage = job->spec.stage != NULL,
         .attempts = job->spec.attempts,
         .retry_delay_ms = job->spec.retry_delay_ms,
         .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->spec.wait_ms,

@@ -50,10 +50,16 @@ static struct run_options options_of(const struct config_job *job)
     return (struct run_options){.spec = job->spec, .standby = true};
 }
 
+/* What a request points to. */
+struct request_parts {
+    struct baton_timetable timetable;
+    struct baton_constraints constraints;
+};
+
 /* The agent declares the timetable itself. Its firings must not replace it, or two hosts with different files would take turns. */
-static struct baton_request request_of(const struct pending *pending, struct baton_timetable *timetable)
+static struct baton_request request_of(const struct pending *pending, struct request_parts *parts)
 {
-    *timetable = request_timetable(pending->job);
+    *parts = (struct request_parts){request_timetable(pending->job), pending->job->spec.constraints};
     struct baton_request request = {
         .schedule = pending->job->schedule,
         .ttl_ms = pending->ttl.ms,
@@ -61,10 +67,10 @@ static struct baton_request request_of(const struct pending *pending, struct bat
         .occurrence = pending->firing.name,
         .wait_ms = pending->request.item.wait_ms,
         .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->spec.may_overlap ? BATON_OVERLAP : 0u),
-        .timetable = timetable,
-        .constraints = spec_has_constraints(&pending->job->spec) ? &pending->job->spec.constraints : NULL,
+        .timetable = &parts->timetable,
+        .constraints = spec_has_constraints(&pending->job->spec) ? &parts->constraints : NULL,
     };
-    firing_amend_request(&pending->firing, &request);
+    firing_amend_request(&pending->firing, &request, &parts->constraints);
     return request;
 }
 
@@ -100,11 +106,11 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
         pending_drop_key(pending);
     }
     if (pending->config != NULL || draw_key(agent, pending)) {
-        struct baton_timetable timetable;
+        struct request_parts parts;
         item->wait_ms = wait_ms;
         item->repeat_until_ns = (agent->now.boot_ms + firing_left_ms(&pending->firing, agent->now.wall_ms)) * NS_PER_MS;
         item->reply = (struct acquire_reply){0};
-        const struct baton_request request = request_of(pending, &timetable);
+        const struct baton_request request = request_of(pending, &parts);
         json_decref(item->body);
         item->body = acquire_body_make(pending->config->holder, &request, &failure);
     }
@@ -142,8 +148,8 @@ void request_return_grant(struct agent *agent, struct pending *pending)
 struct firing_response request_read_refusal(struct pending *pending)
 {
     struct acquire_reply *reply = &pending->request.item.reply;
-    struct baton_timetable timetable;
-    const struct baton_request request = request_of(pending, &timetable);
+    struct request_parts parts;
+    const struct baton_request request = request_of(pending, &parts);
     const struct run_options options = options_of(pending->job);
     if (ttl_adapt(&pending->ttl, &options, reply)) {
         /* It asks again, with the TTL that the policy allows. */
@@ -181,8 +187,8 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
     struct outcome refusal;
     char text[RUN_TEXT_BYTES];
     if (!pending->was_refused || pending->refusal.skip == SKIP_UNAVAILABLE) {
-        struct baton_timetable timetable;
-        const struct baton_request request = request_of(pending, &timetable);
+        struct request_parts parts;
+        const struct baton_request request = request_of(pending, &parts);
         acquire_each_warning(&request, reply, log_warning, &(struct warning_context){agent, pending});
     }
     outcome_of_result(&reply->result, &refusal);

@@ -25,6 +25,7 @@ enum {
     YIELD_AGAIN_MS = 2000, /* a host that has missed its first chance is probably down */
     PEER_CHECK_MS = 500,
     CHECK_FRESH_MS = 2000, /* a start that takes longer counts as a wait */
+    PROMPT_REPORTS = 8,    /* later ones are delayed, since a stage that keeps changing makes all hosts report again */
     RESERVED_MS = 50,      /* until the next look at a slot that is reserved */
 };
 
@@ -55,11 +56,15 @@ const char *decline_reason_name(enum decline_reason reason)
     return names[reason];
 }
 
-void firing_amend_request(const struct firing *firing, struct baton_request *request)
+void firing_amend_request(const struct firing *firing, struct baton_request *request,
+                          struct baton_constraints *constraints)
 {
     request->decline = decline_reason_name(firing->decline.reason);
     request->message = result_nonempty(firing->decline.message);
     request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
+    if (firing->rules.reports_stage) {
+        constraints->stage = firing->stage.is_known ? firing->stage.number : BATON_NO_STAGE;
+    }
 }
 
 /* Until `until_ms`, or the last start if that is earlier. */
@@ -265,13 +270,15 @@ static void handle_check(const struct step *step, const struct firing_response *
     struct firing *firing = step->firing;
     uint64_t now_ms = step->now->boot_ms;
     reset_standby(firing);
+    firing->decline = *response->decline;
     if (response->event == FIRING_CHECK_PASSED) {
-        firing->decline = (struct decline){0};
         firing->is_checked = true;
         firing->fresh_until_ms = now_ms + CHECK_FRESH_MS;
     } else {
-        firing->decline = *response->decline;
         firing->declined_ms = now_ms;
+    }
+    if (firing->decline.reason != DECLINE_BUSY) {
+        firing->stage = firing->decline.stage;
     }
     firing->busy_until_ms = firing->decline.reason == DECLINE_BUSY ? now_ms + FIRING_RECHECK_MS : 0;
 }
@@ -308,6 +315,16 @@ static void handle_decline_response(const struct step *step, const struct baton_
         firing->ask_ms = firing->declined_ms + recheck_ms(step, result);
     }
     firing->decline = (struct decline){0};
+}
+
+static void handle_stage_report(struct step *step)
+{
+    struct firing *firing = step->firing;
+    firing->is_checked = false;
+    step->decision.is_silent = true;
+    if (++firing->stage_reports > PROMPT_REPORTS) {
+        back_off(step, (firing->stage_reports - PROMPT_REPORTS) / PROMPT_REPORTS, FOREVER);
+    }
 }
 
 /* ---- grants ---- */
@@ -352,6 +369,8 @@ static void handle_response(struct step *step, const struct firing_response *res
         firing->is_rerun = step->decision.is_silent = true;
     } else if (is_decline) {
         handle_decline_response(step, result);
+    } else if (step->rules->reports_stage && refusal_wants_stage(result)) {
+        handle_stage_report(step);
     } else if (is_key_spent(step->rules, response) && retry_grant(step)) {
         step->decision.needs_new_key = true;
     } else if (step->rules->asks_in_batches && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
@@ -421,12 +440,14 @@ static enum firing_state begin_request(struct step *step)
     return step->decision.ms > 0 ? FIRING_QUEUED : FIRING_ASKING;
 }
 
+/* Each decline reports a new stage, because the other hosts may be waiting for it. */
 static enum firing_state await_slot(struct step *step)
 {
     bool is_reserved = step->host->slot == SLOT_RESERVED;
+    bool needs_stage = step->rules->reports_stage && step->now->boot_ms >= step->firing->fresh_until_ms;
     step->decision.ms = is_reserved ? MIN(RESERVED_MS, step->left_ms) : time_until(step, step->firing->busy_until_ms);
-    step->decision.lacks_slot = step->decision.ms == 0;
-    return step->decision.lacks_slot ? FIRING_CHECKING : FIRING_WAITING;
+    step->decision.lacks_slot = step->decision.ms == 0 && !needs_stage;
+    return step->decision.ms == 0 ? FIRING_CHECKING : FIRING_WAITING;
 }
 
 static bool is_held(const struct firing *firing, const struct firing_host *host)
@@ -555,9 +576,15 @@ static void record_result(struct step *step, const struct firing_response *respo
     }
 }
 
-/* The result of a withdrawn step may be the work of its withdrawal. */
+/* The result of a withdrawn step may be the work of its withdrawal.
+ *
+ * The service takes some requests for new reports of the stage. So a request repeats a stage only if the service is known to have
+ * taken it. Otherwise it has none, and the service asks for one when it needs it. */
 static enum firing_state handle_result(struct step *step, const struct firing_response *response)
 {
+    bool keeps_stage = response->event == FIRING_REFUSED ? refusal_has_taken_stage(response->result)
+                                                         : step->firing->state == FIRING_CHECKING;
+    step->firing->stage.is_known = step->firing->stage.is_known && keeps_stage;
     if (step->firing->state == FIRING_WITHDRAWING) {
         step->decision.is_silent = true;
     } else {

@@ -55,7 +55,7 @@ enum {
 enum firing_state {
     FIRING_WAITING,  /* nothing is under way */
     FIRING_YIELDING, /* only in `baton run`: after a failure, the host looks for another that has not tried the firing */
-    FIRING_CHECKING,    /* skip_if and only_if run. If the host declines, the next request only records the reason */
+    FIRING_CHECKING,    /* the checks run. If the host declines, the next request only records the reason */
     FIRING_ASKING,      /* a request that the service answers at once */
     FIRING_QUEUED,      /* a request that may wait in the service's queue */
     FIRING_STARTING,    /* the grant is being confirmed */
@@ -75,9 +75,9 @@ enum firing_event {
     FIRING_ABORTED,      /* it has ended without news, and may be repeated at once */
     FIRING_PEER_UNTRIED, /* another host may still try the firing */
     FIRING_NO_PEER,      /* none is left */
-    FIRING_CHECK_PASSED,
-    FIRING_DECLINED, /* `decline`; any grant was given back */
-    FIRING_REFUSED,  /* `result` and `problem`; also for BATON_UNAVAILABLE */
+    FIRING_CHECK_PASSED, /* `decline`, for its stage */
+    FIRING_DECLINED,     /* `decline`; any grant was given back */
+    FIRING_REFUSED,      /* `result` and `problem`; also for BATON_UNAVAILABLE */
     FIRING_GRANTED,
     FIRING_GRANT_LOST,     /* it ended before its confirmation */
     FIRING_GRANT_LAPSED,   /* the same, because the confirmation came too late */
@@ -98,11 +98,17 @@ struct moment {
 
 enum decline_reason { DECLINE_NONE, DECLINE_CONDITION, DECLINE_SKIP, DECLINE_BUSY };
 
-/* Why this host does not ask for the lock. */
+struct stage {
+    bool is_known;
+    uint64_t number;
+};
+
+/* The verdict of the checks: why this host does not ask for the lock, and its stage. */
 struct decline {
     enum decline_reason reason;
-    char message[160]; /* UTF-8; for the ledger, so without the command or its output */
-    bool is_error;     /* the check itself is at fault: it hung, or could not start */
+    char message[160];  /* UTF-8; for the ledger, so without the command or its output */
+    bool is_error;      /* the check itself is at fault: it hung, or could not start */
+    struct stage stage; /* what the stage command has printed */
 };
 
 /* What the job allows. */
@@ -114,7 +120,8 @@ struct firing_rules {
     bool asks_in_batches; /* the agent: its standbys poll at first, and it retries errors */
     bool is_member;       /* of a rolling job: no other host runs this schedule */
     bool has_constraints; /* a rolling job, a group or parents: it waits for these even without a window */
-    bool has_checks;      /* only_if or skip_if */
+    bool has_checks;      /* only_if, skip_if or a stage command */
+    bool reports_stage;   /* it has a stage command */
     uint64_t attempts;
     uint64_t retry_delay_ms;
     uint64_t wait_ms;
@@ -141,6 +148,7 @@ struct firing {
     struct decline decline;  /* that the next request records */
     bool is_checked;         /* the checks have passed for the next attempt */
     uint64_t fresh_until_ms; /* from then on they are repeated under the grant */
+    struct stage stage;      /* that the next request reports */
     uint64_t declined_ms;
     uint64_t busy_until_ms; /* when DECLINE_BUSY is recorded again; 0: it awaits no slot */
     uint64_t heard_ms;      /* from the service; 0: it has not asked since its start or its last edit */
@@ -152,6 +160,7 @@ struct firing {
     uint64_t last_attempt_until_ms;
     unsigned setbacks;      /* since the last attempt; pauses grow with them */
     unsigned unused_grants; /* in a row */
+    unsigned stage_reports; /* that the service has asked for */
 };
 
 struct firing_response {
@@ -195,8 +204,9 @@ bool firing_awaits_slot(const struct firing *firing);
 /* Whether it is WAITING, and neither a pause nor the host holds it there. The slot is not considered. */
 bool firing_is_due(const struct firing *firing, const struct firing_host *host);
 
-/* Sets the decline and BATON_RERUNS of its next request, which then borrows from `firing`. */
-void firing_amend_request(const struct firing *firing, struct baton_request *request);
+/* Sets the decline, flags and stage of its next request, which then borrows from `firing`. `constraints` are the request's. */
+void firing_amend_request(const struct firing *firing, struct baton_request *request,
+                          struct baton_constraints *constraints);
 
 /* As the ledger has it; NULL for DECLINE_NONE. */
 const char *decline_reason_name(enum decline_reason reason);

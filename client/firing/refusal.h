@@ -30,4 +30,10 @@ bool refusal_is_constraint(const struct baton_result *result);
 /* A freeze, a drain, a halt or a parent. The service lets no request wait for these. */
 bool refusal_is_frozen(const struct baton_result *result);
 
+/* Whether the service asks for a new output of the stage command. */
+bool refusal_wants_stage(const struct baton_result *result);
+
+/* Whether the service has stored the request's stage. A freeze or a drain refuses it before that. */
+bool refusal_has_taken_stage(const struct baton_result *result);
+
 #endif

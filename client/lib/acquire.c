@@ -33,10 +33,17 @@ static bool has_unknown_field(const struct baton_result *result)
     return result->status == BATON_REFUSED && strcmp(result->code, "unknown_field") == 0;
 }
 
+/* A node of 0.5.0 knows `parallel`, but not as a percentage. */
+static bool is_node_too_old(const json_t *body, const struct baton_result *result)
+{
+    return (has_unknown_field(result) && acquire_body_is_restricted(body)) ||
+           (acquire_body_needs_rounds(body) && strstr(result->text, "parallel must be") != NULL &&
+            strstr(result->text, "percentage") == NULL);
+}
+
 bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result)
 {
-    return strstr(result->text, "cluster feature version") != NULL ||
-           (has_unknown_field(result) && acquire_body_is_restricted(body));
+    return strstr(result->text, "cluster feature version") != NULL || is_node_too_old(body, result);
 }
 
 void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result)
@@ -57,11 +64,13 @@ static enum baton_status send_restricted(struct baton *client, struct baton_call
 {
     (void)baton_call(client, call, response, result);
     acquire_accept_unrecorded_decline(call->body, result);
-    if (has_unknown_field(result)) {
-        (void)snprintf(
-            result->text, sizeof result->text,
-            "the service is too old for each-host, group, after, reruns, @manual and @at: upgrade all its nodes "
-            "(cluster feature version 5)");
+    bool needs_rounds = acquire_body_needs_rounds(call->body);
+    if (is_node_too_old(call->body, result)) {
+        (void)snprintf(result->text, sizeof result->text,
+                       "the service is too old for %s: upgrade all its nodes (cluster feature version %d)",
+                       needs_rounds ? "stage, max_failures, reboots and percentages"
+                                    : "each-host, group, after, reruns, @manual and @at",
+                       needs_rounds ? 6 : 5);
     }
     return result->status;
 }
@@ -366,7 +375,7 @@ static bool await_obstacle(struct baton *client, const struct baton_request *req
     uint64_t now_ns = deadline_now_ns();
     uint64_t left_ms = deadline_left_ms(begin_ns + request->wait_ms * NS_PER_MS, now_ns);
     if (left_ms == 0 || request->decline != NULL || strcmp(result->code, "frozen") != 0 || result->blocked_by[0] == 0 ||
-        strcmp(result->blocked_by, "rerun") == 0) {
+        strcmp(result->blocked_by, "rerun") == 0 || strcmp(result->blocked_by, "stage_report") == 0) {
         return false;
     }
     client_pause(client, now_ns + MIN(acquire_poll_pause_ms(request->wait_ms - left_ms), left_ms) * NS_PER_MS);

@@ -176,7 +176,7 @@ static const char *fill(json_t *body, const struct baton_request *request)
         return "constraints: its strings must be UTF-8";
     }
     if (request->constraints != NULL && (request->constraints->flags & BATON_REPORTED_STAGE) != 0 &&
-        !put_stage(body, request->constraints)) {
+        request->constraints->stage != BATON_NO_STAGE && !put_stage(body, request->constraints)) {
         return "no memory for the request";
     }
     if (request->decline != NULL &&
@@ -206,6 +206,14 @@ bool acquire_body_is_restricted(const json_t *body)
 {
     return json_object_size(json_object_get(body, "constraints")) > 0 || json_object_get(body, "decline") != NULL ||
            json_object_get(body, "reruns") != NULL;
+}
+
+bool acquire_body_needs_rounds(const json_t *body)
+{
+    const json_t *constraints = json_object_get(body, "constraints");
+    return json_object_get(constraints, "stage") != NULL || json_object_get(constraints, "max_failures") != NULL ||
+           json_object_get(constraints, "reboots") != NULL ||
+           strchr(result_string(constraints, "parallel"), '%') != NULL;
 }
 
 bool acquire_body_drop_empty_constraints(json_t *body)

@@ -15,6 +15,9 @@ json_t *acquire_body_constraints(const struct baton_constraints *constraints);
 /* Whether it has fields of feature version 5 that must never be dropped. */
 bool acquire_body_is_restricted(const json_t *body);
 
+/* Whether its constraints need feature version 6. */
+bool acquire_body_needs_rounds(const json_t *body);
+
 /* Removes `"constraints": {}`, which 0.4.0 doesn't know. False: the body has no such member. */
 bool acquire_body_drop_empty_constraints(json_t *body);
 

@@ -48,8 +48,9 @@ static bool has_reason(const struct baton_ending *ending)
     if (ending->reason == NULL) {
         return false;
     }
-    bool is_decline = strcmp(ending->reason, "declined") == 0 || strcmp(ending->reason, "skipped") == 0;
-    return ending->outcome == (is_decline ? BATON_ABANDONED : BATON_FAILED);
+    bool is_unused = strcmp(ending->reason, "declined") == 0 || strcmp(ending->reason, "skipped") == 0 ||
+                     strcmp(ending->reason, "returned") == 0;
+    return ending->outcome == (is_unused ? BATON_ABANDONED : BATON_FAILED);
 }
 
 static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, const struct baton_ending *ending)

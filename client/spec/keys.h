@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { SPEC_KEYS_MAX = 64, SPEC_WORDS_MAX = 1024 /* of a command */ };
+enum { SPEC_KEYS_MAX = 64, SPEC_WORDS_MAX = 1024 /* of a command */, SPEC_STAGE_MAX = 1000000 };
 
 /* The comments name the type of the member. */
 enum key_type {
@@ -21,7 +21,7 @@ enum key_type {
     KEY_SWITCH,     /* bool: the second of `words`. The first is the default. */
     KEY_DURATION,   /* uint64_t, in milliseconds */
     KEY_NUMBER,     /* uint64_t */
-    KEY_HOST_COUNT, /* uint64_t: a number, or BATON_PARALLEL_ALL */
+    KEY_HOST_COUNT, /* uint64_t: a number or BATON_PERCENT; if `least` is 1, also BATON_PARALLEL_ALL */
     KEY_WORDS,      /* char **: written as a list */
     KEY_COMMAND,    /* char **: written as a list or as a shell line */
     KEY_IDS,        /* char **: written as a list or with commas */
@@ -35,10 +35,13 @@ enum key_flag {
     KEY_NO_DEFAULTS = 1 << 1, /* not in a file's `defaults` */
     KEY_NULLABLE = 1 << 2,    /* null or "" turns a value of `defaults` off */
     KEY_BARE_OPTION = 1 << 3, /* the option of this switch takes no value */
+    KEY_OR_NUMBER = 1 << 4,   /* a number in place of this command is a fixed stage */
     /* where the value acts */
-    KEY_IN_REQUEST = 1 << 4,   /* a change makes the agent ask for the lock anew */
-    KEY_IN_CONDITION = 1 << 5, /* a change makes the agent run the checks anew */
-    KEY_IN_RUN = 1 << 6, /* the agent hands it to its `baton run`. Not for ids, words, host counts or KEY_NEEDS_EACH */
+    KEY_IN_REQUEST = 1 << 5,   /* a change makes the agent ask for the lock anew */
+    KEY_IN_CONDITION = 1 << 6, /* a change makes the agent run the checks anew */
+    KEY_IN_RUN =
+        1
+        << 7, /* the agent hands it to its `baton run`. Not for ids, words or host counts; with KEY_NEEDS_EACH only for commands */
 };
 
 struct key {

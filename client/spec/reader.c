@@ -2,6 +2,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -89,20 +90,51 @@ static bool read_number(struct spec_reader *reader, const struct key *key, const
 {
     unsigned long long least = key->least;
     unsigned long long most = most_of(reader, key);
-    if (key->type == KEY_HOST_COUNT && strcasecmp(text, "all") == 0) {
-        *number = BATON_PARALLEL_ALL;
-        return true;
-    }
     if (options_parse_number(text, number) && *number >= least && *number <= most) {
         return true;
     }
-    if (key->type == KEY_HOST_COUNT) {
-        return reader->source == SPEC_OPTIONS
-                   ? fail(reader, " is a number of hosts, %llu to %llu, or all; not \"%.100s\"", least, most, text)
-                   : fail(reader, ": \"%.60s\" is neither all nor a number from %llu to %llu", text, least, most);
-    }
     return most == UINT64_MAX ? fail(reader, ": \"%.60s\" isn't a whole number", text)
                               : fail(reader, ": \"%.60s\" isn't a number from %llu to %llu", text, least, most);
+}
+
+static bool read_host_count(struct spec_reader *reader, const struct key *key, const char *text, uint64_t *count)
+{
+    int least = (int)key->least;
+    int most = (int)key->most;
+    size_t digits = strspn(text, "0123456789");
+    if (least > 0 && strcasecmp(text, "all") == 0) {
+        *count = BATON_PARALLEL_ALL;
+        return true;
+    }
+    if (digits > 0 && strcmp(text + digits, "%") == 0) {
+        uint64_t percent = strtoull(text, NULL, 10);
+        *count = percent > 0 ? BATON_PERCENT(percent) : 0;
+        return (percent >= key->least && percent <= 100) ||
+               fail(reader, ": \"%.60s\" isn't a percentage from %d%% to 100%%", text, least);
+    }
+    if (read_number(reader, key, text, count)) {
+        return true;
+    }
+    if (least == 0) {
+        return fail(reader, ": \"%.60s\" is neither a number from 0 to %d nor a percentage, such as 10%%", text, most);
+    }
+    return reader->source == SPEC_OPTIONS
+               ? fail(reader, " is a number of hosts, %d to %d, or all, or a percentage; not \"%.100s\"", least, most,
+                      text)
+               : fail(reader, ": \"%.60s\" is neither all nor a number from %d to %d nor a percentage", text, least,
+                      most);
+}
+
+/* Also -1 and 1.5, which are mistakes rather than commands. */
+static bool looks_like_number(const char *text)
+{
+    return text[strspn(text, "0123456789+-., \n")] == 0;
+}
+
+static bool read_fixed_stage(struct spec_reader *reader, const char *text, struct spec *spec)
+{
+    spec->constraints.flags |= BATON_FIXED_STAGE;
+    return read_number(reader, &(struct key){.most = SPEC_STAGE_MAX}, text, &spec->constraints.stage);
 }
 
 /* ---- lists ---- */
@@ -223,10 +255,14 @@ bool spec_read(struct spec_reader *reader, const struct key *key, const char *te
     case KEY_DURATION:
         return read_duration(reader, key, text, member);
     case KEY_NUMBER:
-    case KEY_HOST_COUNT:
         return read_number(reader, key, text, member);
+    case KEY_HOST_COUNT:
+        return read_host_count(reader, key, text, member);
     case KEY_WORDS:
     case KEY_COMMAND:
+        if ((key->flags & KEY_OR_NUMBER) != 0 && looks_like_number(text)) {
+            return read_fixed_stage(reader, text, record);
+        }
         *(char ***)member = spec_read_shell_line(reader, text);
         return *(char ***)member != NULL;
     case KEY_IDS:
@@ -247,10 +283,18 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
         return spec->id;
     }
     constraints->job = spec->id;
+    constraints->flags |= spec->stage != NULL ? BATON_REPORTED_STAGE : 0u;
     if (constraints->on_error == NULL) {
         bool is_independent =
-            constraints->parallel == BATON_PARALLEL_ALL && constraints->flags == 0 && constraints->max_failures == 0;
+            constraints->parallel == BATON_PARALLEL_ALL && constraints->flags == 0 && !spec->has_max_failures;
         constraints->on_error = is_independent ? "continue" : "stop";
+    }
+    if (constraints->max_failures != 0 && strcmp(constraints->on_error, "stop") != 0) {
+        bool is_option = reader->source == SPEC_OPTIONS;
+        reader->label = is_option ? "--max-failures" : "max_failures";
+        (void)fail(reader, " has no effect with %s continue: remove one of them",
+                   is_option ? "--on-error" : "on_error:");
+        return NULL;
     }
     char *member = allocate(reader, BATON_NAME_MAX + 1);
     if (member != NULL && !name_member(spec->id, holder, member, &result)) {

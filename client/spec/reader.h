@@ -37,7 +37,8 @@ char *spec_read_id(struct spec_reader *reader, const char *name);
 char **spec_read_shell_line(struct spec_reader *reader, const char *line);
 bool spec_check_program(struct spec_reader *reader, const char *program);
 
-/* After the last key: sets the defaults that depend on other keys. Returns the schedule that `holder` locks. */
+/* After the last key: sets the defaults that depend on other keys. Returns the schedule that `holder` locks.
+ * After an error, `label` is the key at fault. */
 const char *spec_complete(struct spec_reader *reader, struct spec *spec, const char *holder);
 
 #endif

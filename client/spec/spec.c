@@ -10,6 +10,11 @@ bool spec_has_constraints(const struct spec *spec)
     return spec->is_rolling || spec->constraints.group != NULL || spec->constraints.after != NULL;
 }
 
+bool spec_has_checks(const struct spec *spec)
+{
+    return spec->only_if != NULL || spec->skip_if != NULL || spec->stage != NULL;
+}
+
 bool spec_is_success(const struct spec *spec, int exit_code)
 {
     char *const *code = spec->success_codes;
@@ -67,5 +72,6 @@ bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
             return false;
         }
     }
-    return true;
+    return (flags & KEY_IN_REQUEST) == 0 ||
+           (a->constraints.flags == b->constraints.flags && a->constraints.stage == b->constraints.stage);
 }

@@ -22,6 +22,7 @@ struct spec {
     bool is_rolling;
     struct baton_constraints constraints; /* what the service enforces */
     char **only_if, **skip_if;
+    char **stage; /* NULL also if it is a number, which `constraints` has */
     const char *limit_name;
 
     /* how it runs */
@@ -33,10 +34,11 @@ struct spec {
     bool keeps_children, is_labelled, reports_output;
 
     /* Whether the key was given, where that differs from giving its default. */
-    bool has_window, has_margin, has_attempts, has_kill_after;
+    bool has_window, has_margin, has_attempts, has_kill_after, has_max_failures;
 };
 
 bool spec_has_constraints(const struct spec *spec);
+bool spec_has_checks(const struct spec *spec); /* only_if, skip_if or a stage command */
 bool spec_is_success(const struct spec *spec, int exit_code);
 
 /* The shortest TTL that leaves time to renew the lock and to stop the command. */

@@ -55,9 +55,10 @@ static bool read_spec(struct loader *loader, const struct value *mapping, const 
     job->after_line = after != NULL ? after->place.line : 0;
     job->spec.has_kill_after = job->spec.kill_after_ms != 0; /* in a file, 0 stands for the default */
     struct spec_reader reader = job_keys_reader(loader, job);
+    reader.label = "hosts";
     job->schedule = spec_complete(&reader, &job->spec, loader->config->holder);
     return job->schedule != NULL ||
-           loader_fail(loader, value_or_default(mapping, defaults, "hosts")->place, "%s", reader.why);
+           loader_fail(loader, value_or_default(mapping, defaults, reader.label)->place, "%s", reader.why);
 }
 
 bool job_check_times(struct loader *loader, struct config_job *job)

@@ -144,7 +144,8 @@ static bool accept_handover(struct run *run)
         command_complain("--handover is only for baton agent");
         return false;
     }
-    run->firing.rules.has_checks = run->options.spec.only_if != NULL || run->options.spec.skip_if != NULL;
+    run->firing.rules.has_checks = spec_has_checks(&run->options.spec);
+    run->firing.rules.reports_stage = run->options.spec.stage != NULL;
     (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
     endpoints_follow(run->client, run->handover.endpoint);
     char why[256];

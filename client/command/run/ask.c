@@ -133,7 +133,7 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
         ask->request.idempotency_key = ask->drawn_key;
     }
     ask->request.wait_ms = wait_ms;
-    firing_amend_request(&run->firing, &ask->request);
+    firing_amend_request(&run->firing, &ask->request, &run->options.spec.constraints);
     control_cancel_calls(&run->control, run->client, patience_ms(run, wait_ms));
     struct baton_call times = {0};
     if (run->firing.last_start_ms != INT64_MAX) {

@@ -203,14 +203,19 @@ static void open_record(struct attempt *attempt)
     record_open(&attempt->record, run->handover.records, &lock);
 }
 
-/* What held before the wait may not hold now. Unless the checks pass, the lock is given back. */
+/* What held before the wait may not hold now. Unless the checks pass with the stage of the grant, the lock is given back. */
 static enum firing_event check_again(struct attempt *attempt)
 {
     struct run *run = attempt->run;
-    if (!run->firing.rules.has_checks || run_boot_ms() < run->firing.fresh_until_ms) {
+    const struct firing *firing = &run->firing;
+    if (!firing->rules.has_checks || (run_boot_ms() < firing->fresh_until_ms && !firing->rules.reports_stage)) {
         return FIRING_CHECK_PASSED;
     }
     enum firing_event event = run_recheck_conditions(run);
+    if (event == FIRING_CHECK_PASSED && firing->stage.is_known && run->decline.stage.number != firing->stage.number) {
+        run_return_grant(run);
+        return FIRING_ERROR;
+    }
     if (event == FIRING_CHECK_PASSED && rest(attempt, 0)) {
         return event;
     }

@@ -1,7 +1,7 @@
-/* check: runs a job's `skip_if` and then its `only_if`, without blocking. `baton run` and `baton agent` share it.
+/* check: runs a job's `skip_if`, `only_if` and stage command in that order, without blocking. `baton run` and `baton agent` share it.
  *
  * Each command is a job of job/job.h, so nothing that it starts outlives its time limit or the caller. Its standard streams are
- * /dev/null. */
+ * /dev/null, but for the stage command's standard output. The stage command also runs after a decline, though not after a skip. */
 #ifndef BATON_COMMAND_RUN_CHECK_H
 #define BATON_COMMAND_RUN_CHECK_H
 
@@ -13,6 +13,7 @@ enum { CHECK_LIMIT_S = 30 }; /* for each command */
 struct check_options {
     char *const *only_if;
     char *const *skip_if;
+    char *const *stage;
     char *const *environment; /* all that they get */
     const char *user;         /* NULL: the caller */
     const char *directory;    /* NULL: the caller's */

@@ -10,6 +10,7 @@ static struct check *start(const struct run *run, struct decline *decline)
     run_environment(run, &environment);
     const struct check_options options = {.only_if = run->options.spec.only_if,
                                           .skip_if = run->options.spec.skip_if,
+                                          .stage = run->options.spec.stage,
                                           .environment = environment.list,
                                           .user = run->options.spec.user,
                                           .directory = run->options.spec.directory,

@@ -41,6 +41,11 @@ bool handover_get_commands(const struct handover *handover, struct spec *spec, s
     return true;
 }
 
+static bool put_stage(json_t *object, const struct stage *stage)
+{
+    return !stage->is_known || json_object_set_new(object, "stage", json_integer((json_int_t)stage->number)) == 0;
+}
+
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec)
 {
     char bytes[HANDOVER_MESSAGE_BYTES];
@@ -52,7 +57,8 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
         (json_int_t)firing->rules.jitter_ms, "has_yielded", handover->has_yielded, "is_member", firing->rules.is_member,
         "fresh_until_ms", (json_int_t)firing->fresh_until_ms, "is_directory_optional", handover->is_directory_optional,
         "checks_expiry", handover->checks_expiry);
-    size_t len = put_commands(message, spec) ? json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT) : 0;
+    bool is_complete = put_commands(message, spec) && put_stage(message, &firing->stage);
+    size_t len = is_complete ? json_dumpb(message, bytes, sizeof bytes, JSON_COMPACT) : 0;
     json_decref(message);
     errno = EMSGSIZE;
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
@@ -86,6 +92,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     firing->has_yielded = json_is_true(json_object_get(message, "has_yielded"));
     firing->rules.is_member = json_is_true(json_object_get(message, "is_member"));
     firing->fresh_until_ms = (uint64_t)integer_of(message, "fresh_until_ms");
+    firing->stage.is_known = result_number(message, "stage", &firing->stage.number);
     firing->planned_ms = integer_of(message, "planned_ms");
     firing->window_end_ms = integer_of(message, "window_end_ms");
     firing->last_start_ms = integer_of(message, "last_start_ms");
@@ -101,12 +108,14 @@ void handover_write_decline(json_t *event, const struct decline *decline)
 {
     (void)json_object_update_new(event,
                                  json_pack("{s:i, s:s}", "decline", (int)decline->reason, "message", decline->message));
+    (void)put_stage(event, &decline->stage);
 }
 
 bool handover_read_decline(const json_t *event, struct decline *decline)
 {
     decline->reason = (enum decline_reason)integer_of(event, "decline");
     result_clean(decline->message, sizeof decline->message, result_string(event, "message"));
+    decline->stage.is_known = result_number(event, "stage", &decline->stage.number);
     return decline->reason != DECLINE_NONE;
 }
 

@@ -31,17 +31,25 @@ bool run_may_give_back(const struct run *run)
     return run->options.key == NULL || run->options.standby || control_is_stopping(&run->control);
 }
 
-void run_abandon(struct run *run, const char *message)
+static void abandon(struct run *run, const char *reason, const char *message)
 {
     /* A confirmation that got no response may have extended the lock to its full TTL. */
     uint64_t left_ms = baton_lock_left_ms(run->grant.lock);
     uint64_t unseen_ms = run->grant.ttl_ms > left_ms ? run->grant.ttl_ms - left_ms : 0;
     (void)run_release(run,
-                      &(struct baton_ending){.outcome = BATON_ABANDONED,
-                                             .reason = decline_reason_name(run->decline.reason),
-                                             .message = message,
-                                             .overtime_ms = unseen_ms},
+                      &(struct baton_ending){
+                          .outcome = BATON_ABANDONED, .reason = reason, .message = message, .overtime_ms = unseen_ms},
                       NULL);
+}
+
+void run_abandon(struct run *run, const char *message)
+{
+    abandon(run, decline_reason_name(run->decline.reason), message);
+}
+
+void run_return_grant(struct run *run)
+{
+    abandon(run, "returned", NULL);
 }
 
 /* ---- the verdict ---- */

@@ -141,6 +141,7 @@ int run_capture_export(const struct run *run);
 enum firing_event run_conclude(struct run *run, const struct job_result *result);
 /* Gives back a lock under which nothing has started, with the reason of run->decline. `message` may be NULL. */
 void run_abandon(struct run *run, const char *message);
+void run_return_grant(struct run *run); /* the same, so that the firing keeps its reason */
 bool run_may_give_back(const struct run *run);
 
 /* refusal.c. The first three fill the report. */

@@ -49,7 +49,7 @@ static struct step decide(struct firing *firing, uint64_t ms, struct firing_resp
 
 static struct step on(struct firing *firing, uint64_t ms, enum firing_event event)
 {
-    return decide(firing, ms, (struct firing_response){.event = event});
+    return decide(firing, ms, (struct firing_response){.event = event, .decline = &(struct decline){0}});
 }
 
 /* ---- tables ---- */
@@ -222,7 +222,7 @@ static void test_a_decline_is_recorded_and_then_checked_again(void **state)
         const struct decline decline = {.reason = rows[i].reason};
         firing.rules.has_timetable = firing.rules.has_checks = true;
         struct step next = decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
-        firing_amend_request(&firing, &request);
+        firing_amend_request(&firing, &request, NULL);
         assert_true(next.state == FIRING_ASKING && next.ms == 0 && request.decline != NULL);
         assert_int_equal(block(&firing, 0, rows[i].code, rows[i].blocked_by).ms, rows[i].checks_again ? 30000 : 0);
         assert_int_equal(on(&firing, 30000, FIRING_NOTHING).state,

@@ -34,7 +34,10 @@ static void print_values(FILE *out, const struct key *key)
     if (key->words[0] != NULL) {
         (void)fprintf(out, "`%s`, `%s`", key->words[0], key->words[1]);
     } else if (key->type == KEY_NUMBER || key->type == KEY_HOST_COUNT) {
-        (void)fprintf(out, "%d to %llu%s", (int)key->least, most, key->type == KEY_HOST_COUNT ? ", `all`" : "");
+        const char *others = key->least > 0 ? ", a percentage, `all`" : ", a percentage";
+        (void)fprintf(out, "%d to %llu%s", (int)key->least, most, key->type == KEY_HOST_COUNT ? others : "");
+    } else if ((key->flags & KEY_OR_NUMBER) != 0) {
+        (void)fprintf(out, "0 to %d, list or shell line", SPEC_STAGE_MAX);
     } else if (most == 0) {
         (void)fputs(types[key->type], out);
     } else if (key->type == KEY_DURATION) {

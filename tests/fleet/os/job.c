@@ -110,6 +110,9 @@ struct job *os_job_start(const struct job_options *options, struct job_result *r
         job->has_ended = true;
         job->result = (struct job_result){.end = JOB_NOT_FOUND, .exit_code = 127, .error = ENOENT};
     }
+    if (job->command.output != NULL && options->output_fds != NULL) {
+        CHECK(os_write(options->output_fds[0], job->command.output, strlen(job->command.output)) >= 0);
+    }
     job->exit_ns = job->began_ns + job->command.duration_ms * SIM_MS;
     job->fd = os_eventfd(0, EFD_NONBLOCK);
     job->next = os.process->jobs;

@@ -36,7 +36,8 @@ struct os_command {
     uint64_t duration_ms;
     uint64_t stop_ms; /* from a stop signal to its end */
     int exit_code;
-    uint64_t id; /* the scenario's */
+    const char *output; /* a check's standard output; NULL: none */
+    uint64_t id;        /* the scenario's */
 };
 
 enum os_command_end { OS_COMMAND_EXITED, OS_COMMAND_STOPPED, OS_COMMAND_KILLED };

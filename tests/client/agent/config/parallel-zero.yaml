@@ -1,4 +1,4 @@
-# 7: parallel: "0" is neither all nor a number from 1 to 10000
+# 7: parallel: "0" is neither all nor a number from 1 to 10000 nor a percentage
 jobs:
   - schedule: a
     every: 15m

@@ -11,6 +11,7 @@ struct program {
     enum { PROGRAM_WORKS, PROGRAM_MISSING, PROGRAM_BROKEN } state;
     int64_t duration_ms; /* unless the command has an argument */
     int exit_code;
+    const char *output;
 };
 
 static struct program programs[PROGRAMS_MAX];
@@ -28,7 +29,12 @@ static void program_add(struct program program)
 
 void program_install(const char *host, const char *name, int64_t duration_ms, int exit_code)
 {
-    program_add((struct program){host, name, PROGRAM_WORKS, duration_ms, exit_code});
+    program_add((struct program){host, name, PROGRAM_WORKS, duration_ms, exit_code, NULL});
+}
+
+void program_print(const char *host, const char *name, const char *output)
+{
+    program_add((struct program){host, name, PROGRAM_WORKS, CHECK_MS, 0, output});
 }
 
 void program_break(const char *host, const char *name)
@@ -97,6 +103,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
     *command = (struct os_command){.duration_ms =
                                        (uint64_t)(argument != NULL ? duration_parse(argument) : program.duration_ms),
                                    .exit_code = program.exit_code,
+                                   .output = program.output,
                                    .id = (uint64_t)journal_count + 1};
     journal[journal_count] = (struct execution){.host = machine->name,
                                                 .program = program.name,

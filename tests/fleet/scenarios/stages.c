@@ -1,0 +1,149 @@
+/* The keys `stage`, `max_failures` and `parallel` in percent, under agents and under `baton run`. */
+#include "scenario.h"
+
+#define PATCH(keys) "jobs: [{job: patch, " NIGHTLY ", window: 4h, hosts: each, " keys "}]"
+#define BY_COMMAND  PATCH("stage: is-stage, shell: work 5m")
+#define RUN_PATCH   "run patch --cron '0 3 * * *' --window 4h --each-host --stage is-stage -- work 5m"
+
+static const char *const hosts[] = {"a", "b", "c", "d"};
+
+/* One digit for each host. */
+static void set_stages(const char *stages)
+{
+    for (int i = 0; stages[i] != 0; i++) {
+        program_print(hosts[i], "is-stage", format("%c\n", stages[i]));
+    }
+}
+
+static void start_agents(int count, const char *yaml)
+{
+    for (int i = 0; i < count; i++) {
+        agent_start(hosts[i], yaml);
+    }
+}
+
+SCENARIO(a_stage_that_changes_while_hosts_wait_is_obeyed)
+{
+    set_stages("213");
+    start_agents(3, BY_COMMAND);
+    advance_to("03:02");
+    set_stages("312");
+    advance_to("03:16");
+    expect_runs("patch@b 03:00 on b at 03:00", "patch@c 03:00 on c at 03:05..03:05:05", "patch@a 03:00 on a next");
+    expect_firing("patch@a", "03:00", "{'state': 'succeeded', 'attempts': 1}");
+}
+
+SCENARIO(runs_obey_a_stage_that_changes_while_they_wait)
+{
+    set_stages("213");
+    for (int i = 0; i < 3; i++) { /* the service learns of its members */
+        process_wait(baton_start(hosts[i], RUN_PATCH), SECOND_MS);
+    }
+    advance_to("03:00");
+    struct process *runs[3];
+    for (int i = 0; i < 3; i++) {
+        runs[i] = baton_start(hosts[i], RUN_PATCH);
+    }
+    advance_to("03:02");
+    set_stages("312");
+    advance_to("03:16");
+    expect_runs("patch@b 03:00 on b at 03:00", "patch@c 03:00 on c at 03:05..03:05:05", "patch@a 03:00 on a next");
+    for (int i = 0; i < 3; i++) {
+        expect_int(runs[i]->exit_code, 0);
+        expect_text(errors_of(runs[i]), "");
+    }
+}
+
+SCENARIO(a_stage_is_determined_anew_after_a_pause)
+{
+    set_stages("12");
+    start_agents(2, BY_COMMAND);
+    pause_job("patch");
+    advance_to("03:10");
+    expect_int(execution_count("is-stage"), 2);
+    set_stages("21");
+    resume_job("patch");
+    advance_to("03:21");
+    expect_runs("patch@b 03:00 on b at 03:10..03:10:06", "patch@a 03:00 on a next");
+}
+
+SCENARIO(a_host_that_declines_still_reports_its_stage)
+{
+    set_stages("123");
+    program_install(EVERY_HOST, "is-healthy", 0, 0);
+    program_install("b", "is-healthy", 0, 1);
+    start_agents(3, PATCH("stage: is-stage, only_if: is-healthy, shell: work 5m"));
+    advance_to("03:10:10");
+    program_install("b", "is-healthy", 0, 0);
+    advance_to("03:21");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@b 03:00 on b at 03:10:30", "patch@c 03:00 on c next");
+}
+
+SCENARIO(a_host_at_its_limit_still_reports_its_stage)
+{
+    set_stages("12");
+    agent_start("a", BY_COMMAND);
+    agent_start("b", "limits: {heavy: 1}\ndefaults: {limit: heavy}\n"
+                     "jobs: [{job: dump, cron: '59 2 * * *', shell: work 20m},\n"
+                     "  {job: patch, " NIGHTLY ", window: 4h, hosts: each, stage: is-stage, shell: work 5m}]");
+    advance_to("03:25");
+    expect_runs("dump 02:59 on b at 02:59", "patch@a 03:00 on a at 03:00", "patch@b 03:00 on b at 03:19");
+}
+
+SCENARIO(a_broken_stage_command_holds_the_round_and_its_output_stays_on_the_host)
+{
+    static const char *const outputs[] = {"", "secret\n", "-1\n", "1 2\n", "1\n2\n", "1.0\n", "1000001\n"};
+    set_stages("1");
+    agent_start("a", BY_COMMAND);
+    struct agent *broken = agent_start("b", BY_COMMAND);
+    advance_to("02:59:45");
+    for (size_t i = 0; i < sizeof outputs / sizeof outputs[0]; i++) {
+        program_print("b", "is-stage", outputs[i]);
+        advance_by(30 * SECOND_MS);
+        expect_firing("patch@b", "03:00",
+                      "{'pending_reason': 'declined', 'message': 'stage must print one whole number from 0 to 1000000, "
+                      "and nothing else'}");
+    }
+    program_install("b", "is-stage", 0, 2);
+    advance_by(30 * SECOND_MS);
+    expect_contains(warnings_of(broken), "stage exited with 2");
+    program_install("b", "is-stage", HOUR_MS, 0);
+    advance_by(MINUTE_MS);
+    expect_contains(warnings_of(broken), "stage timed out after 30 s");
+    expect_lacks(log_of(broken), "secret");
+    expect_no_runs();
+    program_print("b", "is-stage", " 0 \r\n");
+    advance_to("03:17");
+    expect_runs("patch@b 03:00 on b at 03:05..03:06", "patch@a 03:00 on a next");
+}
+
+SCENARIO(a_reload_changes_the_stage_of_a_waiting_host)
+{
+    agent_start("a", PATCH("stage: 0, shell: work 5m"));
+    struct agent *second = agent_start("b", PATCH("stage: 1, shell: work 5m"));
+    struct agent *third = agent_start("c", PATCH("stage: 2, shell: work 5m"));
+    agent_start("d", PATCH("stage: 3, shell: work 5m"));
+    advance_to("03:02");
+    agent_reload(second, PATCH("stage: 5, shell: work 5m"));
+    set_stages("004");
+    agent_reload(third, BY_COMMAND);
+    advance_to("03:21");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@d 03:00 on d next", "patch@c 03:00 on c next",
+                "patch@b 03:00 on b next");
+}
+
+SCENARIO(percentages_set_the_slots_and_the_tolerated_failures)
+{
+    start_agents(4, PATCH("parallel: 50%, max_failures: 25%, shell: fail 5m"));
+    advance_to("03:04");
+    expect_int(execution_count("fail"), 2);
+    expect_json(timetable_of("patch@a"),
+                "{'constraints': {'parallel': '50%', 'max_failures': '25%', 'on_error': 'stop'}}");
+}
+
+SCENARIO(the_round_goes_on_until_more_than_max_failures_hosts_have_failed)
+{
+    start_agents(4, PATCH("max_failures: 1, shell: fail 5m"));
+    advance_to("04:00");
+    expect_int(execution_count("fail"), 2);
+}
