@@ -17,6 +17,7 @@
 #include <chrono>
 #include <cstdio>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <thread>
 
@@ -235,8 +236,7 @@ class Locks
                 return own;
             }
         }
-        const baton_result first = ask(plan, 0);
-        const baton_result result = plan.wantsTurn && mayGetTurn(first) ? awaitTurn(plan, first) : first;
+        const baton_result result = plan.wantsTurn && plan.wantsTurn() ? awaitTurn(plan) : ask(plan, 0);
         if (result.status != BATON_OK) {
             forget(plan.name);
         }
@@ -247,12 +247,14 @@ class Locks
     {
         const std::string code = result.code;
         const std::string obstacle = result.blocked_by;
-        return code == "group_full" || code == "cooling_down" || obstacle == "halt" || obstacle == "host_down";
+        return code == "group_full" || code == "cooling_down" || obstacle == "halt" || obstacle == "host_down" || obstacle == "reboot";
     }
 
-    // ThemisDB asks only during the firing's minute, and a round takes longer. So the job's thread waits here, also through an outage.
-    baton_result awaitTurn(const Plan &plan, baton_result refusal)
+    // ThemisDB asks only during the firing's minute, and a round takes longer. So the job's thread waits here, also through an outage
+    // that begins meanwhile. Even the first request waits, or it would overtake the nodes before it.
+    baton_result awaitTurn(const Plan &plan)
     {
+        std::optional<baton_result> refusal;
         while (plan.wantsTurn()) {
             const auto pollAt = std::chrono::steady_clock::now() + durationOf(turnPollMs);
             const baton_result result = ask(plan, turnPollMs);
@@ -260,13 +262,16 @@ class Locks
                 lock_.release(plan.name, BATON_ABANDONED);
                 break;
             }
-            if (result.status != BATON_UNAVAILABLE && !mayGetTurn(result)) {
+            if (!mayGetTurn(result) && (result.status != BATON_UNAVAILABLE || !refusal)) {
                 return result;
             }
             refusal = result;
             std::this_thread::sleep_until(pollAt);
         }
-        return refusal;
+        baton_result withdrawn{};
+        withdrawn.status = BATON_REFUSED;
+        std::string("withdrawn").copy(withdrawn.code, sizeof withdrawn.code - 1);
+        return refusal.value_or(withdrawn);
     }
 
     // Whether a refusal of the shared lock is no reason to skip: a namesake is running, or the firing may have another attempt,

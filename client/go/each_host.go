@@ -34,6 +34,9 @@ type constraints struct {
 // leastWait is the shortest wait that is worth another request.
 const leastWait = 50 * time.Millisecond
 
+// firstWait bounds a member's first request, for which the end of the window may be unknown. The ledger accepts a start that is this late.
+const firstWait = 2 * time.Second
+
 var scheduleID = regexp.MustCompile(`^[A-Za-z0-9._:@~-]{1,256}$`)
 
 // constraints validates the option of the job with this ID. It returns nil for a job that runs on one host.
@@ -75,12 +78,17 @@ func (c *Client) scheduleOf(job Job) (string, error) {
 
 // mayGetTurn tells whether a host of a rolling job keeps asking after this response.
 func (r *response) mayGetTurn() bool {
-	return r.Code == "lock_held" || r.Code == "group_full" || r.Code == "cooling_down" || r.BlockedBy == "halt" || r.BlockedBy == "host_down"
+	isPolled := r.BlockedBy == "halt" || r.BlockedBy == "host_down" || r.BlockedBy == "reboot"
+	return r.Code == "lock_held" || r.Code == "group_full" || r.Code == "cooling_down" || isPolled
 }
 
 // awaitTurn asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled.
 func (a *acquisition) awaitTurn(ctx context.Context) (*response, error) {
-	r, err := a.askUntil(ctx, now()) // The end of the window may still be unknown.
+	firstUntil := now()
+	if a.body.Timetable != nil { // A request that doesn't wait would overtake the hosts before it.
+		firstUntil += firstWait
+	}
+	r, err := a.askUntil(ctx, firstUntil)
 	for polls := 0; err == nil && r.mayGetTurn(); polls++ {
 		until := a.turnDeadline(ctx)
 		if r.SameOccurrence { // Another process of this host has the turn.

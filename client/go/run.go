@@ -20,7 +20,7 @@ type Skip struct {
 	Code   string
 	Holder string // the peer, for lock_held
 	Detail string
-	// BlockedBy says what kept a host from its turn: parallel, pause, halt or host_down. It is empty for other skips.
+	// BlockedBy says what kept a host from its turn: parallel, pause, stage, order, reboot, halt or host_down. It is empty for other skips.
 	BlockedBy string
 }
 

@@ -91,7 +91,7 @@ export interface Skipped {
     /** The peer, for `lock_held`. */
     holder: string | null;
     detail: string;
-    /** What kept a host from its turn: `parallel`, `pause`, `halt` or `host_down`. */
+    /** What kept a host from its turn: `parallel`, `pause`, `stage`, `order`, `reboot`, `halt` or `host_down`. */
     blockedBy?: string;
 }
 

@@ -34,6 +34,24 @@ def test_each_host_takes_its_turn_and_a_failure_halts_the_others(driver: Driver)
     equal([outcomes(node, f"{name}@{host}") for host in "abc"], [["succeeded"], ["failed"], ["succeeded"]], "runs")
 
 
+def test_each_host_obeys_the_stages_and_reboots_of_others(driver: Driver) -> None:
+    node, name, patch, host, (cron, planned) = shared_node(), unique("job"), unique("patch"), unique("host"), ledger.daily()
+    occurrence, timetable = ledger.name(planned), {"cron": cron, "timezone": "UTC"}
+    staged = {"job": name, "parallel": "all", "stage": 1}
+    canary = ledger.granted(node.acquire(f"{name}@canary", holder="canary", occurrence=occurrence, timetable=timetable, constraints=staged))
+    reboot = ledger.granted(node.acquire(f"{patch}@{host}", holder=host, constraints={"job": patch, "reboots": True}))
+    equal(node.renew(reboot["schedule_id"], reboot["token"], phase="rebooting").status, 200, "the reboot")
+    with FaultyProxy(node) as proxy:
+        member = driver.start(proxy.url, name, None, holder=host, occurrence=occurrence, wait_ms=100000, each_host={"parallel": "all"}, **timetable)
+        wait_for(lambda: proxy.requests.count(b'"constraints"') >= 2, "the host polls during its reboot")
+        ledger.release(node, reboot)
+        wait_waiting(node, f"{name}@{host}", 1)
+        check(not member.seen("started"), "it has started before the canary's end")
+        ledger.release(node, canary, outcome="succeeded")
+        member.finish()
+        equal(proxy.requests.count(b'"wait_ms"'), proxy.requests.count(b'"constraints"'), "requests that keep the order by waiting")
+
+
 def test_each_host_declares_its_constraints(driver: Driver) -> None:
     node = shared_node()
     for given, defaults in (

@@ -13,6 +13,8 @@ const MAX_UNUSED_GRANTS = 3;
 const ON_TIME_MS = 60_000;
 /** A shorter wait isn't worth another request. */
 const LEAST_WAIT_MS = 50;
+/** Bounds a member's first request, for which the end of the window may be unknown. The ledger accepts a start that is this late. */
+const FIRST_WAIT_MS = 2000;
 /** Takes the place of the response to an acquire that is too late to be sent. */
 const WINDOW_CLOSED = { status: 409, body: { code: "outside_window", detail: "the firing's window has closed" }, sentAt: 0 };
 
@@ -55,7 +57,7 @@ function isBlocked(refusal) {
 
 /** @param {any} refusal */
 function mayGetTurn(refusal) {
-    return ["lock_held", "group_full", "cooling_down"].includes(refusal.code) || ["halt", "host_down"].includes(refusal.blocked_by);
+    return ["lock_held", "group_full", "cooling_down"].includes(refusal.code) || ["halt", "host_down", "reboot"].includes(refusal.blocked_by);
 }
 
 /**
@@ -224,7 +226,8 @@ class Acquisition {
 
     /** Asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled. */
     async awaitTurn() {
-        let response = await this.sendUntil(now()); // The end of the window may still be unknown.
+        // A request that doesn't wait would overtake the hosts before it.
+        let response = await this.sendUntil(now() + (this.body.timetable ? FIRST_WAIT_MS : 0));
         for (let polls = 0; mayGetTurn(response.body); polls++) {
             const deadline = await this.turnDeadline();
             // With same_occurrence, another process of this host has the turn.

@@ -18,6 +18,7 @@ DEFAULT_TTL_MS = 60000
 MAX_UNUSED_GRANTS = 3
 ON_TIME = 60.0  # for so long after its planned instant, a firing waits for another run's lock
 LEAST_WAIT = 0.05  # a shorter wait isn't worth another request
+FIRST_WAIT = 2.0  # of a member, whose window may have an unknown end; the ledger accepts a start that is this late
 SKIPS = ("lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down")
 FLAG_WARNINGS = {
     "below_floor": "is rejected because it is older than the service's retained history; it may not have run. Check this host's clock",
@@ -51,7 +52,8 @@ def _is_blocked(refusal: Json) -> bool:
 
 
 def _may_get_turn(response: Response) -> bool:
-    return response.code in ("lock_held", "group_full", "cooling_down") or response.body.get("blocked_by") in ("halt", "host_down")
+    is_polled = response.body.get("blocked_by") in ("halt", "host_down", "reboot")
+    return response.code in ("lock_held", "group_full", "cooling_down") or is_polled
 
 
 def _least_gap(timetable: Json) -> float:
@@ -161,7 +163,8 @@ class Acquisition:
 
     def _await_turn(self, key: str) -> Response:
         """Asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled."""
-        response, polls = self._ask_until(key, now()), 0  # the end of the window may still be unknown
+        first_wait = FIRST_WAIT if self.request.timetable else 0  # a request that doesn't wait would overtake the hosts before it
+        response, polls = self._ask_until(key, now() + first_wait), 0
         while _may_get_turn(response):
             until = self._turn_deadline()
             if response.body.get("same_occurrence"):  # another process of this host has the turn

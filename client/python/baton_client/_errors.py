@@ -55,7 +55,7 @@ class Skip:
     code: str  # lock_held, occurrence_done, frozen, ...
     detail: str
     holder: str | None = None  # with lock_held
-    blocked_by: str | None = None  # what kept a host from its turn: parallel, pause, halt or host_down
+    blocked_by: str | None = None  # what kept a host from its turn: parallel, pause, stage, order, reboot, halt or host_down
 
     def __bool__(self) -> bool:
         return False
