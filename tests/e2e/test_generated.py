@@ -79,7 +79,14 @@ class Players:
             request.names["schedule_id"] = unique("alone")
         if request.body.get("message") and not request.body.get("decline"):
             request.body["decline"] = "declined"
+        for fields in (request.body, request.body.get("constraints") or {}):  # a stage needs a firing; putTimetable keeps it
+            if fields.get("stage") == "reported" or 0 <= (fields.get("stage") or 0) <= LIMIT["STAGE"]:
+                fields.pop("stage", None)
         self.mend_constraints(request)
+
+    def mend_renewLock(self, request):  # noqa: N802
+        if request.body.get("phase") == "rebooting":  # only for a member of a rolling job
+            request.body["phase"] = "verifying"
 
     def mend_acquireLocks(self, request):  # noqa: N802
         items = request.body["locks"]
@@ -101,12 +108,14 @@ class Players:
             constraints["group"] = name.ljust(len(constraints["group"]), "g")
         if constraints.get("after"):
             constraints["after"] = list(dict.fromkeys(constraints["after"]))
-        if any(constraints.get(field) is not None for field in ("job", "parallel", "pause_ms", "on_error")):
+        if constraints.get("max_failures") and constraints.get("on_error") == "continue":
+            constraints["on_error"] = "stop"
+        if any(value is not None for field, value in constraints.items() if field not in ("group", "after")):
             constraints["job"], request.body["holder"], request.names["schedule_id"] = name, "host-a", f"{name}@host-a"
 
     def mend_triggerFiring(self, request):  # noqa: N802
         if 0 < len(request.body.get("rerun_of") or "") <= 128:
-            request.body["rerun_of"] = "2026-03-01T02:00:00Z"
+            request.body.update(rerun_of="2026-03-01T02:00:00Z", remaining=None)
 
     def mend_putSchedule(self, request):  # noqa: N802
         body = {name: value for name, value in request.body.items() if value is not None}

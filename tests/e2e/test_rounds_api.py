@@ -122,7 +122,7 @@ def test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger() -> None:
     occurrence = open_round(node, job)
     trigger, remaining = f"/schedules/{job}/trigger", {"remaining": True}
     problem(node.request("POST", trigger, remaining), 409, "none_remaining")
-    equal(problem(node.request("POST", trigger, {**remaining, "rerun_of": TODAY}), 400, "invalid_field")["field"], "remaining", "both")
+    equal(problem(node.request("POST", trigger, {"remaining": True, "rerun_of": TODAY}), 400, "invalid_field")["field"], "remaining", "both")
 
     first, second = granted(ask(node, job, "a", occurrence)), granted(ask(node, job, "b", occurrence))
     blocked(ask(node, job, "c", occurrence), "group_full", "parallel")
