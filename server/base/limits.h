@@ -209,10 +209,10 @@
 #define LIMIT_DRAINS              10000u
 /* Members of one rolling job. Past it: 507 `capacity` for a new one. */
 #define LIMIT_JOB_HOSTS           10000u
-/* The highest stage of a member; a higher one gets 400. */
+/* The highest stage of a member. Past it: 400 `invalid_field`. */
 #define LIMIT_STAGE               1000000u
 /* How long a waiting member leaves its turn to one that has an older last start and does not ask. It outlasts an agent's longest
- * pause between polls. */
+ * pause between polls. Past it: the member takes the turn. */
 #define LIMIT_TURN_HOLD_MS        5000u
 /* Parents of a job. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u
