@@ -176,6 +176,8 @@ enum baton_flag {
     BATON_EACH_HOST = 1 << 2,      /* the job runs on every host in turn; this host's lock is SCHEDULE@HOLDER */
     BATON_RERUNS = 1 << 3,         /* the caller reads baton_lock_planned_at, so it may be granted a rerun */
     BATON_OVERLAP = 1 << 4,        /* may run beside other grants with this flag; an older service ignores it */
+    BATON_KEEP_ORDER =
+        1 << 5, /* without wait_ms: hosts with an older last start go first, since the caller will wait */
 };
 
 #define BATON_FIRING "@firing" /* as an occurrence: the service names the current firing of the timetable */

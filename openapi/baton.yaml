@@ -4568,7 +4568,8 @@ components:
           description: >-
             With `wait_ms`: waits only if this firing has fewer than 8 standbys. Otherwise the request is tried once.
             With `provisional`, the wait may end with 503 `not_ready` when the leader checks which standbys are still reachable.
-            Send the request again; it joins the end of the queue. Default: false.
+            Send the request again; it joins the end of the queue. Without `wait_ms`, a member of a rolling job says that it will
+            wait if it is refused, and leaves a free slot to members with an older last start. Default: false.
           type: [boolean, "null"]
         constraints: *request_constraints
         stage: &acquire_stage

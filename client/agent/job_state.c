@@ -115,9 +115,6 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     pending->next = *link;
     *link = pending;
     struct firing *firing = &pending->firing;
-    if (job_state->job->spec.is_rolling && job_state_count(job_state, pending_is_running) > 0) {
-        job_state->recent_runs |= 1; /* it has had its turn */
-    }
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
     int64_t from_ms = pending->is_trigger ? now->wall_ms : firing->planned_ms;
     firing->ask_ms = now->boot_ms + (uint64_t)MAX(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
@@ -394,9 +391,7 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, int6
 void job_state_started(struct pending *pending)
 {
     pending->is_accounted = true;
-    if (!pending->firing.rules.is_member) {
-        pending->job_state->recent_runs |= 1;
-    }
+    pending->job_state->recent_runs |= 1;
 }
 
 void job_state_lost(struct job_state *job_state)
@@ -422,7 +417,6 @@ void job_state_attempt_ended(struct pending *pending, const struct outcome *outc
     job_state->last_end_s = now->wall_ms / SECOND_MS;
     if (outcome->run == RUN_SUCCEEDED) {
         job_state->last_success_s = job_state->last_end_s;
-        job_state->recent_runs |= pending->firing.rules.is_member ? 1 : 0;
     }
 }
 

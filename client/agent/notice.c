@@ -90,8 +90,6 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
         handle_declared(agent, job_state, notice);
     } else if (notice->kind == SYNC_HISTORY) {
         job_state->known_since_s = notice->planned_s;
-    } else if (notice->kind == SYNC_FINISHED && job_state->job->spec.is_rolling) {
-        job_state->recent_runs |= 1;
     } else if (notice->kind == SYNC_CLOSED) {
         handle_closed(agent, job_state, notice);
     } else if (notice->kind == SYNC_OPEN && !agent->stops) {

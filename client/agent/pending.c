@@ -111,10 +111,11 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
     if (job->spec.is_rolling) {
-        /* Those that the last round left out go first, with a gap for differences between clocks. */
-        uint64_t fifth_ms = MAX(jitter_ms, spread_ms) / 5;
-        return ((recent_runs & 1) != 0 ? 4 * fifth_ms : 0) +
-               firing_times_draw_ms(holder, job->schedule, firing->name, fifth_ms);
+        /* The service keeps a slot for only a few seconds, so hosts that take turns share their jitter. */
+        bool takes_turns = job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != NULL;
+        return firing_times_draw_ms(takes_turns ? "" : holder, job->spec.id, firing->name,
+                                    MAX(jitter_ms, spread_ms) - spread_ms) +
+               firing_times_draw_ms(holder, job->schedule, firing->name, spread_ms);
     }
     uint64_t percent = (recent_runs & 1) != 0 ? 80 : (recent_runs & 2) != 0 ? 55 : (recent_runs & 4) != 0 ? 30 : 0;
     uint64_t least_ms = spread_ms * percent / 100;

@@ -76,7 +76,7 @@ bool pending_is_standby(const struct pending *pending); /* refused or unanswered
 void pending_drop_key(struct pending *pending);
 
 /* How long after its planned instant `holder` asks for it. The same after a restart, but for `recent_runs`: bit N is set if
- * this host ran the firing N + 1 before; for a rolling job, with success. */
+ * this host ran the firing N + 1 before. */
 uint64_t pending_delay_ms(const struct pending *pending, const struct config_job *job, const char *holder,
                           unsigned recent_runs);
 

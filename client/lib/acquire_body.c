@@ -165,7 +165,7 @@ static const char *fill(json_t *body, const struct baton_request *request)
         !put_number(body, "estimated_duration_ms", request->estimated_duration_ms) ||
         !put_flag(body, "provisional", true) || !put_flag(body, "reruns", (request->flags & BATON_RERUNS) != 0) ||
         !put_flag(body, "overlap", (request->flags & BATON_OVERLAP) != 0) ||
-        !put_flag(body, "standby", (request->flags & BATON_STANDBY) != 0 && request->wait_ms > 0)) {
+        !put_flag(body, "standby", (request->flags & (request->wait_ms > 0 ? BATON_STANDBY : BATON_KEEP_ORDER)) != 0)) {
         return "no memory for the request";
     }
     if (request->metadata != NULL && !put_metadata(body, request->metadata)) {

@@ -42,19 +42,6 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
     }
 }
 
-static void notify_last_success(struct sync *sync, const char *schedule, const json_t *firings)
-{
-    size_t i = 0;
-    while (result_has_string(json_array_get(firings, i), "state", "open")) {
-        i++;
-    }
-    struct sync_notice notice;
-    if (sync_notice_parse(SYNC_FINISHED, schedule, json_array_get(firings, i), &notice) &&
-        strcmp(notice.state, "succeeded") == 0) {
-        sync_notify(sync, &notice);
-    }
-}
-
 /* For a schedule with an empty ledger. Its timetable may have just been declared, so it counts from its first firing on. */
 static enum baton_status find_known_since(struct sync *sync, const char *schedule, int64_t *since_s,
                                           struct baton_result *result)
@@ -88,7 +75,6 @@ enum baton_status history_read(struct sync *sync, const char *schedule, struct b
     if (status == BATON_OK) {
         result_clean(notice.schedule, sizeof notice.schedule, schedule);
         sync_notify(sync, &notice);
-        notify_last_success(sync, schedule, firings);
         notify_open_firings(sync, schedule, firings);
     }
     json_decref(ledger);

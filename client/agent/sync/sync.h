@@ -17,8 +17,7 @@ enum sync_kind {
     SYNC_DECLARED,    /* accepted or not; `changed_age_ms`, and `text` if something is wrong with it */
     SYNC_UNAVAILABLE, /* declarations get no answer: `text` */
     SYNC_HISTORY, /* before the first SYNC_DECLARED: the cluster knows the id from `planned_s` on; INT64_MAX: it is new */
-    SYNC_FINISHED,  /* follows it if the newest closed firing has succeeded */
-    SYNC_OPEN,      /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
+    SYNC_OPEN,    /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
     SYNC_TRIGGERED, /* `occurrence` is an open or running trigger; repeated while it is */
     SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
     SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */

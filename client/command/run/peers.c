@@ -1,4 +1,4 @@
-/* Whether other hosts should go first: after a failed attempt, and in a round of a rolling job. */
+/* Whether other hosts should go first after a failed attempt. */
 #include <string.h>
 
 #include "command/run/run.h"
@@ -38,19 +38,4 @@ struct peers run_read_peers(struct run *run)
     json_decref(runs);
     json_decref(timetable);
     return peers;
-}
-
-bool run_finished_last_round(struct run *run)
-{
-    char previous[RUN_TIME_BYTES];
-    int64_t previous_s = 0;
-    json_t *runs;
-    if (!timetable_previous(&run->naming.timetable, run->firing.planned_ms / RUN_SECOND_MS - 1, &previous_s)) {
-        return false;
-    }
-    run_time_format_s(previous_s, previous);
-    (void)run_get(run, "/runs", &runs);
-    bool has_finished = has_attempt(previous, runs, "outcome", "succeeded");
-    json_decref(runs);
-    return has_finished;
 }

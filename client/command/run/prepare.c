@@ -135,16 +135,14 @@ static void warn_of_mistakes(struct run *run)
     }
 }
 
-/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. In a rolling job, hosts that
- * the last round did not reach go first. */
+/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. */
 static uint64_t spread_ms(struct run *run)
 {
     if (!run->naming.is_by_clock || llabs((int64_t)run_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
         return 0;
     }
     uint64_t most_ms = MIN(run_left_ms(run) / 4, FIRING_SPREAD_MS);
-    uint64_t least_ms = run->options.spec.is_rolling && run_finished_last_round(run) ? most_ms : 0;
-    return least_ms + firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name, most_ms);
+    return firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name, most_ms);
 }
 
 bool run_prepare(struct run *run)

@@ -113,8 +113,6 @@ struct peers {
     bool has_tried_here; /* this holder has, in any process */
 };
 struct peers run_read_peers(struct run *run);
-/* Whether the firing before this one has succeeded under this schedule. */
-bool run_finished_last_round(struct run *run);
 
 /* zone_change.c: whether the firing's local time has run already, under other rules of its time zone and as `name`. */
 bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);

@@ -148,11 +148,18 @@ void facts_refresh(struct replica *replica, struct replica_wall_time now, struct
     resolve_parents(replica, now, acquire);
 }
 
+/* A member that stands by asks again with a wait, so it can afford to be refused for the order. */
+static enum wait_age wait_age_of(const struct replica *replica, const struct acquire_command *acquire)
+{
+    bool will_wait = acquire->is_standby && slice_is_present(acquire->constraints.job);
+    return will_wait && feature_version_in_force(replica) >= RULES_VERSION_ROUNDS ? WAIT_BRIEF : WAIT_NONE;
+}
+
 void facts_resolve(struct replica *replica, struct replica_wall_time now, struct command *command)
 {
     if (command->kind == COMMAND_ACQUIRE) {
         command->acquire.facts = (struct firing_facts){0};
-        command->acquire.wait_age = WAIT_NONE;
+        command->acquire.wait_age = wait_age_of(replica, &command->acquire);
         facts_refresh(replica, now, &command->acquire);
     } else if (command->kind == COMMAND_PUT_TIMETABLE) {
         struct put_timetable_command *put = &command->put_timetable;

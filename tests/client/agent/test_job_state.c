@@ -726,30 +726,6 @@ static void test_jitter_leaves_time_to_start(void **state)
     assert_in_range(fast_share(2, 5000, true), 15, 27);
 }
 
-static void test_a_host_that_finished_the_last_round_asks_later(void **state)
-{
-    (void)state;
-    struct scene scene;
-    scene_make(&scene);
-    scene.job.spec.is_rolling = true;
-    scene_begin(&scene);
-    pass(&scene, 3 * HOUR_S, 0);
-    for (int day = 0; day < 10; day++) {
-        bool has_finished = day % 2 == 1;
-        expect(&scene, "start", 24 * day + 3);
-        assert_int_equal(delay_left_ms(&scene) > FIRING_SPREAD_MS / 2, has_finished);
-        run_ends(&scene, has_finished ? RUN_FAILED : RUN_SUCCEEDED);
-        pass(&scene, DAY_S, 0);
-    }
-    expect(&scene, "start", 24 * 10 + 3);
-    pending_tell(scene.firing, FIRING_STARTED, &scene.now);
-    job_state_started(scene.firing); /* and it still runs when the next round begins */
-    pass(&scene, DAY_S, 0);
-    expect(&scene, "start", 24 * 11 + 3);
-    assert_true(scene.firing->firing.ask_ms > scene.now.boot_ms + FIRING_SPREAD_MS / 2);
-    scene_end(&scene);
-}
-
 /* Two firings within their windows, both blocked. scene->firing is the newer one. */
 static void scene_begin_with_backlog(struct scene *scene)
 {
@@ -802,7 +778,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_firing_whose_parent_failed_holds_up_no_other),
         cmocka_unit_test(test_a_blocked_firing_holds_up_newer_ones_until_its_grant),
-        cmocka_unit_test(test_a_host_that_finished_the_last_round_asks_later),
         cmocka_unit_test(test_it_starts_on_time_with_the_whole_window),
         cmocka_unit_test(test_a_shorter_ttl_and_what_is_left_of_the_window),
         cmocka_unit_test(test_what_was_slept_through_is_skipped_or_made_up_for),

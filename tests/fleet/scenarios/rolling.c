@@ -1,4 +1,6 @@
 /* Jobs that run on every host in turn, under agents and under `baton run`. */
+#include <string.h>
+
 #include "scenario.h"
 
 #define RUN_EACH "run compact --cron '0 3 * * *' --each-host"
@@ -131,4 +133,44 @@ SCENARIO(a_halt_during_the_second_check_keeps_the_command_from_starting)
     expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 03:00:10");
     expect_firing("compact@c", "03:00", "{'pending_reason': 'halted', 'attempts': 0}");
     expect_json(lock_of("compact@c"), "{'held': false}");
+}
+
+/* ---- the order of hosts ---- */
+
+static const char *const five[] = {"a", "b", "c", "d", "e"};
+
+/* Each window has room for one host. */
+static void expect_rotation(void)
+{
+    expect_int(execution_count("work"), 10);
+    for (int i = 0; i < 5; i++) {
+        expect_text(execution("work", i + 5)->host, execution("work", i)->host);
+        for (int earlier = 0; earlier < i; earlier++) {
+            expect(strcmp(execution("work", i)->host, execution("work", earlier)->host) != 0);
+        }
+    }
+}
+
+SCENARIO(short_windows_reach_all_agents_in_spite_of_jitter_and_checks)
+{
+    for (int i = 0; i < 5; i++) {
+        program_install(five[i], "is-healthy", i * 800, 0);
+        agent_start(five[i], "jobs: [{job: repair, every: 20m, window: 10m, jitter: 5m, hosts: each, "
+                             "only_if: is-healthy, shell: work 11m}]");
+    }
+    advance_to("06:19");
+    expect_rotation();
+}
+
+SCENARIO(short_windows_reach_all_runs_in_spite_of_checks)
+{
+    advance_to("03:00");
+    for (int round = 0; round < 10; round++) {
+        for (int i = 0; i < 5; i++) {
+            program_install(five[i], "is-healthy", i * 800, 0);
+            baton_start(five[i], "run repair --every 20m --window 10m --each-host --only-if is-healthy -- work 11m");
+        }
+        advance_by(20 * MINUTE_MS);
+    }
+    expect_rotation();
 }

@@ -64,7 +64,7 @@ SCENARIO(a_stage_is_determined_anew_after_a_pause)
     set_stages("21");
     resume_job("patch");
     advance_to("03:21");
-    expect_runs("patch@b 03:00 on b at 03:10..03:10:06", "patch@a 03:00 on a next");
+    expect_runs("patch@b 03:00 on b at 03:10..03:10:15", "patch@a 03:00 on a next");
 }
 
 SCENARIO(a_host_that_declines_still_reports_its_stage)
