@@ -3936,6 +3936,7 @@ components:
         reason: the database is being moved
         actor: alice
         remaining_ms: 1800000
+        created_at: "2026-03-01T01:30:00.312Z"
     lock_held:
       summary: Another peer holds the lock
       value:
@@ -7408,6 +7409,9 @@ components:
         reason: *freeze_reason
         actor: *freeze_actor
         remaining_ms: *freeze_remaining
+        created_at:
+          description: When the freeze or drain was set. Absent with `blocked_by`, and from a node of 0.5.0.
+          $ref: "#/components/schemas/Freeze/properties/created_at"
         drained:
           description: Only if the holder is drained. A drain without an end has a `remaining_ms` of 365 days.
           type: boolean

@@ -27,6 +27,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->spec.wait_ms,
         .jitter_ms = pending->is_trigger ? 0 : job->spec.jitter_ms,
     };
+    firing->due_ms = firing->planned_ms;
     firing->window_end_ms =
         has_window ? firing->planned_ms + (int64_t)job->spec.window_ms : pending->ends_s * SECOND_MS;
     firing->last_start_ms =

@@ -7,6 +7,7 @@
 #include "firing/times.h"
 #include "lib/acquire.h"
 #include "lib/result.h"
+#include "time/datetime.h"
 
 #define FOREVER UINT64_MAX
 
@@ -25,8 +26,9 @@ enum {
     YIELD_AGAIN_MS = 2000, /* a host that has missed its first chance is probably down */
     PEER_CHECK_MS = 500,
     CHECK_FRESH_MS = 2000, /* a start that takes longer counts as a wait */
-    PROMPT_REPORTS = 8,    /* later ones are delayed, since a stage that keeps changing makes all hosts report again */
-    RESERVED_MS = 50,      /* until the next look at a slot that is reserved */
+    DRAIN_WAIT_MS = 3600000,
+    PROMPT_REPORTS = 8, /* later ones are delayed, since a stage that keeps changing makes all hosts report again */
+    RESERVED_MS = 50,   /* until the next look at a slot that is reserved */
 };
 
 /* One decision in the making. */
@@ -101,6 +103,12 @@ static bool is_plain(const struct firing_rules *rules)
     return !rules->stands_by && !rules->has_timetable;
 }
 
+/* Whether it asks again after an outage or a lost grant. No other host makes up for a member. */
+static bool is_persistent(const struct firing_rules *rules)
+{
+    return rules->stands_by || (rules->is_member && rules->has_window);
+}
+
 static bool awaits_last_attempt(const struct firing *firing)
 {
     return firing->standby_until_ms != 0 && firing->standby_until_ms == firing->last_attempt_until_ms;
@@ -115,14 +123,26 @@ static void reset_standby(struct firing *firing)
 
 /* ---- refusals ---- */
 
-/* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. Without a timetable a member
- * still waits for a slot, or most hosts would never run the job. A late turn in one round must not cost it the next. */
-static uint64_t turn_until_ms(const struct step *step, const struct baton_result *result)
+/* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began. */
+static bool interrupts_round(const struct step *step, const struct firing_response *response)
+{
+    int64_t began_s = 0;
+    bool is_dated = datetime_parse(result_string(response->problem, "created_at"), &began_s);
+    return refusal_is_frozen(response->result) &&
+           (step->firing->standby_until_ms == FOREVER || (is_dated && began_s * 1000 >= step->firing->due_ms));
+}
+
+/* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. A member also waits for its own
+ * run of the last round, and for what interrupts the round. Without a timetable it still waits for a slot, or most hosts would never
+ * run the job. */
+static uint64_t turn_until_ms(const struct step *step, const struct firing_response *response)
 {
     const struct firing_rules *rules = step->rules;
-    bool is_in_last_round = rules->is_member && rules->has_timetable && strcmp(result->code, "lock_held") == 0 &&
-                            !refusal_is_own_firing(result);
-    if (!rules->has_constraints || (!refusal_is_constraint(result) && !is_in_last_round)) {
+    const struct baton_result *result = response->result;
+    bool is_in_last_round = strcmp(result->code, "lock_held") == 0 && !refusal_is_own_firing(result);
+    bool delays_turn =
+        rules->is_member && rules->has_timetable && (is_in_last_round || interrupts_round(step, response));
+    if (!rules->has_constraints || (!refusal_is_constraint(result) && !delays_turn)) {
         return 0;
     }
     if (rules->has_timetable && (rules->has_window || rules->stands_by || rules->wait_ms == 0)) {
@@ -151,13 +171,17 @@ static uint64_t attempt_until_ms(const struct step *step, const struct firing_re
 }
 
 /* Without a window, a blocked firing is skipped. But the lock of another firing may be a dead host's, or a grant that nobody
- * received, and must not cost this firing too. */
+ * received, and must not cost this firing too. Nor must a short drain cost an agent its turn; after a long one, a start would be
+ * a surprise. */
 static uint64_t blocked_until_ms(const struct step *step, const struct firing_response *response)
 {
     const struct firing_rules *rules = step->rules;
     const json_t *holder = json_array_get(json_object_get(response->problem, "holders"), 0);
     if (rules->has_window) {
         return FOREVER;
+    }
+    if (rules->is_member && rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"))) {
+        return after_planned(step, DRAIN_WAIT_MS);
     }
     if (!json_is_string(json_object_get(holder, "occurrence"))) {
         return 0;
@@ -168,13 +192,6 @@ static uint64_t blocked_until_ms(const struct step *step, const struct firing_re
     return MAX(rules->attempts > 1 ? on_time_until_ms : 0, is_provisional ? lapse_ms : 0);
 }
 
-/* A round that is paused while this host waits for its turn goes on after the pause, even without a window. */
-static bool outlasts_pause(const struct step *step, const struct firing_response *response)
-{
-    return step->rules->is_member && step->firing->standby_until_ms == FOREVER && refusal_is_frozen(response->result) &&
-           !json_is_true(json_object_get(response->problem, "drained"));
-}
-
 static uint64_t standby_until_ms(const struct step *step, const struct firing_response *response)
 {
     const struct baton_result *result = response->result;
@@ -182,11 +199,8 @@ static uint64_t standby_until_ms(const struct step *step, const struct firing_re
     if ((result->facts & BATON_ENOUGH_STANDBYS) != 0 || (!is_own && !refusal_is_blocked(result))) {
         return 0;
     }
-    if (turn_until_ms(step, result) != 0) {
-        return turn_until_ms(step, result);
-    }
-    if (outlasts_pause(step, response)) {
-        return FOREVER;
+    if (turn_until_ms(step, response) != 0) {
+        return turn_until_ms(step, response);
     }
     if (is_plain(step->rules) && (step->firing->queues || refusal_is_frozen(result))) {
         return 0;
@@ -237,7 +251,7 @@ static void handle_refusal(const struct step *step, const struct firing_response
     bool is_frozen = refusal_is_frozen(result);
     if (polls) {
         plan_poll(step, result);
-    } else if (is_frozen && turn_until_ms(step, result) != 0) {
+    } else if (is_frozen && (step->rules->is_member || turn_until_ms(step, response) != 0)) {
         plan_obstacle_poll(step);
     } else if (is_frozen || firing->queues) {
         back_off(step, firing->setbacks++, firing->standby_until_ms);
@@ -245,12 +259,14 @@ static void handle_refusal(const struct step *step, const struct firing_response
     firing->queues = !polls && !is_frozen;
 }
 
-/* A standby outlasts an outage while its firing may start; without a timetable, for an hour. */
-static void handle_outage(struct step *step, uint64_t retry_after_ms)
+/* A persistent firing outlasts an outage while it may start; without a timetable, for an hour. Only a standby also waits for the
+ * upgrade of the service. */
+static void handle_outage(struct step *step, const struct baton_result *result)
 {
     struct firing *firing = step->firing;
     const struct firing_rules *rules = step->rules;
-    uint64_t until_ms = !rules->stands_by             ? (is_plain(rules) ? 0 : firing->wait_until_ms)
+    bool persists = acquire_awaits_upgrade(NULL, result) ? rules->stands_by : is_persistent(rules);
+    uint64_t until_ms = !persists                     ? (is_plain(rules) ? 0 : firing->wait_until_ms)
                         : awaits_last_attempt(firing) ? firing->standby_until_ms
                         : rules->has_timetable        ? FOREVER
                                                       : firing->heard_ms + FIRING_WAIT_MOST_MS;
@@ -260,7 +276,7 @@ static void handle_outage(struct step *step, uint64_t retry_after_ms)
     firing->is_settled = time_until(step, until_ms) == 0;
     firing->queues = firing->queues && !rules->asks_in_batches;
     back_off(step, 0, until_ms);
-    firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(retry_after_ms, time_until(step, until_ms)));
+    firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, time_until(step, until_ms)));
 }
 
 /* ---- conditions ---- */
@@ -284,14 +300,15 @@ static void handle_check(const struct step *step, const struct firing_response *
 }
 
 /* A condition may come to hold while the firing waits for a parent or a halt, also within a short window. */
-static uint64_t recheck_ms(const struct step *step, const struct baton_result *result)
+static uint64_t recheck_ms(const struct step *step, const struct firing_response *response)
 {
     uint64_t quarter_ms = MAX(step->left_ms / 4, POLL_PAUSE_MS);
-    return turn_until_ms(step, result) != 0 ? MIN(quarter_ms, FIRING_RECHECK_MS) : FIRING_RECHECK_MS;
+    return turn_until_ms(step, response) != 0 ? MIN(quarter_ms, FIRING_RECHECK_MS) : FIRING_RECHECK_MS;
 }
 
-static bool checks_again(const struct step *step, const struct baton_result *result)
+static bool checks_again(const struct step *step, const struct firing_response *response)
 {
+    const struct baton_result *result = response->result;
     const struct firing_rules *rules = step->rules;
     enum decline_reason reason = step->firing->decline.reason;
     bool is_over =
@@ -299,20 +316,20 @@ static bool checks_again(const struct step *step, const struct baton_result *res
     if (reason == DECLINE_SKIP || is_over || (!rules->asks_in_batches && refusal_is_rejection(result))) {
         return false;
     }
-    bool waits = rules->has_window || rules->is_member || turn_until_ms(step, result) != 0;
-    return reason == DECLINE_BUSY || (waits && rules->has_timetable && step->left_ms > recheck_ms(step, result));
+    bool waits = rules->has_window || rules->is_member || turn_until_ms(step, response) != 0;
+    return reason == DECLINE_BUSY || (waits && rules->has_timetable && step->left_ms > recheck_ms(step, response));
 }
 
 /* A firing that lacks a slot goes on as soon as there is one. */
-static void handle_decline_response(const struct step *step, const struct baton_result *result)
+static void handle_decline_response(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
-    firing->is_settled = !checks_again(step, result);
+    firing->is_settled = !checks_again(step, response);
     firing->is_blocked = true;
     if (firing->decline.reason == DECLINE_BUSY) {
-        firing->busy_until_ms = firing->declined_ms + recheck_ms(step, result);
+        firing->busy_until_ms = firing->declined_ms + recheck_ms(step, response);
     } else {
-        firing->ask_ms = firing->declined_ms + recheck_ms(step, result);
+        firing->ask_ms = firing->declined_ms + recheck_ms(step, response);
     }
     firing->decline = (struct decline){0};
 }
@@ -334,7 +351,7 @@ static bool retry_grant(struct step *step)
 {
     struct firing *firing = step->firing;
     if (++firing->unused_grants >= UNUSED_GRANTS_MAX) {
-        if (!step->rules->stands_by) {
+        if (!is_persistent(step->rules)) {
             return false;
         }
         back_off(step, firing->setbacks++, FOREVER);
@@ -348,7 +365,7 @@ static bool is_key_spent(const struct firing_rules *rules, const struct firing_r
 {
     bool has_expired = result_has_string(json_object_get(response->problem, "run"), "outcome", "expired");
     return strcmp(response->result->code, "grant_ended") == 0 &&
-           (rules->stands_by || (!rules->has_own_key && has_expired));
+           (rules->stands_by || (!rules->has_own_key && (has_expired || is_persistent(rules))));
 }
 
 static void handle_response(struct step *step, const struct firing_response *response)
@@ -361,14 +378,14 @@ static void handle_response(struct step *step, const struct firing_response *res
         is_decline && (!step->rules->stands_by || step->now->boot_ms >= firing->declined_ms + FIRING_RECHECK_MS);
     firing->fresh_until_ms = 0;
     if (result->status == BATON_UNAVAILABLE && !drops_decline) {
-        handle_outage(step, result->remaining_ms);
+        handle_outage(step, result);
         return;
     }
     firing->heard_ms = step->now->boot_ms;
     if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
         firing->is_rerun = step->decision.is_silent = true;
     } else if (is_decline) {
-        handle_decline_response(step, result);
+        handle_decline_response(step, response);
     } else if (step->rules->reports_stage && refusal_wants_stage(result)) {
         handle_stage_report(step);
     } else if (is_key_spent(step->rules, response) && retry_grant(step)) {
@@ -554,7 +571,8 @@ static void record_result(struct step *step, const struct firing_response *respo
         return;
     case FIRING_GRANT_LOST:
     case FIRING_GRANT_LAPSED:
-        firing->is_settled = (response->event == FIRING_GRANT_LOST && !step->rules->stands_by) || !retry_grant(step);
+        firing->is_settled =
+            (response->event == FIRING_GRANT_LOST && !is_persistent(step->rules)) || !retry_grant(step);
         return;
     case FIRING_FAILED:
     case FIRING_FAILED_EARLIER:
@@ -562,7 +580,7 @@ static void record_result(struct step *step, const struct firing_response *respo
         return;
     case FIRING_HANDED_BACK:
         reset_standby(firing);
-        firing->is_settled = !step->rules->stands_by;
+        firing->is_settled = !is_persistent(step->rules);
         return;
     case FIRING_ERROR:
         reset_standby(firing);

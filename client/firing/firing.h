@@ -134,6 +134,7 @@ struct firing {
     struct firing_rules rules;
     uint64_t seed;      /* differs between hosts */
     int64_t planned_ms; /* wall clock. For a name that is no instant: when this host learned of it */
+    int64_t due_ms;     /* from when on this host is there for it: `planned_ms`, or a later start of `baton run` */
     int64_t window_end_ms;
     int64_t last_start_ms; /* nothing starts from then on. INT64_MAX, in both: there is no window */
 

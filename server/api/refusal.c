@@ -445,6 +445,9 @@ static void put_freeze(struct json_writer *json, const struct outcome *outcome)
     json_put_text_or_null(json, "reason", freeze->reason);
     json_put_text_or_null(json, "actor", freeze->actor);
     json_put_number(json, "remaining_ms", freeze->remaining_ms);
+    if (outcome->has_freeze && outcome->notes.obstacle == OBSTACLE_NONE) {
+        json_put_instant(json, "created_at", freeze->created_wall_ms);
+    }
     json_put_flag_if_set(json, "drained", freeze->is_drain);
 }
 

@@ -234,7 +234,8 @@ static void a_freeze_says_whose_it_is_and_how_long(void **state)
                    "{\"type\":\"urn:baton:problem:frozen\",\"title\":\"A freeze is active\",\"status\":409,"
                    "\"code\":\"frozen\",\"detail\":\"A freeze is active, and no lock in its scope is granted. "
                    "Try again after remaining_ms, or lift it: DELETE /freezes/db.*.\",\"scope\":\"db.*\","
-                   "\"reason\":\"gr\xc3\xbc\xc3\x9f\",\"actor\":\"kim\",\"remaining_ms\":1800001}");
+                   "\"reason\":\"gr\xc3\xbc\xc3\x9f\",\"actor\":\"kim\",\"remaining_ms\":1800001,"
+                   "\"created_at\":\"2026-01-02T03:04:05.678Z\"}");
 }
 
 static void a_policy_of_an_unknown_group_says_what_to_do(void **state)

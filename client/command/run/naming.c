@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "command/run/cron_zone.h"
 #include "command/run/occurrence.h"
@@ -137,6 +138,7 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
     }
     bool is_instant = datetime_parse(firing->name, &planned_s);
     firing->planned_ms = is_instant ? planned_s * RUN_SECOND_MS : now_ms;
+    firing->due_ms = MAX(firing->planned_ms, now_ms);
     firing->window_end_ms = options->spec.window_ms != 0 ? firing->planned_ms + (int64_t)options->spec.window_ms
                                                          : default_window_end_ms(naming, firing, is_instant, now_ms);
     firing->last_start_ms = firing->window_end_ms;

@@ -174,3 +174,113 @@ SCENARIO(short_windows_reach_all_runs_in_spite_of_checks)
     }
     expect_rotation();
 }
+
+/* ---- interruptions ---- */
+
+#define WITHOUT_WINDOW "jobs: [{job: compact, " NIGHTLY ", hosts: each, only_if: 'true', shell: work 20m}]"
+
+SCENARIO(a_host_that_is_drained_while_it_waits_keeps_its_turn)
+{
+    agent_start("a", WITHOUT_WINDOW);
+    advance_to("03:00:10");
+    agent_start("b", WITHOUT_WINDOW);
+    struct process *run = baton_start("c", RUN_EACH " -- work 20m");
+    advance_to("03:05");
+    baton_ok("drain b");
+    baton_ok("drain c");
+    advance_to("05:00");
+    baton_ok("undrain b");
+    advance_to("06:00");
+    baton_ok("undrain c");
+    advance_to("06:21");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 05:00..05:00:06",
+                "compact@c 03:00 on c at 06:00..06:00:06");
+    expect_int(run->exit_code, 0);
+}
+
+SCENARIO(without_a_window_a_firing_that_comes_due_during_a_drain_waits_for_an_hour)
+{
+    agent_start("a", WITHOUT_WINDOW);
+    agent_start("b", WITHOUT_WINDOW);
+    baton_ok("drain a");
+    baton_ok("drain b");
+    baton_ok("drain c");
+    advance_to("03:00");
+    struct process *run = baton_start("c", RUN_EACH " -- work 20m");
+    advance_to("03:30");
+    expect_exit(run, 0, "03:00");
+    expect_firing("compact@b", "03:00", "{'pending_reason': 'drained'}");
+    baton_ok("undrain a");
+    advance_to("04:01");
+    baton_ok("undrain b");
+    advance_to("04:30");
+    expect_runs("compact@a 03:00 on a at 03:30..03:30:06");
+}
+
+SCENARIO(without_a_window_a_host_waits_only_for_a_pause_that_began_after_the_firing_came_due)
+{
+    agent_start("a", "jobs: [{job: early, " NIGHTLY ", hosts: each, shell: work 1m},\n"
+                     "  {job: late, " NIGHTLY ", hosts: each, on_error: continue, shell: work 1m}]");
+    pause_job("early");
+    advance_to("02:59:55");
+    host("a")->is_cut_off = true;
+    advance_to("03:01");
+    pause_job("late");
+    host("a")->is_cut_off = false;
+    advance_to("03:30");
+    resume_job("early");
+    resume_job("late");
+    advance_to("03:40");
+    expect_runs("late@a 03:00 on a at 03:30..03:30:06");
+}
+
+SCENARIO(a_run_with_a_window_waits_out_an_outage_from_its_first_request)
+{
+    advance_to("03:00");
+    host("a")->is_cut_off = host("b")->is_cut_off = true;
+    struct process *patient = baton_start("a", RUN_EACH " --window 5h -- work 1m");
+    struct process *other = baton_start("b", RUN_EACH " -- work 1m");
+    advance_to("03:30");
+    expect_exit(other, 125, "03:00:10");
+    host("a")->is_cut_off = false;
+    advance_to("03:32");
+    expect_runs("compact@a 03:00 on a at 03:30..03:30:12");
+    expect_int(patient->exit_code, 0);
+}
+
+SCENARIO(a_stopped_agent_halts_the_round_at_once_until_it_is_back)
+{
+    const char *yaml = "jobs: [{job: compact, " NIGHTLY ", hosts: each, shell: work 5m}]";
+    struct agent *first = agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    agent_start("c", yaml);
+    baton_ok("pause compact --for 1h");
+    advance_to("03:06");
+    agent_stop(first);
+    resume_job("compact");
+    advance_to("03:30");
+    expect_firing("compact@b", "03:00", "{'pending_reason': 'halted'}");
+    agent_launch(first);
+    advance_to("03:41");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 03:30..03:35:10",
+                "compact@c 03:00 on c at 03:30..03:35:10");
+}
+
+SCENARIO(a_host_waits_while_it_reboots_for_another_job_and_then_joins_the_round)
+{
+    const char *yaml = "jobs: [{job: compact, " NIGHTLY ", hosts: each, shell: work 5m}]";
+    struct agent *agent = agent_start("peer", yaml);
+    json_int_t token = peer_acquire("patch@peer", "'constraints': {'job': 'patch', 'reboots': true}");
+    http("POST /locks/patch@peer/renew {'token': %d, 'phase': 'rebooting'}", (int)token);
+    advance_to("03:05");
+    expect_firing("compact@peer", "03:00", "{'pending_reason': 'hosts_busy'}");
+    expect_json(health_of(agent, "compact@peer"), "{'standbys': 1}");
+    agent_stop(agent);
+    advance_to("03:10");
+    agent_launch(agent);
+    advance_to("03:12");
+    peer_release("patch@peer", token, "succeeded");
+    advance_to("03:18");
+    expect_runs("compact@peer 03:00 on peer at 03:12..03:12:06");
+}
