@@ -263,7 +263,9 @@ void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_co
     } else if (agent != NULL && !command->forgets && agent->image.state == AGENT_UP) {
         struct agent_image image = agent->image;
         image.state = AGENT_DOWN;
-        image.since_wall_ms = image.last_down_wall_ms = wall_ms;
+        image.since_wall_ms = wall_ms;
+        /* Notifiers report every later `last_down_at`, also after the host has returned. */
+        image.last_down_wall_ms = host_is_rebooting(table, image.host) ? image.last_down_wall_ms : wall_ms;
         if (command->last_seen_wall_ms != 0 && table_wall_is_sound(command->last_seen_wall_ms)) {
             image.seen_wall_ms = command->last_seen_wall_ms;
         }

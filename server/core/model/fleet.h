@@ -87,7 +87,7 @@ struct agent_image {
     uint64_t up_index;         /* of the entry in which it last came up, or was created */
     int64_t since_wall_ms;     /* of its state */
     int64_t seen_wall_ms;      /* the last heartbeat that the log knows of */
-    int64_t last_down_wall_ms; /* 0: never */
+    int64_t last_down_wall_ms; /* 0: never, or only while its host was rebooting */
 };
 
 /* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
