@@ -5839,6 +5839,15 @@ components:
               description: One sentence for people, without job output.
               type: string
               maxLength: 1024
+            agent: &job_agent
+              description: Only for a rolling job, if that host's agent is not up and the host is not rebooting.
+              type: string
+              enum: [stopped, down]
+            parent:
+              description: >-
+                Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor
+                that it waits for.
+              $ref: "#/components/schemas/ScheduleId"
         running:
           description: Whether a confirmed lock is held.
           type: boolean
@@ -5864,6 +5873,8 @@ components:
               started_at:
                 description: When it was granted.
                 $ref: "#/components/schemas/Instant"
+              phase: *lock_phase
+              phase_since: *lock_phase_since
         consecutive_problems:
           description: Retained firings, or runs, that failed or were missed since the last success.
           type: integer
@@ -5910,7 +5921,7 @@ components:
             round:
               description: The `text` of its round; null unless the job is rolling.
               type: [string, "null"]
-              maxLength: 1024
+              maxLength: 2048
         next_at:
           description: The next planned firing.
           $ref: "#/components/schemas/Job/properties/since"
@@ -6002,8 +6013,22 @@ components:
               type: array
               maxItems: 8
               items: {$ref: "#/components/schemas/ScheduleId"}
+            max_failures:
+              description: Only if it is not 0. How many hosts, or what percentage, may have failed or be absent without a halt.
+              type: [integer, string]
+              minimum: 1
+              maxLength: 4
+            stage:
+              description: Only if there is one. `reported`, or for one member its number. The rounds have the stage of each host.
+              type: [integer, string]
+              minimum: 0
+              maxLength: 8
+            reboots:
+              description: Only if the job may reboot its hosts.
+              type: boolean
+              const: true
         halt:
-          description: The halt that keeps this job's hosts out; null if there is none.
+          description: The halt that keeps this job's hosts out; null if there is none, also while `max_failures` is not exceeded.
           type: [object, "null"]
           additionalProperties: false
           required: [host, job, group, reason, since]
@@ -6020,12 +6045,13 @@ components:
               type: [string, "null"]
               maxLength: 256
             reason:
-              description: Why the run failed, as in the ledger, or `host_down`.
+              description: Why the run failed, as in the ledger, or `host_down` for an absent host.
               type: string
               maxLength: 32
             since:
               description: When it began.
               $ref: "#/components/schemas/Instant"
+            agent: *job_agent
         round:
           description: The newest round that is running, or else the newest; null if there is none.
           oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
@@ -6058,6 +6084,10 @@ components:
               drained:
                 description: Whether it is drained.
                 type: boolean
+              rebooting:
+                description: Only while it reboots for a rolling job, this one or another.
+                type: boolean
+                const: true
               cannot_start:
                 description: Why it cannot start the job; null if it can.
                 type: [string, "null"]
@@ -6096,6 +6126,14 @@ components:
         host:
           description: Only for a rolling job. The host whose record it is.
           $ref: "#/components/schemas/Holder"
+        stage:
+          description: Only in a round, if the host has a stage. Its present one.
+          type: integer
+          minimum: 0
+        progress:
+          description: Only in a round, if there is more to say than the state. For people, such as `waits for stage 1`.
+          type: string
+          maxLength: 512
     Round:
       description: One firing of a rolling job on all of its hosts.
       type: object
@@ -6144,7 +6182,7 @@ components:
         text:
           description: A summary for people, which names up to 3 hosts.
           type: string
-          maxLength: 1024
+          maxLength: 2048
         hosts:
           description: Only in the list of rounds. Each host's record. Those beyond 2 MiB of the response have no `message`.
           type: array
@@ -6328,7 +6366,7 @@ components:
           format: date-time
           pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
         last_down_at: &host_last_down_at
-          description: When an agent was last marked down; null if none ever was.
+          description: When an agent was last marked down, other than during a reboot; null if none ever was.
           type: [string, "null"]
           format: date-time
           pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
@@ -6336,6 +6374,11 @@ components:
           description: The version of the agent that decides the state; null if it is not known.
           type: [string, "null"]
           maxLength: 64
+        phase:
+          description: Only while the host reboots for a rolling job, until it is verified or late. It is then no problem in any state.
+          type: string
+          enum: [verifying, rebooting]
+        phase_since: *lock_phase_since
         drained: *host_drained
         drain:
           description: Null unless the host is drained.
@@ -6375,6 +6418,8 @@ components:
         schedule_id: {$ref: "#/components/schemas/ScheduleId"}
         token: {$ref: "#/components/schemas/Token"}
         acquired_at: {$ref: "#/components/schemas/Instant"}
+        phase: *lock_phase
+        phase_since: *lock_phase_since
     Agent:
       description: One agent of a host.
       type: object
@@ -6838,7 +6883,9 @@ components:
         created_at: {$ref: "#/components/schemas/Drain/properties/created_at"}
         expires_at: *drain_expires_at
     HaltEvent:
-      description: An attempt that didn't succeed has halted a rolling job and its group, or that halt has ended.
+      description: >-
+        An attempt that didn't succeed has halted a rolling job and its group, or that host's part in the halt has ended. A failure
+        within `max_failures` has no such event.
       type: object
       additionalProperties: false
       required: [at, schedule_id, job, holder, group, reason, ended]

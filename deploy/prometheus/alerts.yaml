@@ -31,10 +31,13 @@ groups:
             configuration, token or certificates are wrong
           runbook_url: docs/operations/monitoring.md#batonnotwatched
 
+      # A round that reboots the nodes' hosts one after the other is planned, and fails by itself if one does not return.
       - alert: BatonQuorumAtRisk
         expr: |
           max by (cluster) (
             baton_raft_voters_reachable <= floor(baton_raft_voters / 2) + 1 and baton_raft_voters > 1
+          ) unless on (cluster) (
+            baton_raft_peer_last_contact_seconds and on (cluster, peer) label_replace(baton_host_rebooting, "peer", "$1", "host", "(.*)")
           )
         for: 10m
         labels:
@@ -52,12 +55,12 @@ groups:
           summary: "A member of cluster {{ $labels.cluster }} restarted from an old copy of its data directory"
           runbook_url: docs/operations/monitoring.md#batonmemberrolledback
 
-      # What the leader says counts: a node that is cut off has lost everybody.
+      # What the leader says counts: a node that is cut off has lost everybody. A host that reboots for a job takes its node along.
       - alert: BatonMemberUnreachable
         expr: |
           max by (cluster, peer) (
             baton_raft_peer_last_contact_seconds > 60 and on (instance) baton_raft_is_leader == 1
-          )
+          ) unless on (cluster, peer) label_replace(baton_host_rebooting, "peer", "$1", "host", "(.*)")
         for: 2m
         labels:
           severity: warning

@@ -152,6 +152,27 @@ tests:
               summary: "The leader of cluster c has had no contact with n3 for 4m 0s"
               runbook_url: docs/operations/monitoring.md#batonmemberunreachable
 
+  - name: the host of a node reboots for a job, and does not return
+    interval: 1m
+    input_series:
+      - series: baton_raft_is_leader{cluster="c", instance="n1"}
+        values: "1x40"
+      - series: baton_raft_voters{cluster="c", instance="n1"}
+        values: "3x40"
+      - series: baton_raft_voters_reachable{cluster="c", instance="n1"}
+        values: "2x40"
+      - series: baton_raft_peer_last_contact_seconds{cluster="c", instance="n1", peer="n3"}
+        values: "0+60x40"
+      - series: baton_host_rebooting{cluster="c", instance="n1", host="n3"}
+        values: "1x15 stale"
+    promql_expr_test:
+      - expr: count(ALERTS{alertname=~"BatonMemberUnreachable|BatonQuorumAtRisk"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count(ALERTS{alertname=~"BatonMemberUnreachable|BatonQuorumAtRisk", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: "{}", value: 2}]
+
   - name: one cluster is upgraded, and another one changes its leader each minute
     interval: 1m
     input_series:

@@ -184,8 +184,7 @@ void render_host_count(struct json_writer *json, const char *key, uint32_t amoun
     }
 }
 
-/* Those at their defaults are left out. */
-static void put_round_keys(struct json_writer *json, const struct constraints *constraints)
+void render_round_keys(struct json_writer *json, const struct constraints *constraints)
 {
     if (constraints->max_failures > 0) {
         render_host_count(json, "max_failures", constraints->max_failures, constraints->max_failures_is_percent);
@@ -209,7 +208,7 @@ void render_constraints(struct json_writer *json, const struct constraints *cons
         render_host_count(json, "parallel", constraints->parallel, constraints->parallel_is_percent);
         json_put_number(json, "pause_ms", constraints->pause_ms);
         json_put_word(json, "on_error", constraints->halts ? "stop" : "continue");
-        put_round_keys(json, constraints);
+        render_round_keys(json, constraints);
     }
     json_put_text_or_null(json, "group", constraints->group);
     json_begin(json, "after", '[');

@@ -90,6 +90,7 @@ static void put_jobs(struct json_writer *json, const struct api_host *host)
         json_put_text(json, "schedule_id", host->running[i].schedule_id);
         json_put_number(json, "token", host->running[i].token);
         json_put_instant(json, "acquired_at", host->running[i].acquired_wall_ms);
+        render_phase(json, host->running[i].phase, host->running[i].phase_wall_ms);
         json_end(json, '}');
     }
     json_end(json, ']');
@@ -108,6 +109,7 @@ static void put_host_members(struct json_writer *json, const struct api_host *ho
     const struct presence presence = host_presence(host);
     json_put_text(json, "name", host->name);
     put_presence(json, &presence);
+    render_phase(json, host->phase, host->phase_wall_ms);
     json_put_flag(json, "drained", host->drain != NULL);
     render_drain(json, host->drain);
     put_jobs(json, host);

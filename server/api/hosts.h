@@ -51,6 +51,8 @@ struct api_host {
     struct slice name;
     const struct agent_image *decisive; /* the agent whose state is the host's; NULL: it has none */
     const struct freeze_view *drain;    /* NULL: none */
+    enum grant_phase phase;             /* of its reboot */
+    int64_t phase_wall_ms;
     struct api_agent agents[LIMIT_HOST_AGENTS];
     size_t n_agents;
     size_t job_count;

@@ -1,6 +1,14 @@
 /* objects: locks, runs, schedules, groups and freezes, as they stand in many answers. */
 #include "api/render.h"
 
+void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms)
+{
+    if (phase != PHASE_NONE) {
+        json_put_word(json, "phase", grant_phase_name(phase));
+        json_put_instant(json, "phase_since", since_wall_ms);
+    }
+}
+
 void render_lock_members(struct json_writer *json, const struct grant_view *grant, enum lock_form form)
 {
     json_put_text(json, "schedule_id", grant->schedule_id);
@@ -18,10 +26,7 @@ void render_lock_members(struct json_writer *json, const struct grant_view *gran
     json_put_number_or_null(json, "attempt", grant->attempt != 0, grant->attempt);
     json_put_flag_if_set(json, "revoking", grant->is_revoking);
     json_put_flag_if_set(json, "provisional", grant->is_provisional);
-    if (grant->phase != PHASE_NONE) {
-        json_put_word(json, "phase", grant_phase_name(grant->phase));
-        json_put_instant(json, "phase_since", grant->phase_wall_ms);
-    }
+    render_phase(json, grant->phase, grant->phase_wall_ms);
     json_put_flag_if_set(json, "awaits_locks", grant->awaits_locks);
     if (form == LOCK_WITHOUT_METADATA) {
         return;

@@ -32,11 +32,14 @@ void render_timetable_members(struct json_writer *json, const struct timetable_v
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view, uint64_t now_ms);
 /* What the response to an acquire says about its firing, granted or not. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
+void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* nothing without one */
 
 /* ---- constraints.c ---- */
 
 /* 2, "25%" or "all". */
 void render_host_count(struct json_writer *json, const char *key, uint32_t amount, bool is_percent);
+/* max_failures, stage and reboots, unless they have their defaults. */
+void render_round_keys(struct json_writer *json, const struct constraints *constraints);
 void render_constraints(struct json_writer *json, const struct constraints *constraints); /* nothing for empty ones */
 
 /* ---- hosts.c ---- */

@@ -57,6 +57,7 @@ baton_room(core
         model/timetable.c
         model/verdict.c
         restore.c
+        status/ancestors.c
         status/history.c
         status/job.c
         status/job_hosts.c

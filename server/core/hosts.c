@@ -2,6 +2,7 @@
 
 #include "core/store/fleet.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/slab.h"
 
 /* Agents and drains, merged by host. */
@@ -32,6 +33,9 @@ static bool hosts_next(const struct lock_table *table, struct host_cursor *at, s
     if (view->is_drained) {
         at->drain = drains_next(&at->drains);
     }
+    const struct pool_mark *reboot = pool_first(table, pool_of(POOL_HOST_REBOOT, view->name), 0);
+    view->phase = reboot != NULL ? reboot->entry->phase : PHASE_NONE;
+    view->phase_wall_ms = reboot != NULL ? reboot->entry->phase_wall_ms : 0;
     view->n_agents = 0;
     for (; at->agent != NULL && slice_equal(at->agent->image.host, view->name); at->agent = agents_next(&at->agents)) {
         CHECK(view->n_agents < LIMIT_HOST_AGENTS);

@@ -23,10 +23,12 @@ struct host_view {
     size_t n_agents;
     bool is_drained;
     struct freeze_view drain;
+    enum grant_phase phase; /* of its reboot; PHASE_NONE: it is not rebooting */
+    int64_t phase_wall_ms;
 };
 
 bool lock_table_host(const struct lock_table *table, struct slice name, struct host_view *view); /* false: unknown */
-/* Visits the hosts behind `after` (absent: all) by name, until `visit` returns false. O(1) for each. */
+/* Visits the hosts behind `after` (absent: all) by name, until `visit` returns false. O(log n) for each. */
 void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
                             bool (*visit)(void *arg, const struct host_view *host), void *arg);
 /* Up to `max` of the agents that list the job, in no particular order. Returns how many. */

@@ -44,12 +44,29 @@ struct round_key {
 enum round_result { ROUND_SUCCEEDED, ROUND_SKIPPED, ROUND_WAITING, ROUND_RUNNING, ROUND_MISSED, ROUND_FAILED };
 #define ROUND_RESULTS (ROUND_FAILED + 1)
 
+/* What a host that runs or waits is doing, or why it has failed, where its record does not say it. */
+enum turn_step {
+    TURN_PLAIN,
+    TURN_VERIFYING,
+    TURN_REBOOTING,
+    TURN_UNRETURNED, /* from its reboot */
+    TURN_OWES_REPORT,
+    TURN_AWAITS_STAGE,
+    TURN_AWAITS_REPORT,
+};
+
 struct round_note {
     struct name_copy host;
     enum round_result result;
     enum firing_reason reason;
     bool has_exit_code;
     int32_t exit_code;
+    bool has_stage;
+    uint32_t stage;
+    enum turn_step step;
+    int64_t step_wall_ms;          /* VERIFYING, REBOOTING: since when */
+    uint32_t awaited_stage;        /* AWAITS_STAGE */
+    struct name_copy awaited_host; /* AWAITS_REPORT */
 };
 
 struct round {
@@ -59,6 +76,7 @@ struct round {
     size_t counts[ROUND_RESULTS];
     size_t n_notable;                     /* hosts that neither have succeeded nor just wait for their turn */
     struct round_note notes[ROUND_NOTES]; /* the worst of them, worst first */
+    struct round_note latest;             /* of the host that was added last */
 };
 enum firing_state round_state(const struct round *round);
 

@@ -9,6 +9,7 @@
 #include "core/rounds.h"
 
 #define STATUS_NO_HOST_MS 120000 /* without an available agent */
+#define STATUS_STOPPED_MS 30000  /* for the agent of a member to restart */
 #define STATUS_OVERRUN_MS 60000  /* added to the multiple of the expected duration */
 #define STATUS_START_MS   30000  /* for another host to start a firing that one could not */
 #define STATUS_DETAILS    20u    /* recent firings, upcoming ones, and hosts */
@@ -35,8 +36,8 @@ enum job_cause_kind {
     CAUSE_NO_HOST,
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
-    CAUSE_HALT, /* the last problem has halted the other hosts */
-    CAUSE_MEMBER_DOWN,
+    CAUSE_HALT,        /* the last problem counts towards max_failures */
+    CAUSE_MEMBER_DOWN, /* or, with `on_error: stop`, its agent has stopped */
     CAUSE_LAST_PROBLEM,
     CAUSE_OVERDUE,
     CAUSE_CANNOT_START, /* a warning in the states new and ok: every available agent says so */
@@ -47,6 +48,9 @@ struct job_cause {
     struct slice holder;  /* absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     bool is_estimate;
+    /* Only status_of_job fills these. */
+    enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
+    struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */
 };
 
 /* A firing, or a run that is shown as one. */
@@ -55,6 +59,7 @@ struct job_firing {
     struct slice host; /* among the recent firings of a rolling job; else absent */
     bool is_run;
     bool has_expired;        /* of a run */
+    bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */
 };
 
@@ -72,14 +77,17 @@ struct job_holder {
     struct slice occurrence;
     uint64_t token;
     int64_t started_wall_ms;
+    enum grant_phase phase;
+    int64_t phase_wall_ms;
 };
 
 struct halt_status {
     struct slice host; /* absent: there is none */
     struct slice job;
     struct slice group;
-    enum firing_reason reason; /* NONE: the host is down */
+    enum firing_reason reason; /* NONE: the host is absent */
     int64_t since_wall_ms;
+    enum agent_state agent; /* as in a cause */
 };
 
 struct job_status {
@@ -99,6 +107,7 @@ struct job_status {
     int64_t usual_ms;               /* -1: unknown */
     struct constraints constraints; /* in force */
     struct halt_status halt;
+    bool is_halted;            /* by its own hosts */
     const struct round *round; /* these two point into the summary */
     const struct round *problem_round;
     struct freeze_view freeze; /* while it is paused */
@@ -187,6 +196,7 @@ struct job_host {
     enum agent_state state; /* of its agents that list the job */
     bool has_agent;         /* a member may have none, and then no state */
     bool is_drained;
+    bool is_rebooting;
     struct slice cannot_start; /* the message; absent: it can */
 };
 /* The first hosts by name that list the job; of a rolling job preferably those with a problem. Returns how many. */

@@ -8,11 +8,13 @@
 
 static const char job_family[] = "baton_job_state";
 static const char agent_family[] = "baton_agent_down";
+static const char reboot_family[] = "baton_host_rebooting";
 
 void fleet_metrics_close(struct fleet_metrics *metrics)
 {
     buffer_close(&metrics->job_samples);
     buffer_close(&metrics->agent_samples);
+    buffer_close(&metrics->reboot_samples);
     buffer_close(&metrics->last_host);
     *metrics = (struct fleet_metrics){0};
 }
@@ -46,7 +48,8 @@ struct host_step {
 static void count_agent(struct fleet_metrics *metrics, const struct host_view *host, const struct agent_image *agent)
 {
     metrics->agents[agent->state]++;
-    if (agent->state == AGENT_DOWN && !host->is_drained && metrics->n_agent_samples++ < LIMIT_METRIC_SCHEDULES) {
+    if (agent->state == AGENT_DOWN && !host->is_drained && host->phase == PHASE_NONE &&
+        metrics->n_agent_samples++ < LIMIT_METRIC_SCHEDULES) {
         struct labels labels;
         labels_clear(&labels);
         labels_add_slice(&labels, "host", agent->host);
@@ -70,6 +73,12 @@ static bool count_host(void *arg, const struct host_view *host)
     }
     if (deciding != NULL) {
         metrics->hosts[deciding->state]++;
+    }
+    if (deciding != NULL && host->phase != PHASE_NONE && metrics->n_reboot_samples++ < LIMIT_METRIC_SCHEDULES) {
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add_slice(&labels, "host", host->name);
+        exposition_number(&metrics->reboot_samples, reboot_family, &labels, 1);
     }
     metrics->n_drained += host->is_drained && (sees_all || deciding != NULL) ? 1 : 0;
     step->n_seen += 1 + host->n_agents;
@@ -125,6 +134,10 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     exposition_family(text, "baton_hosts_drained", "gauge", "Drained hosts, with or without an agent.");
     exposition_number(text, "baton_hosts_drained", NULL, metrics->n_drained);
     put_presence(text, "baton_agents", metrics->agents, "Agents by state.");
-    exposition_family(text, agent_family, "gauge", "1 for each agent that is down on a host that is not drained.");
+    exposition_family(text, agent_family, "gauge",
+                      "1 for each agent that is down on a host that is neither drained nor rebooting.");
     buffer_append_slice(text, buffer_slice(&metrics->agent_samples));
+    exposition_family(text, reboot_family, "gauge",
+                      "1 for each host that reboots for a rolling job and is not yet verified.");
+    buffer_append_slice(text, buffer_slice(&metrics->reboot_samples));
 }

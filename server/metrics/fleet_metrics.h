@@ -17,6 +17,8 @@ struct fleet_metrics {
     uint64_t n_drained;
     struct buffer agent_samples;
     size_t n_agent_samples;
+    struct buffer reboot_samples;
+    size_t n_reboot_samples;
     struct buffer last_host;
     bool is_done;
 };

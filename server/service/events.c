@@ -163,6 +163,9 @@ void request_listen(struct request *request)
 
 void service_record_event(struct service *service, const struct event *event)
 {
+    if (event->kind == EVENT_HALT && event->halt.is_tolerated) {
+        return;
+    }
     subscribers_record(service->subscribers, event);
     if (service->reports_firings) {
         metrics_count_event(service->metrics, event);

@@ -96,6 +96,8 @@ static size_t host_describe(const struct request *request, const struct job_scop
         .name = host->whole->name,
         .decisive = host->decisive,
         .drain = host->whole->is_drained ? &host->whole->drain : NULL,
+        .phase = host->whole->phase,
+        .phase_wall_ms = host->whole->phase_wall_ms,
         .n_agents = host->n_agents,
         .job_count = jobs.count,
         .jobs = jobs.ids,

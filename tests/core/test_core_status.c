@@ -663,11 +663,30 @@ static void a_member_that_is_down_is_a_problem_unless_it_is_drained(void **state
     fixture_close(&f);
 }
 
-static void a_rolling_job_has_no_host_only_when_all_are_gone(void **state)
+static void a_stopped_member_halts_at_once_and_is_a_problem_after_30_seconds(void **state)
 {
     (void)state;
     struct fixture f;
     open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    beat(&f, (struct beat){.host = "h2", .jobs = "job@h2\n", .is_stopping = true});
+    firings_at(&f, 29);
+    expect_state(&f, "new");
+    expect_text(job.halt.host, "h2");
+    firings_at(&f, 30);
+    expect_since(&f, "failing", 30);
+    assert_int_equal(job.cause.kind, CAUSE_MEMBER_DOWN);
+    assert_int_equal(job.cause.agent, AGENT_STOPPED);
+    beat(&f, (struct beat){.host = "h2", .jobs = "job@h2\n"});
+    expect_state(&f, "new");
+    fixture_close(&f);
+}
+
+static void a_rolling_job_has_no_host_only_when_all_are_gone(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
     tick_all_at(&f, 0);
     member_run(&f, "h1", RUN_SUCCEEDED);
     beat(&f, (struct beat){.host = "h2", .jobs = "job@h2\n", .is_stopping = true});
@@ -1017,6 +1036,7 @@ int main(void)
         cmocka_unit_test(a_halt_shows_although_its_host_is_paused_or_forgotten),
         cmocka_unit_test(paused_and_skipped_hosts_count_only_if_all_are),
         cmocka_unit_test(a_member_that_is_down_is_a_problem_unless_it_is_drained),
+        cmocka_unit_test(a_stopped_member_halts_at_once_and_is_a_problem_after_30_seconds),
         cmocka_unit_test(a_rolling_job_has_no_host_only_when_all_are_gone),
         cmocka_unit_test(a_host_with_the_plain_job_is_a_part_and_a_conflict),
         cmocka_unit_test(a_large_job_is_read_in_steps),

@@ -166,6 +166,48 @@ def test_a_rolling_job_is_one_job_with_rounds() -> None:
         problem(node.request("GET", "/schedules/db/rounds?occurrence="), 400, "invalid_field")
 
 
+def test_status_shows_stages_a_reboot_and_a_host_that_is_gone() -> None:
+    node, _ = both()
+    job, canary, other = unique("patch"), unique("canary"), unique("other")
+    for stage, host in enumerate((canary, other)):
+        done(beat(node, host, jobs=[f"{job}@{host}"]))
+        join(node, job, host, stage=stage, max_failures="10%", parallel="100%", reboots=True)
+    occurrence = done(node.request("POST", f"/schedules/{job}/trigger"))["occurrence"]
+    token = done(node.acquire(f"{job}@{canary}", holder=canary, occurrence=occurrence, ttl_ms=600000))["token"]
+    for phase in ("verifying", "rebooting"):
+        since = done(node.request("POST", f"/locks/{job}@{canary}/renew", {"token": token, "phase": phase}))["phase_since"]
+        shown = done(node.request("GET", f"/status/{job}"))
+        equal(shown["round"]["text"], f"0 of 2; {canary} {phase} since {since[11:16]} UTC; {other} waits for stage 0", "the round")
+        equal((shown["holders"][0]["phase"], shown["holders"][0]["phase_since"]), (phase, since), "the lock")
+    equal((shown["constraints"]["max_failures"], shown["constraints"]["reboots"], shown["hosts"][0]["rebooting"]), ("10%", True, True), "the job")
+    equal(done(node.request("GET", f"/status/{job}@{other}"))["constraints"]["stage"], 1, "one member")
+    turn = done(node.request("GET", f"/schedules/{job}/rounds"))["rounds"][0]["hosts"][1]
+    equal((turn["stage"], turn["progress"]), (1, "waits for stage 0"), "one turn")
+    done(beat(node, canary, jobs=[f"{job}@{canary}"], stopping=True))
+    host = done(node.request("GET", f"/hosts/{canary}"))
+    equal((host["state"], host["phase"], host["phase_since"], host["running"][0]["phase"]), ("stopped", "rebooting", since, "rebooting"), "the host")
+
+    done(node.request("DELETE", f"/locks/{job}@{canary}?token={token}&outcome=failed&reason=unverified"))
+    shown = done(node.request("GET", f"/status/{job}"))
+    text = f"The job is halted because a run was not verified on {canary}."
+    equal((shown["cause"], shown["halt"]["agent"]), ({"code": "unverified", "holder": canary, "text": text, "agent": "stopped"}, "stopped"), "the cause")
+
+
+def test_status_names_the_parent_that_a_child_has_missed() -> None:
+    node, _ = both()
+    parent, child = unique("parent"), unique("child")
+    declare(node, parent, cron="@manual")
+    declare(node, child, cron="@manual", window_ms=2000, constraints={"after": [parent]})
+
+    def cause_of_a_miss() -> Any:
+        occurrence = done(node.request("POST", f"/schedules/{child}/trigger"))["occurrence"]
+        node.acquire(child, occurrence=occurrence)
+        cause = wait_for(lambda: done(node.request("GET", f"/status/{child}"))["cause"], "the firing is missed")
+        return cause if cause["code"] == "dependency" else None  # else the window closed before the request
+
+    equal(wait_for(cause_of_a_miss, "a miss for the parent")["parent"], parent, "the job to trigger")
+
+
 def test_health_has_the_certificates_expiry_also_without_a_leader() -> None:
     with Cluster() as cluster:
         Authority().guard(cluster)

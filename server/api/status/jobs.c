@@ -35,7 +35,7 @@ static const char *const reason_phrases[FIRING_REASONS] = {
     [FIRING_REASON_DEPENDENCY] = "was missed because a job that it runs after had not succeeded",
     [FIRING_REASON_CANCELLED] = "was stopped by an admin before it started",
     [FIRING_REASON_STOPPED] = "was stopped by an admin",
-    [FIRING_REASON_UNVERIFIED] = "was not verified in time",
+    [FIRING_REASON_UNVERIFIED] = "was not verified",
     [FIRING_REASON_STAGE] = "was missed because an earlier stage had not finished",
 };
 
@@ -74,9 +74,16 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     const struct job_firing *problem = &job->history.problem;
     const struct firing_image *record = &problem->view.record;
     const struct slice culprit = halting_host(job);
-    const char *subject = job->cause.kind == CAUSE_HALT ? "The job is halted because a run"
-                          : problem->is_run             ? "The last run"
-                                                        : "The last firing";
+    const char *lead = job->cause.kind == CAUSE_HALT && job->is_halted ? "The job is halted because " : "";
+    if (problem->is_unreturned) {
+        buffer_printf(text, "%s%.*s did not return from its reboot in time.", lead, SLICE_PRINT(record->holder));
+        return;
+    }
+    const char *subject = lead[0] != 0                    ? "a run"
+                          : job->cause.kind == CAUSE_HALT ? "A run"
+                          : problem->is_run               ? "The last run"
+                                                          : "The last firing";
+    buffer_printf(text, "%s", lead);
     const char *phrase = reason_phrases[record->reason];
     if (slice_is_present(job->constraints.job) && !firing_reason_is_failure(record->reason)) {
         phrase = member_phrases[record->reason] != NULL ? member_phrases[record->reason] : phrase;
@@ -130,8 +137,9 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
         buffer_printf(text, "It holds its lock on %.*s, whose agent is down.", SLICE_PRINT(cause->holder));
         return "host_down";
     case CAUSE_MEMBER_DOWN:
-        buffer_printf(text, "Its agent on %.*s is down%s.", SLICE_PRINT(cause->holder),
-                      job->constraints.halts ? ", so the other hosts are halted" : "");
+        buffer_printf(text, "Its agent on %.*s %s%s.", SLICE_PRINT(cause->holder),
+                      cause->agent == AGENT_STOPPED ? "has stopped" : "is down",
+                      job->constraints.halts && job->is_halted ? ", so the other hosts are halted" : "");
         return "host_down";
     case CAUSE_OVERRUN:
         buffer_printf(text, "It is still running on %.*s, far beyond its %s of ", SLICE_PRINT(cause->holder),
@@ -159,6 +167,13 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
     return problem_code(&job->history.problem);
 }
 
+static void put_agent_unless_up(struct json_writer *json, enum agent_state state)
+{
+    if (state != AGENT_UP) {
+        json_put_word(json, "agent", agent_state_name(state));
+    }
+}
+
 static void put_cause(struct json_writer *json, const struct job_status *job)
 {
     if (job->cause.kind == CAUSE_NONE) {
@@ -170,6 +185,10 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     json_put_word(json, "code", describe_cause(job, &text));
     json_put_text_or_null(json, "holder", is_victim_of_halt(job) ? halting_host(job) : job->cause.holder);
     json_put_text(json, "text", buffer_slice(&text));
+    put_agent_unless_up(json, is_victim_of_halt(job) ? AGENT_UP : job->cause.agent);
+    if (slice_is_present(job->cause.parent)) {
+        json_put_text(json, "parent", job->cause.parent);
+    }
     json_end(json, '}');
     buffer_close(&text);
 }
@@ -218,6 +237,7 @@ static void put_holders(struct json_writer *json, const struct job_status *job)
         json_put_number(json, "token", holder->token);
         json_put_text_or_null(json, "occurrence", holder->occurrence);
         json_put_instant(json, "started_at", holder->started_wall_ms);
+        render_phase(json, holder->phase, holder->phase_wall_ms);
         json_end(json, '}');
     }
     json_end(json, ']');
@@ -260,6 +280,7 @@ static void put_constraints(struct json_writer *json, const struct constraints *
         json_put_text(json, NULL, parent);
     }
     json_end(json, ']');
+    render_round_keys(json, constraints);
     json_end(json, '}');
 }
 
@@ -275,6 +296,7 @@ static void put_halt(struct json_writer *json, const struct halt_status *halt)
     json_put_text_or_null(json, "group", halt->group);
     json_put_word(json, "reason", halt->reason == FIRING_REASON_NONE ? "host_down" : firing_reason_name(halt->reason));
     json_put_instant(json, "since", halt->since_wall_ms);
+    put_agent_unless_up(json, halt->agent);
     json_end(json, '}');
 }
 
@@ -324,6 +346,7 @@ static void put_detail(struct json_writer *json, const struct api_job_detail *de
         json_put_text(json, "name", host->name);
         json_put_text_or_null(json, "state", slice_of(host->has_agent ? agent_state_name(host->state) : NULL));
         json_put_flag(json, "drained", host->is_drained);
+        json_put_flag_if_set(json, "rebooting", host->is_rebooting);
         json_put_text_or_null(json, "cannot_start", host->cannot_start);
         json_end(json, '}');
     }

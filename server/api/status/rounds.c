@@ -1,19 +1,57 @@
 #include "api/status/rounds.h"
 
+#include <time.h>
+
 #include "api/render.h"
 
 static const char *const result_names[ROUND_RESULTS] = {"succeeded", "skipped", "waiting",
                                                         "running",   "missed",  "failed"};
 
+/* "rebooting since 01:12 UTC". */
+static void describe_step(const struct round_note *note, struct buffer *text)
+{
+    struct tm utc = {0};
+    switch (note->step) {
+    case TURN_VERIFYING:
+    case TURN_REBOOTING:
+        (void)gmtime_r(&(time_t){note->step_wall_ms / 1000}, &utc);
+        buffer_printf(text, "%s since %02d:%02d UTC", note->step == TURN_REBOOTING ? "rebooting" : "verifying",
+                      utc.tm_hour, utc.tm_min);
+        break;
+    case TURN_UNRETURNED:
+        buffer_printf(text, "did not return from its reboot");
+        break;
+    case TURN_OWES_REPORT:
+        buffer_printf(text, "has yet to report its stage");
+        break;
+    case TURN_AWAITS_STAGE:
+        buffer_printf(text, "waits for stage %u", note->awaited_stage);
+        break;
+    case TURN_AWAITS_REPORT:
+        buffer_printf(text, "waits for %.*s to report its stage", SLICE_PRINT(name_copy_get(&note->awaited_host)));
+        break;
+    case TURN_PLAIN:
+        break;
+    }
+}
+
+static const char *const reason_words[FIRING_REASONS] = {[FIRING_REASON_GROUP_FULL] = "window closed",
+                                                         [FIRING_REASON_FROZEN] = "paused",
+                                                         [FIRING_REASON_UNVERIFIED] = "not verified",
+                                                         [FIRING_REASON_STAGE] = "earlier stage unfinished"};
+
 /* "db-3 missed: window closed". */
 static void describe_note(const struct round_note *note, struct buffer *text)
 {
     const struct slice host = name_copy_get(&note->host);
-    const char *reason = note->reason == FIRING_REASON_GROUP_FULL ? "window closed"
-                         : note->reason == FIRING_REASON_FROZEN   ? "paused"
-                                                                  : firing_reason_name(note->reason);
-    buffer_printf(text, "%.*s %s", SLICE_PRINT(host),
-                  note->result == ROUND_SKIPPED ? reason : result_names[note->result]);
+    const char *reason =
+        reason_words[note->reason] != NULL ? reason_words[note->reason] : firing_reason_name(note->reason);
+    buffer_printf(text, "%.*s ", SLICE_PRINT(host));
+    if (note->step != TURN_PLAIN) {
+        describe_step(note, text);
+        return;
+    }
+    buffer_printf(text, "%s", note->result == ROUND_SKIPPED ? reason : result_names[note->result]);
     if (note->reason == FIRING_REASON_EXIT_CODE) {
         if (note->has_exit_code) {
             buffer_printf(text, ": exit code %d", (int)note->exit_code);
@@ -90,6 +128,15 @@ void api_render_rounds_host(const struct round *round, struct slice host, const 
     json_begin(&json, NULL, '{');
     json_put_text(&json, "host", host);
     render_firing_members(&json, firing);
+    if (round->latest.has_stage) {
+        json_put_number(&json, "stage", round->latest.stage);
+    }
+    if (round->latest.step != TURN_PLAIN) {
+        struct buffer text = {0};
+        describe_step(&round->latest, &text);
+        json_put_text(&json, "progress", buffer_slice(&text));
+        buffer_close(&text);
+    }
     json_end(&json, '}');
 }
 

@@ -57,6 +57,7 @@ struct drain_event {
 struct halt_event {
     struct slice schedule_id;
     struct halt_image image;
+    bool is_tolerated; /* by max_failures, so the job is not halted, or was not; only the wait queue is told */
 };
 
 struct event {

@@ -30,6 +30,13 @@ static inline bool schedule_has_job(const struct schedule_image *image)
     return slice_is_present(image->rolling.constraints.job);
 }
 
+/* Its lock expired during a reboot, and its host has not reported a failure since. */
+static inline bool run_is_unreturned(const struct run_image *run)
+{
+    return run->outcome == RUN_EXPIRED && run->report.failure == FIRING_REASON_UNVERIFIED &&
+           run->late_outcome != RUN_FAILED;
+}
+
 /* ---- state.c ---- */
 
 /* Fills state, since, cause and history as if there were no freeze. False: it is no job. */
@@ -58,11 +65,12 @@ bool job_has_run_outside_ledger(struct schedule_draft *draft);
 /* Of the host's agents that list the job, or with `id` absent of all its agents. NULL: it has none. */
 const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id);
 
-/* Since when the holder's host has been down, or its agents that list the job; 0: it is not. */
+/* Since when the holder's host has been down, or its agents that list the job; 0: it is not, or it is rebooting. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
-/* Since when the member has been down, as POOL_DOWN defines it; 0: it is not. */
-int64_t member_down_wall_ms(const struct lock_table *table, struct slice id, struct slice host);
+/* The deciding agent of a member that is absent, as store/pools.h defines it; NULL: it is not. */
+const struct agent_image *member_absent_agent(const struct lock_table *table, struct slice id);
+bool job_awaits_reboot(const struct lock_table *table, struct slice id); /* of an undrained host that lists it */
 
 /* The job's available agents. */
 struct job_starters {
@@ -76,6 +84,12 @@ struct slice job_unable_host(const struct lock_table *table,
 bool job_is_listed(const struct lock_table *table, struct slice id);
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);
+
+/* ---- ancestors.c ---- */
+
+/* The job to trigger so that one with these parents can start: the first parent that has not succeeded, or the ancestor that this one
+ * would wait for. Absent: all have succeeded. */
+struct slice ancestors_find_blocking(struct lock_table *table, const struct permit *permit, struct slice after);
 
 /* ---- member_walk.c ---- */
 

@@ -173,7 +173,7 @@ bool reason_is_excused(enum firing_reason reason, bool is_member)
 
 unsigned reason_blame(enum firing_reason reason)
 {
-    if (reason == FIRING_REASON_HALTED || reason == FIRING_REASON_CANCELLED) {
+    if (reason == FIRING_REASON_HALTED || reason == FIRING_REASON_CANCELLED || reason == FIRING_REASON_STAGE) {
         return 0;
     }
     return firing_reason_is_failure(reason) ? 3 : reason == FIRING_REASON_GROUP_FULL ? 1 : 2;
@@ -328,6 +328,9 @@ struct job_history job_derive_history(struct derivation *derivation)
     if (!slice_is_present(history.problem.view.record.holder) && (schedule_has_job(image) || derivation->is_part)) {
         history.problem.view.record.holder = part_host(derivation->table);
     }
+    const struct firing_image *record = &history.problem.view.record;
+    const struct run_image *run = schedule_image_find_run(image, record->token);
+    history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run);
     return history;
 }
 

@@ -26,7 +26,8 @@ static void add_holders(const struct schedule_image *image, struct job_status *s
         const struct run_image *run = job_started_run(image, &image->grants[i]);
         if (run != NULL) {
             status->holders[status->n_holders++] =
-                (struct job_holder){run->holder, run->occurrence, run->token, run->acquired_wall_ms};
+                (struct job_holder){run->holder,           run->occurrence,        run->token,
+                                    run->acquired_wall_ms, image->grants[i].phase, image->grants[i].phase_wall_ms};
         }
     }
 }
@@ -79,24 +80,49 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     return true;
 }
 
+static enum agent_state agent_state_of(const struct lock_table *table, struct slice id, struct slice host)
+{
+    const struct agent_image *agent = job_deciding_agent(table, host, id);
+    return agent == NULL || host_is_rebooting(table, host) ? AGENT_UP : agent->state;
+}
+
 static void describe_halt(const struct lock_table *table, const struct permit *permit, struct job_status *status)
 {
     const struct slice job = schedule_job(&table->draft.image);
     struct constraints in_force = status->constraints;
     in_force.group = status->group;
     const struct job_halt halt = job_find_halt(table, job, &in_force, slice_of(NULL));
+    status->is_halted = job_is_halted(table, job);
     status->halt = (struct halt_status){0};
-    if (halt.obstacle == OBSTACLE_HALT) {
-        const struct halt_image *stored = &halt.entry->rolling.halt;
-        status->halt =
-            (struct halt_status){halt.host, halt.entry->job, stored->group, stored->reason, stored->since_wall_ms};
-    } else if (halt.obstacle == OBSTACLE_HOST_DOWN) {
-        status->halt = (struct halt_status){halt.host, halt.entry->job, halt.entry->rolling.constraints.group,
-                                            FIRING_REASON_NONE, member_down_wall_ms(table, halt.entry->id, halt.host)};
+    if (halt.obstacle == OBSTACLE_NONE) {
+        return;
     }
-    if (halt.obstacle != OBSTACLE_NONE && !permit_covers(permit, halt.entry->id)) {
+    const struct halt_image *stored = &halt.entry->rolling.halt;
+    status->halt =
+        (struct halt_status){halt.host,      halt.entry->job,       stored->group,
+                             stored->reason, stored->since_wall_ms, agent_state_of(table, halt.entry->id, halt.host)};
+    if (halt.obstacle == OBSTACLE_HOST_DOWN) {
+        status->halt.group = halt.entry->rolling.constraints.group;
+        status->halt.reason = FIRING_REASON_NONE;
+        status->halt.since_wall_ms = member_absent_agent(table, halt.entry->id)->since_wall_ms;
+    }
+    if (!permit_covers(permit, halt.entry->id)) {
         status->halt.host = slice_of("another-host"); /* as in a refusal */
         status->halt.job = slice_of("*");
+        status->halt.agent = AGENT_UP;
+    }
+}
+
+/* Adds what decides the way out. */
+static void describe_cause(struct lock_table *table, const struct job_summary *summary, struct job_status *status)
+{
+    struct job_cause *cause = &status->cause;
+    if (slice_is_present(status->constraints.job) && slice_is_present(cause->holder)) {
+        cause->agent =
+            agent_state_of(table, summary->is_rolling ? name_copy_get(&summary->worst) : status->id, cause->holder);
+    }
+    if (cause->kind == CAUSE_LAST_PROBLEM && status->history.problem.view.record.reason == FIRING_REASON_DEPENDENCY) {
+        cause->parent = ancestors_find_blocking(table, summary->permit, status->constraints.after);
     }
 }
 
@@ -131,7 +157,11 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         freeze = freezes_find_over(table, name_copy_get(&summary->worst));
     }
     describe_constraints(table, status);
+    if (summary->is_rolling && status->constraints.staging == STAGING_FIXED) { /* each host has its own */
+        status->constraints.staging = STAGING_NONE;
+    }
     describe_halt(table, summary->permit, status);
+    describe_cause(table, summary, status);
     if (freeze != NULL) {
         status->state = JOB_PAUSED;
         status->freeze = freeze_view_of(table, freeze);

@@ -1,6 +1,7 @@
 /* What the agents that list a job say about it. */
 #include "core/status/derive.h"
 #include "core/store/fleet.h"
+#include "core/store/pools.h"
 
 struct job_agents {
     struct listing_cursor lists;
@@ -35,6 +36,7 @@ static struct job_host job_host_of(const struct lock_table *table, const struct 
                              .state = agent->state,
                              .has_agent = true,
                              .is_drained = drains_find(table, agent->host) != NULL,
+                             .is_rebooting = host_is_rebooting(table, agent->host),
                              .cannot_start = cannot_start_message(agent, id)};
 }
 
@@ -68,15 +70,24 @@ int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id,
     if (agent == NULL || agent->state == AGENT_STOPPED) {
         agent = job_deciding_agent(table, holder, slice_of(NULL));
     }
-    return agent != NULL && agent->state == AGENT_DOWN ? agent->since_wall_ms : 0;
+    return agent != NULL && agent->state == AGENT_DOWN && !host_is_rebooting(table, holder) ? agent->since_wall_ms : 0;
 }
 
-int64_t member_down_wall_ms(const struct lock_table *table, struct slice id, struct slice host)
+const struct agent_image *member_absent_agent(const struct lock_table *table, struct slice id)
 {
-    const struct agent_tally agents = agents_tally(table, host, id, slice_of(NULL));
-    bool is_down = agents.n_down > 0 && agents.n_up == 0 && drains_find(table, host) == NULL;
-    const struct agent_image *agent = is_down ? job_deciding_agent(table, host, id) : NULL;
-    return agent != NULL ? agent->since_wall_ms : 0;
+    const struct pool_entry *member = pools_find(table, id);
+    return member != NULL && member->is_absent ? job_deciding_agent(table, member->host, id) : NULL;
+}
+
+bool job_awaits_reboot(const struct lock_table *table, struct slice id)
+{
+    struct job_agents at = {.lists = job_lists_seek(table, id)};
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+        if (host_is_rebooting(table, agent->image.host) && drains_find(table, agent->image.host) == NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct job_starters job_find_starters(const struct lock_table *table, struct slice id,
@@ -86,7 +97,7 @@ struct job_starters job_find_starters(const struct lock_table *table, struct sli
     struct job_agents at = {.lists = job_lists_seek(table, id)};
     for (const struct table_agent *agent; !starters.has_candidate && (agent = job_agents_next(&at)) != NULL;) {
         const struct job_host host = job_host_of(table, &agent->image, id);
-        if (host.state != AGENT_UP || host.is_drained) {
+        if ((host.state != AGENT_UP && !host.is_rebooting) || host.is_drained) {
             continue;
         }
         if (!slice_is_present(host.cannot_start)) {

@@ -1,8 +1,10 @@
 /* Each walk over a job's members counts one round, and finds the key of the next older one. */
+#include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/fleet.h"
+#include "core/store/freezes.h"
 
 /* ---- one host ---- */
 
@@ -33,6 +35,49 @@ static bool find_firing(struct schedule_draft *draft, struct round_key key, stru
     return true;
 }
 
+static void note_add_run(struct round_note *note, const struct schedule_image *image, uint64_t token)
+{
+    const struct run_image *run = schedule_image_find_run(image, token);
+    if (note->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run)) {
+        note->step = TURN_UNRETURNED;
+    }
+    for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
+        if (grant->token == token && grant->phase != PHASE_NONE) {
+            note->step = grant->phase == PHASE_REBOOTING ? TURN_REBOOTING : TURN_VERIFYING;
+            note->step_wall_ms = grant->phase_wall_ms;
+        }
+    }
+}
+
+/* Its reason is that of its last refusal, so it may be outdated. */
+static bool note_awaits_turn(const struct round_note *note)
+{
+    return note->result == ROUND_WAITING &&
+           (note->reason == FIRING_REASON_NOBODY_ASKED || note->reason == FIRING_REASON_GROUP_FULL ||
+            note->reason == FIRING_REASON_STAGE);
+}
+
+static void note_add_hold(struct round_note *note, const struct lock_table *table, const struct firing_image *record)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (record->is_solo || !schedule_has_job(image) || freezes_find_over(table, image->id) != NULL) {
+        return;
+    }
+    if (image->rolling.constraints.staging == STAGING_REPORTED && image->rolling.report.until_s < record->planned_s) {
+        note->step = TURN_OWES_REPORT;
+        return;
+    }
+    const struct turn turn = turn_of_record(record, note->stage);
+    const struct stage_hold hold = stages_find_hold(table, &turn);
+    if (hold.kind == HOLD_STAGE || hold.kind == HOLD_FAULT) {
+        note->step = TURN_AWAITS_STAGE;
+        note->awaited_stage = hold.stage;
+    } else if (hold.kind == HOLD_REPORT) {
+        note->step = TURN_AWAITS_REPORT;
+        name_copy_set(&note->awaited_host, hold.host);
+    }
+}
+
 static struct round_note note_of(const struct lock_table *table, struct slice host, const struct firing_image *record)
 {
     static const enum round_result results[] = {[FIRING_OPEN] = ROUND_WAITING,
@@ -43,7 +88,9 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
     struct round_note note = {.result = results[record->state],
                               .reason = record->reason,
                               .has_exit_code = record->has_exit_code,
-                              .exit_code = record->exit_code};
+                              .exit_code = record->exit_code,
+                              .stage = rolling_stage(&table->draft.image.rolling)};
+    note.has_stage = note.stage != STAGE_LAST;
     name_copy_set(&note.host, host);
     bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
     if (is_unstarted && drains_find(table, host) != NULL) {
@@ -53,15 +100,22 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
                             : record->state == FIRING_MISSED && reason_is_excused(record->reason, true)) {
         note.result = ROUND_SKIPPED;
     }
+    if (is_unstarted && note_awaits_turn(&note)) {
+        note_add_hold(&note, table, record);
+    } else if (record->token != 0) {
+        note_add_run(&note, &table->draft.image, record->token);
+    }
     return note;
 }
 
 /* 0: it is not notable. */
 static unsigned note_rank(const struct round_note *note)
 {
-    bool awaits_turn = note->result == ROUND_WAITING &&
-                       (note->reason == FIRING_REASON_NOBODY_ASKED || note->reason == FIRING_REASON_GROUP_FULL);
-    return note->result == ROUND_SUCCEEDED || awaits_turn ? 0 : note->result * BLAMES + reason_blame(note->reason);
+    if (note_awaits_turn(note)) {
+        return note->step == TURN_PLAIN ? 0 : ROUND_WAITING * BLAMES + (note->step == TURN_OWES_REPORT ? 1 : 0);
+    }
+    unsigned blame = note->step != TURN_PLAIN ? BLAMES - 1 : reason_blame(note->reason);
+    return note->result == ROUND_SUCCEEDED ? 0 : note->result * BLAMES + blame;
 }
 
 static void round_add_note(struct round *round, const struct round_note *note)
@@ -93,12 +147,12 @@ struct slice round_add_host(struct round *round, struct lock_table *table, struc
     }
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
-    const struct round_note note = note_of(table, host, record);
+    round->latest = note_of(table, host, record);
     round->rerun_of_s = record->rerun_of_s;
     round->n_hosts++;
-    round->counts[note.result]++;
-    if (note_rank(&note) > 0) {
-        round_add_note(round, &note);
+    round->counts[round->latest.result]++;
+    if (note_rank(&round->latest) > 0) {
+        round_add_note(round, &round->latest);
     }
     return host;
 }

@@ -2,7 +2,9 @@
 #include <stdlib.h>
 
 #include "core/ledger/declarers.h"
+#include "core/model/feature_version.h"
 #include "core/status/derive.h"
+#include "core/store/fleet.h"
 #include "core/store/job.h"
 #include "core/store/view.h"
 
@@ -32,6 +34,15 @@ static uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t
     return 0;
 }
 
+/* Whether the time for an agent to return is over. */
+static bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms)
+{
+    int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
+    uint64_t now_ms = derivation->now.now_ms;
+    uint64_t due_ms = left_ms > 0 ? now_ms + (uint64_t)left_ms : outage_grace_end_ms(derivation, due_wall_ms);
+    return derivation_has_reached(derivation, now_ms, due_ms);
+}
+
 /* The loss of such a job is dated by agents that no longer list it, so the cache would not follow them. */
 static bool is_being_withdrawn(const struct lock_table *table, const struct schedule_image *image)
 {
@@ -52,17 +63,14 @@ static int64_t no_host_wall_ms(struct derivation *derivation)
         return 0;
     }
     int64_t lost_wall_ms = timetable_hostless_wall_ms(table, image);
-    if (lost_wall_ms == 0) {
+    if (lost_wall_ms == 0 || job_awaits_reboot(table, image->id)) {
         return 0;
     }
     if (is_being_withdrawn(table, image)) {
         derivation->until_ms = 0;
     }
     int64_t due_wall_ms = lost_wall_ms + STATUS_NO_HOST_MS;
-    int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
-    uint64_t now_ms = derivation->now.now_ms;
-    uint64_t due_ms = left_ms > 0 ? now_ms + (uint64_t)left_ms : outage_grace_end_ms(derivation, due_wall_ms);
-    return derivation_has_reached(derivation, now_ms, due_ms) ? due_wall_ms : 0;
+    return return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
 }
 
 /* ---- stuck ---- */
@@ -134,13 +142,16 @@ static bool check_stuck(struct derivation *derivation, struct job_status *status
             status_add_cause(status, down_wall_ms > run->acquired_wall_ms ? down_wall_ms : run->acquired_wall_ms,
                              (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder});
         }
-        struct job_cause overrun = {CAUSE_OVERRUN, run->holder, job_estimate_ms(table, grant), true};
+        if (grant->phase != PHASE_NONE) { /* verify_timeout bounds it */
+            continue;
+        }
+        struct job_cause overrun = {
+            .kind = CAUSE_OVERRUN, .holder = run->holder, .expected_ms = job_estimate_ms(table, grant)};
         if (overrun.expected_ms == 0 && n_successes == 0) {
             continue;
         }
-        if (overrun.expected_ms == 0) {
-            overrun = (struct job_cause){CAUSE_OVERRUN, run->holder, successes[n_successes - 1], false};
-        }
+        overrun.is_estimate = overrun.expected_ms != 0;
+        overrun.expected_ms = overrun.is_estimate ? overrun.expected_ms : successes[n_successes - 1];
         uint64_t limit_ms = (overrun.is_estimate ? 2 : 3) * overrun.expected_ms + STATUS_OVERRUN_MS;
         if (derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1)) {
             status_add_cause(status, run->acquired_wall_ms + (int64_t)limit_ms, overrun);
@@ -175,6 +186,25 @@ bool job_check_overdue(struct derivation *derivation, struct job_status *status)
     return status->cause.kind != CAUSE_NONE;
 }
 
+/* Since when the member's absence has been a problem; 0: it is none. */
+static int64_t absence_wall_ms(struct derivation *derivation)
+{
+    const struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    const struct agent_image *agent = member_absent_agent(table, image->id);
+    if (agent == NULL) {
+        return 0;
+    }
+    if (agents_tally(table, agent->host, image->id, slice_of(NULL)).n_down > 0) {
+        return agent->since_wall_ms;
+    }
+    derivation->until_ms = 0; /* the cache follows neither the feature version nor the constraints of other members */
+    int64_t due_wall_ms = agent->since_wall_ms + STATUS_STOPPED_MS;
+    bool counts = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
+                  job_constraints(table, schedule_job(image), &image->rolling.constraints).halts;
+    return counts && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
+}
+
 /* Each cause says more than those before it. */
 static bool check_failing(struct derivation *derivation, struct job_status *status)
 {
@@ -189,11 +219,12 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
         cause = (struct job_cause){.kind = CAUSE_LAST_PROBLEM, .holder = history->problem.view.record.holder};
         status_add_cause(status, history->since_wall_ms, cause);
     }
-    int64_t down_wall_ms =
-        image->rolling.membership == MEMBERSHIP_ACTIVE ? member_down_wall_ms(table, image->id, part_host(table)) : 0;
-    if (down_wall_ms != 0) {
+    bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
+    int64_t absent_wall_ms =
+        image->rolling.membership == MEMBERSHIP_ACTIVE && !is_explained ? absence_wall_ms(derivation) : 0;
+    if (absent_wall_ms != 0) {
         cause = (struct job_cause){.kind = CAUSE_MEMBER_DOWN, .holder = part_host(table)};
-        status_add_cause(status, down_wall_ms, cause);
+        status_add_cause(status, absent_wall_ms, cause);
     }
     if (image->rolling.halt.token != 0) {
         cause = (struct job_cause){.kind = CAUSE_HALT, .holder = image->rolling.halt.holder};

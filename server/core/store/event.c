@@ -2,6 +2,7 @@
  * changes, which is equal on every node: those of an entry's time first, then those of its commands, one after another. */
 #include "core/store/event.h"
 
+#include "core/store/job_halt.h"
 #include "core/store/table.h"
 
 void lock_table_observe(struct lock_table *table, void (*event)(void *arg, const struct event *event), void *arg)
@@ -105,6 +106,8 @@ void event_tell_drain(struct lock_table *table, const struct drain_event *drain,
 void event_tell_halt(struct lock_table *table, bool is_gone)
 {
     const struct schedule_image *image = &table->draft.image;
-    struct event event = {.kind = EVENT_HALT, .is_gone = is_gone, .halt = {image->id, image->rolling.halt}};
+    bool is_tolerated = job_tolerates_failure(table, schedule_job(image), image->id);
+    struct event event = {
+        .kind = EVENT_HALT, .is_gone = is_gone, .halt = {image->id, image->rolling.halt, is_tolerated}};
     tell_of_draft(table, &event);
 }

@@ -88,6 +88,14 @@ bool job_is_halted(const struct lock_table *table, struct slice job)
     return is_halted_for(table, job, slice_of(NULL));
 }
 
+bool job_tolerates_failure(const struct lock_table *table, struct slice job, struct slice schedule_id)
+{
+    const struct constraints in_force = job_constraints(table, job, &(struct constraints){0});
+    const struct pool_entry *entry = pools_find(table, schedule_id);
+    bool is_counted = entry != NULL && (entry->is_absent || entry->rolling.halt.token != 0);
+    return pool_count(table, pool_of(POOL_OUT, job), 0) + (is_counted ? 0 : 1) <= job_max_failures(table, &in_force);
+}
+
 /* Every host that has failed may start, or two of them would block each other for good. */
 static const struct pool_mark *find_in_job(const struct lock_table *table, struct slice job,
                                            const struct constraints *in_force, struct slice holder)

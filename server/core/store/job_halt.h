@@ -19,5 +19,7 @@ struct job_halt {
 struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
                               struct slice holder);
 bool job_is_halted(const struct lock_table *table, struct slice job); /* by its own hosts; since feature version 6 */
+/* Whether the job is within `max_failures` with this schedule counted as failed, which the pools may not show yet. */
+bool job_tolerates_failure(const struct lock_table *table, struct slice job, struct slice schedule_id);
 
 #endif

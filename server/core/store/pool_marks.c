@@ -191,7 +191,11 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
     }
     for (size_t i = 0; i < draft->image.n_grants; i++) {
         mark_if(true, &marking, pool_of(POOL_GRANT, own->job), draft->grants[i].token);
-        entry->has_reboot |= draft->grants[i].has_reboot;
+        if (draft->grants[i].has_reboot) {
+            entry->has_reboot = true;
+            entry->phase = draft->grants[i].phase;
+            entry->phase_wall_ms = draft->grants[i].phase_wall_ms;
+        }
     }
     mark_if(true, &marking, pool_of(POOL_NAMED, own->job), 0);
     mark_if(entry->has_reboot, &marking, pool_of(POOL_HOST_REBOOT, entry->host), 0);

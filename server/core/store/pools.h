@@ -81,6 +81,8 @@ struct pool_entry {
     bool is_absent;
     bool has_grant;
     bool has_reboot;
+    enum grant_phase phase; /* of the grant that has it */
+    int64_t phase_wall_ms;
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];
