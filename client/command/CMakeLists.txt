@@ -26,9 +26,11 @@ add_library(baton_command STATIC
     cmd/setup.c
     cmd/token.c
     cmd/watch.c
+    fleet/advice.c
     fleet/drain.c
     fleet/finding.c
     fleet/forecast.c
+    fleet/halt.c
     fleet/hosts.c
     fleet/job.c
     fleet/lookup.c

@@ -93,6 +93,27 @@ def test_status_retries_only_the_failed_host() -> None:
         has(client.run("status", name)[1], f"next command\tbaton trigger {job}@db-1\n")
 
 
+def test_a_round_is_finished_without_one_host() -> None:
+    node, _ = leader_and_follower()
+    client, job, dead = Client(node), unique("without"), unique("dead")
+    for host in (dead, "db-1"):
+        ledger.declare(node, f"{job}@{host}", cron="@manual", holder=host, constraints={"job": job})
+    occurrence = client.run("trigger", job)[1].split()[1]
+    token = ledger.granted(ask(node, job, dead, occurrence))["token"]
+    has(client.refused("resume", job, "--without", "db1"), "did you mean db-1")
+    has(says(client, "resume", job, "--halt"), f"{dead} still holds the lock", "will halt", f"baton resume {job} --without {dead}")
+    has(says(client, "resume", job, "--without", dead), "is drained", "expires at", f"baton revoke {job}@{dead} {token} --force --reason dead")
+    says(client, "revoke", f"{job}@{dead}", str(token), "--force", "--reason", "dead")
+    has(says(client, "trigger", f"{job}@db-1", "--remaining"), "nothing was triggered")
+    ledger.release(node, ledger.granted(ask(node, job, "db-1", occurrence)), outcome="succeeded")
+    client.done("undrain", dead)
+    client.refused("trigger", job, "--remaining", "--firing", "today", code=USAGE)
+    process, occurrence = follow(client, job, "--remaining")
+    ledger.release(node, ledger.granted(ask(node, job, dead, occurrence)), outcome="succeeded")
+    has(result(process, 0), "1 of 1")
+    has(says(client, "trigger", job, "--remaining", "--wait"), "all have succeeded")
+
+
 def test_a_past_firing_is_rerun() -> None:
     node, _ = leader_and_follower()
     client, job = Client(node), unique("rerun")

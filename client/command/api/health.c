@@ -162,3 +162,11 @@ json_t *health_of_cluster(struct request *request, bool *can_serve)
     }
     return cluster;
 }
+
+bool health_node_is_rebooting(struct baton *client, const char *node)
+{
+    json_t *host = node[0] != 0 ? request_peek(client, request_path("/hosts/", node, "")) : NULL;
+    bool is_rebooting = result_string(host, "phase")[0] != 0;
+    json_decref(host);
+    return is_rebooting;
+}

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command/fleet/advice.h"
 #include "command/fleet/lookup.h"
 #include "command/format/phrase.h"
 #include "common/errors.h"
@@ -14,101 +15,6 @@ enum { OUTPUT_LINES = 5 };
 
 static const struct show_field since_field = {"", "since", SHOW_INSTANT, false};
 
-/* ---- the next command ---- */
-
-/* Quotes `argument` for a shell if it needs that. */
-static void command_set(struct finding *finding, const char *verb, const char *argument, const char *options)
-{
-    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:@~/-";
-    const char *quote = argument[strspn(argument, safe)] != 0 || argument[0] == '~' ? "'" : "";
-    char word[1100] = "";
-    for (size_t len = 0; *argument != 0 && len + 5 < sizeof word; argument++) {
-        len += (size_t)snprintf(word + len, sizeof word - len, "%s%c", *argument == '\'' ? "'\\'" : "", *argument);
-    }
-    (void)snprintf(finding->command, sizeof finding->command, "baton %s %s%s%s%s%s", verb, word[0] == '-' ? "-- " : "",
-                   quote, word, quote, options);
-}
-
-/* The job's id, or for a rolling job that of the host that caused its state. */
-static void culprit_id(const json_t *job, char *id, size_t size)
-{
-    const char *host = result_string(json_object_get(job, "cause"), "holder");
-    bool is_rolling = json_is_object(json_object_get(job, "round")) && host[0] != 0;
-    (void)snprintf(id, size, "%s%s%s", result_string(job, "id"), is_rolling ? "@" : "", is_rolling ? host : "");
-}
-
-static void command_for_stuck(struct finding *finding, const json_t *job)
-{
-    const json_t *holders = json_object_get(job, "holders");
-    char id[1024];
-    culprit_id(job, id, sizeof id);
-    if (json_array_size(holders) == 1) { /* the token keeps the command from revoking a later run */
-        char options[64];
-        (void)snprintf(options, sizeof options, " %lld --reason stuck",
-                       (long long)field_number(json_array_get(holders, 0), "token"));
-        command_set(finding, "revoke", id, options);
-    } else {
-        command_set(finding, "show", id, "");
-    }
-}
-
-static void command_for_halt(struct finding *finding, const json_t *halt)
-{
-    if (result_has_string(halt, "reason", "host_down")) {
-        command_set(finding, "drain", result_string(halt, "host"), "");
-    } else {
-        command_set(finding, "resume", result_string(halt, "job"), " --halt");
-    }
-}
-
-/* If a job was stopped, got a signal or left processes behind, the first line of the message is baton's own. */
-static bool problem_has_output(const json_t *problem)
-{
-    const char *message = result_string(problem, "message");
-    bool has_own_line = !result_has_string(problem, "reason", "exit_code") ||
-                        strncmp(message, RUN_CHILDREN_NOTE, strlen(RUN_CHILDREN_NOTE)) == 0 ||
-                        strncmp(message, RUN_SIGNAL_MESSAGE, strcspn(RUN_SIGNAL_MESSAGE, "%")) == 0;
-    return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
-}
-
-static void command_for_job(struct finding *finding, const json_t *job)
-{
-    const json_t *cause = json_object_get(job, "cause");
-    const json_t *parents = json_object_get(json_object_get(job, "constraints"), "after");
-    bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") > 0;
-    bool is_failing = result_has_string(job, "state", "failing");
-    bool has_agent = result_string(job, "source")[0] != 0; /* no other client declares one */
-    bool is_about_hosts = result_has_string(cause, "code", "drained") ||
-                          (result_has_string(cause, "code", "nobody_asked") && has_agent) ||
-                          (result_has_string(cause, "code", "could_not_start") && (has_agent || !is_failing));
-    bool is_explained = is_failing && has_agent && problem_has_output(json_object_get(job, "last_problem"));
-    if (result_has_string(job, "state", "paused")) {
-        const char *scope = result_string(json_object_get(job, "freeze"), "scope");
-        command_set(finding, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
-    } else if (result_has_string(job, "state", "stuck")) {
-        command_for_stuck(finding, job);
-    } else if (json_is_object(json_object_get(job, "halt")) && !result_has_string(job, "state", "no_host")) {
-        command_for_halt(finding, json_object_get(job, "halt"));
-    } else if (is_failing && result_has_string(cause, "code", "host_down")) {
-        command_set(finding, "drain", result_string(cause, "holder"), "");
-    } else if (result_has_string(cause, "code", "dependency") && json_array_size(parents) == 1 &&
-               json_is_string(json_array_get(parents, 0))) {
-        command_set(finding, "status", json_string_value(json_array_get(parents, 0)), "");
-    } else if (result_has_string(job, "state", "no_host") || (is_about_hosts && has_timetable)) {
-        command_set(finding, "hosts --prefix", finding->name, "");
-    } else if (result_has_string(cause, "code", "group_full") && result_string(job, "group")[0] != 0) {
-        command_set(finding, "group get", result_string(job, "group"), "");
-    } else if (result_has_string(cause, "code", "previous_running") && field_flag(job, "running")) {
-        command_set(finding, "show", finding->name, "");
-    } else if (result_has_string(cause, "code", "service_down") || is_explained) {
-        char id[1024];
-        culprit_id(job, id, sizeof id);
-        command_set(finding, "trigger", is_explained ? id : finding->name, "");
-    } else if (is_failing) {
-        command_set(finding, has_timetable ? "firings" : "runs", finding->name, "");
-    }
-}
-
 /* ---- pauses and halts ---- */
 
 void finding_describe_halt(const json_t *job, char *text, size_t size)
@@ -119,7 +25,8 @@ void finding_describe_halt(const json_t *job, char *text, size_t size)
     if (!json_is_object(halt)) {
         text[0] = 0;
     } else if (result_has_string(halt, "reason", "host_down")) {
-        (void)snprintf(text, size, "halted by %s, which is down", host);
+        (void)snprintf(text, size, "halted by %s, %s", host,
+                       result_has_string(halt, "agent", "stopped") ? "whose agent has stopped" : "which is down");
     } else {
         (void)snprintf(text, size, "halted by %s, where %s%s%s failed (%s)", host, result_string(halt, "job"),
                        group[0] != 0 ? " of group " : "", group, result_string(halt, "reason"));
@@ -132,7 +39,7 @@ bool finding_warn_of_halt(const json_t *job, const char *lead)
     char text[1024];
     finding_describe_halt(job, text, sizeof text);
     if (text[0] != 0) {
-        command_for_halt(&finding, json_object_get(job, "halt"));
+        advice_for_halt(&finding, json_object_get(job, "halt"));
         command_complain("%s %s: the other hosts start when that one has recovered, or after %s", lead, text,
                          finding.command);
     }
@@ -149,7 +56,7 @@ bool finding_warn_of_pause(const struct output *output, const json_t *job, const
     char text[1024];
     phrase(output, parts, freeze, text, sizeof text);
     if (text[0] != 0) {
-        command_set(&finding, "resume", result_string(freeze, "scope"), "");
+        advice_set(&finding, "resume", result_string(freeze, "scope"), "");
         command_complain("%s %s: %s ends that%s", lead, text, finding.command, tail);
     }
     return text[0] != 0;
@@ -163,15 +70,14 @@ bool finding_is_problem(const json_t *job)
            result_has_string(job, "state", "no_host");
 }
 
-/* A resume goes on without the failed host. A success there is the safer way to end the halt. */
-static void retry_describe(struct finding *finding, const json_t *job)
+/* If a job was stopped, got a signal or left processes behind, the first line of the message is baton's own. */
+bool finding_has_output(const json_t *problem)
 {
-    const json_t *halt = json_object_get(job, "halt");
-    if (result_has_string(halt, "job", finding->name) && !result_has_string(halt, "reason", "host_down")) {
-        const char *host = result_string(halt, "host");
-        (void)snprintf(finding->retry, sizeof finding->retry, "To retry %s first: baton trigger %s@%s", host,
-                       finding->name, host);
-    }
+    const char *message = result_string(problem, "message");
+    bool has_own_line = !result_has_string(problem, "reason", "exit_code") ||
+                        strncmp(message, RUN_CHILDREN_NOTE, strlen(RUN_CHILDREN_NOTE)) == 0 ||
+                        strncmp(message, RUN_SIGNAL_MESSAGE, strcspn(RUN_SIGNAL_MESSAGE, "%")) == 0;
+    return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
 }
 
 static void source_describe(struct finding *finding, const json_t *job)
@@ -194,7 +100,7 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
                                 .cause = result_string(cause, "text"),
                                 .output = ""};
     (void)show_value(output, &since_field, job, finding->since, sizeof finding->since);
-    command_for_job(finding, job);
+    advice_for_job(finding, job);
     source_describe(finding, job);
     const char *round = result_string(json_object_get(job, "round"), "text");
     if (strstr(finding->cause, round) == NULL) {
@@ -204,13 +110,13 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
         result_has_string(cause, "code", "host_down")) {
         return; /* the last problem is not the cause */
     }
-    retry_describe(finding, job);
     finding->output = result_string(problem, "message");
     if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&
-        !problem_has_output(problem)) {
+        !finding_has_output(problem)) {
         (void)snprintf(finding->hint, sizeof finding->hint, "Any output is on %s.%s", result_string(problem, "holder"),
                        result_has_string(problem, "reason", "holder_lost") ||
-                               result_has_string(problem, "reason", "stopped")
+                               result_has_string(problem, "reason", "stopped") ||
+                               result_has_string(problem, "reason", "unverified")
                            ? ""
                            : " The job printed nothing, or report_output is off.");
     }
@@ -237,7 +143,7 @@ void finding_of_host(struct finding *finding, const struct output *output, const
                                 .cause = cause,
                                 .output = ""};
     (void)show_value(output, &since_field, subject, finding->since, sizeof finding->since);
-    command_set(finding, "hosts", finding->name, "");
+    advice_set(finding, "hosts", finding->name, "");
 }
 
 /* ---- printing ---- */

@@ -16,10 +16,11 @@ struct finding {
     char source[1024]; /* "Defined in FILE:LINE: description", if there is a cause */
     char hint[512];    /* where the output is, if it was not reported */
     char command[2048];
-    char retry[1024]; /* the alternative to ending a halt by hand */
+    char retry[1024]; /* a further command, with its purpose */
 };
 
 bool finding_is_problem(const json_t *job);
+bool finding_has_output(const json_t *problem); /* a job's last_problem */
 void finding_of_job(struct finding *finding, const struct output *output, const json_t *job);
 
 /* For a host that is down, or that has an agent that is. `cause` is the storage for that text. */

@@ -11,15 +11,22 @@
 #include "time/duration.h"
 
 enum { NAMES_SHOWN = 2 }; /* in a cell of a terminal's table */
+enum { PIPED_COLUMNS = 9 };
 
 /* ---- the list ---- */
 
 static const struct show_field list_fields[] = {
-    {"HOST", "name", SHOW_TEXT, false},          {"STATE", "state", SHOW_OUTCOME, false},
-    {"DRAINED", "drained", SHOW_FLAG, false},    {"VERSION", "version", SHOW_TEXT, true},
-    {"JOBS", "job_count", SHOW_NUMBER, false},   {"LAST SEEN", "last_seen_at", SHOW_INSTANT, false},
-    {"RUNNING", "running", SHOW_TEXT, false},    {"CANNOT START", "cannot_start", SHOW_TEXT, false},
-    {"AGENTS DOWN", "agents", SHOW_TEXT, false}, {NULL, NULL, SHOW_TEXT, false},
+    {"HOST", "name", SHOW_TEXT, false},
+    {"STATE", "state", SHOW_OUTCOME, false},
+    {"DRAINED", "drained", SHOW_FLAG, false},
+    {"VERSION", "version", SHOW_TEXT, true},
+    {"JOBS", "job_count", SHOW_NUMBER, false},
+    {"LAST SEEN", "last_seen_at", SHOW_INSTANT, false},
+    {"RUNNING", "running", SHOW_TEXT, false},
+    {"CANNOT START", "cannot_start", SHOW_TEXT, false},
+    {"AGENTS DOWN", "agents", SHOW_TEXT, false},
+    {"REBOOT", "reboot", SHOW_TEXT, false},
+    {NULL, NULL, SHOW_TEXT, false},
 };
 
 /* Replaces the array at `key` by the comma-separated names of its items; only of those in `state`, unless that is NULL. */
@@ -60,10 +67,22 @@ static void last_seen_shorten(json_t *host)
     json_object_set_new(host, "last_seen_at", age[0] != 0 ? json_sprintf("%s ago", age) : json_null());
 }
 
+/* Adds "rebooting since …" or "verifying since …" as "reboot". */
+static void reboot_describe(const struct output *output, json_t *host)
+{
+    static const struct show_field since_field = {"", "phase_since", SHOW_INSTANT, false};
+    char since[64];
+    (void)show_value(output, &since_field, host, since, sizeof since);
+    if (since[0] != 0) {
+        json_object_set_new(host, "reboot", json_sprintf("%s since %s", result_string(host, "phase"), since));
+    }
+}
+
 static json_t *host_summary(const struct output *output, json_t *host)
 {
     json_t *summary = json_object();
     json_object_update(summary, host);
+    reboot_describe(output, summary);
     names_flatten(output, summary, "running", "schedule_id", NULL);
     names_flatten(output, summary, "cannot_start", "id", NULL);
     names_flatten(output, summary, "agents", "name", "down");
@@ -80,6 +99,7 @@ static void list_print(struct pages *pages, const char *prefix)
         .fields = list_fields,
         .none = prefix != NULL ? "no agent has such a job: start one, or remove the job with baton schedule rm --purge"
                                : "no agent has reported; hosts that only use baton run or a library are not listed",
+        .base_columns = PIPED_COLUMNS,
         .summarize = host_summary};
     struct request *request = pages->request;
     if (request->common.json) {
@@ -106,7 +126,7 @@ static void host_print(const struct output *output, const json_t *host)
         {"host", "name", SHOW_TEXT, false},       {"state", "state", SHOW_OUTCOME, false},
         {"since", "since", SHOW_INSTANT, false},  {"last seen", "last_seen_at", SHOW_INSTANT, false},
         {"version", "version", SHOW_TEXT, false}, {"drained", "drained", SHOW_YES, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {"reboot", "reboot", SHOW_TEXT, false},   {NULL, NULL, SHOW_TEXT, false},
     };
     static const struct {
         const char *title;
@@ -129,7 +149,8 @@ static void host_print(const struct output *output, const json_t *host)
          "running",
          {{"", "schedule_id", SHOW_TEXT, ""},
           {"token ", "token", SHOW_NUMBER, ""},
-          {"since ", "acquired_at", SHOW_INSTANT, ""}}},
+          {"since ", "acquired_at", SHOW_INSTANT, ""},
+          {"", "phase", SHOW_TEXT, ""}}},
         {"cannot start", "cannot_start", {{"", "id", SHOW_TEXT, ""}, {"", "message", SHOW_TEXT, ""}}},
         {"job", "jobs", {{0}}},
     };
@@ -160,6 +181,7 @@ static void hosts_show(struct request *request, const char *prefix)
     }
     json_t *host = lookup_call(request, &collection_hosts, "GET", "", NULL);
     if (host != NULL && !request->common.json) {
+        reboot_describe(&request->output, host);
         host_print(&request->output, host);
     }
     request_print(request, host, NULL);
@@ -181,7 +203,7 @@ int fleet_hosts(int argc, char **argv)
             "heartbeat for 30s). With HOST, shows its agents and jobs, and why it cannot start some of them.\n"
             "\n"
             "In a pipe, the list has the columns host, state, drained, version, number of jobs, last seen, running\n"
-            "jobs, jobs that it cannot start, and agents that are down.",
+            "jobs, jobs that it cannot start, and agents that are down. A host that reboots for a job has one more.",
         .example = "baton hosts\nbaton hosts db-1",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {

@@ -16,10 +16,12 @@ static const struct part timetable[] = {{"", "cron", SHOW_TEXT, ""},
 static const struct part holder[] = {{"on ", "holder", SHOW_TEXT, ""},
                                      {"token ", "token", SHOW_NUMBER, ""},
                                      {"since ", "started_at", SHOW_INSTANT, ""},
+                                     {"", "phase", SHOW_TEXT, ""},
                                      {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part host[] = {{"", "name", SHOW_TEXT, ""},
                                    {"", "state", SHOW_TEXT, ""},
                                    {"drained: ", "drained", SHOW_FLAG, ""},
+                                   {"rebooting: ", "rebooting", SHOW_FLAG, ""},
                                    {"cannot start it: ", "cannot_start", SHOW_TEXT, ""},
                                    {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part freeze[] = {
@@ -77,6 +79,8 @@ static void round_add(struct table *table, const struct output *output, const js
                                        {"", "state", SHOW_TEXT, ""},
                                        {"", "reason", SHOW_TEXT, ""},
                                        {"so far ", "pending_reason", SHOW_TEXT, ""},
+                                       {"", "progress", SHOW_TEXT, ""},
+                                       {"in stage ", "stage", SHOW_NUMBER, ""},
                                        {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                        {"started ", "started_at", SHOW_INSTANT, ""},
                                        {"", "message", SHOW_TEXT, ""},
@@ -85,9 +89,15 @@ static void round_add(struct table *table, const struct output *output, const js
     const json_t *hosts = json_object_get(round, "hosts");
     for (size_t i = 0; i < json_array_size(hosts); i++) {
         json_t *record = json_copy(json_array_get(hosts, i));
+        if (result_string(record, "progress")[0] != 0) {
+            (void)json_object_del(record, "pending_reason");
+        }
         if (result_has_string(record, "reason", "group_full")) {
             json_object_set_new(record, "reason", json_string("window closed"));
-        } else if (result_has_string(record, "pending_reason", "group_full")) {
+        } else if (result_has_string(record, "reason", "stage")) {
+            json_object_set_new(record, "reason", json_string("earlier stage unfinished"));
+        } else if (result_has_string(record, "pending_reason", "group_full") ||
+                   result_has_string(record, "pending_reason", "stage")) {
             json_object_set_new(record, "pending_reason", json_string("waiting for its turn"));
         } else if (field_number(record, "attempts") > 0 ||
                    result_has_string(record, "pending_reason", "halted")) { /* output and halt have their own lines */

@@ -6,6 +6,7 @@
 #include "command/api/rolling.h"
 #include "command/fleet/finding.h"
 #include "command/fleet/fleet.h"
+#include "command/fleet/halt.h"
 #include "command/fleet/lookup.h"
 #include "command/fleet/period.h"
 #include "common/errors.h"
@@ -134,7 +135,7 @@ static bool freeze_end(struct request *request, const char *scope)
     return has_ended;
 }
 
-/* These two return how many they have ended. */
+/* Returns how many it has ended. */
 static int64_t pauses_end(struct request *request, const char *id)
 {
     int64_t count = freeze_end(request, id);
@@ -151,21 +152,11 @@ static int64_t pauses_end(struct request *request, const char *id)
     return count;
 }
 
-static int64_t halts_end(struct request *request, const char *id)
+static void job_resume(struct request *request, const char *id, bool is_halt, const char *without)
 {
-    char *path = request_path("/schedules/", id, "/halt");
-    /* A second request could end the halt that the next host has caused meanwhile. */
-    json_t *response =
-        lookup_send(request, &collection_jobs, "job", &(struct baton_call){.method = "DELETE", .path = path});
-    int64_t count = field_number(response, "resumed");
-    json_decref(response);
-    free(path);
-    return count;
-}
-
-static void job_resume(struct request *request, const char *id, bool is_halt)
-{
-    int64_t count = is_halt ? halts_end(request, id) : pauses_end(request, id);
+    int64_t count = without != NULL ? halt_leave_out(request, without)
+                    : is_halt       ? halt_end_all(request)
+                                    : pauses_end(request, id);
     if (request->code != 0) {
         return;
     }
@@ -175,10 +166,15 @@ static void job_resume(struct request *request, const char *id, bool is_halt)
     json_t *job = lookup_peek_job(request, id);
     bool is_paused = finding_warn_of_pause(&request->output, job, lead, "");
     bool is_halted = finding_warn_of_halt(job, lead);
+    if (without != NULL && !is_halted && field_number(json_object_get(job, "round"), "missed") > 0) {
+        command_complain("the round's window has closed: baton trigger %s --remaining runs the hosts that it left out",
+                         id);
+    }
     json_decref(job);
-    if (count == 0 && (is_paused || is_halted)) {
+    bool has_no_effect = count == 0 && without == NULL;
+    if (has_no_effect && (is_paused || is_halted)) {
         request_fail(request, EXIT_REFUSED);
-    } else if (count == 0) {
+    } else if (has_no_effect) {
         command_complain("%s was not %s", id, is_halt ? "halted" : "paused");
     }
 }
@@ -187,19 +183,23 @@ int fleet_resume(int argc, char **argv)
 {
     struct request request;
     bool is_halt = false;
+    const char *without = NULL;
     const struct option_entry options[] = {
         {"halt", 0, NULL, "end the halt after a failed host instead, so that the others go on", .flag = &is_halt},
+        {"without", 0, "HOST",
+         "go on without this dead host: drain it, and end its halt, also one that\nits lock has yet to cause",
+         .text = &without},
         {0},
     };
     const struct usage usage = {
         .name = "resume",
         .arguments = "JOB",
         .about = "Ends the pause of a job, and those of its single hosts. Says if a freeze or a halt remains.",
-        .example = "baton resume backup\nbaton resume compact --halt",
-        .exits = "1    there is no such job, or nothing was ended and it is still paused or halted",
+        .example = "baton resume backup\nbaton resume compact --halt\nbaton resume patch --without db-2",
+        .exits = "1    there is no such job or host, or nothing was ended and it is still paused or halted",
         .options = options};
     if (request_open(&request, &usage, argc, argv) && ids_check(&request)) {
-        job_resume(&request, request.arguments.list[0], is_halt);
+        job_resume(&request, request.arguments.list[0], is_halt, without);
     }
     return request_close(&request);
 }

@@ -22,7 +22,7 @@ struct overview {
     struct pages jobs; /* those with a problem; all for --json */
     json_t *counts;
     bool is_restored;
-    json_t *hosts; /* those that are down or have an agent that is, unless they are drained */
+    json_t *hosts; /* those that are down or have an agent that is, unless they are drained or rebooting */
     int64_t drained_count;
     json_t *cluster; /* from health_of_cluster */
     json_t *faults;  /* of the cluster: objects with "name", "state", "cause" and "command" */
@@ -36,7 +36,7 @@ static void hosts_read(struct overview *overview)
     (void)lookup_list(&pages, overview->request, &collection_hosts, "down,agent_down", overview->prefix);
     overview->drained_count = field_number(json_object_get(pages.page, "counts"), "drained");
     for (json_t *host; (host = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
-        if (!field_flag(host, "drained")) {
+        if (!field_flag(host, "drained") && result_string(host, "phase")[0] == 0) {
             json_array_append(overview->hosts, host);
         }
     }
@@ -48,6 +48,23 @@ static void fault_add(struct overview *overview, const char *name, const char *s
 {
     json_array_append_new(overview->faults, json_pack("{s:s, s:s, s:o, s:s}", "name", name, "state", state, "cause",
                                                       json_string_nocheck(cause), "command", command));
+}
+
+/* Whether the node's host is rebooting, or the node only misses others whose hosts are. */
+static bool reboot_explains(struct baton *client, const json_t *health)
+{
+    static const char lead[] = "member_unreachable: ";
+    const json_t *reasons = json_object_get(health, "reasons");
+    bool explains_all = json_array_size(reasons) > 0;
+    for (size_t i = 0; explains_all && i < json_array_size(reasons); i++) {
+        const char *reason = json_string_value(json_array_get(reasons, i));
+        char node[BATON_NAME_MAX + 1] = "";
+        if (reason != NULL && strncmp(reason, lead, strlen(lead)) == 0) {
+            (void)snprintf(node, sizeof node, "%.*s", (int)strcspn(reason + strlen(lead), " "), reason + strlen(lead));
+        }
+        explains_all = health_node_is_rebooting(client, node);
+    }
+    return explains_all || health_node_is_rebooting(client, result_string(health, "node"));
 }
 
 /* An endpoint that does not respond is no fault by itself: the other nodes report a member that they cannot reach. */
@@ -66,7 +83,8 @@ static void faults_find(struct overview *overview)
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *health = json_object_get(json_array_get(nodes, i), "health");
         has_response |= json_is_object(health);
-        if (json_is_object(health) && !result_has_string(health, "status", "ok")) {
+        if (json_is_object(health) && !result_has_string(health, "status", "ok") &&
+            !reboot_explains(overview->request->client, health)) {
             char cause[4096];
             (void)show_value(&overview->request->output, &reasons, health, cause, sizeof cause);
             fault_add(overview, result_string(health, "node"), result_string(health, "status"), cause, "baton cluster");
@@ -186,7 +204,8 @@ static bool cannot_start(const json_t *job)
 
 static void other_add(struct table *table, const struct output *output, json_t *job, const struct show_field *fields)
 {
-    static const struct part holder[] = {{"running on ", "holder", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    static const struct part holder[] = {
+        {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part freeze[] = {{"", "reason", SHOW_TEXT, ""},
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_INSTANT, ""},
@@ -296,8 +315,8 @@ int fleet_status(int argc, char **argv)
         .about =
             "Shows what is wrong and what to type next: jobs that are failing, stuck or without a host, hosts that "
             "are\n"
-            "down, and the cluster's health. The other jobs follow. Paused jobs, and hosts that are stopped or\n"
-            "drained, are not problems. With JOB, shows that job and its last error.\n"
+            "down, and the cluster's health. The other jobs follow. Paused jobs, and hosts that are stopped, drained\n"
+            "or rebooting for a job, are not problems. With JOB, shows that job and its last error.\n"
             "\n"
             "In a pipe, the summary line is followed by lines with the columns kind (job, host or cluster), name,\n"
             "state, since, cause, output and next command.",

@@ -17,6 +17,7 @@ struct trigger {
     const char *reason;
     const char *firing;
     bool is_forced;
+    bool is_for_remaining;
     bool waits;
 };
 
@@ -51,7 +52,8 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     const json_t *hosts = json_object_get(job, "hosts");
     bool has_host = json_array_size(hosts) == 0 && !result_has_string(job, "state", "no_host");
     for (size_t i = 0; i < json_array_size(hosts); i++) {
-        has_host |= result_has_string(json_array_get(hosts, i), "state", "up") &&
+        has_host |= (result_has_string(json_array_get(hosts, i), "state", "up") ||
+                     field_flag(json_array_get(hosts, i), "rebooting")) &&
                     !field_flag(json_array_get(hosts, i), "drained");
     }
     if (!has_host) {
@@ -63,7 +65,50 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     }
 }
 
-/* NULL: the error was reported. */
+/* The hosts that have not succeeded, if there are any, are running or still wait in the newest round. */
+static void none_remaining_report(struct request *request, const struct trigger *trigger)
+{
+    json_t *job = lookup_peek_job(request, request->arguments.list[0]);
+    const json_t *round = json_object_get(job, "round");
+    bool is_open = field_number(round, "running") + field_number(round, "waiting") > 0;
+    if (is_open) {
+        command_complain("nothing was triggered, because the hosts that remain still have their turn: %s",
+                         result_string(round, "text"));
+    } else {
+        command_complain("nothing was triggered, because no host remains: %s",
+                         json_is_object(round)
+                             ? "all have succeeded in the newest round, or still have their turn in it"
+                             : "the newest firing has succeeded or is still open");
+    }
+    if (is_open && finding_warn_of_halt(job, "the round is")) {
+        request_fail(request, EXIT_REFUSED);
+    }
+    if (is_open && trigger->waits && request->code == 0) {
+        json_t *opened = json_pack("{s:O, s:O}", "occurrence", json_object_get(round, "occurrence"), "hosts",
+                                   json_object_get(round, "total"));
+        trigger_follow(request, opened, job);
+        json_decref(opened);
+    } else {
+        request_print(request, json_pack("{s:n, s:i}", "occurrence", "hosts", 0), NULL);
+    }
+    json_decref(job);
+}
+
+static json_t *trigger_send(struct request *request, const struct trigger *trigger, struct baton_call *call)
+{
+    struct baton_result result;
+    json_t *response = NULL;
+    (void)baton_call(request->client, call, &response, &result);
+    if (strcmp(result.code, "none_remaining") == 0) {
+        none_remaining_report(request, trigger);
+    } else if (request_check(request, &result, response)) {
+        return response;
+    }
+    json_decref(response);
+    return NULL;
+}
+
+/* NULL: none was opened, and the reason was reported. */
 static json_t *firing_open(struct request *request, const struct trigger *trigger)
 {
     char key[RANDOM_KEY_BYTES]; /* so that a retry opens no second firing */
@@ -80,11 +125,14 @@ static json_t *firing_open(struct request *request, const struct trigger *trigge
         json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* explains an older cluster */
         json_object_set_new(body, "force", json_true());
     }
+    if (trigger->is_for_remaining) {
+        (void)json_object_set_new(body, "remaining", json_true());
+    }
     request->feature = "triggers";
     request->names_job = true;
     char *path = request_path("/schedules/", request->arguments.list[0], "/trigger");
     struct baton_call call = {.method = "POST", .path = path, .body = body, .idempotency_key = key, .may_repeat = true};
-    json_t *opened = request->code == 0 ? request_call(request, &call) : NULL;
+    json_t *opened = request->code == 0 ? trigger_send(request, trigger, &call) : NULL;
     free(path);
     json_decref(body);
     return opened;
@@ -130,6 +178,8 @@ int fleet_trigger(int argc, char **argv)
          "rerun this past firing: its time as baton firings prints it, or a day\nwith one firing, such as tuesday, "
          "yesterday or 2027-01-05",
          .text = &trigger.firing},
+        {"remaining", 0, NULL, "run only the hosts that have not succeeded in the newest round",
+         .flag = &trigger.is_for_remaining},
         {"force", 0, NULL, "run although the job is paused; halts, drains and slots still apply",
          .flag = &trigger.is_forced},
         {"reason", 'r', "TEXT", "reason to record", .text = &trigger.reason},
@@ -144,10 +194,17 @@ int fleet_trigger(int argc, char **argv)
             "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
             "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
         .example =
-            "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"",
+            "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"\n"
+            "baton trigger patch --remaining",
         .exits = "1    refused; with --wait also: the firing was missed, or failed without an exit code",
         .options = options};
-    if (request_open(&request, &usage, argc, argv)) {
+    if (!request_open(&request, &usage, argc, argv)) {
+        return request_close(&request);
+    }
+    if (trigger.is_for_remaining && trigger.firing != NULL) {
+        command_complain("--remaining continues the newest round, so it cannot be combined with --firing");
+        request_fail(&request, EXIT_USAGE);
+    } else {
         trigger_run(&request, &trigger);
     }
     return request_close(&request);
