@@ -127,7 +127,7 @@ static const char *problem_name(const struct change *change)
 
 static const char *state_name(const struct change *change)
 {
-    if (change->kind == CHANGE_PASSED || change->kind == CHANGE_RECOVERED) {
+    if (change->kind == CHANGE_PASSED || change->kind == CHANGE_RECOVERED || change->kind == CHANGE_CONTINUED) {
         return change->key[0] == SUBJECT_HOST || change->key[0] == SUBJECT_AGENT ? "up" : "ok";
     }
     return change->kind == CHANGE_DELETED ? "deleted" : problem_name(change);
@@ -145,6 +145,8 @@ static void write_predicate(FILE *out, const struct change *change)
                     : is_job                          ? "was deleted"
                                                       : "was forgotten",
                     out);
+    } else if (change->kind == CHANGE_CONTINUED) {
+        (void)fputs("goes on without a host that was drained or forgotten", out);
     } else if (change->kind == CHANGE_RECOVERED) {
         (void)fputs(strcmp(state_name(change), "up") == 0 ? "has recovered and is back" : "has recovered", out);
     } else {
@@ -160,11 +162,16 @@ static void write_subject(FILE *out, const struct digest *digest)
     static const char *const words[][2] = {{"new problem", "new problems"},
                                            {"recovered", "recovered"},
                                            {"deleted", "deleted"},
+                                           {"job goes on without a host", "jobs go on without a host"},
                                            {"still broken", "still broken"}};
-    size_t counts[] = {0, digest->unnamed, 0, 0};
+    static const size_t word_of_kind[CHANGE_KINDS] = {[CHANGE_PASSED] = 1,
+                                                      [CHANGE_RECOVERED] = 1,
+                                                      [CHANGE_DELETED] = 2,
+                                                      [CHANGE_CONTINUED] = 3,
+                                                      [CHANGE_REMINDER] = 4};
+    size_t counts[] = {0, digest->unnamed, 0, 0, 0};
     for (size_t i = 0; i < digest->count; i++) {
-        enum change_kind kind = digest->changes[i].kind;
-        counts[kind == CHANGE_REMINDER ? 3 : kind == CHANGE_DELETED ? 2 : kind >= CHANGE_PASSED ? 1 : 0] += 1;
+        counts[word_of_kind[digest->changes[i].kind]] += 1;
     }
     const char *separator = "[baton] ";
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
@@ -182,8 +189,9 @@ static json_t *details_of(const struct message_format *format, const struct chan
                           const struct observation *observation)
 {
     const struct sighting *sighting = observation_find(observation, change->key);
-    bool applies = sighting != NULL && sighting->details != NULL && sighting->problem == change->problem &&
-                   change->kind != CHANGE_RECOVERED;
+    bool applies = sighting != NULL && sighting->details != NULL &&
+                   (sighting->is_left_out ? change->kind == CHANGE_CONTINUED
+                                          : sighting->problem == change->problem && change->kind != CHANGE_RECOVERED);
     json_t *details = allocated(applies ? json_loads(sighting->details, 0, NULL) : json_object());
     if (change->key[0] == SUBJECT_JOB && change->kind != CHANGE_DELETED) {
         char *id = allocated(baton_call_escape(change->key + 1));
@@ -235,6 +243,10 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
         (void)fputs(" (", out);
         write_harmless(out, change->key + 1, is_chat, "");
         (void)fputc(')', out);
+    } else if (json_object_get(details, "without") != NULL) {
+        write_harmless(out, change->key + 1, is_chat, "");
+        (void)fputs(" goes on without ", out);
+        write_harmless(out, result_string(details, "without"), is_chat, "");
     } else {
         write_harmless(out, change->key + 1, is_chat, "");
         (void)fputc(' ', out);

@@ -137,6 +137,22 @@ static json_t *job_details(const json_t *job, const struct sighting *sighting)
                      text_of(job, "source"), "description", text_of(job, "description"));
 }
 
+/* Returns its name, malloc'd. NULL: there is none, or it has no agent, so that it could not be told from a forgotten one. */
+static char *observation_note_culprit(struct observation *observation, const json_t *job)
+{
+    const json_t *cause = json_object_get(job, "cause");
+    const char *host = text_of(cause, "holder");
+    bool is_gone = text_of(cause, "agent") != NULL;
+    if (host == NULL || (!is_gone && text_of(job, "source") == NULL)) {
+        return NULL;
+    }
+    if (is_gone && result_has_string(cause, "code", "unverified")) {
+        observation->unreturned = observation->unreturned != NULL ? observation->unreturned : json_object();
+        json_object_set_new(observation->unreturned, host, json_null());
+    }
+    return allocated(strdup(host));
+}
+
 void observation_add_job(struct observation *observation, const json_t *job)
 {
     const char *state = result_string(job, "state");
@@ -151,9 +167,11 @@ void observation_add_job(struct observation *observation, const json_t *job)
     bool is_new = strcmp(state, "new") == 0;
     /* A rolling job also becomes ok when its failing host is paused, drained or skipped. */
     bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
-    bool awaits_success = (is_rolling && json_integer_value(json_object_get(job, "consecutive_problems")) > 0) ||
-                          (sighting.problem_ms > sighting.success_ms &&
-                           (is_new || is_rolling || json_is_true(json_object_get(job, "running"))));
+    sighting.has_paused_problem = strcmp(state, "paused") == 0 ||
+                                  (is_rolling && json_integer_value(json_object_get(job, "consecutive_problems")) > 0);
+    bool awaits_success =
+        sighting.has_paused_problem || (sighting.problem_ms > sighting.success_ms &&
+                                        (is_new || is_rolling || json_is_true(json_object_get(job, "running"))));
     if (strcmp(state, "stuck") == 0) {
         sighting.problem = PROBLEM_STUCK;
     } else if (strcmp(state, "no_host") == 0) {
@@ -168,7 +186,22 @@ void observation_add_job(struct observation *observation, const json_t *job)
     } else {
         sighting.phase = PHASE_SILENT;
     }
+    if (sighting.phase == PHASE_BROKEN && is_rolling) {
+        sighting.culprit = observation_note_culprit(observation, job);
+    }
     observation_add(observation, SUBJECT_JOB, result_string(job, "id"), sighting, job_details(job, &sighting));
+}
+
+void observation_leave_out(struct observation *observation, const char *key, const char *host, bool is_drained)
+{
+    struct sighting *sighting = &observation->list[observation_find(observation, key) - observation->list];
+    json_t *details = json_pack("{s:s, s:s}", "without", host, "text",
+                                is_drained ? "That host is drained." : "That host was forgotten.");
+    free(sighting->details);
+    sighting->details = json_dumps(details, JSON_COMPACT);
+    sighting->phase = PHASE_CLEAR;
+    sighting->is_left_out = true;
+    json_decref(details);
 }
 
 /* ---- hosts ---- */
@@ -196,7 +229,9 @@ void observation_add_host(struct observation *observation, const json_t *host)
 {
     const char *name = result_string(host, "name");
     const json_t *agents = json_object_get(host, "agents");
+    bool is_rebooting = text_of(host, "phase") != NULL;
     struct sighting whole = presence_of(host);
+    whole.phase = is_rebooting ? PHASE_SILENT : whole.phase;
     bool went_down_whole = true;
     for (size_t i = 0; i < json_array_size(agents); i++) {
         const json_t *agent = json_array_get(agents, i);
@@ -207,7 +242,7 @@ void observation_add_host(struct observation *observation, const json_t *host)
         struct sighting part = presence_of(agent);
         char key[NAME_BYTES];
         (void)snprintf(key, sizeof key, "%s/%s", name, result_string(agent, "name"));
-        part.phase = whole.phase == PHASE_BROKEN ? PHASE_SILENT : part.phase;
+        part.phase = whole.phase != PHASE_CLEAR ? PHASE_SILENT : part.phase;
         part.problem_ms = went_down_whole ? 0 : part.problem_ms;
         observation_add(observation, SUBJECT_AGENT, key, part, presence_details(agent, name, part.phase));
     }
@@ -240,10 +275,13 @@ void observation_add_members(struct observation *observation, const json_t *clus
     const json_t *nodes = json_object_get(cluster, "nodes");
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *node = json_array_get(nodes, i);
+        const char *name = result_string(node, "name");
+        /* So that one message has both the job and the node. */
+        int64_t grace_ms = json_object_get(observation->unreturned, name) != NULL ? 0 : CLUSTER_GRACE_MS;
         if (json_is_false(json_object_get(node, "reachable"))) {
-            add_degradation(observation, (struct degradation){result_string(node, "name"), "member_unreachable",
-                                                              "The member can't be reached: check that it is running.",
-                                                              CLUSTER_GRACE_MS});
+            add_degradation(observation,
+                            (struct degradation){name, "member_unreachable",
+                                                 "The member can't be reached: check that it is running.", grace_ms});
         }
     }
 }
@@ -287,6 +325,13 @@ void observation_add_restore(struct observation *observation)
 
 /* ---- the list ---- */
 
+static void sighting_close(struct sighting *sighting)
+{
+    free(sighting->key);
+    free(sighting->culprit);
+    free(sighting->details);
+}
+
 static int sighting_compare(const void *left, const void *right)
 {
     const struct sighting *a = left;
@@ -304,8 +349,7 @@ void observation_sort(struct observation *observation)
     size_t kept = 0;
     for (size_t i = 0; i < observation->count; i++) {
         if (i + 1 < observation->count && strcmp(list[i].key, list[i + 1].key) == 0) {
-            free(list[i].key);
-            free(list[i].details);
+            sighting_close(&list[i]);
         } else {
             list[kept++] = list[i];
         }
@@ -328,9 +372,9 @@ const struct sighting *observation_find(const struct observation *observation, c
 void observation_close(struct observation *observation)
 {
     for (size_t i = 0; i < observation->count; i++) {
-        free(observation->list[i].key);
-        free(observation->list[i].details);
+        sighting_close(&observation->list[i]);
     }
+    json_decref(observation->unreturned);
     free(observation->list);
     *observation = (struct observation){0};
 }

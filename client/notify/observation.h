@@ -26,21 +26,25 @@ enum { CLUSTER_GRACE_MS = 30000, CLUSTER_LOAD_GRACE_MS = 300000, CERTIFICATE_WAR
 struct sighting {
     char *key;
     enum phase phase;
-    unsigned problem;   /* the present one; when PHASE_CLEAR, that of `problem_ms` */
-    int64_t since_ms;   /* of the state */
-    int64_t problem_ms; /* the last failure, miss or loss of heartbeats */
-    int64_t success_ms; /* a job's last one */
-    int64_t grace_ms;   /* the problem counts once it has lasted so long */
-    uint64_t in_a_row;  /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
-    char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
-    size_t order;       /* of two sightings of one subject, the later one counts */
+    unsigned problem;        /* the present one; when PHASE_CLEAR, that of `problem_ms` */
+    int64_t since_ms;        /* of the state */
+    int64_t problem_ms;      /* the last failure, miss or loss of heartbeats */
+    int64_t success_ms;      /* a job's last one */
+    int64_t grace_ms;        /* the problem counts once it has lasted so long */
+    uint64_t in_a_row;       /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
+    char *culprit;           /* the host that a rolling job's problem is about, or NULL */
+    bool has_paused_problem; /* a rolling job whose failing host is paused */
+    bool is_left_out;        /* the job goes on without the culprit of its entry */
+    char *details;           /* a JSON object of facts such as reason, text, host and source, or NULL */
+    size_t order;            /* of two sightings of one subject, the later one counts */
 };
 
 /* Starts as all zeros. A job, host or agent of the record that has no sighting was deleted. */
 struct observation {
-    int64_t now_ms;   /* before the first list was read */
-    bool has_cluster; /* the cluster was checked, so its problems without a sighting are over */
-    bool follows_gap; /* the service did not respond, or this notifier was not active, before this one */
+    int64_t now_ms;     /* before the first list was read */
+    bool has_cluster;   /* the cluster was checked, so its problems without a sighting are over */
+    bool follows_gap;   /* the service did not respond, or this notifier was not active, before this one */
+    json_t *unreturned; /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     struct sighting *list;
     size_t count;
     size_t sorted; /* how many are in order of key, without duplicates */
@@ -56,6 +60,9 @@ void observation_add(struct observation *observation, enum subject subject, cons
 /* An item of GET /status, and one of GET /hosts with its agents, which are named HOST/AGENT. */
 void observation_add_job(struct observation *observation, const json_t *job);
 void observation_add_host(struct observation *observation, const json_t *host);
+
+/* After the sort: the job that `key` names is no longer broken, and `host` is drained or was forgotten. */
+void observation_leave_out(struct observation *observation, const char *key, const char *host, bool is_drained);
 
 /* The responses to GET /cluster and to a node's GET /health. Problems of one node are named NODE/CODE. */
 void observation_add_members(struct observation *observation, const json_t *cluster);

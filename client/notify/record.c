@@ -76,10 +76,12 @@ static void entry_observe(struct entry *entry, struct update *update, const stru
         entry_raise(entry, update->rules, sighting->problem);
     }
     bool is_fresh = update_watermark(update, sighting);
-    bool awaits_success =
-        sighting->phase == PHASE_CLEAR && entry->problem == PROBLEM_STUCK && sighting->success_ms < entry->stuck_ms;
+    bool awaits_success = sighting->phase == PHASE_CLEAR && entry->problem == PROBLEM_STUCK &&
+                          sighting->success_ms < entry->stuck_ms && !sighting->is_left_out;
+    entry->is_left_out = sighting->is_left_out;
     entry->phase = awaits_success ? PHASE_SILENT : sighting->phase;
     if (entry->phase == PHASE_BROKEN) {
+        entry->culprit = sighting->culprit;
         entry->stuck_ms = sighting->problem == PROBLEM_STUCK ? sighting->since_ms : entry->stuck_ms;
         if (entry->broken_ms == 0 || update->observation->follows_gap) {
             entry->broken_ms = now_ms;
@@ -121,11 +123,17 @@ static void entry_update(struct entry *entry, struct update *update, const struc
     }
 }
 
+static const char *culprit_text(const struct entry *entry)
+{
+    return entry->culprit != NULL ? entry->culprit : "";
+}
+
 static bool entry_differs(const struct entry *a, const struct entry *b)
 {
     return (entry_is_known(a) || entry_is_known(b)) &&
            (a->problem != b->problem || a->clear_ms != b->clear_ms || a->stuck_ms != b->stuck_ms ||
-            memcmp(a->told, b->told, sizeof a->told) != 0 || memcmp(a->untold, b->untold, sizeof a->untold) != 0);
+            strcmp(culprit_text(a), culprit_text(b)) != 0 || memcmp(a->told, b->told, sizeof a->told) != 0 ||
+            memcmp(a->untold, b->untold, sizeof a->untold) != 0);
 }
 
 static void record_start_watermarks(struct record *record, int64_t now_ms)
@@ -155,6 +163,7 @@ void record_update(struct record *record, const struct rules *rules, const struc
         record->is_changed = record->is_changed || entry_differs(&before, &entry);
         if (entry_is_known(&entry) || (entry.key[0] == SUBJECT_CLUSTER && entry.phase == PHASE_BROKEN)) {
             entry.key = allocated(strdup(entry.key));
+            entry.culprit = entry.culprit != NULL ? allocated(strdup(entry.culprit)) : NULL;
             merged[count++] = entry;
         }
     }
@@ -195,6 +204,9 @@ static enum change_kind entry_change(const struct entry *entry, const struct rul
     }
     if (entry->phase == PHASE_BROKEN) {
         return has_news ? CHANGE_BROKEN : CHANGE_REMINDER;
+    }
+    if (entry->is_left_out && entry_has_settled(entry, rules, now_ms)) {
+        return CHANGE_CONTINUED;
     }
     if (entry_has_settled(entry, rules, now_ms)) {
         return has_news ? CHANGE_PASSED : CHANGE_RECOVERED;
@@ -255,7 +267,7 @@ void record_acknowledge(struct record *record, int receiver, const struct digest
         }
         entry->told[receiver] |= change->tells;
         entry->untold[receiver] &= ~change->tells;
-        if (change->kind == CHANGE_PASSED || change->kind == CHANGE_RECOVERED || change->kind == CHANGE_DELETED) {
+        if (change->kind >= CHANGE_PASSED && change->kind <= CHANGE_CONTINUED) {
             entry->told[receiver] = 0;
             if (entry->clear_ms != change->clear_ms) { /* it broke again while the message was being sent */
                 entry->untold[receiver] |= entry->problem;
@@ -280,6 +292,7 @@ void record_clear(struct record *record)
 {
     for (size_t i = 0; i < record->count; i++) {
         free(record->entries[i].key);
+        free(record->entries[i].culprit);
     }
     free(record->entries);
     *record = (struct record){0};

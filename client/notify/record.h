@@ -22,6 +22,8 @@ struct rules {
 /* One episode: it begins with a subject's first problem, and ends when every receiver knows that it is over. */
 struct entry {
     char *key;
+    char *culprit; /* of the last sighting that was broken, or NULL */
+    bool is_left_out;
     enum phase phase;
     unsigned problem;           /* the latest one */
     unsigned told[RECEIVERS];   /* the problems of this episode that the receiver knows */
@@ -57,6 +59,7 @@ enum change_kind {
     CHANGE_PASSED,     /* it broke and recovered since the receiver's last message */
     CHANGE_RECOVERED,
     CHANGE_DELETED,
+    CHANGE_CONTINUED, /* a rolling job goes on without its culprit */
     CHANGE_REMINDER,
     CHANGE_KINDS,
 };

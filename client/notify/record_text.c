@@ -1,8 +1,9 @@
 /* The record as the service stores it: words separated by blanks, with numbers in hexadecimal.
  *
- *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…
+ *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…  (KEY CULPRIT)…
  *
- * A key leaves out the SHARED bytes that it has in common with the previous one. PROBLEMS packs an entry's five sets. */
+ * A key leaves out the SHARED bytes that it has in common with the previous one. PROBLEMS packs an entry's five sets. Culprits get
+ * the room that is left, and 0.5.0 ignores them. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,6 +82,11 @@ char *record_encode(const struct record *record)
         number_write(out, (uint64_t)record->audiences[r].reminded_ms);
         number_write(out, record->audiences[r].unnamed);
     }
+    for (const struct entry *entry = record->entries; entry < record->entries + record->count; entry++) {
+        if (entry->culprit != NULL && ftell(out) < RECORD_BYTES_MAX - RESERVE_BYTES) {
+            (void)fprintf(out, "%s %s ", entry->key, entry->culprit);
+        }
+    }
     return allocated(fclose(out) == 0 ? text : NULL);
 }
 
@@ -121,6 +127,20 @@ static void entry_read(struct reader *reader, struct record *record)
     entry->stuck_ms = entry->problem == PROBLEM_STUCK ? number_read(reader) : 0;
 }
 
+static void culprits_read(struct record *record, const char *text)
+{
+    char *words = allocated(strdup(text));
+    char *rest = NULL;
+    for (char *key = strtok_r(words, " ", &rest); key != NULL; key = strtok_r(NULL, " ", &rest)) {
+        const char *culprit = strtok_r(NULL, " ", &rest);
+        struct entry *entry = record_find(record, key);
+        if (culprit != NULL && entry != NULL && entry->culprit == NULL) {
+            entry->culprit = allocated(strdup(culprit));
+        }
+    }
+    free(words);
+}
+
 bool record_decode(struct record *record, const char *text)
 {
     enum { SHORTEST_ENTRY = 7 };
@@ -142,6 +162,8 @@ bool record_decode(struct record *record, const char *text)
     }
     if (reader.is_bad) {
         record_clear(record);
+    } else {
+        culprits_read(record, reader.at);
     }
     return !reader.is_bad;
 }

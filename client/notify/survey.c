@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command/api/health.h"
 #include "command/api/request.h"
 #include "command/run/clock.h"
 #include "common/client_file.h"
@@ -170,6 +171,33 @@ static bool survey_collection(struct survey *survey, const struct collection *co
     return is_read;
 }
 
+/* A rolling job's problem also ends when its host is drained or forgotten. Many jobs may have the same culprit. */
+static bool survey_culprits(struct survey *survey)
+{
+    json_t *known = allocated(json_object());
+    bool is_read = true;
+    observation_sort(survey->observation);
+    for (size_t i = 0; is_read && i < survey->record->count; i++) {
+        const struct entry *entry = &survey->record->entries[i];
+        const struct sighting *job = entry->culprit != NULL ? observation_find(survey->observation, entry->key) : NULL;
+        if (job == NULL || job->phase == PHASE_BROKEN || job->has_paused_problem) {
+            continue;
+        }
+        if (json_object_get(known, entry->culprit) == NULL) {
+            json_t *found = survey_get(survey, request_path("/hosts/", entry->culprit, ""));
+            is_read = found != NULL || request_is_not_found(&survey->result);
+            json_object_set_new_nocheck(known, entry->culprit, found != NULL ? found : json_null());
+            survey->rows += ROWS_PER_REQUEST;
+        }
+        const json_t *host = json_object_get(known, entry->culprit);
+        if (json_is_null(host) || json_is_true(json_object_get(host, "drained"))) {
+            observation_leave_out(survey->observation, entry->key, entry->culprit, !json_is_null(host));
+        }
+    }
+    json_decref(known);
+    return is_read;
+}
+
 /* ---- the cluster ---- */
 
 /* A node that can't serve responds with 503, and yet in full. NULL: it didn't respond. */
@@ -243,6 +271,12 @@ static bool survey_cluster(struct survey *survey)
         } else {
             survey_hold_problems(survey, member);
         }
+        if (json_is_false(json_object_get(member, "reachable")) && health_node_is_rebooting(survey->client, name)) {
+            char problem[BATON_NAME_MAX + 32];
+            (void)snprintf(problem, sizeof problem, "%s/member_unreachable", name);
+            observation_add(survey->observation, SUBJECT_CLUSTER, problem, (struct sighting){.phase = PHASE_SILENT},
+                            NULL);
+        }
         json_decref(health);
     }
     json_decref(nearest);
@@ -254,6 +288,6 @@ static bool survey_cluster(struct survey *survey)
 bool survey_run(struct survey *survey)
 {
     return survey_collection(survey, &jobs, survey->record->jobs_ms) &&
-           survey_collection(survey, &hosts, survey->record->hosts_ms) &&
-           (!survey->checks_cluster || survey_cluster(survey));
+           survey_collection(survey, &hosts, survey->record->hosts_ms) && survey_culprits(survey) &&
+           ((!survey->checks_cluster && survey->observation->unreturned == NULL) || survey_cluster(survey));
 }

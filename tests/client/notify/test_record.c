@@ -83,7 +83,7 @@ static void observe(struct world *world, int at_s)
 /* Sends what is due, and returns it as "KIND:KEY …", or "N changes" if there are many. */
 static const char *deliver(struct world *world, int receiver)
 {
-    static const char *const kinds[] = {"broken", "was", "passed", "recovered", "deleted", "still"};
+    static const char *const kinds[] = {"broken", "was", "passed", "recovered", "deleted", "continued", "still"};
     struct digest digest;
     char *at = world->summary;
     *at = 0;

@@ -1,0 +1,208 @@
+/* What status and the notifier say about a round, and whether the command after "Next:" finishes it. */
+#include <string.h>
+
+#include "scenario.h"
+
+#define NOTIFY "notify --webhook-file webhook --settle 0"
+
+static const char *next_command(const char *job)
+{
+    static const char title[] = "next command\tbaton ";
+    const char *line = strstr(output_of(baton("status %s", job)), title);
+    return line == NULL ? "" : format("%.*s", (int)strcspn(line + strlen(title), "\n"), line + strlen(title));
+}
+
+static void follow_advice(const char *job, const char *wanted)
+{
+    expect_text(next_command(job), wanted);
+    baton_ok("%s", wanted);
+}
+
+/* ---- hosts that run a node, and whose agents the scenario plays through HTTP ---- */
+
+enum { HOSTS = 3 };
+
+static bool is_away[HOSTS];
+
+static void beat(int index, bool is_stopping)
+{
+    int n = index + 1;
+    http("POST /heartbeats {'host': 'n%d', 'agent': 'a', 'jobs': ['own-%d', 'patch@n%d', 'trim@n%d'], 'stopping': %s}",
+         n, n, n, n, is_stopping ? "true" : "false");
+}
+
+static void pass_minutes(int minutes)
+{
+    for (int step = 0; step < 6 * minutes; step++) {
+        advance_by(10 * SECOND_MS);
+        for (int i = 0; i < HOSTS; i++) {
+            if (!is_away[i]) {
+                beat(i, false);
+            }
+        }
+    }
+}
+
+/* Returns the occurrence of a round of `patch`. */
+static const char *round_begin(void)
+{
+    static const char keys[] = "'cron': '@manual', 'source': 'jobs.yaml:1', 'estimated_duration_ms': 1000";
+    for (int n = 1; n <= HOSTS; n++) {
+        beat(n - 1, false);
+        http("PUT /schedules/own-%d/timetable {%s, 'holder': 'n%d'}", n, keys, n);
+        http("PUT /schedules/trim@n%d/timetable {%s, 'holder': 'n%d', 'constraints': {'job': 'trim'}}", n, keys, n);
+        http("PUT /schedules/patch@n%d/timetable {%s, 'holder': 'n%d', 'constraints': {'job': 'patch', 'reboots': "
+             "true}}",
+             n, keys, n);
+    }
+    baton_start("alerts", NOTIFY);
+    pass_minutes(1);
+    return trigger_job("patch");
+}
+
+/* Returns the token, which lasts for 5 minutes. */
+static long long reboot_begin(int index, const char *occurrence, bool stops_cleanly)
+{
+    int n = index + 1;
+    json_t *grant =
+        http("POST /locks/patch@n%d {'holder': 'n%d', 'occurrence': '%s', 'ttl_ms': 300000}", n, n, occurrence);
+    long long token = json_integer_value(json_object_get(grant, "token"));
+    http("POST /locks/patch@n%d/renew {'token': %lld, 'phase': 'rebooting'}", n, token);
+    beat(index, stops_cleanly);
+    is_away[index] = true;
+    node_kill(index);
+    return token;
+}
+
+SCENARIO_WITH_NODES(a_clean_round_of_reboots_is_no_problem_and_sends_no_message, 3)
+{
+    const char *occurrence = round_begin();
+    for (int i = 0; i < HOSTS; i++) {
+        long long token = reboot_begin(i, occurrence, i == 0);
+        pass_minutes(4);
+        expect_contains(baton_ok("status"), format("n%d rebooting since 0", i + 1));
+        expect_contains(baton_ok("hosts"), "rebooting since 2027-03-01");
+        node_start(i);
+        is_away[i] = false;
+        beat(i, false);
+        http("DELETE /locks/patch@n%d?token=%lld&outcome=succeeded", i + 1, token);
+        advance_by(10 * SECOND_MS);
+    }
+    pass_minutes(2);
+    expect_contains(baton_ok("status"), "3 of 3");
+    expect_int(webhook_attempts(), 0);
+}
+
+SCENARIO_WITH_NODES(one_message_names_a_host_that_does_not_return, 3)
+{
+    (void)reboot_begin(1, round_begin(), false);
+    pass_minutes(8);
+    expect_int(webhook_attempts(), 1);
+    const char *text = json_text(webhook_message("patch", "failing"), "text");
+    expect_contains(text, "n2 did not return from its reboot");
+    expect_contains(text, "n2/member_unreachable");
+    follow_advice("patch", "resume patch --without n2");
+    pass_minutes(1);
+    expect_json(http("GET /status/patch"), "{'halt': null, 'cause': null}");
+    text = json_text(webhook_message("patch", "ok"), "text");
+    expect_contains(text, "Job patch goes on without n2: That host is drained.");
+    expect_lacks(text, "recovered");
+}
+
+/* ---- real agents ---- */
+
+SCENARIO(a_job_goes_on_without_a_forgotten_host_also_for_the_next_notifier)
+{
+    const char *yaml = "jobs: [{job: patch, " MANUAL ", hosts: each, shell: work 1m}]";
+    agent_start("a", yaml);
+    struct process *first = baton_start("first", NOTIFY);
+    agent_stop(agent_start("b", yaml));
+    advance_to("02:59");
+    expect_contains(json_text(webhook_message("patch", "failing"), "text"),
+                    "Its agent on b has stopped, so the other hosts are halted.");
+    expect_text(next_command("patch"), "resume patch --without b");
+    process_signal(first, SIGTERM);
+    baton_ok("host rm b");
+    baton_start("second", NOTIFY);
+    advance_to("03:01");
+    expect_contains(json_text(webhook_message("patch", "ok"), "text"),
+                    "Job patch goes on without b: That host was forgotten.");
+}
+
+SCENARIO(the_hosts_that_a_window_left_out_are_triggered)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 15m, shell: work 10m}]";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    agent_start("c", yaml);
+    advance_to("03:21");
+    follow_advice("patch", "trigger patch --remaining");
+    advance_to("03:35");
+    expect_int(execution_count(NULL), 3);
+    baton_ok("status");
+}
+
+SCENARIO(a_child_runs_again_after_its_oldest_missing_ancestor)
+{
+    agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: work 1s},"
+                     "       {job: index, " NIGHTLY ", after: [full], window: 5m, shell: work 1s},"
+                     "       {job: diff, cron: '10 * * * *', after: [index], window: 5m, shell: work 1s}]");
+    baton_ok("pause full --for 10m");
+    advance_to("03:16");
+    follow_advice("diff", "trigger full");
+    advance_to("03:17");
+    follow_advice("diff", "trigger index");
+    advance_to("03:18");
+    follow_advice("diff", "trigger diff");
+    advance_to("03:19");
+    baton_ok("status");
+}
+
+/* ---- members without agents ---- */
+
+static const char *members_join(const char *constraints)
+{
+    for (const char *name = "abc"; *name != 0; name++) {
+        http("PUT /schedules/patch@%c/timetable {'cron': '@manual', 'holder': '%c', 'constraints': {'job': 'patch', "
+             "%s}}",
+             *name, *name, constraints);
+    }
+    return trigger_job("patch");
+}
+
+static void member_fails(const char *name, const char *occurrence)
+{
+    json_t *grant =
+        http("POST /locks/patch@%s {'holder': '%s', 'occurrence': '%s', 'ttl_ms': 60000}", name, name, occurrence);
+    peer_release(format("patch@%s", name), json_integer_value(json_object_get(grant, "token")), "failed");
+    advance_by(SECOND_MS);
+}
+
+SCENARIO(a_tolerated_failure_is_no_halt)
+{
+    const char *occurrence = members_join("'max_failures': 1");
+    struct process *watch = baton_start("office", "watch --only halt");
+    advance_by(SECOND_MS);
+    member_fails("a", occurrence);
+    struct process *status = baton("status patch");
+    expect_int(status->exit_code, 1);
+    expect_contains(output_of(status), "max failures 1");
+    expect_lacks(output_of(status), "halt");
+    expect_text(output_of(watch), "");
+    member_fails("b", occurrence);
+    expect_contains(output_of(baton("status patch")), "The job is halted because");
+    expect_contains(output_of(watch), "by b");
+}
+
+SCENARIO(status_names_the_member_that_has_yet_to_report_its_stage)
+{
+    const char *occurrence = members_join("'stage': 'reported'");
+    for (const char *name = "ab"; *name != 0; name++) {
+        expect_int(http_status("POST /locks/patch@%c {'holder': '%c', 'occurrence': '%s', 'ttl_ms': 60000, 'stage': 1, "
+                               "'constraints': {'job': 'patch', 'stage': 'reported'}}",
+                               *name, *name, occurrence),
+                   409);
+    }
+    expect_contains(baton_ok("status"), "0 of 3; c has yet to report its stage; a waits for c");
+    expect_contains(baton_ok("status patch"), "turn\ta, open, waits for c to report its stage, in stage 1\n");
+}
