@@ -13,9 +13,11 @@ const BAD = ["failed", "expired"];
 /** A refusal's `blocked_by` says more than its code. */
 const OBSTACLES = {
     parallel: "it is another host’s turn", pause: "the pause between hosts has not ended", halt: "the job is halted",
-    host_down: "another host is down", dependency: "a job that it runs after has not succeeded",
+    host_down: "another host is down or has stopped", dependency: "a job that it runs after has not succeeded",
     parent_skipped: "a job that it runs after was skipped", parent_frozen: "a job that it runs after was paused",
     declined: "the host itself declined", rerun: "the client did not ask for a rerun",
+    stage: "an earlier stage goes first", stage_report: "the host must report its stage again",
+    order: "a host with an older last start goes first", reboot: "a host is rebooting",
 };
 
 const because = (data) => (data.reason ? `: ${data.reason}${data.actor ? ` (${data.actor})` : ""}` : "");

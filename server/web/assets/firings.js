@@ -19,6 +19,7 @@ import { holderName } from "./holders.js";
  * @property {string | null} [started_at]
  * @property {string | null} [ended_at]
  * @property {string} [host] only in a rolling job
+ * @property {string} [progress] only in a round
  * @property {string} [job] only in the event of a rolling job's member
  * @property {string | null} [rerun_of]
  * @property {boolean} [forced]
@@ -66,7 +67,9 @@ const REASONS = {
     skipped: "a condition left it out on purpose",
     dependency: "a job that it runs after had not succeeded",
     hosts_busy: "its hosts were at their limit of jobs",
-    host_down: "its agent is down",
+    host_down: "its agent is down or has stopped",
+    unverified: "the host was not verified in time",
+    stage: "an earlier stage had not finished",
 };
 
 /** @type {Record<string, string | undefined>} Where one host of a rolling job needs other words. */
@@ -139,9 +142,10 @@ export function detailsCell(notes, message) {
 /** @param {Firing} firing */
 export function notesOf(firing) {
     const pending = firing.pending_reason;
-    const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked"].includes(pending ?? "");
+    const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked", "stage"].includes(pending ?? "");
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
+        firing.progress,
         isProblem(firing) && reasonText(firing),
         pending && !awaitsTurn && `so far ${explained(pending, isOfMember(firing))}`,
         firing.forced && "forced",

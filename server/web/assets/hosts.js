@@ -13,6 +13,8 @@ import { Totals } from "./totals.js";
  * @property {string} state
  * @property {string | null} since
  * @property {{actor: string | null, reason: string | null, expires_at: string | null} | null} drain
+ * @property {string} [phase] while it reboots for a job
+ * @property {string} [phase_since]
  * @property {string | null} version
  * @property {number} job_count
  * @property {{schedule_id: string}[]} running
@@ -27,14 +29,15 @@ const PAGE = 20;
 const SHOWN = 5; // of a host's running jobs
 
 /** @param {Host} host */
-function notes({ state, since, drain, agents, cannot_start: unstartable }) {
+function notes({ state, since, drain, agents, cannot_start: unstartable, phase, phase_since: phaseSince }) {
     const drained = drain && [
         "Drained", drain.actor && ` by ${drain.actor}`, drain.expires_at && ` until ${moment(drain.expires_at)}`, drain.reason && `: ${drain.reason}`,
     ];
     return [
-        state !== "up" && since && el("p", {}, `${state === "down" ? "Down" : "Stopped"} since ${moment(since)}`),
+        phase && el("p", {}, `${phase === "rebooting" ? "Rebooting" : "Verifying"} since ${moment(phaseSince)}`),
+        state !== "up" && !phase && since && el("p", {}, `${state === "down" ? "Down" : "Stopped"} since ${moment(since)}`),
         drained && el("p", {}, drained.filter(Boolean).join("")),
-        ...agents.filter((agent) => agent.state === "down" && state !== "down").map(({ name }) => el("p", { class: "bad" }, `Agent ${name} is down`)),
+        ...agents.filter((agent) => agent.state === "down" && state !== "down" && !phase).map(({ name }) => el("p", { class: "bad" }, `Agent ${name} is down`)),
         ...unstartable.map(({ id, message }) => el("p", { class: "bad" }, "Cannot start ", jobLink(id), `: ${message}`)),
     ];
 }
@@ -58,7 +61,7 @@ export class Hosts {
         put(place, el("div", { class: "controls" }, this.totals.element), this.note, el("div", { class: "hosts" }, this.table), this.pager.element);
     }
 
-    /** Returns the names of hosts that have an agent down and are not drained. */
+    /** Returns the names of hosts that have an agent down and are neither drained nor rebooting. */
     async load() {
         const { after } = this.pager;
         const state = this.totals.selected;
@@ -76,7 +79,7 @@ export class Hosts {
         this.totals.show(page.counts, total);
         this.table.hidden = hosts.length === 0;
         setText(this.note, hosts.length > 0 ? "" : total > 0 ? "No host matches." : "No hosts yet. A host appears when baton agent runs on it.");
-        return down.hosts.filter((host) => host.drain === null).map((host) => host.name);
+        return down.hosts.filter((host) => host.drain === null && !host.phase).map((host) => host.name);
     }
 
     /**
@@ -101,7 +104,7 @@ export class Hosts {
             el("button", { type: "button", value: verb, "aria-label": `${verb} ${name}`, on: { click: () => act(name, this.wanted) } }, `${verb}…`);
         const fill = (/** @type {Host} */ host) => patch(element,
             el("th", { scope: "row" }, holderName(name)),
-            el("td", {}, stateChip(host.state, HOST_STATES), host.drain && stateChip("drained", HOST_STATES)),
+            el("td", {}, stateChip(host.phase ?? host.state, HOST_STATES), host.drain && stateChip("drained", HOST_STATES)),
             el("td", { class: "quiet" }, host.version),
             el("td", { class: "quiet" }, `${host.job_count.toLocaleString()} ${host.job_count === 1 ? "job" : "jobs"}`),
             el("td", { class: "details running" }, ...host.running.slice(0, SHOWN).flatMap((run) => [jobLink(run.schedule_id), " "]),

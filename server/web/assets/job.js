@@ -13,7 +13,8 @@ import { causeText, findJob, findJobOfMember, isRolling, jobLink, jobUrl, readLo
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
 
 /** @typedef {import("./status.js").Job} Job */
-/** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, metadata: object | null, remaining_ms: number | null}} Lock */
+/** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, metadata: object | null, remaining_ms: number | null,
+ *     phase?: string, phase_since?: string}} Lock */
 /** @typedef {Awaited<ReturnType<typeof readJob>>} Known */
 
 /** @param {string} id */
@@ -86,11 +87,13 @@ function lastError(job) {
 
 /** @param {Job} job */
 function constraintFacts(job) {
-    const { parallel, pause_ms: pauseMs, on_error: onError, after = [] } = job.constraints ?? {};
+    const { parallel, pause_ms: pauseMs, on_error: onError, max_failures: maxFailures, stage, after = [] } = job.constraints ?? {};
     return [
         ...fact("Runs on", isRolling(job) && `each host, ${parallel === "all" ? "all at once" : `${parallel} at a time`}`),
         ...fact("Pause", pauseMs && `${duration(pauseMs)} between hosts`),
         ...fact("On error", onError && (onError === "stop" ? "stop: a failure halts the other hosts" : "continue with the other hosts")),
+        ...fact("Max failures", maxFailures && `${maxFailures} of the hosts may fail or be absent without a halt`),
+        ...fact("Stage", stage === "reported" && "each host reports its own"),
         ...fact("After", ...after.flatMap((parent) => [", ", jobLink(parent)]).slice(1)),
         ...fact("Conflict", isRolling(job) && job.conflicts && "The hosts declare different timetables or constraints. The most careful constraints apply."),
     ];
@@ -130,7 +133,8 @@ function hostLanes(job, runs, span) {
         const recent = isRolling(job) && host ? job.recent.filter((record) => record.host === name)
             : runs.filter((run) => run.holder === name).map((run) => ({ ...run, state: run.outcome, started_at: run.acquired_at }));
         return el("li", {},
-            el("span", { class: "what" }, holderName(name), host?.state && stateChip(host.state, HOST_STATES), host?.drained && stateChip("drained", HOST_STATES)),
+            el("span", { class: "what" }, holderName(name), host?.state && stateChip(host.rebooting ? "rebooting" : host.state, HOST_STATES),
+                host?.drained && stateChip("drained", HOST_STATES)),
             lane({ recent, holders: [], upcoming: [], hosts: job.hosts }, span),
             host?.cannot_start && el("p", { class: "cause bad" }, `Cannot start: ${host.cannot_start}`));
     });
@@ -255,6 +259,7 @@ export class JobPage {
         };
         return [
             ...fact("Running on", holderName(lock.holder), ` since ${moment(lock.acquired_at)} `,
+                lock.phase && el("span", { class: "chip" }, `${lock.phase} since ${moment(lock.phase_since)}`),
                 lock.revoking && el("span", { class: "chip warn" }, "revoked, not yet free"), " ",
                 this.button("Revoke…", revoke, { value: lock.token, "aria-label": `Revoke the lock of ${lock.holder}` })),
             ...fact("Metadata", lock.metadata && el("code", {}, JSON.stringify(lock.metadata))),

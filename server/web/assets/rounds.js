@@ -10,7 +10,7 @@ import { Totals } from "./totals.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
 /** @typedef {import("./status.js").Job} Job */
-/** @typedef {Firing & {host: string}} Turn one host's firing in a round */
+/** @typedef {Firing & {host: string, stage?: number}} Turn one host's firing in a round */
 /** @typedef {"failed" | "running" | "missed" | "waiting" | "succeeded" | "skipped"} Result */
 /** @typedef {import("./firings.js").Entry & Record<Result | "total", number> & {text: string}} Round */
 /** @typedef {Round & {hosts: Turn[]}} FullRound */
@@ -139,7 +139,7 @@ export class Rounds {
             el("td", {}, stateChip(result, RESULTS)),
             el("td", {}, turn.started_at && moment(turn.started_at)),
             el("td", {}, turn.started_at && turn.ended_at && duration(Date.parse(turn.ended_at) - Date.parse(turn.started_at))),
-            detailsCell([...notesOf(turn), turn.attempts > 1 && `${turn.attempts} attempts`], turn.message),
+            detailsCell([...notesOf(turn), turn.stage !== undefined && `in stage ${turn.stage}`, turn.attempts > 1 && `${turn.attempts} attempts`], turn.message),
             el("td", { class: "do" }, rerunButton(turn, (instant) => this.rerun(instant, turn.host)))));
         patch(this.hosts, rows.length > 0 ? table(["Host", "Result", "Started", "Duration", "Details", "Actions"], rows)
             : el("p", { class: "quiet" }, "No host matches."));

@@ -27,12 +27,13 @@ import { listTimetables } from "./timetables.js";
  * @property {string | null} [description]
  * @property {string | null} [source]
  * @property {{scope: string, actor: string, reason: string, expires_at: string | null} | null} [freeze]
- * @property {{hosts: string, parallel: number | "all", pause_ms: number, on_error: string, after: string[]} | null} [constraints]
+ * @property {{hosts: string, parallel: number | string, pause_ms: number, on_error: string, after: string[], max_failures?: number | string,
+ *     stage?: number | string} | null} [constraints]
  * @property {{host: string, job: string, group: string | null, reason: string, since: string} | null} [halt]
  * @property {import("./rounds.js").Round | null} [round]
  * @property {Firing[]} recent newest first
  * @property {string[]} upcoming
- * @property {{name: string, state: string | null, drained: boolean, cannot_start: string | null}[]} [hosts]
+ * @property {{name: string, state: string | null, drained: boolean, rebooting?: boolean, cannot_start: string | null}[]} [hosts]
  */
 
 /** @typedef {{rank: number, after: string}} Cursor a position in RANKS, and an id within that rank */
