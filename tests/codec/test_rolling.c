@@ -38,7 +38,7 @@ static const struct command rolling_commands[] = {
     {COMMAND_ACQUIRE, .acquire = {ASKS("c", "a"), .parents = {7, NOW_S, {0, NOW_S - 60}}}},
     {COMMAND_RELEASE,
      .release = {TEXT("c"), 9, .has_outcome = true, .outcome = RUN_ABANDONED, .report.failure = FIRING_REASON_SKIPPED}},
-    {COMMAND_RESUME, .resume = {TEXT("k")}},
+    {COMMAND_RESUME, .resume.schedule_id = TEXT("k")},
 };
 
 #define REPORTS                                                                                                        \
@@ -56,7 +56,7 @@ static const struct command rolling_commands[] = {
 static const struct command round_commands[] = {
     {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@a"), TEXT("a"), HOURLY, REPORTS}},
     {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@b"), TEXT("b"), HOURLY, STAGED}},
-    {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("k")}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j"), .idempotency_key = TEXT("k")}},
     {COMMAND_ACQUIRE, .acquire = {ASKS("j@a", "a"), REPORTS, .has_stage = true, .stage = 3, .wait_age = WAIT_BRIEF}},
     {COMMAND_ACQUIRE, .acquire = {ASKS("j@b", "b"), .wait_age = WAIT_LONG}},
     {COMMAND_ACQUIRE, .acquire = {ASKS("c", "a")}},
@@ -68,7 +68,7 @@ static const struct command round_commands[] = {
     {COMMAND_REVOKE, .revoke = {TEXT("j@b"), TEXT("ops"), TEXT("why"), .is_stop = true}},
     {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("l"), .is_for_remaining = true}},
     {COMMAND_TRIGGER, .trigger = {TEXT("j"), TEXT("m"), .is_for_remaining = true}},
-    {COMMAND_TRIGGER, .trigger = {TEXT("j@b"), TEXT("n")}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("j@b"), .idempotency_key = TEXT("n")}},
 };
 
 /* The commands of one feature version, and their golden files. */
