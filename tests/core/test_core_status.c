@@ -604,7 +604,7 @@ static void a_halt_shows_although_its_host_is_paused_or_forgotten(void **state)
     forget(&f, "h2");
     expect_since(&f, "failing", 0);
     expect_text(job.halt.host, "h2");
-    (void)fixture_apply(&f, &(struct command){.kind = COMMAND_RESUME, .resume = {slice_of("job")}});
+    (void)fixture_apply(&f, &(struct command){.kind = COMMAND_RESUME, .resume.schedule_id = slice_of("job")});
     expect_state(&f, "new");
     fixture_close(&f);
 }

@@ -294,7 +294,7 @@ static void stop(struct traffic *t)
 
 static void resume(struct traffic *t)
 {
-    apply(t, (struct command){.kind = COMMAND_RESUME, .resume = {job_or_member(t)}});
+    apply(t, (struct command){.kind = COMMAND_RESUME, .resume.schedule_id = job_or_member(t)});
 }
 
 static void forget(struct traffic *t)
