@@ -232,8 +232,8 @@ struct baton_ending {
     enum baton_outcome outcome;
     bool has_exit_code;
     int exit_code;
-    /* Of BATON_FAILED: "exit_code", "interrupted", "max_runtime" or "holder_lost". Of BATON_ABANDONED: "declined", "skipped",
-     * or "returned" by a caller that asks again. */
+    /* Of BATON_FAILED: "exit_code", "interrupted", "max_runtime", "unverified" or "holder_lost". Of BATON_ABANDONED: "declined",
+     * "skipped", or "returned" by a caller that asks again. */
     const char *reason;
     const char *message; /* shown with the run; cut to 1 KiB */
     /* How long to go on trying after the lock's deadline: a late success still prevents another attempt. */

@@ -22,6 +22,7 @@ add_library(baton_agent STATIC
     reload.c
     report.c
     request.c
+    resume.c
     slots.c
     stop.c
     survivors.c

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "agent/command.h"
+#include "agent/config/reboot.h"
 #include "agent/process.h"
 #include "baton.h"
 #include "command/run/clock.h"
@@ -90,6 +91,7 @@ static int check(const struct config *config, int64_t now_s)
     for (int i = 0; i < config->warning_count; i++) {
         command_complain("%s", config->warnings[i]);
     }
+    request_check_policies(config);
     if (print_errors(config)) {
         return EXIT_CONFIG;
     }
@@ -106,13 +108,10 @@ static int check(const struct config *config, int64_t now_s)
     return fflush(stdout) == 0 ? EXIT_DONE : EXIT_OUTPUT;
 }
 
-/* systemd sets STATE_DIRECTORY, to a list if the unit has several. */
 static struct sync *sync_start(const struct config *config)
 {
-    const char *directory = getenv("STATE_DIRECTORY");
     char path[PATH_MAX];
-    bool has_state = directory != NULL && directory[0] == '/' &&
-                     snprintf(path, sizeof path, "%.*s", (int)strcspn(directory, ":"), directory) < PATH_MAX;
+    bool has_state = state_directory_find(path);
     json_t *ids = json_object();
     for (int i = 0; i < config->job_count; i++) {
         (void)json_object_set_new(ids, config->jobs[i].schedule, json_true());

@@ -85,6 +85,9 @@ void firing_record_refusal(struct agent *agent, struct pending *pending, const s
 void firing_record_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
 /* `code` as in acquire_warn, or "". */
 void firing_log_warning(struct agent *agent, const struct pending *pending, const char *code, const char *text);
+/* The end of what a check has printed, unless that is nothing. */
+void firing_log_output(struct agent *agent, const struct pending *pending, enum log_level level, const char *check,
+                       const char *output);
 /* Once, until a declaration has succeeded. */
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text);
 
@@ -106,11 +109,12 @@ void condition_decline(struct agent *agent, struct pending *pending, const struc
 void condition_decline_as_busy(struct agent *agent, struct pending *pending);
 
 /* launch.c: starts the `baton run` for the grant in pending->request, and sets the child's pid and channel. The process holds
- * the lock, watches the command and ends it in time, also when the agent is gone. False: errno says why. */
-bool launch_start(struct pending *pending, const char *records);
+ * the lock, watches the command and ends it in time, also when the agent is gone. With `turn` it resumes that
+ * stored one instead. False: errno says why. */
+bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn);
 
 /* child.c */
-bool child_start(struct agent *agent, struct pending *pending); /* false: the error was logged */
+bool child_start(struct agent *agent, struct pending *pending, json_t *turn); /* false: the error was logged */
 void children_read(struct agent *agent);
 void child_drain(struct pending *pending);
 /* After the process has ended: forgets it, and returns what follows for its firing. */
@@ -129,6 +133,8 @@ uint64_t obstacles_work(struct agent *agent); /* returns the time until the next
 /* request.c */
 struct baton_timetable request_timetable(const struct config_job *job);                    /* borrows from `job` */
 struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: `result` says why */
+/* For --check: complains of each job with reboot_if whose lock could not be extended for the reboot. */
+void request_check_policies(const struct config *config);
 /* Both give the request to the link, from which dispatch.c takes it back. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
 void request_return_grant(struct agent *agent, struct pending *pending);
@@ -139,9 +145,6 @@ void request_compare(const struct agent *agent, struct pending *pending);
 
 /* declaration.c: the jobs and timetables of the configuration in force. */
 void agent_declare(struct agent *agent);
-
-/* notice.c */
-void agent_read_notices(struct agent *agent);
 
 /* survivors.c */
 void survivors_find(struct agent *agent); /* at the start */
@@ -179,8 +182,16 @@ bool agent_open_web(struct agent *agent, const char *listen_before, char *why, s
 /* Removes the edited crontab lines whose due firings have ended. */
 void agent_end_retirements(struct agent *agent);
 void agent_free_job_states(struct agent *agent);
+/* Adds a state without a job if the schedule has none. NULL: no memory. */
+struct job_state *agent_get_job_state(struct agent *agent, const char *schedule);
 /* Forgets the jobs that aren't in the configuration and have no firing left. */
 void agent_forget_job_states(struct agent *agent);
+
+/* resume.c. `record` is a name in the directory of records. */
+void agent_resume_turn(struct agent *agent, const char *record);
+
+/* notice.c */
+void agent_read_notices(struct agent *agent);
 
 /* watch.c */
 void watch_reset(struct agent *agent); /* before all files are read */

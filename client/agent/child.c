@@ -15,11 +15,12 @@ enum { UNRIVALLED_RUNS = 64 };
 
 /* ---- start ---- */
 
-bool child_start(struct agent *agent, struct pending *pending)
+bool child_start(struct agent *agent, struct pending *pending, json_t *turn)
 {
     struct child *child = &pending->child;
-    *child = (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = true};
-    if (!launch_start(pending, sync_records(agent->sync))) {
+    *child =
+        (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = turn == NULL, .is_resumed = turn != NULL};
+    if (!launch_start(agent, pending, turn)) {
         struct outcome failure = {.skip = SKIP_UNAVAILABLE};
         (void)snprintf(failure.text, sizeof failure.text, "baton run can't be started: %s", strerror(errno));
         firing_record_refusal(agent, pending, &failure);
@@ -46,6 +47,7 @@ static void handle_start(struct agent *agent, struct pending *pending, const str
 {
     pending_tell(pending, FIRING_STARTED, &agent->now);
     pending->child.attempt = *start;
+    pending->child.has_stored_turn = pending->child.is_resumed;
     log_event(&agent->log, LOG_DEBUG, "job started", "schedule", pending->job_state->schedule, "occurrence",
               pending->firing.name, "token", LOG_NUMBER(start->token), "attempt", LOG_NUMBER(start->attempt), NULL);
     pending->job_state->lacks_service = false;
@@ -55,10 +57,19 @@ static void handle_start(struct agent *agent, struct pending *pending, const str
     }
 }
 
+static void handle_phase(struct agent *agent, struct pending *pending, const char *phase)
+{
+    pending->child.has_stored_turn = pending->child.has_stored_turn || strcmp(phase, "verifying") != 0;
+    log_event(&agent->log, LOG_INFO, "job phase", "schedule", pending->job_state->schedule, "occurrence",
+              pending->firing.name, "phase", phase, NULL);
+}
+
 /* `output` is a file with the end of what the command printed, or -1. */
 static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int output)
 {
     pending->child.attempt = *outcome;
+    pending->child.has_stored_turn = false;
+    pending->child.is_unreported = outcome->run == RUN_SUCCEEDED;
     pending->was_refused = false;
     firing_log_run(agent, pending, outcome);
     job_state_attempt_ended(pending, outcome, &agent->now);
@@ -70,6 +81,7 @@ static void end_attempt(struct agent *agent, struct pending *pending, const stru
 static void handle_exit(struct agent *agent, struct pending *pending, const json_t *event, const struct outcome *skip)
 {
     pending->has_yielded = json_is_true(json_object_get(event, "has_yielded"));
+    pending->child.is_unreported = json_is_true(json_object_get(event, "is_unreported"));
     if (handover_read_decline(event, &pending->child.decline)) {
         pending->child.farewell = FIRING_DECLINED;
         return;
@@ -94,6 +106,11 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
         pending->child.is_confirming = false;
     } else if (strcmp(kind, "started") == 0) {
         handle_start(agent, pending, &outcome);
+    } else if (strcmp(kind, "phase") == 0) {
+        handle_phase(agent, pending, result_string(event, "phase"));
+    } else if (strcmp(kind, "output") == 0) {
+        firing_log_output(agent, pending, json_is_true(json_object_get(event, "is_warning")) ? LOG_WARNING : LOG_INFO,
+                          result_string(event, "check"), result_string(event, "output"));
     } else if (strcmp(kind, "ended") == 0) {
         pending_tell(pending, FIRING_ENDED, &agent->now);
         if (outcome.has_run) { /* else the grant came too late to start the command */
@@ -171,7 +188,9 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
         end_attempt(agent, pending, &crash, -1);
-        sync_find_orphans(agent->sync);
+        if (!pending->child.is_resumed) { /* else it would be started again and again */
+            sync_find_orphans(agent->sync);
+        }
     } else if (!attempt->has_run) {
         firing_record_refusal(agent, pending, &crash);
         return crash.skip == SKIP_INVALID ? FIRING_FINISHED : FIRING_ERROR;
@@ -182,8 +201,16 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
 
 enum firing_event child_end(struct agent *agent, struct pending *pending, int wait_status)
 {
+    const struct child *child = &pending->child;
     read_channel(agent, pending);
     child_forget(agent, pending);
-    return pending->child.farewell != FIRING_NOTHING ? pending->child.farewell
-                                                     : handle_crash(agent, pending, wait_status);
+    if (child->is_unreported) {
+        sync_report_success(agent->sync, pending->job_state->schedule, pending->config->holder, child->attempt.token,
+                            child->attempt.exit_code);
+    }
+    if (child->has_stored_turn) { /* a shutdown may also kill it */
+        sync_find_orphans(agent->sync);
+        return FIRING_FINISHED;
+    }
+    return child->farewell != FIRING_NOTHING ? child->farewell : handle_crash(agent, pending, wait_status);
 }

@@ -52,6 +52,17 @@ void condition_start(struct agent *agent, struct pending *pending)
     (void)epoll_ctl(agent->checks, EPOLL_CTL_ADD, check_fd(pending->check), &(struct epoll_event){.events = EPOLLIN});
 }
 
+struct output_context {
+    struct agent *agent;
+    const struct pending *pending;
+};
+
+static void log_output(void *context, const char *key, const char *output)
+{
+    const struct output_context *to = context;
+    firing_log_output(to->agent, to->pending, LOG_INFO, key, output);
+}
+
 void condition_poll(struct agent *agent, struct pending *pending)
 {
     struct decline decline;
@@ -59,6 +70,7 @@ void condition_poll(struct agent *agent, struct pending *pending)
         return;
     }
     (void)epoll_ctl(agent->checks, EPOLL_CTL_DEL, check_fd(pending->check), NULL);
+    check_log_output(pending->check, &pending->check_log, log_output, &(struct output_context){agent, pending});
     check_close(pending->check);
     pending->check = NULL;
     if (decline.reason != DECLINE_NONE) {

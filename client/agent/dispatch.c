@@ -24,7 +24,7 @@ static void handle_grant(struct agent *agent, struct pending *pending)
     }
     if (pending->firing.state == FIRING_RETURNING) {
         request_return_grant(agent, pending);
-    } else if (!child_start(agent, pending)) {
+    } else if (!child_start(agent, pending, NULL)) {
         pending_tell(pending, FIRING_ERROR, &agent->now);
     }
 }

@@ -113,6 +113,15 @@ void firing_log_warning(struct agent *agent, const struct pending *pending, cons
     }
 }
 
+void firing_log_output(struct agent *agent, const struct pending *pending, enum log_level level, const char *check,
+                       const char *output)
+{
+    if (output[0] != 0) {
+        log_event(&agent->log, level, "check output", "schedule", pending->job_state->schedule, "occurrence",
+                  pending->firing.name, "check", check, "output", output, NULL);
+    }
+}
+
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text)
 {
     if (!job_state->has_timetable_warning) {
@@ -123,7 +132,7 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
-    const struct config_job *job = pending->job;
+    const struct config_job *job = pending->job != NULL && pending->job->file != NULL ? pending->job : NULL;
     char source[CONFIG_WHY_BYTES];
     if (job != NULL) {
         (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);

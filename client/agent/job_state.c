@@ -100,8 +100,8 @@ void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struc
 
 /* ---- the pending firings ---- */
 
-/* Inserts one, with its delay. NULL: no memory. */
-static struct pending *pending_add(struct job_state *job_state, const struct pending *model, const struct moment *now)
+/* NULL: no memory. */
+static struct pending *pending_insert(struct job_state *job_state, const struct pending *model)
 {
     struct pending **link = &job_state->pendings;
     while (*link != NULL && (*link)->firing.planned_ms <= model->firing.planned_ms) {
@@ -114,6 +114,16 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     *pending = *model;
     pending->next = *link;
     *link = pending;
+    return pending;
+}
+
+/* Inserts one, with its delay. NULL: no memory. */
+static struct pending *pending_add(struct job_state *job_state, const struct pending *model, const struct moment *now)
+{
+    struct pending *pending = pending_insert(job_state, model);
+    if (pending == NULL) {
+        return NULL;
+    }
     struct firing *firing = &pending->firing;
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
     int64_t from_ms = pending->is_trigger ? now->wall_ms : firing->planned_ms;
@@ -387,6 +397,25 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, int6
 }
 
 /* ---- what becomes of a firing ---- */
+
+struct pending *job_state_adopt(const struct pending *model)
+{
+    struct job_state *job_state = model->job_state;
+    struct pending *waiting = job_state_find(job_state, model->firing.name);
+    struct pending *pending = pending_insert(job_state, model);
+    if (pending == NULL) {
+        return NULL;
+    }
+    if (waiting != NULL) {
+        waiting->is_accounted = true;
+        pending_cancel(waiting, "its turn was resumed");
+    }
+    if (job_state->job != NULL) {
+        pending_apply_job(pending, job_state->job);
+    }
+    pending->is_accounted = true;
+    return pending;
+}
 
 void job_state_started(struct pending *pending)
 {

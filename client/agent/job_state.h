@@ -118,6 +118,9 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, int6
 struct pending *job_state_find(const struct job_state *job_state, const char *occurrence); /* NULL: none */
 int job_state_count(const struct job_state *job_state, bool (*matches)(const struct pending *pending));
 
+/* Adds a copy of `model` for an attempt that is under way already. It replaces one that is waiting for the same firing. NULL: no
+ * memory. */
+struct pending *job_state_adopt(const struct pending *model);
 void job_state_started(struct pending *pending);
 void job_state_lost(struct job_state *job_state); /* another host has a firing */
 /* The next firing is not delayed for this host's recent runs, unless another host has had one of the last 32. */

@@ -22,11 +22,20 @@ static void add(struct words *arguments, const char *name, const char *value)
     }
 }
 
+/* A stored turn keeps these, so later releases must accept them. */
+static void add_keys(struct words *arguments, const struct config_job *job)
+{
+    spec_add_arguments(&job->spec, arguments);
+    add(arguments, "--prefix", job->prefix);
+    if (job->has_clean_environment) {
+        words_add(arguments, "--clean-environment");
+    }
+}
+
 /* survivors.c reads --holder, --endpoint, --handover and the schedule, also from the processes of other releases. */
-static void add_arguments(struct words *arguments, const struct pending *pending)
+static void add_settings(struct words *arguments, const struct pending *pending)
 {
     const struct config *config = pending->config;
-    const struct config_job *job = pending->job;
     add(arguments, "baton", "run");
     add(arguments, "--occurrence", pending->firing.name);
     add(arguments, "--holder", config->holder);
@@ -36,18 +45,29 @@ static void add_arguments(struct words *arguments, const struct pending *pending
     add(arguments, "--handover", "--standby");
     words_add(arguments, "--progress-fd=%d", CHANNEL_FD);
     add(arguments, "--log-level", "error"); /* the agent says what became of it */
-    spec_add_arguments(&job->spec, arguments);
-    add(arguments, "--prefix", job->prefix);
+    add(arguments, "--log-format", config->logs_json ? "json" : NULL);
+}
+
+/* Its command has run already. */
+static void add_stored_job(struct words *arguments, const char *schedule, const json_t *turn)
+{
+    const json_t *keys = json_object_get(json_object_get(turn, "reboot"), "arguments");
+    for (size_t i = 0; json_is_string(json_array_get(keys, i)); i++) {
+        words_add(arguments, "%s", json_string_value(json_array_get(keys, i)));
+    }
+    add(arguments, schedule, "--");
+    words_add(arguments, "true");
+}
+
+static void add_job(struct words *arguments, const struct config_job *job)
+{
+    add_keys(arguments, job);
     if (job->input != NULL) {
         words_add(arguments, "--input-fd=%d", INPUT_FD);
     }
-    add(arguments, "--log-format", config->logs_json ? "json" : NULL);
     add(arguments, "--mailer", job->mailer);
     if (job->mails_only_failure) {
         words_add(arguments, "--mail-only-failure");
-    }
-    if (job->has_clean_environment) {
-        words_add(arguments, "--clean-environment");
     }
     add(arguments, job->schedule, "--");
     for (char **word = job->spec.command; *word != NULL; word++) {
@@ -88,16 +108,21 @@ static int open_input(const char *text)
     return fd;
 }
 
-static pid_t start(const struct pending *pending, int channel)
+static pid_t start(const struct pending *pending, const json_t *turn, int channel)
 {
-    const char *text = pending->job->input;
+    const char *text = turn == NULL ? pending->job->input : NULL;
     int input = text != NULL ? open_input(text) : -1;
     if (text != NULL && input < 0) {
         return -1;
     }
     struct words arguments = {0};
     struct words environment = {0};
-    add_arguments(&arguments, pending);
+    add_settings(&arguments, pending);
+    if (turn != NULL) {
+        add_stored_job(&arguments, pending->job_state->schedule, turn);
+    } else {
+        add_job(&arguments, pending->job);
+    }
     add_variables(&environment, pending->job);
     pid_t pid = process_start(&(struct process){.program = "/proc/self/exe",
                                                 .arguments = &arguments,
@@ -110,9 +135,27 @@ static pid_t start(const struct pending *pending, int channel)
     return pid;
 }
 
-bool launch_start(struct pending *pending, const char *records)
+/* What a process needs to resume the turn of this one. NULL: no memory, or an argument isn't UTF-8. */
+static json_t *describe_reboot(const struct pending *pending)
+{
+    struct words keys = {0};
+    json_t *arguments = json_array();
+    add_keys(&keys, pending->job);
+    for (size_t i = 0; i < keys.count; i++) {
+        keys.is_broken = json_array_append_new(arguments, json_string(keys.list[i])) != 0 || keys.is_broken;
+    }
+    json_t *reboot = keys.is_broken ? NULL
+                                    : json_pack("{s:s, s:I, s:O}", "agent", pending->config->name, "margin_ms",
+                                                (json_int_t)pending->job->spec.margin_ms, "arguments", arguments);
+    json_decref(arguments);
+    words_close(&keys);
+    return reboot;
+}
+
+static bool send_grant(int channel, const struct pending *pending, const char *records)
 {
     const struct acquire_item *item = &pending->request.item;
+    bool may_reboot = pending->job->spec.reboot_if != NULL;
     const struct handover handover = {.grant = item->reply.response,
                                       .timetable = json_object_get(item->body, "timetable"),
                                       .sent_ns = item->sent_ns,
@@ -120,13 +163,25 @@ bool launch_start(struct pending *pending, const char *records)
                                       .is_directory_optional = pending->job->is_directory_optional,
                                       .checks_expiry = pending->job->checks_expiry,
                                       .has_yielded = pending->has_yielded,
-                                      .records = records};
+                                      .records = records,
+                                      .reboot = may_reboot ? describe_reboot(pending) : NULL};
+    errno = EILSEQ;
+    bool is_sent = (!may_reboot || handover.reboot != NULL) &&
+                   handover_send(channel, &handover, &pending->firing, &pending->job->spec);
+    json_decref(handover.reboot);
+    return is_sent;
+}
+
+bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn)
+{
+    const char *records = sync_records(agent->sync);
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
     }
-    bool is_sent = handover_send(ends[0], &handover, &pending->firing, &pending->job->spec);
-    pid_t pid = is_sent ? start(pending, ends[1]) : -1;
+    bool is_sent = turn != NULL ? handover_send_stored(ends[0], turn, records, agent->began.boot_ms)
+                                : send_grant(ends[0], pending, records);
+    pid_t pid = is_sent ? start(pending, turn, ends[1]) : -1;
     close_file(ends[1]);
     if (pid < 0) {
         close_file(ends[0]);

@@ -79,6 +79,8 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
                   result_nonempty(notice->schedule), "reason", result_nonempty(notice->text), NULL);
     } else if (notice->kind == SYNC_UNAVAILABLE) {
         handle_unavailable(agent, notice);
+    } else if (notice->kind == SYNC_TURN && !agent->stops) {
+        agent_resume_turn(agent, notice->text);
     } else if (notice->kind == SYNC_RESTORED) {
         log_event(&agent->log, LOG_INFO, "the service was restored, declaring timetables again", NULL);
         for (int i = 0; i < agent->job_state_count; i++) {

@@ -13,6 +13,7 @@
 
 #include "agent/agent.h"
 #include "agent/config/program.h"
+#include "agent/config/reboot.h"
 #include "common/text.h"
 #include "lib/client.h"
 #include "lib/result.h"
@@ -53,6 +54,9 @@ static bool check_files(const struct config_job *job, const struct user *user, c
     if (job->spec.directory != NULL && !job->is_directory_optional &&
         (stat(job->spec.directory, &file) != 0 || !S_ISDIR(file.st_mode))) {
         (void)snprintf(why, PROGRAM_WHY_BYTES, "there is no such directory as \"%.200s\"", job->spec.directory);
+        return false;
+    }
+    if (job->spec.reboot_if != NULL && !reboot_can_store(why)) {
         return false;
     }
     const struct program program = program_of(job);

@@ -15,6 +15,7 @@
     X(LOST, "lost")                                                                                                    \
     X(REVOKED, "revoked")                                                                                              \
     X(MAX_RUNTIME, "max_runtime")                                                                                      \
+    X(UNVERIFIED, "unverified")                                                                                        \
     X(ABANDONED, "abandoned")                                                                                          \
     X(UNKNOWN, "unknown")
 

@@ -8,6 +8,7 @@
 #include "agent/config/config.h"
 #include "agent/link.h"
 #include "agent/outcome.h"
+#include "command/run/check.h"
 #include "command/run/ttl.h"
 #include "firing/firing.h"
 
@@ -23,6 +24,9 @@ struct child {
     struct pending *next;       /* of all that have a process */
     uint64_t launched_ms;       /* CLOCK_BOOTTIME */
     bool is_confirming;         /* its grant */
+    bool is_resumed;            /* it was started for a stored turn */
+    bool has_stored_turn;       /* which outlives it, until the attempt ends */
+    bool is_unreported;         /* its success, as far as the agent knows */
     struct outcome attempt;     /* since its start; `has_run` once it has ended */
     enum firing_event farewell; /* what its last event says; FIRING_NOTHING: that has not come */
     struct decline decline;     /* with FIRING_DECLINED: of the check under the grant */
@@ -51,6 +55,7 @@ struct pending {
 
     struct link_request request;
     struct check *check; /* NULL: none runs */
+    struct check_log check_log;
     struct child child;
 };
 

@@ -37,6 +37,25 @@ static struct job_state *job_state_new(struct agent *agent, const char *schedule
     return job_state;
 }
 
+struct job_state *agent_get_job_state(struct agent *agent, const char *schedule)
+{
+    struct job_state *job_state = agent_find_job_state(agent, schedule);
+    if (job_state != NULL) {
+        return job_state;
+    }
+    struct job_state **job_states =
+        realloc((void *)agent->job_states, ((size_t)agent->job_state_count + 1) * sizeof(struct job_state *));
+    if (job_states == NULL) {
+        return NULL;
+    }
+    agent->job_states = job_states;
+    job_state = job_state_new(agent, schedule);
+    if (job_state != NULL) {
+        job_states[agent->job_state_count++] = job_state;
+    }
+    return job_state;
+}
+
 /* The states of all jobs of `config`, old ones where there are, with room for those that are left over. NULL: no memory. */
 static struct job_state **job_states_gather(struct agent *agent, const struct config *config)
 {

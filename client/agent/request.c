@@ -5,6 +5,7 @@
 
 #include "agent/agent.h"
 #include "command/run/run.h"
+#include "common/errors.h"
 #include "common/text.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
@@ -13,6 +14,7 @@
 #include "time/duration.h"
 
 enum { START_MS = 1000 }; /* a process takes less to start its command */
+enum { POLICY_TIMEOUT_MS = 3000 };
 
 struct baton *agent_open_client(const struct config *config, struct baton_result *result)
 {
@@ -72,6 +74,45 @@ static struct baton_request request_of(const struct pending *pending, struct req
     };
     firing_amend_request(&pending->firing, &request, &parts->constraints);
     return request;
+}
+
+/* False: the service did not tell. */
+static bool check_policy(struct baton *client, const struct config_job *job, struct baton_result *result)
+{
+    char path[sizeof "/schedules/" + BATON_NAME_MAX];
+    json_t *policy = NULL;
+    uint64_t most_ms = 0;
+    uint64_t ttl_ms = job->spec.verify_timeout_ms + job->spec.margin_ms;
+    (void)snprintf(path, sizeof path, "/schedules/%s", job->spec.id);
+    struct baton_call call = {.method = "GET", .path = path, .timeout_ms = POLICY_TIMEOUT_MS, .is_one_round = true};
+    bool has_policy =
+        baton_call(client, &call, &policy, result) == BATON_OK && result_number(policy, "max_ttl_ms", &most_ms);
+    json_decref(policy);
+    if (has_policy && most_ms < ttl_ms) {
+        command_complain(
+            "%s:%d: warning: reboot_if needs a TTL of %s for verify_timeout and margin, and the policy allows %s: "
+            "raise it with baton schedule set %s --max-ttl",
+            job->file->path, job->line, DURATION_TEXT(ttl_ms), DURATION_TEXT(most_ms), job->spec.id);
+    }
+    return result->status == BATON_OK || result->http_status == 404;
+}
+
+void request_check_policies(const struct config *config)
+{
+    struct baton *client = NULL;
+    struct baton_result result;
+    for (const struct config_job *job = config->jobs; job < config->jobs + config->job_count; job++) {
+        if (job->spec.reboot_if == NULL) {
+            continue;
+        }
+        client = client != NULL ? client : agent_open_client(config, &result);
+        if (client == NULL || !check_policy(client, job, &result)) {
+            command_complain("%s:%d: warning: reboot_if: it is unknown whether the policy allows its TTL: %s",
+                             job->file->path, job->line, result.text);
+            break;
+        }
+    }
+    baton_close(client);
 }
 
 /* ---- sending ---- */

@@ -48,6 +48,7 @@ add_library(baton_command STATIC
     format/show.c
     format/table.c
     format/timetable_summary.c
+    record/record.c
     run/ask.c
     run/attempt.c
     run/capture.c
@@ -67,10 +68,11 @@ add_library(baton_command STATIC
     run/peers.c
     run/prepare.c
     run/progress.c
-    run/record.c
+    run/reboot.c
     run/refusal.c
     run/status.c
     run/ttl.c
+    run/verify.c
     run/zone_change.c
     schedule/get.c
     schedule/list.c

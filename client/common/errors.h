@@ -11,6 +11,7 @@ enum command_exit {
     EXIT_LOST = 76,   /* the lock isn't held any more */
     EXIT_DENIED = 77, /* 401 or 403 */
     EXIT_CONFIG = 78, /* the agent's file is invalid; a service manager needn't try again */
+    EXIT_UNVERIFIED = 123,
     EXIT_MAX_RUNTIME = 124,
     EXIT_UNAVAILABLE = 125, /* no answer, or none that decides */
 };

@@ -113,6 +113,11 @@ static enum baton_status send_ending(const struct baton_lock *lock, const struct
     write_path(path, lock, ending);
     write_path(plain_path, lock, &plain);
     enum baton_status status = send_until(lock, path, ending, until_ns, result);
+    if (status == BATON_REFUSED && result->http_status == 400 && has_reason(ending) &&
+        strcmp(ending->reason, "unverified") == 0) { /* 0.5.0 takes the message without this reason */
+        write_path(path, lock, &(struct baton_ending){.outcome = BATON_FAILED, .message = ending->message});
+        status = send_until(lock, path, ending, until_ns, result);
+    }
     bool is_refused_form = status == BATON_REFUSED && (result->http_status == 400 || result->http_status == 414);
     return is_refused_form && strcmp(path, plain_path) != 0 ? send_until(lock, plain_path, ending, until_ns, result)
                                                             : status;

@@ -206,3 +206,13 @@ void excerpt_render(const char *output, size_t len, bool is_cut, char *const *va
     free(source.is_secret);
     free(whole);
 }
+
+const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES])
+{
+    static char *const no_variables[] = {NULL};
+    text[0] = 0;
+    if (len > 0) {
+        excerpt_render(output, len, false, no_variables, text, EXCERPT_LOG_BYTES);
+    }
+    return text;
+}

@@ -15,4 +15,9 @@ enum { EXCERPT_SECRET_BYTES_MIN = 4 };
  * of less than `size` bytes, whose only control character is the newline between lines. It is empty if memory runs out. */
 void excerpt_render(const char *output, size_t len, bool is_cut, char *const *variables, char *text, size_t size);
 
+enum { EXCERPT_LOG_BYTES = 1024 };
+
+/* The same for the local log, where no variable is masked. */
+const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES]);
+
 #endif

@@ -82,7 +82,8 @@ static bool prepare(struct relay *relay, struct relay_setup *setup)
         return false;
     }
     relay->fds[1] = relay->fds[0];
-    return (!setup->options.is_labelled && has_one_destination()) || open_pipe(relay, setup, 1);
+    return setup->options.is_silent || (!setup->options.is_labelled && has_one_destination()) ||
+           open_pipe(relay, setup, 1);
 }
 
 static pid_t start(const struct relay_setup *setup)

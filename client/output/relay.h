@@ -20,6 +20,7 @@ enum { RELAY_TAIL_BYTES = 64 << 10 };
 struct relay_options {
     bool is_labelled; /* each line becomes a log record on standard error; else the bytes stay as they are */
     bool is_json;
+    bool is_silent;    /* nothing is passed on, and only the tail is kept */
     struct mail *mail; /* sent after relay_finish; NULL: none */
     const char *schedule;
     const char *occurrence;  /* NULL: none */

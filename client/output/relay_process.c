@@ -192,7 +192,9 @@ static void write_raw(struct process *process, struct stream *stream)
 {
     size_t begin = stream->written;
     stream->written = stream->len;
-    log_write_all(stream->destination, stream->bytes + begin, stream->len - begin, is_given_up, process);
+    if (!process->setup->options.is_silent) {
+        log_write_all(stream->destination, stream->bytes + begin, stream->len - begin, is_given_up, process);
+    }
 }
 
 /* Until only incomplete lines are left, which move to the front. */

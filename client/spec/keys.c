@@ -89,6 +89,16 @@ const struct key spec_keys[] = {
      KEY_NULLABLE | KEY_IN_REQUEST, .option = "after", .placeholder = "JOBS", .most = 8},
     {"limit", KEY_TEXT, AT(limit_name), "wait for a slot of this entry of the top-level limits", .flags = KEY_NULLABLE},
 
+    /* after the command has succeeded */
+    {"verify", KEY_COMMAND, AT(verify), "then hold the lock until this check, run every 5 s, exits with 0",
+     KEY_NULLABLE | KEY_IN_RUN, .option = "verify"},
+    {"verify_timeout", KEY_DURATION, AT(verify_timeout_ms), "the time for that check, and for a reboot before it",
+     KEY_IN_RUN, .option = "verify-timeout", .least = 1000, .most = WEEK_MS, .preset = "15m"},
+    {"reboot_if", KEY_COMMAND, AT(reboot_if), "reboot the host after the command if this check exits with 0",
+     .flags = KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_REQUEST | KEY_IN_RUN},
+    {"reboot_command", KEY_COMMAND, AT(reboot_command), "what reboots the host",
+     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_RUN, .preset = "systemctl reboot"},
+
     /* the command's process */
     {"user", KEY_TEXT, AT(user), "run as this user, with its groups, HOME, USER and LOGNAME; needs root", KEY_IN_RUN,
      .option = "user", .letter = 'u', .placeholder = "USER"},

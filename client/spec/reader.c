@@ -78,6 +78,9 @@ static bool read_duration(struct spec_reader *reader, const struct key *key, con
     if (!duration_parse(text, ms)) {
         return fail(reader, ": \"%.60s\" isn't a duration, such as 90s, 10m or 1h30m", text);
     }
+    if (*ms < key->least) {
+        return fail(reader, ": give at least %s", DURATION_TEXT(key->least));
+    }
     reader->is_too_long = *ms > most_of(reader, key);
     if (reader->is_too_long && key->too_long != NULL) {
         return fail(reader, ": %s", key->too_long);
@@ -284,6 +287,7 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
     }
     constraints->job = spec->id;
     constraints->flags |= spec->stage != NULL ? BATON_REPORTED_STAGE : 0u;
+    constraints->flags |= spec->reboot_if != NULL ? BATON_REBOOTS : 0u;
     if (constraints->on_error == NULL) {
         bool is_independent =
             constraints->parallel == BATON_PARALLEL_ALL && constraints->flags == 0 && !spec->has_max_failures;

@@ -33,6 +33,10 @@ struct spec {
     uint64_t max_runtime_ms, kill_after_ms, drain_ms;
     bool keeps_children, is_labelled, reports_output;
 
+    /* after the command has succeeded */
+    char **verify, **reboot_if, **reboot_command;
+    uint64_t verify_timeout_ms;
+
     /* Whether the key was given, where that differs from giving its default. */
     bool has_window, has_margin, has_attempts, has_kill_after, has_max_failures;
 };

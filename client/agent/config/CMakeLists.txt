@@ -16,6 +16,7 @@ add_library(baton_agent_config STATIC
     mailer.c
     parents.c
     program.c
+    reboot.c
     settings.c
     variables.c
     yaml_file.c

@@ -133,6 +133,10 @@ const struct user *accounts_get(struct loader *loader, const struct value *name)
 bool command_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                   const char *crontab_command, struct config_job *job);
 
+/* reboot.c: warns of what a job with reboot_if lacks on this host. `user` is the job's, or NULL. */
+bool reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      const struct config_job *job, const struct user *user);
+
 /* False until parents_resolve for a job that takes its parent's. */
 static inline bool job_has_timetable(const struct config_job *job)
 {

@@ -155,6 +155,7 @@ static void handle_success(struct heartbeat *heartbeat, json_t *response)
     heartbeat->epoch = epoch;
     result_clean(heartbeat->revision, sizeof heartbeat->revision, result_string(response, "revision"));
     news->state = HEARTBEAT_ACCEPTED;
+    news->has_response = true;
     news->is_drained = json_is_true(json_object_get(response, "drained"));
     news->has_more_triggers = json_is_true(json_object_get(response, "more_triggers"));
     news->triggers = json_deep_copy(json_object_get(response, "triggers"));
@@ -169,6 +170,7 @@ static bool is_outage(const struct baton_result *result)
 static void handle_failure(struct heartbeat *heartbeat, const struct baton_result *result)
 {
     struct heartbeat_news *news = &heartbeat->news;
+    news->has_response = !is_outage(result);
     if (is_outage(result) && heartbeat->failures < FAILURES_LASTING) {
         return;
     }

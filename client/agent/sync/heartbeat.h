@@ -16,7 +16,8 @@ enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPOR
 struct heartbeat_news {
     bool is_pending; /* the first heartbeat of the newest configuration has not ended yet */
     enum heartbeat_state state;
-    char text[512]; /* why it is unsupported or failing */
+    char text[512];    /* why it is unsupported or failing */
+    bool has_response; /* the service has accepted or refused the last heartbeat */
     bool is_drained;
     bool has_namesake;      /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */

@@ -1,5 +1,7 @@
-/* Locks whose jobs an earlier agent started, or whose `baton run` was killed. Once such a job is provably gone (command/run/record.h), its lock is released, with
- * the reason that its expiry would give. */
+/* Locks that have no process any more: an earlier agent started their jobs, or their `baton run` was killed or has given up.
+ *
+ * Once such a job is provably gone (command/record/record.h), its lock is released, with the reason that its expiry would give. A
+ * success is reported instead, however late, and a stored turn goes to the loop. */
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -7,7 +9,7 @@
 #include <unistd.h>
 
 #include "agent/sync/sync_private.h"
-#include "command/run/record.h"
+#include "command/record/record.h"
 #include "lib/call.h"
 #include "lib/result.h"
 
@@ -30,6 +32,17 @@ static void find_records(struct sync *sync)
     (void)closedir(directory);
 }
 
+/* The details begin after `plain_len` bytes of `path`. 0.3.0 takes none. */
+static enum baton_status send_release(struct sync *sync, char *path, int plain_len, struct baton_result *result)
+{
+    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
+    if (baton_call(sync->client, &call, NULL, result) == BATON_REFUSED && result->http_status == 400) {
+        path[plain_len] = 0;
+        (void)baton_call(sync->client, &call, NULL, result);
+    }
+    return result->status;
+}
+
 /* False: the service did not respond. */
 static bool release(struct sync *sync, const struct record_lock *lock, struct baton_result *result)
 {
@@ -43,45 +56,118 @@ static bool release(struct sync *sync, const struct record_lock *lock, struct ba
     if (!is_ours) {
         return result->status != BATON_UNAVAILABLE;
     }
-    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
     len += snprintf(path + len, sizeof path - (size_t)len, "?token=%" PRIu64 "&outcome=failed", lock->token);
     (void)snprintf(path + len, sizeof path - (size_t)len, "&reason=holder_lost&message=its+processes+are+gone");
-    if (baton_call(sync->client, &call, NULL, result) == BATON_REFUSED && result->http_status == 400) {
-        path[len] = 0; /* 0.3.0 takes no details */
-        (void)baton_call(sync->client, &call, NULL, result);
-    }
-    if (result->status == BATON_OK) {
+    if (send_release(sync, path, len, result) == BATON_OK) {
         sync_warn(sync, "lock released", lock->schedule, "the processes of its job are gone");
     }
     return result->status != BATON_UNAVAILABLE;
 }
 
+/* A token alone could be another cluster's. */
+static bool awaits_success(const json_t *runs, const struct record_lock *lock)
+{
+    const json_t *list = json_object_get(runs, "runs");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *run = json_array_get(list, i);
+        uint64_t token = 0;
+        if (result_number(run, "token", &token) && token == lock->token) {
+            return result_has_string(run, "holder", lock->holder) && !result_has_string(run, "outcome", "succeeded") &&
+                   !result_has_string(run, "late_outcome", "succeeded");
+        }
+    }
+    return false;
+}
+
+/* False: the service did not respond. */
+static bool report_success(struct sync *sync, const struct record_lock *lock, int exit_code,
+                           struct baton_result *result)
+{
+    char path[BATON_NAME_MAX + 128];
+    json_t *runs = NULL;
+    (void)snprintf(path, sizeof path, "/schedules/%s/runs", lock->schedule);
+    bool is_awaited = sync_get(sync, path, &runs, result) == BATON_OK && awaits_success(runs, lock);
+    json_decref(runs);
+    if (!is_awaited) {
+        return result->status != BATON_UNAVAILABLE;
+    }
+    int len = snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=succeeded", lock->schedule, lock->token);
+    (void)snprintf(path + len, sizeof path - (size_t)len, "&exit_code=%d", exit_code);
+    if (send_release(sync, path, len, result) == BATON_OK || strcmp(result->code, "lock_lost") == 0) {
+        sync_warn(sync, "success reported late", lock->schedule, "");
+    }
+    return result->status != BATON_UNAVAILABLE;
+}
+
+/* False: the service did not respond. */
+static bool report_successes(struct sync *sync, struct baton_result *result)
+{
+    for (const json_t *success; (success = json_array_get(sync->successes, 0)) != NULL;) {
+        struct record_lock lock = {.token = (uint64_t)json_integer_value(json_array_get(success, 2))};
+        result_clean(lock.schedule, sizeof lock.schedule, json_string_value(json_array_get(success, 0)));
+        result_clean(lock.holder, sizeof lock.holder, json_string_value(json_array_get(success, 1)));
+        if (!report_success(sync, &lock, (int)json_integer_value(json_array_get(success, 3)), result)) {
+            return false;
+        }
+        (void)json_array_remove(sync->successes, 0);
+    }
+    return true;
+}
+
+/* A turn waits for the first heartbeat, or its end would show the host as down. */
+static bool offer_turn(struct sync *sync, const char *path)
+{
+    struct sync_notice notice = {.kind = SYNC_TURN};
+    if (sync->news.has_response) {
+        result_clean(notice.text, sizeof notice.text, strrchr(path, '/') + 1);
+        sync_notify(sync, &notice);
+    }
+    return sync->news.has_response;
+}
+
+/* Returns whether the record needs no further look. */
+static bool settle(struct sync *sync, const char *path, struct baton_result *result)
+{
+    struct record_content record;
+    enum record_state state = record_inspect(path, &record);
+    const json_t *exit_code = json_object_get(record.notes, "succeeded_with");
+    bool has_turn = json_is_object(json_object_get(record.notes, "turn"));
+    /* Under another name, the record may be a copy of another machine's. */
+    bool is_ours = state == RECORD_GONE && strcmp(record.lock.holder, baton_holder(sync->client)) == 0 &&
+                   name_is_schedule(record.lock.schedule);
+    bool is_settled = state != RECORD_ALIVE;
+    if (is_ours && has_turn) {
+        is_settled = offer_turn(sync, path);
+    } else if (is_ours && json_is_integer(exit_code)) {
+        is_settled = report_success(sync, &record.lock, (int)json_integer_value(exit_code), result);
+    } else if (is_ours) {
+        is_settled = release(sync, &record.lock, result);
+    }
+    if (is_settled && !has_turn) {
+        (void)unlink(path);
+    }
+    json_decref(record.notes);
+    return is_settled;
+}
+
 uint64_t orphans_work(struct sync *sync)
 {
+    struct baton_result result = {0};
     if (atomic_exchange(&sync->may_have_orphans, false)) {
         find_records(sync);
     }
     if (run_boot_ms() < sync->orphans_due_ms) {
         return sync->orphans_due_ms;
     }
-    uint64_t pause_ms = RECHECK_MS;
-    for (size_t i = json_array_size(sync->orphans); i-- > 0;) {
-        const char *path = json_string_value(json_array_get(sync->orphans, i));
-        struct record_lock lock;
-        enum record_state state = record_inspect(path, &lock);
-        /* Under another name, the record may be a copy of another machine's. */
-        bool is_ours = state == RECORD_GONE && strcmp(lock.holder, baton_holder(sync->client)) == 0 &&
-                       name_is_schedule(lock.schedule);
-        struct baton_result result;
-        if (is_ours && !release(sync, &lock, &result)) {
-            pause_ms += result.remaining_ms;
-            break;
-        }
-        if (state != RECORD_ALIVE) {
-            (void)unlink(path);
+    bool is_done = report_successes(sync, &result);
+    for (size_t i = json_array_size(sync->orphans); i-- > 0 && result.status != BATON_UNAVAILABLE;) {
+        if (settle(sync, json_string_value(json_array_get(sync->orphans, i)), &result)) {
             (void)json_array_remove(sync->orphans, i);
         }
     }
-    sync->orphans_due_ms = json_array_size(sync->orphans) > 0 ? run_boot_ms() + pause_ms : SYNC_NEVER;
+    is_done = is_done && json_array_size(sync->orphans) == 0;
+    sync->orphans_due_ms =
+        is_done ? SYNC_NEVER
+                : run_boot_ms() + RECHECK_MS + (result.status == BATON_UNAVAILABLE ? result.remaining_ms : 0);
     return sync->orphans_due_ms;
 }

@@ -40,6 +40,9 @@ uint64_t presence_work(struct sync *sync)
     if (news->declare_round != old.declare_round) {
         declarations_confirm(sync);
     }
+    if (news->has_response && !old.has_response) {
+        sync->orphans_due_ms = 0;
+    }
     if (news->state != old.state) {
         sync->feed.failures = 0; /* streams that failed during an outage are no reason to ask rarely after it */
     }

@@ -41,10 +41,11 @@ static bool take_over(struct sync *sync)
     struct baton *client = sync->next_client;
     json_t *timetables = sync->next_timetables;
     json_t *withdrawals = sync->next_withdrawals;
+    json_t *successes = sync->next_successes;
     bool is_closing = sync->is_closing;
     sync->listing = sync->next_listing;
     sync->next_client = NULL;
-    sync->next_timetables = sync->next_withdrawals = NULL;
+    sync->next_timetables = sync->next_withdrawals = sync->next_successes = NULL;
     (void)pthread_mutex_unlock(&sync->mutex);
     if (client != NULL) {
         reconfigure(sync, client, timetables);
@@ -53,14 +54,19 @@ static bool take_over(struct sync *sync)
         declarations_withdraw(sync, withdrawals);
     }
     json_decref(withdrawals);
+    if (successes != NULL) {
+        (void)json_array_extend(sync->successes, successes);
+        json_decref(successes);
+        atomic_store(&sync->may_have_orphans, true);
+    }
     return !is_closing;
 }
 
 /* Returns when there is more to do. */
 static uint64_t work(struct sync *sync)
 {
-    uint64_t orphans_ms = orphans_work(sync);
     uint64_t held_until_ms = presence_work(sync);
+    uint64_t orphans_ms = orphans_work(sync);
     if (run_boot_ms() < held_until_ms) {
         return MIN(orphans_ms, held_until_ms);
     }
@@ -103,6 +109,8 @@ static void sync_free(struct sync *sync)
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
     json_decref(sync->orphans);
+    json_decref(sync->successes);
+    json_decref(sync->next_successes);
     (void)close(sync->state_lock);
     free(sync->state_file);
     free(sync->records);
@@ -128,6 +136,7 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
                           .records = path_in(directory, "locks"),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* before a second thread makes objects */
+    sync->successes = json_array();
     sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
     sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
     if (sync->records != NULL) {
@@ -210,6 +219,16 @@ void sync_close(struct sync *sync)
 void sync_find_orphans(struct sync *sync)
 {
     atomic_store(&sync->may_have_orphans, true);
+    (void)eventfd_write(sync->wake, 1);
+}
+
+void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code)
+{
+    (void)pthread_mutex_lock(&sync->mutex);
+    sync->next_successes = sync->next_successes != NULL ? sync->next_successes : json_array();
+    (void)json_array_append_new(sync->next_successes,
+                                json_pack("[s, s, I, i]", schedule, holder, (json_int_t)token, exit_code));
+    (void)pthread_mutex_unlock(&sync->mutex);
     (void)eventfd_write(sync->wake, 1);
 }
 

@@ -1,5 +1,6 @@
 /* sync: the agent's own conversation with the service. It declares and withdraws timetables, reads the ledger once for each
- * job, follows the events for triggers and for missed and failed firings, and releases the locks of jobs that are gone.
+ * job, follows the events for triggers and for missed and failed firings, releases the locks of jobs that are gone, and
+ * reports the successes that their processes could not.
  *
  * All of it happens on one background thread, so a slow service never delays the loop or a firing. The thread knows nothing of
  * job states and logs nothing: it sends notices. Heartbeats have a second thread (heartbeat.h). */
@@ -21,6 +22,7 @@ enum sync_kind {
     SYNC_TRIGGERED, /* `occurrence` is an open or running trigger; repeated while it is */
     SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
     SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */
+    SYNC_TURN,      /* the record that `text` names has a stored turn, and no process */
     SYNC_WARNING,   /* `message` and `text` */
     SYNC_INFO,      /* the same, and nothing is wrong */
 };
@@ -56,7 +58,10 @@ json_t *sync_saved_ids(const struct sync *sync);
 /* After a `baton run` was killed: its lock is released once its job is gone. */
 void sync_find_orphans(struct sync *sync);
 
-/* The directory for command/run/record.h; NULL: there is none. */
+/* After a `baton run` has ended without having reported its success. */
+void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code);
+
+/* The directory for command/record/record.h; NULL: there is none. */
 const char *sync_records(const struct sync *sync);
 
 /* Sends `heartbeat`, which is in the full form. Then declares `timetables`, an object by schedule id, and withdraws what was

@@ -69,11 +69,12 @@ struct sync {
     char *records; /* a directory, or NULL; read by both threads */
     json_t *saved; /* its content at the start, or NULL; read by both threads */
 
-    pthread_mutex_t mutex; /* for these five, and for replacing `client` */
+    pthread_mutex_t mutex; /* for these six, and for replacing `client` */
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
     json_t *next_withdrawals; /* an array of schedules, or NULL */
+    json_t *next_successes;   /* an array of [schedule, holder, token, exit code], or NULL */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
@@ -83,7 +84,8 @@ struct sync {
     struct heartbeat_news news;
     struct declarations declarations;
     struct feed feed;
-    json_t *orphans; /* an array: the paths of the records to watch */
+    json_t *orphans;   /* an array: the paths of the records to watch */
+    json_t *successes; /* to report, as in `next_successes` */
     uint64_t orphans_due_ms;
     atomic_bool may_have_orphans; /* set by the loop */
 };

@@ -45,6 +45,7 @@ static const char exits[] = "     COMMAND's exit code, or 128 + the signal that 
                             "76   the lock was lost or revoked, and COMMAND was stopped\n"
                             "76   …, or the lock of this --key expired before its response arrived\n"
                             "77   denied: the API token is missing, unknown or lacks permission\n"
+                            "123  COMMAND succeeded, but --verify didn't\n"
                             "124  COMMAND was stopped after --max-runtime\n"
                             "125  the service can't be reached, and COMMAND didn't run\n"
                             "126  COMMAND can't be executed\n"

@@ -1,26 +1,22 @@
 /* The command while its lock is held, with its retries. News of the lock, and signals from users and the terminal, reach it
  * here. */
+#include "command/run/attempt.h"
+
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <unistd.h>
 
-#include "command/run/record.h"
-#include "command/run/run.h"
 #include "common/errors.h"
+#include "lib/lock.h"
+#include "lib/result.h"
 #include "output/log_queue.h"
-
-/* The library's thread writes `told` and `news`, and nothing else. */
-struct attempt {
-    struct run *run;
-    struct job *job;       /* NULL between two starts */
-    int news;              /* eventfd: `told` has changed */
-    _Atomic unsigned told; /* bit N: enum baton_event N */
-    struct record record;
-    uint64_t stopped_ms; /* when it was first asked to stop; 0: it wasn't */
-};
 
 /* Some ask twice for one stop: `timeout` sends its signal to its child and to the group that this is in. */
 enum { AGAIN_MS = 1000 };
@@ -82,8 +78,7 @@ static void hear_signals(struct attempt *attempt)
     }
 }
 
-/* Returns when there is news, at the latest after `timeout_ms` unless that is -1. */
-static void hear(struct attempt *attempt, int timeout_ms)
+void attempt_hear(struct attempt *attempt, int timeout_ms)
 {
     struct pollfd watched[] = {
         {.fd = attempt->run->control.events, .events = POLLIN},
@@ -95,54 +90,97 @@ static void hear(struct attempt *attempt, int timeout_ms)
     hear_lock(attempt);
 }
 
+void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_ns)
+{
+    struct baton_lock *own = attempt->run->grant.lock;
+    struct deadline_terms terms = {.first_sent_ns = sent_ns, .last_sent_ns = sent_ns, .ttl_ms = DEADLINE_MS_MAX};
+    (void)result_number(lock, "remaining_ms", &terms.remaining_ms);
+    if (attempt->is_extended) {
+        atomic_store(&own->deadline_ns, deadline_of(&terms));
+        return;
+    }
+    keeper_close(own->keeper);
+    own->keeper = NULL;
+    own->sent_ns = sent_ns;
+    atomic_store(&own->deadline_ns, deadline_of(&terms));
+    attempt->is_extended = json_is_string(json_object_get(lock, "phase"));
+    (void)(attempt->is_extended ? baton_observe : baton_keep)(own, take_event, attempt);
+}
+
 /* ---- one start ---- */
 
-static bool start(struct attempt *attempt, struct job_result *result)
+/* Adds to `job` what the command and its checks have in common. */
+static struct job_result run_job(struct attempt *attempt, struct job_options job)
 {
     struct run *run = attempt->run;
-    const struct run_options *options = &run->options;
-    run->report.attempts++;
-    if (options->input_fd != OPTION_ABSENT) {
-        (void)dup2((int)options->input_fd, STDIN_FILENO);
-        (void)lseek(STDIN_FILENO, 0, SEEK_SET);
-    }
+    struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = ENOMEM};
     struct words environment = {0};
     run_environment(run, &environment);
-    struct job_options job = {
-        .command = options->spec.command,
-        .environment = environment.list,
-        .heritage = &run->heritage,
-        .user = run->user,
-        .directory = options->spec.directory,
-        .is_directory_optional = run->handover.is_directory_optional,
-        .deadline_ns = baton_lock_deadline_ns(run->grant.lock),
-        .max_runtime_ms = options->spec.max_runtime_ms > 0 ? options->spec.max_runtime_ms - run->report.duration_ms : 0,
-        .kill_after_ms = run->grant.stop_times.kill_after_ms,
-        .reap_ms = run->grant.stop_times.reap_ms,
-        .stop_signal = options->stop_signal,
-        .keeps_children = options->spec.keeps_children,
-        .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
-        .held_fd = attempt->record.fd,
-    };
-    *result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = ENOMEM};
-    attempt->job = environment.is_broken ? NULL : job_start(&job, result);
+    job.environment = environment.list;
+    job.heritage = &run->heritage;
+    job.user = run->user;
+    job.directory = run->options.spec.directory;
+    job.is_directory_optional = run->handover.is_directory_optional;
+    job.deadline_ns = baton_lock_deadline_ns(run->grant.lock);
+    job.reap_ms = run->grant.stop_times.reap_ms;
+    job.stop_signal = run->options.stop_signal;
+    job.held_fd = attempt->record.fd;
+    attempt->job = environment.is_broken ? NULL : job_start(&job, &result);
     words_close(&environment);
-    return attempt->job != NULL;
+    while (attempt->job != NULL) {
+        attempt_hear(attempt, -1);
+        attempt->job = job_poll(attempt->job, &result) ? NULL : attempt->job;
+    }
+    return result;
 }
 
 static struct job_result execute(struct attempt *attempt)
 {
-    struct job_result result;
-    if (!start(attempt, &result)) {
-        return result;
+    struct run *run = attempt->run;
+    const struct spec *spec = &run->options.spec;
+    run->report.attempts++;
+    if (run->options.input_fd != OPTION_ABSENT) {
+        (void)dup2((int)run->options.input_fd, STDIN_FILENO);
+        (void)lseek(STDIN_FILENO, 0, SEEK_SET);
     }
-    do {
-        hear(attempt, -1);
-    } while (!job_poll(attempt->job, &result));
-    attempt->job = NULL;
-    attempt->run->report.duration_ms += result.duration_ms;
-    attempt->run->report.kept += result.kept;
-    attempt->run->report.stopped += result.survivors == 0 ? result.left_behind : 0;
+    const struct job_options job = {
+        .command = spec->command,
+        .max_runtime_ms = spec->max_runtime_ms > 0 ? spec->max_runtime_ms - run->report.duration_ms : 0,
+        .kill_after_ms = run->grant.stop_times.kill_after_ms,
+        .keeps_children = spec->keeps_children,
+        .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
+    };
+    const struct job_result result = run_job(attempt, job);
+    run->report.duration_ms += result.duration_ms;
+    run->report.kept += result.kept;
+    run->report.stopped += result.survivors == 0 ? result.left_behind : 0;
+    return result;
+}
+
+/* A check gets no time between the stop signal and SIGKILL, so it never outlasts its limit. */
+struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
+                                    bool keeps_children)
+{
+    struct run *run = attempt->run;
+    struct relay relay = {0};
+    const struct relay_options silent = {.is_silent = true, .schedule = run->options.schedule, .user = run->user};
+    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1};
+    if (nothing >= 0 && relay_open(&relay, &silent)) {
+        result = run_job(attempt, (struct job_options){.command = command,
+                                                       .max_runtime_ms = MAX(limit_ms, 1),
+                                                       .keeps_children = keeps_children,
+                                                       .output_fds = relay.fds,
+                                                       .input_fd = nothing});
+        run_capture_check(run, &relay);
+    } else {
+        result.error = errno;
+    }
+    if (nothing >= 0) {
+        (void)close(nothing);
+    }
+    attempt->result.survivors += result.survivors;
+    attempt->result.end = result.end == JOB_UNGUARDED ? JOB_UNGUARDED : attempt->result.end;
     return result;
 }
 
@@ -154,7 +192,7 @@ static bool rest(struct attempt *attempt, uint64_t ms)
     const struct run *run = attempt->run;
     uint64_t until_ms = run_boot_ms() + ms;
     for (uint64_t left_ms = 0;;) {
-        hear(attempt, (int)(left_ms < RUN_SECOND_MS ? left_ms : RUN_SECOND_MS));
+        attempt_hear(attempt, (int)(left_ms < RUN_SECOND_MS ? left_ms : RUN_SECOND_MS));
         if (control_is_stopping(&run->control) || run->grant.is_lost || run->grant.is_revoked) {
             return false;
         }
@@ -223,10 +261,56 @@ static enum firing_event check_again(struct attempt *attempt)
     return event == FIRING_DECLINED ? event : FIRING_ERROR;
 }
 
+static bool has_succeeded(const struct attempt *attempt)
+{
+    const struct run *run = attempt->run;
+    return attempt->result.end == JOB_EXITED && spec_is_success(&run->options.spec, attempt->result.exit_code) &&
+           !run->report.is_unverified;
+}
+
+/* A success that can't be reported stays in the record, for the agent. */
+static enum firing_event conclude(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    bool is_success = has_succeeded(attempt);
+    if (is_success) {
+        relay_note_success(&run->relay);
+    }
+    json_t *success = is_success && attempt->result.survivors == 0 ? json_integer(attempt->result.exit_code) : NULL;
+    (void)record_append(&attempt->record, json_pack("{s:n, s:o?}", "turn", "succeeded_with", success));
+    relay_finish(&run->relay);
+    relay_flush(&run->relay, LAST_LINES_MS);
+    if (run->control.terminal_signal == SIGINT &&
+        (attempt->result.signal == SIGINT || (run->report.step != NULL && !is_success))) {
+        run->dies_of = SIGINT;
+    }
+    enum firing_event event = run_conclude(run, &attempt->result);
+    (run->report.is_unreported ? record_leave : record_close)(&attempt->record);
+    relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
+    return event;
+}
+
+/* What follows the reboot, or the success of a command that needs none. `began_ms` is the end of what the duration has so far. */
+static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboot, uint64_t began_ms)
+{
+    struct run *run = attempt->run;
+    if (reboot == REBOOT_LEFT) {
+        run->report.outcome = "rebooting";
+        record_leave(&attempt->record);
+        baton_forget(run->grant.lock);
+        run->grant.lock = NULL;
+        return FIRING_FINISHED;
+    }
+    if (reboot == REBOOT_DONE) {
+        attempt_verify(attempt);
+    }
+    run->report.duration_ms += run->report.step != NULL ? run_boot_ms() - began_ms : 0;
+    return conclude(attempt);
+}
+
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
-    struct job_result result;
     if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms)) {
         run_abandon(run, NULL);
         return FIRING_HANDED_BACK;
@@ -237,30 +321,55 @@ static enum firing_event supervise(struct attempt *attempt)
     }
     begin_report(run);
     open_record(attempt);
+    if (run->options.spec.reboot_if != NULL && !record_sync(&attempt->record)) {
+        attempt->result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
+        (void)snprintf(run->report.text, sizeof run->report.text,
+                       "reboot_if needs a STATE_DIRECTORY in which the turn can be stored: %s",
+                       run->handover.records != NULL ? strerror(errno) : "it is not set");
+        return conclude(attempt);
+    }
     run->report.started_ms = run_wall_ms();
     run_progress_started(run);
     do {
-        result = execute(attempt);
-    } while (retries(attempt, &result));
-    if (result.end == JOB_EXITED && spec_is_success(&run->options.spec, result.exit_code)) {
-        relay_note_success(&run->relay);
+        attempt->result = execute(attempt);
+    } while (retries(attempt, &attempt->result));
+    if (!has_succeeded(attempt)) {
+        return conclude(attempt);
     }
-    relay_finish(&run->relay);
-    relay_flush(&run->relay, LAST_LINES_MS);
-    if (run->control.terminal_signal == SIGINT && result.signal == SIGINT) {
-        run->dies_of = SIGINT;
+    uint64_t ended_ms = run_boot_ms();
+    attempt->until_ms = ended_ms + run->options.spec.verify_timeout_ms;
+    return end_turn(attempt, reboot_if_needed(attempt), ended_ms);
+}
+
+/* The report already has a text if the job's user is gone. Nothing may run then. */
+static enum firing_event resume(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    const struct run_report refusal = run->report;
+    uint64_t began_ms = run_boot_ms();
+    begin_report(run);
+    run->report.started_ms = run_wall_ms();
+    atomic_store(&run->grant.lock->deadline_ns, 0); /* the handover's times may be of another boot */
+    if (!record_adopt(&attempt->record, run->handover.records, run->report.token)) {
+        return end_turn(attempt, REBOOT_LEFT, began_ms);
     }
-    event = run_conclude(run, &result);
-    record_close(&attempt->record);
-    relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
-    return event;
+    run_progress_started(run);
+    if (refusal.outcome != NULL || !run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
+        attempt_begin_step(attempt, "the reboot");
+        attempt_fail(attempt, "the turn can't go on: %s", refusal.text);
+        return conclude(attempt);
+    }
+    return end_turn(attempt, reboot_resume(attempt), began_ms);
 }
 
 enum firing_event run_attempt(struct run *run)
 {
-    struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+    struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), .record.fd = -1};
     enum firing_event event = FIRING_FINISHED;
-    if (attempt.news >= 0 && run_capture_open(run) && baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
+    if (run->handover.is_stored) {
+        event = resume(&attempt);
+    } else if (attempt.news >= 0 && run_capture_open(run) &&
+               baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
         event = supervise(&attempt);
     } else {
         struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
@@ -268,6 +377,8 @@ enum firing_event run_attempt(struct run *run)
         (void)run_conclude(run, &result);
     }
     relay_close(&run->relay);
+    free(run->check_output.bytes);
+    run->check_output.bytes = NULL;
     (void)close(attempt.news);
     return event;
 }

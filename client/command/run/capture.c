@@ -46,6 +46,30 @@ bool run_capture_open(struct run *run)
     return (!options->spec.is_labelled && !options->spec.reports_output) || relay_open(&run->relay, &relay);
 }
 
+void run_capture_check(struct run *run, struct relay *relay)
+{
+    relay_finish(relay);
+    if (run->check_output.bytes == NULL) {
+        run->check_output.bytes = malloc(RELAY_TAIL_BYTES);
+    }
+    size_t len = run->check_output.bytes != NULL ? relay_copy_tail(relay, run->check_output.bytes) : 0;
+    run->check_output.len = len > 0 ? len : run->check_output.len;
+    relay_flush(relay, RUN_SECOND_MS); /* reaps it */
+    relay_close(relay);
+}
+
+/* Of the step that ran last. */
+static size_t copy_tail(const struct run *run, char tail[RELAY_TAIL_BYTES])
+{
+    if (run->report.step == NULL) {
+        return relay_copy_tail(&run->relay, tail);
+    }
+    if (run->check_output.len > 0) {
+        memcpy(tail, run->check_output.bytes, run->check_output.len);
+    }
+    return run->check_output.len;
+}
+
 /* A pipe can be read only once, and the client has kept what it delivered. */
 static void add_api_token(struct words *variables, const struct baton *client)
 {
@@ -86,7 +110,7 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
     struct words variables = {0};
     list_variables(run, &variables);
     if (!variables.is_broken) {
-        size_t tail_len = relay_copy_tail(&run->relay, tail);
+        size_t tail_len = copy_tail(run, tail);
         excerpt_render(tail, tail_len, tail_len == RELAY_TAIL_BYTES, variables.list, message + begin,
                        RUN_TEXT_BYTES - begin);
         if (len > 0 && message[begin] != 0) {
@@ -100,7 +124,7 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 int run_capture_export(const struct run *run)
 {
     char *tail = run->options.spec.reports_output ? malloc(RELAY_TAIL_BYTES) : NULL;
-    size_t len = tail != NULL ? relay_copy_tail(&run->relay, tail) : 0;
+    size_t len = tail != NULL ? copy_tail(run, tail) : 0;
     int fd = len > 0 ? memfd_create("output", MFD_CLOEXEC) : -1;
     if (fd >= 0) {
         (void)!pwrite(fd, tail, len, 0);

@@ -15,9 +15,13 @@
 #include "job/job.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
+#include "output/excerpt.h"
+#include "output/relay.h"
 #include "spec/keys.h"
 
 enum { DECLINE_MS = 500 }; /* to record a time-out before the window ends */
+enum { LOGGED_MAX = 10 };  /* checks of one firing */
+enum { RELAY_END_MS = 100 };
 
 enum check_step { STEP_SKIP_IF, STEP_ONLY_IF, STEP_STAGE, STEPS };
 
@@ -33,6 +37,8 @@ struct check {
     int stage_pipe[2]; /* the stage command's standard output; -1 without one */
     uint64_t end_ns;   /* of all commands */
     struct job *job;
+    struct relay relay; /* of `job` */
+    char outputs[STEPS][EXCERPT_LOG_BYTES];
     enum check_step step;   /* of `job` */
     struct decline verdict; /* so far */
     bool is_stopped;
@@ -107,11 +113,24 @@ static void add_verdict(struct check *check, struct decline verdict)
     check->verdict.stage = verdict.stage;
 }
 
+/* Closes the relay. */
+static void keep_output(struct check *check)
+{
+    char *tail = malloc(RELAY_TAIL_BYTES);
+    relay_finish(&check->relay);
+    (void)excerpt_for_log(tail, tail != NULL ? relay_copy_tail(&check->relay, tail) : 0, check->outputs[check->step]);
+    free(tail);
+    relay_flush(&check->relay, RELAY_END_MS);
+    relay_close(&check->relay);
+}
+
 /* False: the verdict says why not. */
 static bool start_command(struct check *check)
 {
     static char *const no_variables[] = {NULL};
-    int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
+    const struct relay_options silent = {.is_silent = true, .schedule = "", .user = check->user};
+    int nowhere = relay_open(&check->relay, &silent) ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1;
+    const int output = check->relay.fds[0];
     struct job_result result = {.error = errno};
     const struct job_heritage heritage = {.files = {1u << STDIN_FILENO | 1u << STDOUT_FILENO | 1u << STDERR_FILENO}};
     uint64_t limit_ns = deadline_now_ns() + (uint64_t)CHECK_LIMIT_S * 1000 * NS_PER_MS;
@@ -123,7 +142,7 @@ static bool start_command(struct check *check)
         .directory = check->directory,
         .is_directory_optional = check->is_directory_optional,
         .deadline_ns = MIN(limit_ns, check->end_ns) + (uint64_t)JOB_REAP_MS * NS_PER_MS,
-        .output_fds = (const int[]){check->step == STEP_STAGE ? check->stage_pipe[1] : nowhere, nowhere},
+        .output_fds = (const int[]){check->step == STEP_STAGE ? check->stage_pipe[1] : output, output},
         .input_fd = nowhere,
     };
     if (nowhere >= 0) {
@@ -131,6 +150,7 @@ static bool start_command(struct check *check)
         (void)close(nowhere);
     }
     if (check->job == NULL) {
+        keep_output(check);
         add_verdict(check, decline_unstarted(check->step, strerror(result.error)));
         return false;
     }
@@ -218,10 +238,28 @@ bool check_poll(struct check *check, struct decline *decline)
         return false;
     }
     check->job = NULL;
+    keep_output(check);
     add_verdict(check, judge(check, &result));
     bool is_over = !start_next(check, check->step + 1);
     *decline = check->verdict;
     return is_over;
+}
+
+void check_log_output(const struct check *check, struct check_log *log, check_sink *sink, void *context)
+{
+    uint64_t hash = 0;
+    for (int step = 0; step < STEPS; step++) {
+        for (const char *at = check->outputs[step]; *at != 0; at++) {
+            hash = hash * 131 + (unsigned char)*at;
+        }
+    }
+    if (hash == 0 || hash == log->hash || log->count == LOGGED_MAX) {
+        return;
+    }
+    *log = (struct check_log){hash, log->count + 1};
+    for (int step = 0; step < STEPS; step++) {
+        sink(context, keys[step], check->outputs[step]);
+    }
 }
 
 void check_stop(struct check *check)

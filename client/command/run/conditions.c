@@ -22,6 +22,11 @@ static struct check *start(const struct run *run, struct decline *decline)
     return check;
 }
 
+static void log_output(void *run, const char *key, const char *output)
+{
+    run_progress_output(run, BATON_INFO, key, output);
+}
+
 enum firing_event run_check_conditions(struct run *run)
 {
     struct decline decline;
@@ -33,6 +38,9 @@ enum firing_event run_check_conditions(struct run *run)
             check_stop(check);
         }
         (void)poll(watched, 2, -1);
+    }
+    if (check != NULL) {
+        check_log_output(check, &run->check_log, log_output, run);
     }
     check_close(check);
     if (control_poll(&run->control)) {

@@ -4,6 +4,7 @@
  * The channel is a SOCK_SEQPACKET socket. The process sends the events of --progress-fd over it, and last an "exited" event with
  * its status. When the agent shuts down its side, or dies, the process drains.
  * A "settled" event follows the attempt to confirm the grant, whatever its result.
+ * A "phase" event tells of each step after the command, and an "output" event of what a check has printed.
  * With --report-output, the "ended" event of a failure carries a file with the end of the output. */
 #ifndef BATON_COMMAND_RUN_HANDOVER_H
 #define BATON_COMMAND_RUN_HANDOVER_H
@@ -27,10 +28,18 @@ struct handover {
     bool is_directory_optional, checks_expiry; /* as in struct config_job */
     bool has_yielded;                          /* the firing's last process has; only for handover_send */
     const char *records;                       /* the directory for record.h; NULL: none */
-    json_t *message;                           /* owns the texts of all of these, after handover_receive */
+    json_t *
+        reboot; /* only for handover_send, with reboot_if: the `agent`'s name, `margin_ms`, and the job's `arguments` */
+    uint64_t margin_ms;      /* of `reboot`, after handover_receive */
+    bool is_stored;          /* the message is that of an earlier process, whose turn this one resumes … */
+    uint64_t agent_began_ms; /* … for an agent that started then, on CLOCK_BOOTTIME */
+    json_t *message;         /* owns the texts of all of these, after handover_receive */
 };
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec);
+
+/* Sends the `message` that an earlier process has received and stored, perhaps one of an older release. */
+bool handover_send_stored(int channel, json_t *message, const char *records, uint64_t agent_began_ms);
 
 /* Also fills the times and rules of `firing`, and `declaration`, which borrows from the message. False: there is none. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,

@@ -277,6 +277,7 @@ void run_loop(struct run *run)
     ask_open(&loop.ask, run);
     if (run->handover.grant != NULL) {
         response = respond_to_request(&loop, ask_adopt(&loop.ask, run));
+        response.event = response.event == FIRING_GRANTED && run->handover.is_stored ? FIRING_STARTED : response.event;
     } else if (run_left_ms(run) == 0) {
         ask_declare(run);
     }

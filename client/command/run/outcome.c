@@ -2,11 +2,13 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "command/run/run.h"
 #include "common/errors.h"
 #include "common/run_defaults.h"
 #include "lib/lock.h"
+#include "output/excerpt.h"
 
 /* ---- the release ---- */
 
@@ -65,12 +67,16 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 {
     /* Killed together with its guard, it has neither. */
     int own = result->exit_code >= 0 ? result->exit_code : 128 + (result->signal != 0 ? result->signal : SIGKILL);
+    own = run->report.step != NULL && result->end == JOB_STOPPED ? 128 + SIGTERM : own;
     bool never_ran = run->report.attempts <= 1;
     bool is_ours = baton_lock_left_ms(run->grant.lock) > 0;
     const char *unstarted = never_ran ? "abandoned" : "failed";
     enum baton_outcome told = never_ran ? BATON_ABANDONED : BATON_FAILED;
     switch (result->end) {
     case JOB_EXITED:
+        if (run->report.is_unverified) {
+            return (struct verdict){"unverified", EXIT_UNVERIFIED, true, BATON_FAILED};
+        }
         if (spec_is_success(&run->options.spec, own)) {
             return (struct verdict){"succeeded", 0, true, BATON_SUCCEEDED};
         }
@@ -112,7 +118,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 /* What isn't told by the exit code alone. */
 static void explain(struct run *run, const struct job_result *result)
 {
-    const char *command = run->options.spec.command[0];
+    const char *command = run->report.step != NULL ? run->report.step : run->options.spec.command[0];
     bool was_signalled = run->control.stop_signal != 0;
     char *text = run->report.text;
     switch (result->end) {
@@ -126,8 +132,10 @@ static void explain(struct run *run, const struct job_result *result)
                        strerror(result->error));
         break;
     case JOB_NO_PROCESS:
-        (void)snprintf(text, RUN_TEXT_BYTES, "%s can't be started: %s%s", command, strerror(result->error),
-                       result->error == ENOENT ? " (is /proc mounted?)" : "");
+        if (text[0] == 0) {
+            (void)snprintf(text, RUN_TEXT_BYTES, "%s can't be started: %s%s", command, strerror(result->error),
+                           result->error == ENOENT ? " (is /proc mounted?)" : "");
+        }
         break;
     case JOB_LATE:
         (void)snprintf(text, RUN_TEXT_BYTES,
@@ -162,7 +170,7 @@ static void explain(struct run *run, const struct job_result *result)
     if (result->left_behind > 0 && result->survivors == 0) {
         command_complain(
             "schedule %s: stopped what %s had left behind (processes: %u), because the lock covers them too",
-            run->options.schedule, command, result->left_behind);
+            run->options.schedule, run->options.spec.command[0], result->left_behind);
     }
     if (result->survivors > 0) {
         command_complain(
@@ -173,7 +181,7 @@ static void explain(struct run *run, const struct job_result *result)
 }
 
 /* Why the attempt didn't succeed, in the ledger's words; NULL: it did. */
-static const char *reason_of(const struct verdict *verdict, const struct job_result *result)
+static const char *reason_of(const struct run *run, const struct verdict *verdict, const struct job_result *result)
 {
     if (verdict->told != BATON_FAILED) {
         return verdict->told == BATON_ABANDONED ? "could_not_start" : NULL;
@@ -191,20 +199,22 @@ static const char *reason_of(const struct verdict *verdict, const struct job_res
     case JOB_LATE:
         return "holder_lost";
     default:
-        return "exit_code";
+        return run->report.is_unverified ? "unverified" : "exit_code";
     }
 }
 
-/* A success that arrives after the lock's deadline still keeps another host from running the firing again. */
+/* A success that arrives after the lock's deadline still keeps another host from running the firing again, and ends the halt that
+ * the expiry has caused. The agent goes on reporting when its process has given up. */
 static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
 {
-    if (outcome != BATON_SUCCEEDED || run->grant.attempts_left == 0) {
+    bool holds_round = run->options.spec.is_rolling && run->options.spec.window_ms != 0 && !run->options.is_agents;
+    if (outcome != BATON_SUCCEEDED || (run->grant.attempts_left == 0 && !holds_round)) {
         return 0;
     }
     int64_t deadline_ms = (int64_t)(run_wall_ms() + baton_lock_left_ms(run->grant.lock));
     uint64_t beyond_ms =
         run->firing.window_end_ms > deadline_ms ? (uint64_t)(run->firing.window_end_ms - deadline_ms) : 0;
-    return beyond_ms < RUN_HOUR_MS ? beyond_ms : RUN_HOUR_MS;
+    return MIN(beyond_ms, holds_round ? 24 * RUN_HOUR_MS : RUN_HOUR_MS);
 }
 
 /* The note joins baton's own first line of the message, so reported output always begins on the second. */
@@ -237,7 +247,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
     }
     const struct baton_ending ending = {
         .outcome = verdict->told,
-        .has_exit_code = true,
+        .has_exit_code = facts->step == NULL || verdict->told == BATON_SUCCEEDED,
         .exit_code = exit_code,
         .reason = run->grant.is_revoked ? NULL : reason, /* the service knows that one */
         .message = message,
@@ -247,6 +257,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
         return;
     }
     (void)snprintf(run->report.code, sizeof run->report.code, "%s", result.code);
+    run->report.is_unreported = verdict->told == BATON_SUCCEEDED && result.status == BATON_UNAVAILABLE;
     if (verdict->told == BATON_SUCCEEDED && strcmp(result.code, "lock_lost") == 0) {
         run_warn(run, "schedule %s: the success was reported only after the lock had ended", run->options.schedule);
     } else {
@@ -257,12 +268,17 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
 enum firing_event run_conclude(struct run *run, const struct job_result *result)
 {
     struct verdict verdict = judge(run, result);
-    const char *reason = reason_of(&verdict, result);
+    const char *reason = reason_of(run, &verdict, result);
     run->report.outcome = verdict.outcome;
     run->report.exit_code = verdict.exit_code;
     run->report.command_exit_code = result->error != 0 ? -1 : result->exit_code;
     run->report.command_signal = result->signal;
     run->report.ended_ms = run_wall_ms();
+    if (run->report.step != NULL && reason != NULL) {
+        char output[EXCERPT_LOG_BYTES];
+        run_progress_output(run, BATON_WARNING, run->report.step,
+                            excerpt_for_log(run->check_output.bytes, run->check_output.len, output));
+    }
     explain(run, result);
     note_children(&run->report, "left running", run->report.kept);
     note_children(&run->report, "stopped", run->report.stopped);

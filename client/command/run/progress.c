@@ -122,6 +122,25 @@ void run_progress_started(struct run *run)
                         (json_int_t)run->grant.attempt));
 }
 
+void run_progress_phase(struct run *run, const char *phase)
+{
+    if (run->options.is_agents) {
+        emit(run, json_pack("{s:s, s:s}", "event", "phase", "phase", phase));
+    }
+}
+
+void run_progress_output(struct run *run, enum baton_level level, const char *check, const char *output)
+{
+    char text[2 * RUN_TEXT_BYTES];
+    if (output[0] != 0 && run->options.is_agents) {
+        emit(run, json_pack("{s:s, s:s, s:s, s:b}", "event", "output", "check", check, "output", output, "is_warning",
+                            level >= BATON_WARNING));
+    } else if (output[0] != 0 && run->common.log_level <= level) {
+        (void)snprintf(text, sizeof text, "schedule %s: %s printed: %s", run->options.schedule, check, output);
+        command_log(level >= BATON_WARNING ? "warning" : "info", text);
+    }
+}
+
 void run_progress_ended(struct run *run, const char *reason)
 {
     json_t *event = json_pack("{s:s, s:I, s:I, s:s?}", "event", "ended", "attempt", (json_int_t)run->grant.attempt,
@@ -138,8 +157,8 @@ void run_progress_exited(struct run *run)
 {
     /* A wait that was interrupted, as by a reload, is left to the next process. */
     bool has_yielded = run->firing.has_yielded && run->firing.yield_until_ms <= run_now().boot_ms;
-    json_t *event =
-        json_pack("{s:s, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded", has_yielded);
+    json_t *event = json_pack("{s:s, s:b, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",
+                              has_yielded, "is_unreported", run->report.is_unreported);
     handover_write_decline(event, &run->decline);
     if (run->report.outcome != NULL && !run->has_attempted) {
         (void)json_object_update_new(event, run_status_document(run));

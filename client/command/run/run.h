@@ -8,6 +8,7 @@
 #include <jansson.h>
 
 #include "baton.h"
+#include "command/run/check.h"
 #include "command/run/clock.h"
 #include "command/run/control.h"
 #include "command/run/handover.h"
@@ -27,7 +28,10 @@ struct run_report {
     char endpoint_error[16];
     char blocked_by[16];
     char text[RUN_TEXT_BYTES];
-    uint64_t token; /* 0: no lock */
+    const char *step;   /* what followed the command's success, as messages name it; NULL: nothing did */
+    bool is_unverified; /* that has failed, as `text` says */
+    bool is_unreported; /* a success of which the service may not know */
+    uint64_t token;     /* 0: no lock */
     int exit_code;
     int command_exit_code;  /* -1: none */
     unsigned kept, stopped; /* background processes, of all starts */
@@ -72,9 +76,14 @@ struct run {
     struct naming naming;
     struct firing firing;
     struct decline decline; /* the verdict of the last checks */
+    struct check_log check_log;
     struct run_policy policy;
     struct grant grant;
     struct relay relay; /* open during an attempt whose output is labelled or reported */
+    struct {
+        char *bytes; /* RELAY_TAIL_BYTES; owned by the attempt */
+        size_t len;
+    } check_output; /* the last that report.step has printed */
     struct run_report report;
     bool has_attempted;
     bool has_explained_skip;
@@ -130,7 +139,9 @@ enum firing_event run_attempt(struct run *run);
 
 /* capture.c: opens run->relay if the options ask for one. False: errno says why. */
 bool run_capture_open(struct run *run);
-/* With --report-output: appends the command's last lines to `message`. Call it while the lock is held. */
+/* Keeps what a check has printed, unless that is nothing, and closes its relay. */
+void run_capture_check(struct run *run, struct relay *relay);
+/* With --report-output: appends the last lines to `message`. Call it while the lock is held. */
 void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES]);
 /* With --report-output: a file with the end of the output, which the caller closes. -1: there is none. */
 int run_capture_export(const struct run *run);
@@ -162,6 +173,9 @@ void run_log(void *context, const char *level, const char *text);
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by);
 void run_progress_settled(struct run *run); /* only to the agent */
 void run_progress_started(struct run *run);
+void run_progress_phase(struct run *run, const char *phase); /* only to the agent */
+/* Logs the end of what `check` has printed: on standard error, if `level` is logged, or through the agent. */
+void run_progress_output(struct run *run, enum baton_level level, const char *check, const char *output);
 void run_progress_ended(struct run *run, const char *reason);
 void run_progress_exited(struct run *run); /* only to the agent */
 

@@ -1,0 +1,100 @@
+#include "agent/config/reboot.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/config/loader.h"
+
+#define PACKAGED_FILE "/etc/baton/agent.yaml"
+#define PACKAGED_UNIT "/lib/systemd/system/baton-agent.service"
+#define DROP_INS      "/etc/systemd/system/baton-agent.service.d/*.conf"
+
+/* systemd sets STATE_DIRECTORY, to a list if the unit has several. */
+bool state_directory_find(char path[PATH_MAX])
+{
+    const char *list = getenv("STATE_DIRECTORY");
+    return list != NULL && list[0] == '/' && snprintf(path, PATH_MAX, "%.*s", (int)strcspn(list, ":"), list) < PATH_MAX;
+}
+
+bool reboot_can_store(char why[PROGRAM_WHY_BYTES])
+{
+    char path[PATH_MAX + sizeof "/."];
+    if (!state_directory_find(path)) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES,
+                       "reboot_if needs STATE_DIRECTORY: set it to the absolute path of a directory that survives a "
+                       "reboot, as StateDirectory= does in a systemd unit");
+        return false;
+    }
+    memcpy(path + strlen(path), "/.", sizeof "/."); /* so that a file doesn't pass */
+    if (access(path, W_OK) != 0) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "reboot_if needs a STATE_DIRECTORY that the agent can write to: %s",
+                       strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+/* As `baton agent --check` in a shell: the unit's environment and user count, and not this process's. */
+static bool is_outside_packaged_unit(const struct config *config)
+{
+    return getenv("STATE_DIRECTORY") == NULL && strcmp(config->path, PACKAGED_FILE) == 0 &&
+           access(PACKAGED_UNIT, F_OK) == 0;
+}
+
+static bool is_packaged_unit_root(void)
+{
+    glob_t files = {0};
+    bool is_root = false;
+    (void)glob(DROP_INS, 0, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        FILE *file = fopen(files.gl_pathv[i], "re");
+        if (file == NULL) {
+            continue;
+        }
+        for (char line[256]; fgets(line, sizeof line, file) != NULL;) {
+            is_root = strncmp(line, "User=", 5) == 0 ? strcmp(line, "User=root\n") == 0 : is_root;
+        }
+        (void)fclose(file);
+    }
+    globfree(&files);
+    return is_root;
+}
+
+bool reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                      const struct config_job *job, const struct user *user)
+{
+    const struct value *command = value_or_default(mapping, defaults, "reboot_command");
+    char why[PROGRAM_WHY_BYTES];
+    if (job->spec.reboot_if == NULL) {
+        if (value_get(mapping, "reboot_command") != NULL) {
+            loader_warn(loader, command->place, "reboot_command has no effect without reboot_if");
+        }
+        return true;
+    }
+    if (job->spec.reboot_command == NULL) {
+        return loader_fail(loader, command->place, "reboot_command: give a command, or remove the key for the default");
+    }
+    const struct place place = value_or_default(mapping, defaults, "reboot_if")->place;
+    bool is_outside = is_outside_packaged_unit(loader->config);
+    if (!is_outside && !reboot_can_store(why)) {
+        loader_warn(loader, place, "%s", why);
+    }
+    if (command != NULL && !value_is_off(command)) {
+        return true;
+    }
+    if (user != NULL && user->uid != 0) {
+        loader_warn(loader, place,
+                    "reboot_if: \"%.60s\" may not run systemctl reboot: run the job as root (the packaged unit needs "
+                    "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command",
+                    user->name);
+    } else if (is_outside ? !is_packaged_unit_root() : geteuid() != 0) {
+        loader_warn(loader, place,
+                    "reboot_if: only root may run systemctl reboot: run the agent as root (the packaged unit needs "
+                    "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command");
+    }
+    return true;
+}

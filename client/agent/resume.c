@@ -1,0 +1,69 @@
+/* A turn that an earlier process has stored for a reboot (command/run/reboot.c) goes on in a new `baton run`. It has the keys that it
+ * began with, so its job may have been edited or removed. Variables are not stored, since they may be secret. */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/agent.h"
+#include "command/record/record.h"
+#include "lib/result.h"
+#include "time/datetime.h"
+
+/* Agents may share a state directory. */
+static bool is_own(const struct agent *agent, const char *schedule, const json_t *turn)
+{
+    const struct job_state *job_state = agent_find_job_state(agent, schedule);
+    return (job_state != NULL && job_state->job != NULL) ||
+           result_has_string(json_object_get(turn, "reboot"), "agent", agent->config->name);
+}
+
+static bool has_process(const struct agent *agent, uint64_t token)
+{
+    const struct pending *pending = agent->children;
+    while (pending != NULL && pending->child.attempt.token != token) {
+        pending = pending->child.next;
+    }
+    return pending != NULL;
+}
+
+static struct pending pending_of(struct job_state *job_state, const json_t *turn)
+{
+    const json_t *grant = json_object_get(turn, "grant");
+    struct pending pending = {.job_state = job_state,
+                              .ends_s = json_integer_value(json_object_get(turn, "window_end_ms")) / 1000,
+                              .firing.planned_ms = json_integer_value(json_object_get(turn, "planned_ms"))};
+    result_clean(pending.firing.name, sizeof pending.firing.name, result_string(grant, "occurrence"));
+    pending.is_trigger = !datetime_parse(pending.firing.name, &pending.planned_at_s);
+    (void)datetime_parse(result_string(grant, "planned_at"), &pending.planned_at_s);
+    return pending;
+}
+
+static void start(struct agent *agent, const struct record_lock *lock, json_t *turn)
+{
+    static const struct config_job removed = {0};
+    struct job_state *job_state = agent_get_job_state(agent, lock->schedule);
+    const struct pending model = pending_of(job_state, turn);
+    struct pending *pending = job_state != NULL ? job_state_adopt(&model) : NULL;
+    if (pending == NULL) {
+        return;
+    }
+    pending->config = config_retain(agent_config_of(agent, job_state));
+    pending->job = job_state->job != NULL ? job_state->job : &removed;
+    log_event(&agent->log, LOG_INFO, "turn resumed", "schedule", lock->schedule, "occurrence", pending->firing.name,
+              "token", LOG_NUMBER(lock->token), NULL);
+    bool has_started = child_start(agent, pending, turn);
+    pending_tell(pending, has_started ? FIRING_STARTED : FIRING_FINISHED, &agent->now);
+    pending->child.attempt.token = lock->token;
+}
+
+void agent_resume_turn(struct agent *agent, const char *record)
+{
+    char path[PATH_MAX];
+    struct record_content stored;
+    (void)snprintf(path, sizeof path, "%s/%s", sync_records(agent->sync), record);
+    record_read(path, &stored);
+    json_t *turn = json_object_get(stored.notes, "turn");
+    if (json_is_object(turn) && is_own(agent, stored.lock.schedule, turn) && !has_process(agent, stored.lock.token)) {
+        start(agent, &stored.lock, turn);
+    }
+    json_decref(stored.notes);
+}
