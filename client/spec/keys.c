@@ -97,7 +97,7 @@ const struct key spec_keys[] = {
     {"reboot_if", KEY_COMMAND, AT(reboot_if), "reboot the host after the command if this check exits with 0",
      .flags = KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_REQUEST | KEY_IN_RUN},
     {"reboot_command", KEY_COMMAND, AT(reboot_command), "what reboots the host",
-     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_RUN, .preset = "systemctl reboot"},
+     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_RUN, .preset_help = "systemctl reboot"},
 
     /* the command's process */
     {"user", KEY_TEXT, AT(user), "run as this user, with its groups, HOME, USER and LOGNAME; needs root", KEY_IN_RUN,

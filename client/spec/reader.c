@@ -288,6 +288,10 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
     constraints->job = spec->id;
     constraints->flags |= spec->stage != NULL ? BATON_REPORTED_STAGE : 0u;
     constraints->flags |= spec->reboot_if != NULL ? BATON_REBOOTS : 0u;
+    if (spec->reboot_if != NULL && spec->reboot_command == NULL) {
+        static const char *const reboot[] = {"systemctl", "reboot", NULL};
+        spec->reboot_command = (char **)reboot;
+    }
     if (constraints->on_error == NULL) {
         bool is_independent =
             constraints->parallel == BATON_PARALLEL_ALL && constraints->flags == 0 && !spec->has_max_failures;

@@ -94,5 +94,8 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     if (is_valid && !job->is_crontab_line) {
         warn_of_program(loader, place, job, user);
     }
-    return is_valid && reboot_check_job(loader, mapping, defaults, job, user);
+    if (is_valid) {
+        reboot_check_job(loader, mapping, defaults, job, user);
+    }
+    return is_valid;
 }

@@ -134,7 +134,7 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
                   const char *crontab_command, struct config_job *job);
 
 /* reboot.c: warns of what a job with reboot_if lacks on this host. `user` is the job's, or NULL. */
-bool reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       const struct config_job *job, const struct user *user);
 
 /* False until parents_resolve for a job that takes its parent's. */

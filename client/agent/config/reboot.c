@@ -64,27 +64,24 @@ static bool is_packaged_unit_root(void)
     return is_root;
 }
 
-bool reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       const struct config_job *job, const struct user *user)
 {
-    const struct value *command = value_or_default(mapping, defaults, "reboot_command");
+    const struct value *command = value_get(mapping, "reboot_command");
     char why[PROGRAM_WHY_BYTES];
     if (job->spec.reboot_if == NULL) {
-        if (value_get(mapping, "reboot_command") != NULL) {
+        if (command != NULL) {
             loader_warn(loader, command->place, "reboot_command has no effect without reboot_if");
         }
-        return true;
-    }
-    if (job->spec.reboot_command == NULL) {
-        return loader_fail(loader, command->place, "reboot_command: give a command, or remove the key for the default");
+        return;
     }
     const struct place place = value_or_default(mapping, defaults, "reboot_if")->place;
     bool is_outside = is_outside_packaged_unit(loader->config);
     if (!is_outside && !reboot_can_store(why)) {
         loader_warn(loader, place, "%s", why);
     }
-    if (command != NULL && !value_is_off(command)) {
-        return true;
+    if (strcmp(job->spec.reboot_command[0], "systemctl") != 0) {
+        return;
     }
     if (user != NULL && user->uid != 0) {
         loader_warn(loader, place,
@@ -96,5 +93,4 @@ bool reboot_check_job(struct loader *loader, const struct value *mapping, const 
                     "reboot_if: only root may run systemctl reboot: run the agent as root (the packaged unit needs "
                     "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command");
     }
-    return true;
 }

@@ -133,6 +133,7 @@ static void test_ranges(void **state)
         {"window", "7d", true, true},
         {"window", "7d1ms", false, true},
         {"max_runtime", "400d", true, true},
+        {"verify_timeout", "0s", false, false},
         {"wait", "61m", false, false},
         {"pause", "8d", false, false},
         {"parallel", "ALL", true, true},
