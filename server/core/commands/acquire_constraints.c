@@ -223,7 +223,9 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
 {
     struct lock_table *table = acquisition->table;
     const struct slice job = schedule_job(&acquisition->draft->image);
-    uint32_t parallel = job_parallel(table, &acquisition->in_force);
+    struct constraints in_force = acquisition->in_force;
+    in_force.job = job; /* recording the refusal has freed the text that it pointed into */
+    uint32_t parallel = job_parallel(table, &in_force);
     outcome->has_group = true;
     outcome->group = (struct group_view){.name = job,
                                          .slots = parallel == PARALLEL_ALL ? LIMIT_GROUP_SLOTS : parallel,
