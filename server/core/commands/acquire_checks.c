@@ -561,7 +561,8 @@ static const struct policy *policy_of(struct acquisition *acquisition)
     return schedule_is_notifier(image) ? &of_notifier : rules_default_policy(table->numbers.rules_version);
 }
 
-/* The schedule's own constraints for this acquire. Those that are not stored add to the stored ones. */
+/* The schedule's own constraints for this acquire. Those that are not stored add to the stored ones. A stored stage stays, because the
+ * other members go by it. */
 static struct constraints own_constraints(struct acquisition *acquisition)
 {
     struct constraints *stored = &acquisition->draft->image.rolling.constraints;
@@ -581,6 +582,10 @@ static struct constraints own_constraints(struct acquisition *acquisition)
     }
     own.group = slice_is_present(own.group) ? own.group : stored->group;
     own.after = slice_is_present(own.after) ? own.after : stored->after;
+    if (stored->staging != STAGING_NONE) {
+        own.staging = stored->staging;
+        own.stage = stored->stage;
+    }
     return own;
 }
 

@@ -25,7 +25,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
 
 struct judgement {
     enum parent_verdict verdict;
-    struct slice schedule_id; /* that has it */
+    struct slice schedule_id; /* the first by id that has it */
 };
 
 static bool has_corrections(const struct lock_table *table)
@@ -66,7 +66,10 @@ static struct judgement judge_members(struct lock_table *table, struct slice job
             query.is_excused = is_former || drains_find(table, mark->entry->host) != NULL;
             verdict = verdict_of_slot(table, mark->entry->slot, &query);
         }
-        first = verdict < first.verdict ? (struct judgement){verdict, mark->entry->id} : first;
+        if (verdict < first.verdict ||
+            (verdict == first.verdict && slice_compare(mark->entry->id, first.schedule_id) < 0)) {
+            first = (struct judgement){verdict, mark->entry->id};
+        }
     }
     return first;
 }

@@ -14,6 +14,8 @@ static const uint32_t replaces[] = {
     [SOURCE_DECLINE] = ANY_REASON & ~REASON(COULD_NOT_START),
     /* The host had its turn, so what it waited for is no longer the reason. But a skip raises no alert, so it must not hide a problem. */
     [SOURCE_SKIP_AFTER_GRANT] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED) | REASON(SERVICE_DOWN)),
+    /* The later stages wait for the member until its record has this reason. */
+    [SOURCE_SKIP_IN_STAGE] = ANY_REASON,
     [SOURCE_UNUSED_GRANT] = REASON(NOBODY_ASKED) | REASON(DRAINED) | REASON(SKIPPED),
     [SOURCE_SKIPPED_PARENT] = REASON(NOBODY_ASKED) | REASON(DEPENDENCY),
     [SOURCE_NO_CANDIDATE] = REASON(NOBODY_ASKED),

@@ -13,6 +13,7 @@ enum reason_source {
     SOURCE_STOP,             /* an admin stopped the firing */
     SOURCE_DECLINE,          /* `declined` or `hosts_busy`, in an acquire or a release */
     SOURCE_SKIP_AFTER_GRANT, /* `skipped` in a release */
+    SOURCE_SKIP_IN_STAGE,    /* `skipped` by a member that declares a stage, in an acquire or a release */
     SOURCE_UNUSED_GRANT,     /* a grant lapsed, or was abandoned without a report */
     SOURCE_SKIPPED_PARENT,   /* an acquire was refused because a parent was skipped */
     SOURCE_NO_CANDIDATE,     /* why no host tried to run it: an outage, a drain, or `skipped` in an acquire */

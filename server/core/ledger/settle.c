@@ -142,6 +142,11 @@ static bool is_skip_final(const struct lock_table *table, const struct firing_im
            table->draft.image.rolling.membership != MEMBERSHIP_NONE;
 }
 
+static bool is_skip_in_stage(const struct lock_table *table, enum firing_reason reason)
+{
+    return reason == FIRING_REASON_SKIPPED && table->draft.image.rolling.constraints.staging != STAGING_NONE;
+}
+
 /* Stores the message that came with the record's new reason. A timetable has room for one, so the newest wins. */
 static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message)
 {
@@ -167,6 +172,7 @@ static void explain_abandonment(struct lock_table *table, struct firing_image *r
     bool is_returned = report.failure == FIRING_REASON_RETURNED;
     if (firing_reason_is_decline(report.failure)) {
         enum reason_source source = report.failure == FIRING_REASON_SKIPPED ? SOURCE_SKIP_AFTER_GRANT : SOURCE_DECLINE;
+        source = is_skip_in_stage(table, report.failure) ? SOURCE_SKIP_IN_STAGE : source;
         if (firing_offer_reason(record, source, report.failure)) {
             keep_note(table, record, report.message);
         }
@@ -380,9 +386,11 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     bool has_changed = position == LEDGER_NONE && open_for_refusal(table, request);
     position = has_changed ? ledger_find(draft, request->key) : position;
     struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
+    enum reason_source source = is_skip_in_stage(table, reason)
+                                    ? SOURCE_SKIP_IN_STAGE
+                                    : reason_source_of_refusal(reason, request->is_of_parent);
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason &&
-        !(keeps_reasons(table) && window_is_over(table, record)) &&
-        firing_offer_reason(record, reason_source_of_refusal(reason, request->is_of_parent), reason)) {
+        !(keeps_reasons(table) && window_is_over(table, record)) && firing_offer_reason(record, source, reason)) {
         keep_note(table, record, request->message);
         has_changed = true;
     }

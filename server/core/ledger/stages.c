@@ -8,7 +8,9 @@ struct turn turn_of_record(const struct firing_image *record, uint32_t stage)
     return (struct turn){.round = firing_round(record),
                          .planned_s = record->planned_s,
                          .began_s = record->continues_s != 0 ? record->continues_s : record->planned_s,
-                         .stage = stage};
+                         .stage = stage,
+                         .is_forced = record->is_forced,
+                         .is_for_remaining = record->continues_s != 0};
 }
 
 static struct slice own_job(const struct lock_table *table)
@@ -47,18 +49,19 @@ struct stage_report stages_take_report(const struct lock_table *table, const str
 /* ---- holds ---- */
 
 /* A pause changes no mark, so it is looked up here. */
-static bool is_waited_for(const struct lock_table *table, const struct pool_entry *member)
+static bool is_waited_for(const struct lock_table *table, const struct turn *turn, const struct pool_entry *member)
 {
     return !slice_equal(member->id, table->draft.image.id) &&
-           (member->has_grant || freezes_find_over(table, member->id) == NULL);
+           (member->has_grant || turn->is_forced || freezes_find_over(table, member->id) == NULL);
 }
 
 /* The first mark below `value` of a member that is waited for; NULL: none. */
-static const struct pool_mark *find_below(const struct lock_table *table, struct pool pool, uint64_t value)
+static const struct pool_mark *find_below(const struct lock_table *table, const struct turn *turn, struct pool pool,
+                                          uint64_t value)
 {
     struct pool_cursor at = pool_seek(table, pool, 0);
     for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL && mark->value < value;) {
-        if (is_waited_for(table, mark->entry)) {
+        if (is_waited_for(table, turn, mark->entry)) {
             return mark;
         }
     }
@@ -102,15 +105,16 @@ struct stage_hold stages_find_hold(const struct lock_table *table, const struct 
         pool_first(table, pool_of(POOL_STAGED, job), 0) == NULL) {
         return (struct stage_hold){0};
     }
-    const struct pool_mark *mark = find_below(table, (struct pool){POOL_UNFINISHED, job, turn->round}, turn->stage);
+    const struct pool unfinished = {POOL_UNFINISHED, job, turn->is_for_remaining ? 0 : turn->round};
+    const struct pool_mark *mark = find_below(table, turn, unfinished, turn->stage);
     if (mark != NULL) {
         return hold_by(HOLD_STAGE, mark);
     }
-    mark = find_below(table, (struct pool){POOL_REPORT, job, turn->round}, job_epoch(table));
+    mark = find_below(table, turn, (struct pool){POOL_REPORT, job, turn->round}, job_epoch(table));
     if (mark != NULL) {
         return hold_by(HOLD_REPORT, mark);
     }
-    mark = is_planned(turn) ? find_below(table, pool_of(POOL_CURSOR, job), (uint64_t)turn->planned_s + 1) : NULL;
+    mark = is_planned(turn) ? find_below(table, turn, pool_of(POOL_CURSOR, job), (uint64_t)turn->planned_s + 1) : NULL;
     if (mark != NULL) {
         return hold_by(HOLD_TICK, mark);
     }
@@ -132,8 +136,9 @@ uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *t
     uint64_t rank = pool_rank(image, turn->stage);
     uint64_t n = count_below(table, waiting, rank) - count_below(table, waiting, pool_rank_of_stage(turn->stage));
     if (is_planned(turn) && rank != pool_rank_of_stage(turn->stage)) {
-        uint64_t n_unopened = count_below(table, pool_of(POOL_CURSOR, own_job(table)), (uint64_t)turn->planned_s + 1);
-        n += n_unopened - (n_unopened > 0 && image->timetable.next_s <= turn->planned_s ? 1 : 0);
+        const struct pool_entry *own = pools_find(table, image->id);
+        bool counts_itself = own != NULL && own->has_cursor && image->timetable.next_s <= turn->planned_s;
+        n += count_below(table, pool_of(POOL_CURSOR, own_job(table)), (uint64_t)turn->planned_s + 1) - counts_itself;
     }
     return n;
 }

@@ -2,6 +2,8 @@
  *
  * Stages. A member waits while one with a lower stage is running or has yet to run. Drained, paused, skipped and absent members are not
  * waited for. But a stage in which a member has failed or is absent holds the later ones until one of its members succeeds.
+ * A forced trigger passes pauses, so it waits for paused members too. A trigger for the remaining hosts leaves out those that have an open
+ * firing, so it waits for the lower stages in any round.
  *
  * Reports. A member with STAGING_REPORTED sends its stage with each acquire, and no member starts while one has yet to report. A report
  * that differs from the member's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an
@@ -24,6 +26,8 @@ struct turn {
     int64_t planned_s;
     int64_t began_s; /* planned_s, or that of the round that it continues */
     uint32_t stage;
+    bool is_forced;
+    bool is_for_remaining;
 };
 struct turn turn_of_record(const struct firing_image *record, uint32_t stage);
 

@@ -73,7 +73,10 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
         return *own;
     }
     take_lower_parallel(table, &in_force, own);
-    take_fewer_failures(table, &in_force, own);
+    if (in_force.halts) {
+        take_fewer_failures(table, &in_force, own);
+    }
+    in_force.halts |= own->halts; /* without tolerating failures, which would pass a halt that the members obey */
     uint64_t pause_ms = job_longest_pause_ms(table, pool_of(POOL_PAUSE_LENGTH, job));
     uint64_t key = key_of_binding(table, job);
     in_force.pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms;

@@ -89,7 +89,8 @@ static bool stands_aside(enum firing_reason reason)
            reason == FIRING_REASON_COULD_NOT_START;
 }
 
-static void mark_turn(struct marking *marking, const struct firing_image *record)
+/* Returns whether the turn is running or to come. A trigger of this member alone is no round. */
+static bool mark_turn(struct marking *marking, const struct firing_image *record)
 {
     const struct schedule_image *image = &marking->draft->image;
     const struct rolling_image *rolling = &image->rolling;
@@ -99,6 +100,9 @@ static void mark_turn(struct marking *marking, const struct firing_image *record
     bool is_running = record->state == FIRING_RUNNING || record->is_claimed;
     bool is_to_come = firing_is_waiting(record) && record->reason != FIRING_REASON_SKIPPED && !marking->is_drained &&
                       !marking->entry->is_absent;
+    if (record->is_solo) {
+        return is_running || is_to_come;
+    }
     mark_if(stage != STAGE_LAST && (is_running || is_to_come), marking, (struct pool){POOL_UNFINISHED, job, round},
             stage);
     mark_if(is_to_come && rolling->constraints.staging == STAGING_REPORTED, marking,
@@ -106,6 +110,7 @@ static void mark_turn(struct marking *marking, const struct firing_image *record
             rolling->report.until_s >= record->planned_s ? rolling->report.epoch : 0);
     mark_if(is_to_come && !stands_aside(record->reason), marking, (struct pool){POOL_WAITING, job, round},
             pool_rank(image, stage));
+    return is_running || is_to_come;
 }
 
 static void mark_turns(struct marking *marking)
@@ -115,19 +120,22 @@ static void mark_turns(struct marking *marking)
     const struct slice job = marking->entry->job;
     bool is_absent = marking->entry->is_absent;
     uint32_t stage = rolling_stage(&image->rolling);
-    mark_if(image->has_timetable && !is_absent && !marking->is_drained, marking, pool_of(POOL_CURSOR, job),
-            (uint64_t)image->timetable.next_s);
+    marking->entry->has_cursor = image->has_timetable && !is_absent && !marking->is_drained;
+    mark_if(marking->entry->has_cursor, marking, pool_of(POOL_CURSOR, job), (uint64_t)image->timetable.next_s);
     mark_if(report->epoch != 0, marking, pool_of(POOL_EPOCH, job), LIMIT_NUMBER_MAX - report->epoch);
     if (stage != STAGE_LAST) {
         mark_if(is_absent || member_has_failed(image), marking, pool_of(POOL_FAULT, job), stage);
         mark_if(image->has_success && image->last_success_wall_ms > 0, marking, (struct pool){POOL_SUCCESS, job, stage},
                 (uint64_t)image->last_success_wall_ms);
     }
+    bool is_unfinished = false;
     for (size_t i = 0; i < image->n_firings; i++) {
-        if (!image->firings[i].is_solo && (!firing_is_closed(&image->firings[i]) || image->firings[i].is_claimed)) {
-            mark_turn(marking, &image->firings[i]);
+        const struct firing_image *record = &image->firings[i];
+        if (!firing_is_closed(record) || record->is_claimed) {
+            is_unfinished |= mark_turn(marking, record) && !record->is_ahead;
         }
     }
+    mark_if(is_unfinished && stage != STAGE_LAST, marking, pool_of(POOL_UNFINISHED, job), stage);
 }
 
 /* ---- as a member ---- */

@@ -41,7 +41,7 @@ enum pool_kind {
     POOL_FAULT,     /* the stage, of members that have one and have failed or are absent */
     POOL_SUCCESS,   /* the wall clock of the last success, with the stage as key */
     /* By job, with firing_round as key. */
-    POOL_UNFINISHED, /* the stage, of members that have one and whose turn is running or to come */
+    POOL_UNFINISHED, /* the stage, of members that have one and whose turn is running or to come; key 0: in any round */
     POOL_REPORT,     /* the epoch of the report, or 0 if one is due, of waiting members that report their stage */
     POOL_WAITING,    /* pool_rank, of members that are expected to ask for their turn */
     /* By group. */
@@ -79,6 +79,7 @@ struct pool_entry {
     struct rolling_image rolling;
     uint32_t slot;
     bool is_absent;
+    bool has_cursor; /* a mark in POOL_CURSOR */
     bool has_grant;
     bool has_reboot;
     enum grant_phase phase; /* of the grant that has it */
