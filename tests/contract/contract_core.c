@@ -169,6 +169,7 @@ static void show_one_outcome(const struct outcome *outcome, struct contract_text
     if (outcome->n_affected > 0) {
         text_number(text, "affected", outcome->n_affected);
     }
+    text_flag(text, "awaits_locks", outcome->has_grant && outcome->grant.awaits_locks);
     core_show_notes(&outcome->notes, text);
     const struct fleet_notes *fleet = &outcome->fleet;
     show_fleet_notes(text, &(struct contract_shown_fleet_notes){.revision = fleet->revision,

@@ -5,6 +5,14 @@ struct slice core_slice(const char *text)
     return slice_of(text[0] == '\0' ? NULL : text);
 }
 
+static enum grant_phase make_phase(const char *phase)
+{
+    if (phase == NULL) {
+        return PHASE_NONE;
+    }
+    return slice_equal(slice_of(phase), slice_of("rebooting")) ? PHASE_REBOOTING : PHASE_VERIFYING;
+}
+
 static struct command make_renewal_command(const struct contract_command *from, struct renew_command *renewals)
 {
     for (int i = 0; i < from->n_renewals; i++) {
@@ -12,7 +20,8 @@ static struct command make_renewal_command(const struct contract_command *from, 
         renewals[i] = (struct renew_command){.schedule_id = core_slice(renewal->schedule),
                                              .token = renewal->token,
                                              .has_ttl = renewal->has_ttl,
-                                             .ttl_ms = renewal->ttl_ms};
+                                             .ttl_ms = renewal->ttl_ms,
+                                             .phase = make_phase(renewal->phase)};
     }
     if (from->kind == CONTRACT_RENEW) {
         return (struct command){.kind = COMMAND_RENEW, .renew = renewals[0]};
@@ -113,6 +122,9 @@ static struct command make_acquire(const struct contract_command *from, struct d
                                         .knows_reruns = from->knows_reruns,
                                         .may_overlap = from->may_overlap,
                                         .decline = decline,
+                                        .has_stage = from->has_stage,
+                                        .stage = from->stage,
+                                        .wait_age = (enum wait_age)from->wait_age,
                                         .decline_message = core_slice(from->report.message),
                                         .declaration = from->has_declaration ? declaration : NULL,
                                         .facts = make_facts(&from->facts)}};
@@ -167,7 +179,8 @@ static struct command make_trigger(const struct contract_command *from)
                             .trigger = {.schedule_id = core_slice(from->name),
                                         .idempotency_key = core_slice(from->key),
                                         .rerun_of_s = from->rerun_of_s,
-                                        .is_forced = from->force}};
+                                        .is_forced = from->force,
+                                        .is_for_remaining = from->is_for_remaining}};
 }
 
 struct command core_command(const struct contract_command *from, struct core_command_parts *parts)
@@ -191,7 +204,8 @@ struct command core_command(const struct contract_command *from, struct core_com
                                            .force = from->force,
                                            .is_stop = from->kind == CONTRACT_STOP}};
     case CONTRACT_RESUME:
-        return (struct command){.kind = COMMAND_RESUME, .resume = {.schedule_id = name}};
+        return (struct command){.kind = COMMAND_RESUME,
+                                .resume = {.schedule_id = name, .host = core_slice(from->body.holder)}};
     case CONTRACT_PUT_SCHEDULE:
         return make_put_schedule(from);
     case CONTRACT_DELETE_SCHEDULE:

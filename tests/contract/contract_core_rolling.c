@@ -10,7 +10,13 @@ struct constraints core_constraints(const struct contract_constraints *from)
                                 .after = core_slice(from->after),
                                 .pause_ms = from->pause_ms,
                                 .parallel = from->parallel,
-                                .halts = from->halts};
+                                .halts = from->halts,
+                                .parallel_is_percent = from->parallel_is_percent,
+                                .max_failures_is_percent = from->max_failures_is_percent,
+                                .reboots = from->reboots,
+                                .max_failures = from->max_failures,
+                                .stage = from->stage,
+                                .staging = (enum staging)from->staging};
 }
 
 void core_resolve_parents(struct lock_table *table, const struct contract_parent_facts *from, struct command *command)
@@ -38,13 +44,22 @@ void core_look_at_rolling(struct lock_table *table, const char *id, struct contr
 {
     (void)table_open_draft(table, slice_of(id));
     const struct rolling_image *image = &table->draft.image.rolling;
-    struct contract_rolling rolling = {.constraints = {.pause_ms = image->constraints.pause_ms,
-                                                       .parallel = image->constraints.parallel,
-                                                       .halts = image->constraints.halts},
-                                       .is_member = image->membership != MEMBERSHIP_NONE,
-                                       .is_placeholder = image->membership == MEMBERSHIP_PLACEHOLDER,
-                                       .halt = core_halt(&image->halt),
-                                       .pause_end_ms = image->pause_end_ms};
+    struct contract_rolling rolling = {
+        .constraints = {.pause_ms = image->constraints.pause_ms,
+                        .parallel = image->constraints.parallel,
+                        .halts = image->constraints.halts,
+                        .parallel_is_percent = image->constraints.parallel_is_percent,
+                        .max_failures_is_percent = image->constraints.max_failures_is_percent,
+                        .reboots = image->constraints.reboots,
+                        .max_failures = image->constraints.max_failures,
+                        .stage = image->constraints.stage,
+                        .staging = (enum contract_staging)image->constraints.staging},
+        .is_member = image->membership != MEMBERSHIP_NONE,
+        .is_placeholder = image->membership == MEMBERSHIP_PLACEHOLDER,
+        .halt = core_halt(&image->halt),
+        .pause_end_ms = image->pause_end_ms,
+        .report = {image->report.epoch, image->report.until_s, image->report.stage},
+        .waived_token = image->waived_token};
     core_take_text(rolling.constraints.job, image->constraints.job);
     core_take_text(rolling.constraints.group, image->constraints.group);
     core_take_text(rolling.constraints.after, image->constraints.after);

@@ -30,6 +30,8 @@ void core_show_grant(const struct grant_view *view, const char *title, struct co
         .attempt = view->attempt,
         .is_revoking = view->is_revoking,
         .is_provisional = view->is_provisional,
+        .phase = grant_phase_name(view->phase),
+        .phase_wall_ms = view->phase_wall_ms,
     };
     show_lock(text, title, &lock);
 }

@@ -47,8 +47,26 @@ void draw_job_info(struct contract_draw *draw, struct contract_declaration *decl
 
 /* ---- contract_draw_rolling.c ---- */
 
+#define PERIOD_S 10 /* of most timetables, so that the members of a job have the same instants */
+
 const char *draw_rolling_schedule(struct contract_draw *draw);
+/* Both are for command->name. */
+void draw_rolling_acquire(struct contract_draw *draw, const struct contract_model *model,
+                          struct contract_command *command);
+void draw_rolling_put(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command);
+/* Fills in the facts of an acquire, also those about its parents. */
+void draw_rolling_facts(struct contract_draw *draw, const struct contract_model *model,
+                        struct contract_command *acquire);
 void draw_rolling_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                           struct contract_step *step);
+
+/* ---- contract_draw_rounds.c: from feature version 6 on ---- */
+
+/* Both add to a member's command. */
+void draw_round_constraints(struct contract_draw *draw, struct contract_command *command);
+void draw_round_request(struct contract_draw *draw, struct contract_command *acquire);
+/* For a schedule in step->command.name. */
+void draw_round_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
+                        struct contract_step *step);
 
 #endif

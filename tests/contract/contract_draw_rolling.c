@@ -7,8 +7,6 @@
 
 #include "contract_core.h"
 
-#define PERIOD_S 10 /* of most timetables, so that the members of a job have the same instants */
-
 static const char *const SCHEDULES[] = {"roll@host-0", "roll@host-1", "roll@host-2", "roll", "fix@host-0",
                                         "fix@host-1",  "fix",         "solo",        "child"};
 static const char *const JOBS[] = {"roll", "roll", "fix", "solo"};
@@ -87,6 +85,9 @@ static void draw_constraints(struct contract_draw *draw, const struct contract_m
     if (percent(draw, draw->dissent_percent)) {
         draw_dissent(draw, command);
     }
+    if (draw->rules >= 6 && constraints->job[0] != '\0') {
+        draw_round_constraints(draw, command);
+    }
 }
 
 static void use_common_timetable(struct contract_definition *definition)
@@ -120,8 +121,19 @@ static int64_t reference_of(const struct contract_draw *draw, const struct contr
                                       : draw->time.wall_ms / 1000;
 }
 
-static void draw_acquire(struct contract_draw *draw, const struct contract_model *model,
-                         struct contract_command *command)
+void draw_rolling_facts(struct contract_draw *draw, const struct contract_model *model,
+                        struct contract_command *acquire)
+{
+    draw_facts(draw, model, acquire);
+    acquire->parents.is_current = percent(draw, 97);
+    acquire->parents.at_s = reference_of(draw, model, acquire) + percent(draw, 2);
+    for (size_t i = 0; i < CONTRACT_PARENTS; i++) {
+        acquire->parents.instants_s[i] = percent(draw, 5) ? 0 : acquire->parents.at_s / PERIOD_S * PERIOD_S;
+    }
+}
+
+void draw_rolling_acquire(struct contract_draw *draw, const struct contract_model *model,
+                          struct contract_command *command)
 {
     command->kind = CONTRACT_ACQUIRE;
     draw_holder(draw, command);
@@ -144,12 +156,10 @@ static void draw_acquire(struct contract_draw *draw, const struct contract_model
         command->decline = PICK(draw, DECLINES);
         copy_text(command->report.message, percent(draw, 50) ? "" : "not today");
     }
-    draw_facts(draw, model, command);
-    command->parents.is_current = percent(draw, 97);
-    command->parents.at_s = reference_of(draw, model, command) + percent(draw, 2);
-    for (size_t i = 0; i < CONTRACT_PARENTS; i++) {
-        command->parents.instants_s[i] = percent(draw, 5) ? 0 : command->parents.at_s / PERIOD_S * PERIOD_S;
+    if (draw->rules >= 6) {
+        draw_round_request(draw, command);
     }
+    draw_rolling_facts(draw, model, command);
 }
 
 /* Mostly the success of a live grant, so that rounds advance. */
@@ -172,10 +182,22 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
         command->report.failure = draw->rules >= 6 ? PICK(draw, reasons) : PICK(draw, DECLINES);
     } else if (command->report.failure == NULL && percent(draw, 50)) {
         command->outcome = CONTRACT_SUCCEEDED;
+    } else if (draw->rules >= 6 && command->outcome == CONTRACT_FAILED && percent(draw, 30)) {
+        command->report.failure = "unverified";
     }
 }
 
 /* ---- timetables, hosts and operators ---- */
+
+void draw_rolling_put(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
+{
+    command->declaration.is_admin = command->declaration.is_admin && !draw->time.no_growth;
+    draw_constraints(draw, model, command);
+    if (!draw->time.no_growth && percent(draw, 80)) {
+        use_common_timetable(&command->declaration.definition);
+    }
+    draw_facts(draw, model, command);
+}
 
 static void draw_about_timetable(struct contract_draw *draw, const struct contract_model *model,
                                  struct contract_command *command)
@@ -185,18 +207,14 @@ static void draw_about_timetable(struct contract_draw *draw, const struct contra
         draw_holder(draw, command);
     }
     if (command->kind == CONTRACT_PUT_TIMETABLE) {
-        command->declaration.is_admin = command->declaration.is_admin && !draw->time.no_growth;
-        draw_constraints(draw, model, command);
-        if (!draw->time.no_growth && percent(draw, 80)) {
-            use_common_timetable(&command->declaration.definition);
-        }
-        draw_facts(draw, model, command);
+        draw_rolling_put(draw, model, command);
     } else if (command->kind == CONTRACT_TRIGGER) {
         copy_text(command->name, draw_target(draw));
         command->force = percent(draw, 40);
         if (percent(draw, 50)) {
             command->rerun_of_s = (draw->time.wall_ms / 1000 / PERIOD_S + 1 - (int64_t)below(draw, 8)) * PERIOD_S;
         }
+        command->is_for_remaining = draw->rules >= 6 && percent(draw, command->rerun_of_s != 0 ? 3 : 50);
     }
 }
 
@@ -248,8 +266,10 @@ void draw_rolling_command(struct contract_draw *draw, const struct contract_mode
     copy_text(command->name, draw_rolling_schedule(draw));
     copy_text(command->actor, "ops");
     copy_text(command->reason, "because");
-    if (dice < 45) {
-        draw_acquire(draw, model, command);
+    if (draw->rules >= 6 && percent(draw, 35)) {
+        draw_round_command(draw, model, granted_by, step);
+    } else if (dice < 45) {
+        draw_rolling_acquire(draw, model, command);
     } else if (dice < 65) {
         draw_release(draw, model, granted_by, step);
     } else if (dice < 72) {
@@ -264,5 +284,8 @@ void draw_rolling_command(struct contract_draw *draw, const struct contract_mode
     } else {
         command->kind = percent(draw, 25) ? CONTRACT_STOP : CONTRACT_RESUME;
         copy_text(command->name, draw_target(draw));
+        if (draw->rules >= 6 && command->kind == CONTRACT_RESUME && percent(draw, 40)) {
+            write_text(command->body.holder, "host-", below(draw, draw->holders));
+        }
     }
 }

@@ -467,6 +467,8 @@ static void expire(struct contract_model *model)
             model_abandon(model, schedule, run);
         } else if (run->outcome == CONTRACT_RUNNING) {
             model_end(model, run, CONTRACT_EXPIRED);
+            run->report.failure = run->has_reboot ? "unverified" : NULL;
+            model->counts.reboots_expired += run->has_reboot;
         }
         model_free_slot(model, schedule, run);
         (void)model_tell_run(model, lapses ? CONTRACT_EVENT_RELEASED : CONTRACT_EVENT_EXPIRED, run);

@@ -56,7 +56,7 @@ enum contract_kind {
     CONTRACT_DELETE_DRAIN,
     CONTRACT_PUT_NOTIFIER, /* its state is body.metadata, and body.holder is who its API token is bound to */
     CONTRACT_STOP,
-    CONTRACT_RESUME,
+    CONTRACT_RESUME, /* of the host body.holder, or of all */
 };
 
 /* How a run ended, and what is reported of it late. */
@@ -89,6 +89,7 @@ struct contract_renewal {
     uint64_t token;
     bool has_ttl;
     uint64_t ttl_ms;
+    const char *phase; /* NULL: none, as always in a batch */
 };
 
 struct contract_policy {
@@ -133,6 +134,10 @@ struct contract_command {
     struct contract_parent_facts parents;
     const char *decline; /* NULL: none. Its message is report.message */
     int64_t rerun_of_s;
+    bool is_for_remaining; /* of a trigger */
+    bool has_stage;
+    uint32_t stage;
+    enum contract_wait_age wait_age;
 };
 
 /* What is true of a whole entry. */
@@ -175,6 +180,9 @@ struct contract_run {
     bool is_named;    /* the service put the occurrence into its body … */
     bool is_enforced; /* … by an enforced timetable */
     struct contract_report report;
+    const char *phase; /* NULL: none */
+    int64_t phase_wall_ms;
+    bool has_reboot;
 };
 
 struct contract_group {
@@ -228,6 +236,7 @@ struct contract_answer {
     bool is_newly_revoked[CONTRACT_SLOTS];              /* by this very command */
     bool is_newly_freed[CONTRACT_SLOTS];
     size_t n_revoked;
+    bool awaits_locks;   /* the reboot of a renewal does */
     uint64_t cool_ms;    /* cooling_down */
     uint32_t n_affected; /* by a trigger, a stop or a resume */
     uint64_t minimum_ms;
@@ -362,6 +371,21 @@ struct contract_counts {
     uint64_t placeholders;
     uint64_t groups_dropped; /* implicit ones */
     uint64_t followed;       /* copies of an enforced timetable */
+    uint64_t staged_grants;  /* to members that followed a lower stage */
+    uint64_t stage_changes;  /* reports that began an epoch */
+    uint64_t held_by_stage;  /* acquires, likewise the next two */
+    uint64_t held_by_report;
+    uint64_t held_by_fault;
+    uint64_t tolerated_grants; /* while another host had failed or was absent */
+    uint64_t retry_grants;
+    uint64_t private_grants; /* under constraints that were not stored */
+    uint64_t reboots;
+    uint64_t reboots_expired;
+    uint64_t waivers;            /* failures that caused no halt because of a resume */
+    uint64_t parents_by_trigger; /* judgements of a parent's schedule, likewise the next three */
+    uint64_t parents_locked;
+    uint64_t parents_joined;
+    uint64_t parents_unrecorded;
 };
 void contract_model_count(const struct contract_model *model, struct contract_counts *counts);
 struct contract_entry contract_model_time(const struct contract_model *model);

@@ -15,6 +15,7 @@ struct terms {
     char occurrence[CONTRACT_TEXT]; /* as it was sent, or as the service named it */
     bool is_named;
     bool is_elsewhere; /* the firing has been granted as another instant */
+    struct model_turn turn;
 };
 
 static struct contract_policy policy_in_force(const struct contract_model *model,
@@ -280,9 +281,25 @@ static bool must_cool_down(const struct contract_model *model, struct contract_s
     return answer->cool_ms > 0;
 }
 
+/* What does not matter to a host that skips the firing. */
+static const char *refuse_unless_skipped(struct contract_model *model, struct model_turn *turn,
+                                         struct contract_answer *answer)
+{
+    const char *holder = turn->command->body.holder;
+    const char *refusal = model_refuse_report(model, turn, answer);
+    if (refusal == NULL && model_is_rebooting(model, holder) &&
+        !model_is_notifier(model_schedule(model, turn->command->name))) {
+        refusal = model_block(answer, (struct model_obstacle){"reboot", turn->in_force.job, holder});
+    }
+    if (refusal == NULL) {
+        refusal = model_refuse_halted(model, turn, answer);
+    }
+    return refusal != NULL || turn->is_retry ? refusal : model_refuse_for_parents(model, turn, answer);
+}
+
 /* NULL: nothing but a lack of slots stands in the way. */
 static const char *refuse_blocked(struct contract_model *model, struct contract_schedule *schedule,
-                                  const struct contract_command *command, const struct terms *terms,
+                                  const struct contract_command *command, struct terms *terms,
                                   struct contract_answer *answer)
 {
     const struct contract_firing *trigger = model_trigger_named(schedule, terms->occurrence);
@@ -294,10 +311,7 @@ static const char *refuse_blocked(struct contract_model *model, struct contract_
     bool skips = command->decline != NULL && model_text_equal(command->decline, "skipped");
     const char *refusal = refuse_frozen(model, command, is_forced ? BY_DRAINS : BY_FREEZES | BY_DRAINS, answer);
     if (refusal == NULL && !skips) {
-        refusal = model_refuse_halted(model, command, terms->policy.group, answer);
-    }
-    if (refusal == NULL && !skips) {
-        refusal = model_refuse_for_parents(model, command, terms->occurrence, answer);
+        refusal = refuse_unless_skipped(model, &terms->turn, answer);
     }
     if (refusal == NULL && command->decline != NULL) {
         refusal = model_block(answer, (struct model_obstacle){"declined", job, command->body.holder});
@@ -307,7 +321,7 @@ static const char *refuse_blocked(struct contract_model *model, struct contract_
 
 /* NULL: there is a slot, and it may be taken now. */
 static const char *refuse_slot(struct contract_model *model, struct contract_schedule *schedule,
-                               const struct contract_command *command, const struct terms *terms,
+                               const struct contract_command *command, struct terms *terms,
                                struct contract_answer *answer)
 {
     if (schedule != NULL &&
@@ -318,7 +332,11 @@ static const char *refuse_slot(struct contract_model *model, struct contract_sch
     if (schedule != NULL && must_cool_down(model, schedule, terms, answer)) {
         return "cooling_down";
     }
-    return model_refuse_turn(model, command, terms->policy.group, answer);
+    const char *refusal = model_refuse_stage(model, &terms->turn, answer);
+    if (refusal == NULL) {
+        refusal = model_refuse_slots(model, &terms->turn, answer);
+    }
+    return refusal != NULL ? refusal : model_refuse_order(model, &terms->turn, answer);
 }
 
 static uint32_t begin_attempt(struct contract_schedule *schedule, const char *text, uint64_t token)
@@ -448,9 +466,10 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
 }
 
 /* NULL: the ledger does not record this refusal. */
-static const char *reason_of_obstacle(const struct contract_model *model, const struct contract_command *command,
+static const char *reason_of_obstacle(const struct contract_model *model, const struct model_turn *turn,
                                       const struct contract_answer *answer, char message[CONTRACT_TEXT])
 {
+    const struct contract_command *command = turn->command;
     const char *obstacle = answer->notes.blocked_by;
     if (model_text_equal(obstacle, "declined")) {
         model_text(message, command->report.message);
@@ -476,7 +495,14 @@ static const char *reason_of_obstacle(const struct contract_model *model, const 
         (void)snprintf(message, CONTRACT_TEXT, "%.20s was paused", answer->freeze.scope);
         return "frozen";
     }
-    return model_text_equal(obstacle, "rerun") ? NULL : "group_full";
+    if (model_text_equal(obstacle, "reboot") && answer->has_freeze) {
+        (void)snprintf(message, CONTRACT_TEXT, "%.20s is rebooting", answer->freeze.actor);
+        return "hosts_busy";
+    }
+    if (turn->hold == HOLD_STAGE || turn->hold == HOLD_FAULT) {
+        return "stage";
+    }
+    return model_text_equal(obstacle, "rerun") || model_text_equal(obstacle, "stage_report") ? NULL : "group_full";
 }
 
 /* Likewise. */
@@ -495,8 +521,12 @@ static const char *reason_of_code(const struct contract_answer *answer, char mes
     return strstr("frozen group_full cooling_down", answer->code) != NULL ? answer->code : NULL;
 }
 
-static bool replaces(const char *reason, const struct contract_firing *firing, const struct contract_notes *notes)
+static bool replaces(const struct contract_schedule *schedule, const char *reason, const struct contract_firing *firing,
+                     const struct contract_notes *notes)
 {
+    if (model_is_skip_in_stage(schedule, reason)) {
+        return !model_text_equal(firing->reason, reason);
+    }
     if (model_text_equal(reason, "drained") || model_text_equal(reason, "skipped")) {
         bool is_inherited = notes->blocked_by != NULL && model_text_equal(notes->blocked_by, "parent_skipped");
         return model_text_equal(firing->reason, "nobody_asked") ||
@@ -507,21 +537,23 @@ static bool replaces(const char *reason, const struct contract_firing *firing, c
            !(is_decline && model_text_equal(firing->reason, "could_not_start"));
 }
 
-static void record_refusal(struct contract_model *model, const struct contract_command *command, const char *text,
+static void record_refusal(struct contract_model *model, const struct terms *terms,
                            const struct contract_answer *answer)
 {
+    const struct contract_command *command = terms->turn.command;
     struct contract_schedule *schedule = model_schedule(model, command->name);
     char message[CONTRACT_TEXT] = "";
-    const char *reason = answer->notes.blocked_by != NULL ? reason_of_obstacle(model, command, answer, message)
+    const char *reason = answer->notes.blocked_by != NULL ? reason_of_obstacle(model, &terms->turn, answer, message)
                                                           : reason_of_code(answer, message);
     if (reason == NULL) {
         return;
     }
-    struct contract_firing *firing = schedule == NULL || !schedule->has_timetable
-                                         ? NULL
-                                         : refused_firing(model, schedule, &command->facts, text, &answer->notes);
+    struct contract_firing *firing =
+        schedule == NULL || !schedule->has_timetable
+            ? NULL
+            : refused_firing(model, schedule, &command->facts, terms->occurrence, &answer->notes);
     if (firing != NULL && model_firing_is(firing, "open") && firing->attempts == 0 && !firing->is_claimed &&
-        replaces(reason, firing, &answer->notes) &&
+        replaces(schedule, reason, firing, &answer->notes) &&
         (model->rules < 5 || !model_ledger_is_over(model, schedule, firing))) {
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
@@ -570,7 +602,8 @@ static void grant(struct contract_model *model, const struct contract_command *c
     model_text(run->schedule, command->name);
     model_text(run->key, command->key);
     model_text(run->asked, command->body.occurrence);
-    model_text(run->group, terms->policy.group);
+    model_text(run->group, terms->turn.group);
+    model_provide_group(model, run->group);
     model_text(run->body.occurrence, terms->occurrence);
     run->is_named = terms->is_named;
     run->may_overlap = command->may_overlap;
@@ -618,7 +651,7 @@ static const char *decide(struct contract_model *model, const struct contract_co
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
     *terms = (struct terms){.policy = policy_in_force(model, schedule)}; /* no occurrence until it is looked at */
-    contract_model_group_of(model, command->name, terms->policy.group);
+    terms->turn = model_turn_begin(model, command);
     const char *again = answer_endless(model, schedule, command, answer);
     if (again != NULL) {
         return again;
@@ -641,6 +674,7 @@ static const char *decide(struct contract_model *model, const struct contract_co
                                   : refuse_asked(model, schedule, command, terms, answer);
     }
     if (refusal == NULL) {
+        model_turn_place(model, &terms->turn, terms->occurrence);
         refusal = refuse_blocked(model, schedule, command, terms, answer);
     }
     if (refusal == NULL) {
@@ -661,6 +695,7 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     }
     (void)model_record_statement(model, command);
     const char *code = decide(model, command, &terms, answer);
+    model_turn_record(model, &terms.turn, code == NULL);
     model->counts.asked_elsewhere += terms.is_elsewhere;
     if (code == NULL) {
         grant(model, command, &terms, answer);
@@ -680,7 +715,7 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         model_trim(model, schedule, answer->grant.token);
         (void)model_tell_run(model, CONTRACT_EVENT_GRANTED, &answer->grant);
     } else {
-        record_refusal(model, command, terms.occurrence, answer);
+        record_refusal(model, &terms, answer);
     }
     if (command->has_declaration) {
         model_note_conflicts(model, model_schedule(model, command->name), &answer->notes);

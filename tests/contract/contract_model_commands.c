@@ -59,7 +59,7 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
     } else if (ttl_ms > run->max_ttl_ms) {
         answer->code = "ttl_too_long";
         answer->maximum_ms = run->max_ttl_ms;
-    } else {
+    } else if (model_enter_phase(model, run, renewal->phase, answer)) {
         bool confirms = run->is_unconfirmed;
         run->is_unconfirmed = false;
         if (model->rules < 4 || run->deadline_ms - model->now_ms <= ttl_ms) {
@@ -232,6 +232,9 @@ void model_release(struct contract_model *model, const struct contract_command *
         show_run(run, answer);
     } else if (run->has_slot) {
         run->report = command->report;
+        if (model_run_was_returned(run)) {
+            schedule->rolling.report.until_s = 0;
+        }
         release_slot(model, schedule, run, outcome);
         show_run(run, answer);
         (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, run);

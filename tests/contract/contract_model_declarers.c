@@ -260,7 +260,7 @@ bool model_record_statement(struct contract_model *model, const struct contract_
     struct contract_declarer *entry =
         schedule == NULL ? NULL : find_declarer(&schedule->timetable, command->body.holder);
     const struct model_statement statement = model_statement_of(&command->constraints);
-    if (entry == NULL || model_text_equal(entry->statement.text, statement.text)) {
+    if (entry == NULL || model_text_equal(entry->statement.text, statement.text) || model_is_private(model, command)) {
         return false;
     }
     entry->statement = statement;
@@ -271,10 +271,12 @@ bool model_others_state_otherwise(const struct contract_model *model, const stru
                                   const struct contract_command *command)
 {
     const struct model_statement own = model_statement_of(&command->constraints);
+    bool only_agents = model->rules >= 6 && model_is_agent(model, schedule->id, command->body.holder);
     for (size_t i = 0; i < schedule->timetable.n_declarers; i++) {
         const struct contract_declarer *other = &schedule->timetable.declarers[i];
         if (!model_text_equal(other->name, command->body.holder) && other->statement.text[0] != '\0' &&
-            !model_text_equal(other->statement.text, own.text) && is_active(model, schedule, other)) {
+            !model_text_equal(other->statement.text, own.text) && (other->is_agent || !only_agents) &&
+            is_active(model, schedule, other)) {
             return true;
         }
     }

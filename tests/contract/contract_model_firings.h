@@ -87,6 +87,7 @@ struct contract_firing {
     int64_t local_s;  /* 0: none */
     uint64_t trigger; /* its number; 0: a planned instant */
     int64_t rerun_of_s;
+    int64_t continues_s; /* the round whose remaining hosts a trigger is for; 0: none */
     char key[CONTRACT_TEXT];
     const char *state;
     const char *reason;
@@ -95,6 +96,7 @@ struct contract_firing {
     bool is_unplanned;
     bool is_claimed;
     bool is_forced;
+    bool is_solo;    /* a trigger of this member alone */
     bool was_missed; /* the model's own: it has been announced as missed */
     bool has_moved;  /* the model's own: it was settled or closed since the ledger was tidied */
     uint64_t token;  /* of the run that decided, like the rest */

@@ -230,7 +230,9 @@ static void move_agent(struct contract_model *model, struct contract_agent *agen
     agent->state = state;
     agent->since_wall_ms = model->wall_ms;
     agent->up_index = model_agent_is(agent, "up") ? model->index : agent->up_index;
-    agent->last_down_wall_ms = model_agent_is(agent, "down") ? model->wall_ms : agent->last_down_wall_ms;
+    if (model_agent_is(agent, "down") && !model_is_rebooting(model, agent->host)) {
+        agent->last_down_wall_ms = model->wall_ms;
+    }
     (void)tell_of_agent(model, agent);
 }
 

@@ -267,7 +267,8 @@ static void attribute(struct contract_firing *firing, const struct contract_run 
 
 static bool is_failure(const char *reason)
 {
-    return reason != NULL && strstr("exit_code holder_lost revoked interrupted max_runtime stopped", reason) != NULL;
+    return reason != NULL &&
+           strstr("exit_code holder_lost revoked interrupted max_runtime stopped unverified", reason) != NULL;
 }
 
 const char *model_reason_of(const struct contract_run *run)
@@ -278,7 +279,9 @@ const char *model_reason_of(const struct contract_run *run)
     if (run != NULL && (run->outcome == CONTRACT_FAILED || run->late_outcome == CONTRACT_FAILED)) {
         return run->report.failure != NULL ? run->report.failure : "exit_code";
     }
-    return "holder_lost";
+    bool is_unverified =
+        run != NULL && run->report.failure != NULL && model_text_equal(run->report.failure, "unverified");
+    return is_unverified ? "unverified" : "holder_lost";
 }
 
 static bool is_miss(const char *reason)
@@ -287,7 +290,7 @@ static bool is_miss(const char *reason)
 }
 
 /* The log spells `reason=returned` as nobody_asked. */
-static bool was_returned(const struct contract_run *run)
+bool model_run_was_returned(const struct contract_run *run)
 {
     return run != NULL && run->report.failure != NULL && model_text_equal(run->report.failure, "nobody_asked");
 }
@@ -315,12 +318,18 @@ static const char *reason_after(const struct contract_firing *firing, const stru
     return was_down && resumed_wall_ms >= firing->window_end_ms ? "service_down" : "could_not_start";
 }
 
+bool model_is_skip_in_stage(const struct contract_schedule *schedule, const char *reason)
+{
+    return model_text_equal(reason, "skipped") && schedule->rolling.constraints.staging != CONTRACT_UNSTAGED;
+}
+
 static void record_decline(struct contract_schedule *schedule, struct contract_firing *firing,
                            const struct contract_report *report)
 {
     const char *stronger =
         model_text_equal(report->failure, "skipped") ? "could_not_start declined service_down" : "could_not_start";
-    if (firing->reason == NULL || strstr(stronger, firing->reason) == NULL) {
+    if (firing->reason == NULL || strstr(stronger, firing->reason) == NULL ||
+        model_is_skip_in_stage(schedule, report->failure)) {
         firing->reason = report->failure;
         model_ledger_explain(schedule, firing, report->message);
     }
@@ -346,7 +355,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     attribute(firing, &(struct contract_run){0});
     bool was_missed = model_firing_is(firing, "missed") || firing->was_missed;
     bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
-    bool has_declined = newest != NULL && is_miss(newest->report.failure) && !was_returned(newest);
+    bool has_declined = newest != NULL && is_miss(newest->report.failure) && !model_run_was_returned(newest);
     if (is_stopped) {
         firing->reason = is_skipped(firing)                         ? "skipped"
                          : model_is_drained_member(model, schedule) ? "drained"
@@ -362,7 +371,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     } else if (has_declined) {
         record_decline(schedule, firing, &newest->report);
         is_missed |= model_ledger_skip_closes(schedule, firing);
-    } else if (!was_returned(newest)) {
+    } else if (!model_run_was_returned(newest)) {
         firing->reason = reason_after(firing, newest);
     }
     model_ledger_enter(model, schedule, firing, is_missed ? "missed" : "open");

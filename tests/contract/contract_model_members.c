@@ -77,6 +77,18 @@ bool model_is_drained_member(const struct contract_model *model, const struct co
     return schedule->rolling.is_member && model_drain(model, model_host_of(schedule)) != NULL;
 }
 
+/* Before feature version 6 an agent that has stopped in good order is not missed. */
+bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member)
+{
+    if (!member->rolling.is_member) {
+        return false;
+    }
+    const char *host = model_host_of(member);
+    const struct agent_filter missed = {.job = member->id, .host = host, .state = model->rules >= 6 ? NULL : "down"};
+    return model_count_agents(model, missed) > 0 && !model_is_agent(model, member->id, host) &&
+           model_drain(model, host) == NULL && !model_is_rebooting(model, host);
+}
+
 /* ---- in force ---- */
 
 static void fill_gaps(struct contract_constraints *constraints, const struct contract_constraints *from)
@@ -89,26 +101,89 @@ static void fill_gaps(struct contract_constraints *constraints, const struct con
     }
 }
 
-struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id)
+static uint32_t count_hosts(const struct contract_model *model, const char *job, uint32_t amount, bool is_percent)
 {
-    struct contract_constraints careful = contract_model_rolling(model, id).constraints;
-    if (careful.job[0] == '\0') {
-        model_text(careful.job, id);
-        careful.parallel = CONTRACT_PARALLEL_ALL;
+    const struct model_schedules members = model_members(model, job);
+    uint32_t n_undrained = 0;
+    for (size_t i = 0; i < members.n; i++) {
+        n_undrained += !model_is_drained_member(model, members.at[i]);
     }
+    return is_percent ? n_undrained * amount / 100 : amount;
+}
+
+static void limit_parallel(const struct contract_model *model, struct contract_constraints *careful,
+                           const struct contract_constraints *stated)
+{
+    uint32_t n = count_hosts(model, careful->job, stated->parallel, stated->parallel_is_percent);
+    if (n < careful->parallel) {
+        careful->parallel = n > 1 ? n : 1;
+    }
+}
+
+static void limit_failures(const struct contract_model *model, struct contract_constraints *careful,
+                           const struct contract_constraints *stated)
+{
+    uint32_t n = count_hosts(model, careful->job, stated->max_failures, stated->max_failures_is_percent);
+    if (stated->halts && (!careful->halts || n < careful->max_failures)) {
+        careful->halts = true;
+        careful->max_failures = n;
+    }
+}
+
+static bool has_agent(const struct contract_model *model, const struct contract_schedule *member)
+{
+    return model_count_agents(model, (struct agent_filter){.job = member->id, .host = model_host_of(member)}) > 0;
+}
+
+/* Then the group and the parents of a member without an agent bind nobody else. */
+static bool is_run_by_agents(const struct contract_model *model, const char *job)
+{
+    const struct model_schedules members = model_members(model, job);
+    for (size_t i = 0; i < members.n && model->rules >= 6; i++) {
+        const struct contract_schedule *member = members.at[i];
+        if (model_is_agent(model, member->id, model_host_of(member)) && !model_is_drained_member(model, member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct contract_constraints merge(const struct contract_model *model, const char *id,
+                                         const struct contract_constraints *own)
+{
+    struct contract_constraints careful = {
+        .parallel = CONTRACT_PARALLEL_ALL, .pause_ms = own->pause_ms, .staging = own->staging, .stage = own->stage};
+    model_text(careful.job, own->job[0] != '\0' ? own->job : id);
+    fill_gaps(&careful, own);
+    if (own->job[0] != '\0') {
+        limit_parallel(model, &careful, own);
+    }
+    bool needs_agent = is_run_by_agents(model, careful.job);
     for (const struct contract_schedule *at = next_of_job(model, careful.job, ""); at != NULL;
          at = next_of_job(model, careful.job, at->id)) {
         const struct contract_constraints *stated = &at->rolling.constraints;
         if (at->rolling.is_member || model_live(at) > 0) {
-            careful.parallel = stated->parallel < careful.parallel ? stated->parallel : careful.parallel;
+            limit_parallel(model, &careful, stated);
         }
         if (at->rolling.is_member) {
             careful.pause_ms = stated->pause_ms > careful.pause_ms ? stated->pause_ms : careful.pause_ms;
-            careful.halts = careful.halts || stated->halts;
+            limit_failures(model, &careful, stated);
+        }
+        if (at->rolling.is_member && (!needs_agent || has_agent(model, at))) {
             fill_gaps(&careful, stated);
         }
     }
+    if (careful.halts) { /* only members can tolerate failures */
+        limit_failures(model, &careful, own);
+    }
+    careful.halts = careful.halts || own->halts;
     return careful;
+}
+
+struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id)
+{
+    const struct contract_rolling stored = contract_model_rolling(model, id);
+    return merge(model, id, &stored.constraints);
 }
 
 const struct contract_policy *model_policy_of(const struct contract_model *model,
@@ -123,11 +198,37 @@ const struct contract_policy *model_policy_of(const struct contract_model *model
     return owner->has_policy ? &owner->policy : NULL;
 }
 
+static size_t length_of_texts(const struct contract_constraints *constraints)
+{
+    return strlen(constraints->job) + strlen(constraints->group) + strlen(constraints->after);
+}
+
+struct model_turn model_turn_begin(const struct contract_model *model, const struct contract_command *command)
+{
+    const struct contract_rolling stored = contract_model_rolling(model, command->name);
+    struct contract_constraints own = stored.constraints;
+    if (length_of_texts(&command->constraints) > 0 && model_is_private(model, command)) {
+        own = command->constraints;
+        fill_gaps(&own, &stored.constraints);
+    }
+    if (stored.constraints.staging != CONTRACT_UNSTAGED) {
+        own.staging = stored.constraints.staging;
+        own.stage = stored.constraints.stage;
+    }
+    struct model_turn turn = {
+        .command = command, .in_force = merge(model, command->name, &own), .report = stored.report};
+    const struct contract_policy *policy =
+        model_policy_of(model, model_schedule((struct contract_model *)model, command->name));
+    model_text(turn.group, policy != NULL && policy->group[0] != '\0' ? policy->group : turn.in_force.group);
+    return turn;
+}
+
 void contract_model_group_of(const struct contract_model *model, const char *id, char group[CONTRACT_TEXT])
 {
-    const struct contract_policy *policy = model_policy_of(model, model_schedule((struct contract_model *)model, id));
-    const struct contract_constraints in_force = contract_model_in_force(model, id);
-    model_text(group, policy != NULL && policy->group[0] != '\0' ? policy->group : in_force.group);
+    struct contract_command acquire = {.kind = CONTRACT_ACQUIRE};
+    model_text(acquire.name, id);
+    const struct model_turn turn = model_turn_begin(model, &acquire);
+    model_text(group, turn.group);
 }
 
 /* ---- leaving ---- */
@@ -178,9 +279,15 @@ void model_drop_unused_groups(struct contract_model *model)
 
 /* ---- stating ---- */
 
-static size_t length_of_texts(const struct contract_constraints *constraints)
+bool model_is_private(const struct contract_model *model, const struct contract_command *command)
 {
-    return strlen(constraints->job) + strlen(constraints->group) + strlen(constraints->after);
+    const struct contract_rolling stored = contract_model_rolling(model, command->name);
+    bool joins = command->constraints.job[0] != '\0' && (!stored.is_member || stored.is_placeholder);
+    if (model->rules < 6 || joins || command->body.holder[0] == '\0' ||
+        model_count_agents(model, (struct agent_filter){.job = command->name, .state = "up"}) == 0) {
+        return false;
+    }
+    return command->kind == CONTRACT_ACQUIRE || !model_is_agent(model, command->name, command->body.holder);
 }
 
 bool model_has_constraints(const struct contract_schedule *schedule)
@@ -192,7 +299,9 @@ static bool are_equal(const struct contract_constraints *a, const struct contrac
 {
     return model_text_equal(a->job, b->job) && model_text_equal(a->group, b->group) &&
            model_text_equal(a->after, b->after) && a->pause_ms == b->pause_ms && a->parallel == b->parallel &&
-           a->halts == b->halts;
+           a->halts == b->halts && a->parallel_is_percent == b->parallel_is_percent &&
+           a->max_failures == b->max_failures && a->max_failures_is_percent == b->max_failures_is_percent &&
+           a->reboots == b->reboots && a->staging == b->staging && a->stage == b->stage;
 }
 
 struct model_statement model_statement_of(const struct contract_constraints *constraints)
@@ -218,18 +327,33 @@ static const char *invalid_field(const struct contract_command *command, const s
     if (stated->parallel < 1 || (stated->parallel > 10000 && stated->parallel != CONTRACT_PARALLEL_ALL)) {
         return "parallel";
     }
+    if (stated->parallel_is_percent && stated->parallel > 100) {
+        return "parallel";
+    }
+    if (stated->max_failures > (stated->max_failures_is_percent ? 100 : 10000) ||
+        (stated->max_failures > 0 && !stated->halts)) {
+        return "max_failures";
+    }
+    if (stated->stage > CONTRACT_STAGE_MAX) {
+        return "stage";
+    }
     return stated->pause_ms > 7 * CONTRACT_DAY_MS ? "pause_ms" : NULL;
+}
+
+void model_provide_group(struct contract_model *model, const char *name)
+{
+    if (name[0] != '\0' && model_group(model, name) == NULL) {
+        struct contract_group *group = model_group(model, "");
+        REQUIRE(group != NULL);
+        *group = (struct contract_group){.slots = 1, .is_implicit = true};
+        model_text(group->name, name);
+    }
 }
 
 static void store(struct contract_model *model, const char *id, const struct contract_constraints *constraints)
 {
     struct contract_schedule *schedule = model_schedule_make(model, id);
-    if (constraints->group[0] != '\0' && model_group(model, constraints->group) == NULL) {
-        struct contract_group *group = model_group(model, "");
-        REQUIRE(group != NULL);
-        *group = (struct contract_group){.slots = 1, .is_implicit = true};
-        model_text(group->name, constraints->group);
-    }
+    model_provide_group(model, constraints->group);
     schedule->unused_since_ms = model->now_ms;
     schedule->rolling.constraints = *constraints;
     schedule->rolling.is_member = constraints->job[0] != '\0';
@@ -259,6 +383,9 @@ bool model_state_constraints(struct contract_model *model, const struct contract
     answer->field = invalid_field(command, &stored.constraints);
     if (answer->field != NULL) {
         answer->code = "invalid_field";
+        return false;
+    }
+    if (model_is_private(model, command)) {
         return false;
     }
     if (!has_job && schedule != NULL && model_others_state_otherwise(model, schedule, command)) {

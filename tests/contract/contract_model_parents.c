@@ -3,43 +3,91 @@
 
 #include <string.h>
 
+#define FIRINGS_ASSURED 16u /* a shorter ledger has dropped no record */
+
 /* Of a parent's members, the greatest decides. */
 enum verdict { DRAINED, SKIPPED, SUCCEEDED, FROZEN, PENDING };
 
-static const struct contract_firing *record_of(struct contract_schedule *schedule, int64_t instant_s)
+/* What a child's firing asks of one parent. */
+struct question {
+    int64_t instant_s;                   /* the parent's last planned one; 0: there has been none */
+    const struct contract_firing *child; /* its trigger, from feature version 6 on; NULL: none */
+};
+
+static bool stands_in_for(const struct contract_firing *record, int64_t instant_s)
 {
-    for (size_t i = 0; instant_s == 0 && i < schedule->n_firings; i++) {
-        if (schedule->firings[i].trigger != 0) {
-            return &schedule->firings[i];
-        }
-    }
-    const struct contract_firing *record = model_ledger_at(schedule, instant_s);
-    return record != NULL ? record : model_ledger_range_around(schedule, instant_s);
+    return record->trigger != 0 && record->planned_s >= instant_s &&
+           (record->rerun_of_s == 0 || record->rerun_of_s == instant_s);
 }
 
-static bool was_made_up_for(const struct contract_schedule *schedule, int64_t instant_s)
+/* A rerun of the child follows only a rerun of the parent. */
+static bool precedes_child(const struct contract_firing *record, struct question question)
+{
+    return question.child != NULL && stands_in_for(record, question.instant_s) &&
+           record->trigger < question.child->trigger && (question.child->rerun_of_s == 0 || record->rerun_of_s != 0);
+}
+
+/* The parent's last firing; NULL: it has no record. */
+static const struct contract_firing *record_of(struct contract_schedule *schedule, struct question question)
 {
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-        bool covers = at->planned_s >= instant_s && (at->rerun_of_s == 0 || at->rerun_of_s == instant_s);
-        if (instant_s != 0 && at->trigger != 0 && covers && model_firing_is(at, "succeeded")) {
+        if (question.instant_s == 0 ? at->trigger != 0 : precedes_child(at, question)) {
+            return at;
+        }
+    }
+    const struct contract_firing *record = model_ledger_at(schedule, question.instant_s);
+    return record != NULL ? record : model_ledger_range_around(schedule, question.instant_s);
+}
+
+/* By a trigger that is newer than `record`, which may be NULL. */
+static bool was_made_up_for(const struct contract_schedule *schedule, const struct contract_firing *record,
+                            int64_t instant_s)
+{
+    const struct contract_firing *end =
+        record != NULL && record->trigger != 0 ? record : schedule->firings + schedule->n_firings;
+    for (const struct contract_firing *at = schedule->firings; at < end; at++) {
+        if (stands_in_for(at, instant_s) && model_firing_is(at, "succeeded")) {
             return true;
         }
     }
     return false;
 }
 
-static enum verdict judge_schedule(const struct contract_model *model, struct contract_schedule *schedule,
-                                   int64_t instant_s)
+static bool has_later_success(const struct contract_schedule *schedule, int64_t instant_s)
 {
-    const struct contract_firing *record = record_of(schedule, instant_s);
-    if ((record != NULL && model_firing_is(record, "succeeded")) || was_made_up_for(schedule, instant_s)) {
-        return SUCCEEDED;
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if (at->trigger == 0 && at->planned_s >= instant_s && model_firing_is(at, "succeeded")) {
+            return true;
+        }
     }
-    if (model_is_drained_member(model, schedule)) {
-        return DRAINED;
+    return false;
+}
+
+/* For a member without a record of the instant. */
+static bool has_joined_since(const struct contract_schedule *member, int64_t instant_s)
+{
+    bool has_older_record = member->n_firings > 0 && member->firings[member->n_firings - 1].planned_s < instant_s;
+    return member->rolling.is_member && (has_older_record ? member->timetable.changed_wall_ms > instant_s * 1000
+                                                          : member->n_firings < FIRINGS_ASSURED);
+}
+
+/* Whether a run of the instant, of a rerun of it, or of `record` holds a lock. */
+static bool is_locked(struct contract_schedule *schedule, const struct contract_firing *record, int64_t instant_s)
+{
+    for (const struct contract_run *run = schedule->runs; run < schedule->runs + schedule->n_runs; run++) {
+        const struct contract_firing *of = run->has_slot ? model_ledger_find(schedule, run->body.occurrence) : NULL;
+        if (of != NULL &&
+            (of == record || (instant_s != 0 && (of->trigger == 0 ? of->planned_s : of->rerun_of_s) == instant_s))) {
+            return true;
+        }
     }
+    return false;
+}
+
+static enum verdict verdict_of(const struct contract_firing *record)
+{
     if (record == NULL || !(model_firing_is(record, "open") || model_firing_is(record, "missed"))) {
-        return PENDING;
+        return record != NULL && model_firing_is(record, "succeeded") ? SUCCEEDED : PENDING;
     }
     return model_text_equal(record->reason, "skipped")   ? SKIPPED
            : model_text_equal(record->reason, "frozen")  ? FROZEN
@@ -47,52 +95,110 @@ static enum verdict judge_schedule(const struct contract_model *model, struct co
                                                          : PENDING;
 }
 
-static enum verdict judge_parent(struct contract_model *model, const char *id, int64_t instant_s)
+/* `is_excused`: it need not have run. */
+static enum verdict judge_schedule(struct contract_model *model, struct contract_schedule *schedule,
+                                   struct question question, bool is_excused)
+{
+    int64_t instant_s = question.instant_s;
+    const struct contract_firing *record = record_of(schedule, question);
+    bool is_unrecorded =
+        model->rules >= 6 && record == NULL && schedule->has_timetable && schedule->timetable.next_s > instant_s;
+    enum verdict verdict = was_made_up_for(schedule, record, instant_s) ? SUCCEEDED : verdict_of(record);
+    if (verdict != SUCCEEDED && is_unrecorded && has_later_success(schedule, instant_s)) {
+        model->counts.parents_unrecorded++;
+        verdict = SUCCEEDED;
+    } else if (verdict != SUCCEEDED && (is_excused || (is_unrecorded && has_joined_since(schedule, instant_s)))) {
+        model->counts.parents_joined += !is_excused;
+        verdict = DRAINED;
+    }
+    model->counts.parents_by_trigger += record != NULL && precedes_child(record, question);
+    if (model->rules >= 6 && verdict != PENDING &&
+        (verdict == DRAINED ? model_live(schedule) > 0 : is_locked(schedule, record, instant_s))) {
+        model->counts.parents_locked++;
+        return PENDING;
+    }
+    return verdict;
+}
+
+struct judgement {
+    enum verdict verdict;
+    const char *id; /* of the first schedule that has it */
+};
+
+/* From feature version 6 on, plain JOB and former members count while they hold a lock. */
+static struct judgement judge_members(struct contract_model *model, const char *job, struct question question)
+{
+    const struct model_schedules all = model_schedules_of(model, job);
+    struct judgement first = {.verdict = DRAINED};
+    for (size_t i = 0; i < all.n; i++) {
+        struct contract_schedule *at = all.at[i];
+        if (!at->rolling.is_member && (model->rules < 6 || model_live(at) == 0)) {
+            continue;
+        }
+        enum verdict own =
+            judge_schedule(model, at, question, !at->rolling.is_member || model_is_drained_member(model, at));
+        if (own > first.verdict && (own == PENDING || !model_text_equal(at->id, job))) {
+            first = (struct judgement){own, at->id};
+        }
+    }
+    return first;
+}
+
+static struct judgement judge_parent(struct contract_model *model, const char *id, struct question question)
 {
     struct contract_schedule *plain = model_schedule(model, id);
     if (!model_has_timetabled_member(model, id) && (plain == NULL || !plain->has_timetable)) {
-        return PENDING;
+        return (struct judgement){.verdict = PENDING};
     }
-    const struct model_schedules members = model_members(model, id);
-    enum verdict verdict = members.n == 0 ? judge_schedule(model, plain, instant_s) : DRAINED;
-    for (size_t i = 0; i < members.n; i++) {
-        enum verdict own = judge_schedule(model, members.at[i], instant_s);
-        verdict = own > verdict ? own : verdict;
-    }
-    return verdict == DRAINED ? PENDING : verdict;
+    return model_members(model, id).n > 0 ? judge_members(model, id, question)
+                                          : (struct judgement){judge_schedule(model, plain, question, false), id};
 }
 
-static int64_t reference_of(struct contract_model *model, const struct contract_command *command,
-                            const char *occurrence)
+/* From feature version 6 on, only that excuses the child. Once the pause is over, the child's own record tells. */
+static bool came_due_in_pause(struct contract_model *model, const struct model_turn *turn, const char *paused_id,
+                              int64_t instant_s)
 {
-    struct contract_instant instant = contract_instant_read(occurrence);
-    const struct contract_firing *trigger = model_trigger_named(model_schedule(model, command->name), occurrence);
+    struct contract_schedule *child = model_schedule(model, turn->command->name);
+    const struct contract_firing *record = child == NULL ? NULL : model_ledger_find(child, turn->occurrence);
+    const struct contract_freeze *pause = model_freeze_of(model, paused_id);
+    int64_t due_s = turn->command->parents.at_s;
+    return due_s == instant_s || (pause != NULL && pause->created_wall_ms / 1000 <= due_s) ||
+           (record != NULL && record->reason != NULL && model_text_equal(record->reason, "frozen"));
+}
+
+static int64_t reference_of(const struct model_turn *turn, const struct contract_firing *trigger)
+{
+    struct contract_instant instant = contract_instant_read(turn->occurrence);
     if (trigger != NULL) {
         return trigger->rerun_of_s != 0 ? trigger->rerun_of_s : trigger->planned_s;
     }
-    return instant.is_valid ? instant.s : command->parents.at_s;
+    return instant.is_valid ? instant.s : turn->command->parents.at_s;
 }
 
-const char *model_refuse_for_parents(struct contract_model *model, const struct contract_command *command,
-                                     const char *occurrence, struct contract_answer *answer)
+const char *model_refuse_for_parents(struct contract_model *model, const struct model_turn *turn,
+                                     struct contract_answer *answer)
 {
-    const struct contract_constraints in_force = contract_model_in_force(model, command->name);
+    const struct contract_command *command = turn->command;
     const struct contract_parent_facts *facts = &command->parents;
-    if (in_force.after[0] != '\0' && (!facts->is_current || facts->at_s != reference_of(model, command, occurrence))) {
+    const struct contract_firing *trigger = model_trigger_named(model_schedule(model, command->name), turn->occurrence);
+    if (turn->in_force.after[0] != '\0' && (!facts->is_current || facts->at_s != reference_of(turn, trigger))) {
         return "not_ready";
     }
     const char *refusal = NULL;
     size_t n = 0;
-    for (const char *line = in_force.after; *line != '\0'; line = strchr(line, '\n') + 1) {
+    for (const char *line = turn->in_force.after; *line != '\0'; line = strchr(line, '\n') + 1) {
         char parent[CONTRACT_TEXT] = "";
         memcpy(parent, line, strcspn(line, "\n"));
         REQUIRE(n < CONTRACT_PARENTS);
-        enum verdict verdict = judge_parent(model, parent, facts->instants_s[n++]);
-        if (verdict == PENDING) {
+        const struct question question = {facts->instants_s[n++], model->rules >= 6 ? trigger : NULL};
+        const struct judgement found = judge_parent(model, parent, question);
+        bool is_unexcused = found.verdict == FROZEN && model->rules >= 6 &&
+                            !came_due_in_pause(model, turn, found.id, question.instant_s);
+        if (found.verdict == PENDING || found.verdict == DRAINED || is_unexcused) {
             return model_block(answer, (struct model_obstacle){"dependency", parent, command->body.holder});
         }
-        if (verdict != SUCCEEDED && refusal == NULL) {
-            const char *name = verdict == SKIPPED ? "parent_skipped" : "parent_frozen";
+        if (found.verdict != SUCCEEDED && refusal == NULL) {
+            const char *name = found.verdict == SKIPPED ? "parent_skipped" : "parent_frozen";
             refusal = model_block(answer, (struct model_obstacle){name, parent, command->body.holder});
         }
     }

@@ -168,6 +168,7 @@ bool model_closes(enum contract_result result);
 bool model_run_has_closed(const struct contract_run *run);
 /* As an attempt, and for a cool-down. One that is running does. */
 bool model_run_counts(const struct contract_run *run);
+bool model_run_was_returned(const struct contract_run *run); /* it may be NULL */
 bool model_runs_now(struct contract_schedule *schedule, const struct contract_occurrence *occurrence);
 bool model_floor_reaches(const struct contract_model *model, const struct contract_schedule *schedule,
                          struct contract_instant instant);
@@ -298,6 +299,8 @@ const char *model_host_of(const struct contract_schedule *member);
 bool model_has_constraints(const struct contract_schedule *schedule);
 bool model_has_timetabled_member(const struct contract_model *model, const char *job);
 bool model_is_idle_job(const struct contract_model *model, const char *id);
+/* The reason is a skip, and the member declares a stage. Then it replaces any other reason. */
+bool model_is_skip_in_stage(const struct contract_schedule *schedule, const char *reason);
 bool model_ledger_skip_closes(const struct contract_schedule *schedule, const struct contract_firing *firing);
 bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule);
 /* That of its job, or else its own. `schedule` may be NULL. NULL: none. */
@@ -317,7 +320,46 @@ bool model_record_statement(struct contract_model *model, const struct contract_
 bool model_follow(struct contract_model *model, struct contract_schedule *member);
 void model_forget_member(struct contract_model *model, struct contract_schedule *member);
 bool model_drop_placeholder(struct contract_model *model, const char *job); /* false: it has none */
+void model_provide_group(struct contract_model *model, const char *name);   /* "": none */
 void model_drop_unused_groups(struct contract_model *model);
+
+/* Whether the command's constraints bind only the command itself. */
+bool model_is_private(const struct contract_model *model, const struct contract_command *command);
+bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member);
+bool model_is_rebooting(const struct contract_model *model, const char *host);
+/* Members whose host reboots for another job, and that are not drained. */
+size_t model_count_reboots(const struct contract_model *model, const char *job);
+/* False: it is refused, and the answer says why. `phase` may be NULL. */
+bool model_enter_phase(struct contract_model *model, struct contract_run *run, const char *phase,
+                       struct contract_answer *answer);
+
+enum model_hold { HOLD_NONE, HOLD_STAGE, HOLD_REPORT, HOLD_TICK, HOLD_FAULT };
+
+/* An acquire, as far as its job is concerned. */
+struct model_turn {
+    const struct contract_command *command;
+    struct contract_constraints in_force;
+    char group[CONTRACT_TEXT]; /* that of the policy, or else of the constraints */
+    const char *occurrence;
+    struct contract_firing round; /* its planned_s is 0: there is none */
+    bool is_solo;
+    bool is_retry; /* of a failed host */
+    bool follows_stages;
+    struct contract_stage_report report; /* that the member has afterwards */
+    enum model_hold hold;
+};
+/* Finds the constraints and the group. */
+struct model_turn model_turn_begin(const struct contract_model *model, const struct contract_command *command);
+/* Finds the rest, once the occurrence is known. */
+void model_turn_place(struct contract_model *model, struct model_turn *turn, const char *occurrence);
+/* Stores the report, and counts what has become of the turn. */
+void model_turn_record(struct contract_model *model, const struct model_turn *turn, bool is_granted);
+uint64_t model_free_shared_slots(const struct contract_model *model, const struct model_turn *turn);
+/* The schedules of the job that have failed or, if `halts` is in force, are absent. The absence of `holder` does not count. */
+size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
+                       const char *holder);
+/* It has a stage, and its last attempt has failed. */
+bool model_fails_its_stage(const struct contract_schedule *schedule);
 
 struct model_obstacle {
     const char *name;
@@ -326,12 +368,22 @@ struct model_obstacle {
 };
 /* These return the code of a refusal, or NULL. */
 const char *model_block(struct contract_answer *answer, struct model_obstacle obstacle);
-const char *model_refuse_halted(const struct contract_model *model, const struct contract_command *command,
-                                const char *group, struct contract_answer *answer);
-const char *model_refuse_for_parents(struct contract_model *model, const struct contract_command *command,
-                                     const char *occurrence, struct contract_answer *answer);
-const char *model_refuse_turn(const struct contract_model *model, const struct contract_command *command,
-                              const char *group, struct contract_answer *answer);
+const char *model_refuse_report(const struct contract_model *model, struct model_turn *turn,
+                                struct contract_answer *answer);
+const char *model_refuse_halted(const struct contract_model *model, const struct model_turn *turn,
+                                struct contract_answer *answer);
+const char *model_refuse_for_parents(struct contract_model *model, const struct model_turn *turn,
+                                     struct contract_answer *answer);
+const char *model_refuse_stage(const struct contract_model *model, struct model_turn *turn,
+                               struct contract_answer *answer);
+const char *model_refuse_slots(const struct contract_model *model, const struct model_turn *turn,
+                               struct contract_answer *answer);
+const char *model_refuse_order(const struct contract_model *model, const struct model_turn *turn,
+                               struct contract_answer *answer);
+/* Never NULL. Shows the job's slots and their holders. */
+const char *model_wait_in_job(const struct contract_model *model, const struct model_turn *turn, const char *obstacle,
+                              struct contract_answer *answer);
+void model_begin_halt(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
 /* The run has lost its slot, which may start a pause and a halt. */
 void model_end_turn(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run);
 void model_end_halt(struct contract_model *model, struct contract_schedule *schedule);

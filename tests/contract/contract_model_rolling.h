@@ -7,6 +7,13 @@
 enum { CONTRACT_PARENTS = 2 }; /* that a schedule can have in a test */
 #define CONTRACT_PARALLEL_ALL UINT32_MAX
 
+#define CONTRACT_STAGE_MAX 1000000u
+
+enum contract_staging { CONTRACT_UNSTAGED, CONTRACT_STAGE_FIXED, CONTRACT_STAGE_REPORTED };
+
+/* How long the leader has had an acquire in its queue. */
+enum contract_wait_age { CONTRACT_WAIT_NONE, CONTRACT_WAIT_BRIEF, CONTRACT_WAIT_LONG };
+
 struct contract_constraints {
     char job[CONTRACT_TEXT];
     char group[CONTRACT_TEXT];
@@ -14,6 +21,19 @@ struct contract_constraints {
     uint64_t pause_ms;
     uint32_t parallel;
     bool halts;
+    /* From feature version 6 on. */
+    bool parallel_is_percent;
+    bool max_failures_is_percent;
+    bool reboots;
+    uint32_t max_failures;
+    uint32_t stage;
+    enum contract_staging staging;
+};
+
+struct contract_stage_report {
+    uint64_t epoch;  /* 0: there has been none */
+    int64_t until_s; /* it counts for the rounds that are planned up to then */
+    uint32_t stage;
 };
 
 /* What the leader resolved for an acquire with parents. */
@@ -39,11 +59,13 @@ struct contract_rolling {
     struct contract_halt halt;
     uint64_t pause_end_ms;
     char pause_group[CONTRACT_TEXT];
+    struct contract_stage_report report;
+    uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
 };
 
 /* All zero for an unknown schedule. */
 struct contract_rolling contract_model_rolling(const struct contract_model *model, const char *id);
-/* `job` is never empty here, and `parallel` is CONTRACT_PARALLEL_ALL unless something limits it. */
+/* `job` is never empty here, and `parallel` is CONTRACT_PARALLEL_ALL unless something limits it. Percentages are converted to hosts. */
 struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id);
 /* The group whose slot a grant would take; "": none. */
 void contract_model_group_of(const struct contract_model *model, const char *id, char group[CONTRACT_TEXT]);

@@ -1,4 +1,4 @@
-/* Whose turn it is in a job or a group: slots, pauses and halts. */
+/* Whose turn it is in a job or a group: slots and pauses. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -26,119 +26,6 @@ const char *model_block(struct contract_answer *answer, struct model_obstacle ob
     return "frozen";
 }
 
-/* ---- halts ---- */
-
-static const struct contract_schedule *first_of(const struct contract_schedule *a, const struct contract_schedule *b)
-{
-    return a == NULL || strcmp(b->id, a->id) < 0 ? b : a;
-}
-
-static const struct contract_schedule *halting(const struct contract_model *model, struct pool pool, const char *holder)
-{
-    const struct contract_schedule *first = NULL;
-    for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
-        if (at->rolling.halt.token == 0 || !counts_in(pool, at, at->rolling.halt.group)) {
-            continue;
-        }
-        if (model_text_equal(at->rolling.halt.holder, holder)) {
-            return NULL;
-        }
-        first = first_of(first, at);
-    }
-    return first;
-}
-
-static bool is_down(const struct contract_model *model, const struct contract_schedule *member)
-{
-    const char *host = model_host_of(member);
-    return model_count_agents(model, (struct agent_filter){.job = member->id, .host = host, .state = "down"}) > 0 &&
-           !model_is_agent(model, member->id, host) && model_drain(model, host) == NULL;
-}
-
-static const struct contract_schedule *down_member(const struct contract_model *model, struct pool pool,
-                                                   const char *holder)
-{
-    const struct contract_schedule *first = NULL;
-    for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
-        const struct contract_constraints *stated = &at->rolling.constraints;
-        if (at->rolling.is_member && counts_in(pool, at, stated->halts ? stated->group : "") &&
-            !model_text_equal(model_host_of(at), holder) && is_down(model, at)) {
-            first = first_of(first, at);
-        }
-    }
-    return first;
-}
-
-const char *model_refuse_halted(const struct contract_model *model, const struct contract_command *command,
-                                const char *group, struct contract_answer *answer)
-{
-    const struct contract_constraints in_force = contract_model_in_force(model, command->name);
-    const struct pool pools[] = {{.name = in_force.job}, {.name = group, .is_group = true}};
-    for (size_t i = 0; i < 2; i++) {
-        const struct contract_schedule *cause = halting(model, pools[i], command->body.holder);
-        if (cause != NULL) {
-            return model_block(
-                answer, (struct model_obstacle){"halt", model_job_of(model, cause->id), cause->rolling.halt.holder});
-        }
-        cause = down_member(model, pools[i], command->body.holder);
-        if (cause != NULL && (pools[i].is_group || in_force.halts)) {
-            return model_block(
-                answer, (struct model_obstacle){"host_down", model_job_of(model, cause->id), model_host_of(cause)});
-        }
-    }
-    return NULL;
-}
-
-void model_end_halt(struct contract_model *model, struct contract_schedule *schedule)
-{
-    struct contract_event *event = model_tell(model, CONTRACT_EVENT_HALT, schedule->id);
-    event->halt = schedule->rolling.halt;
-    event->is_gone = true;
-    schedule->rolling.halt = (struct contract_halt){.token = 0};
-    schedule->unused_since_ms = model->now_ms;
-}
-
-void model_recover(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run)
-{
-    const struct contract_halt *halt = &schedule->rolling.halt;
-    if (halt->token != 0 && halt->token <= run->token && model_text_equal(halt->holder, run->body.holder)) {
-        model_end_halt(model, schedule);
-        model->counts.recoveries++;
-    }
-}
-
-void model_recover_job(struct contract_model *model, const struct contract_run *run)
-{
-    const char *job = model_job_of(model, run->schedule);
-    const struct model_schedules all = model_schedules_of(model, job);
-    for (size_t i = 0; i < all.n; i++) {
-        bool is_plain = all.at[i]->rolling.constraints.job[0] == '\0';
-        if (is_plain ||
-            (model_text_equal(run->schedule, job) && model_text_equal(model_host_of(all.at[i]), run->body.holder))) {
-            model_recover(model, all.at[i], run);
-        }
-    }
-}
-
-static void begin_halt(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run)
-{
-    struct contract_halt *halt = &schedule->rolling.halt;
-    bool begins = halt->token == 0;
-    if (!begins && !model_text_equal(halt->holder, run->body.holder)) {
-        return;
-    }
-    const struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
-    halt->token = run->token;
-    halt->reason = occurrence != NULL && occurrence->is_stopped ? "stopped" : model_reason_of(run);
-    model_text(halt->holder, run->body.holder);
-    model_text(halt->group, run->group);
-    if (begins) {
-        halt->since_wall_ms = model->wall_ms;
-        model_tell(model, CONTRACT_EVENT_HALT, schedule->id)->halt = *halt;
-        model->counts.halts++;
-    }
-}
-
 void model_end_turn(struct contract_model *model, struct contract_schedule *schedule, const struct contract_run *run)
 {
     if (!model_run_counts(run)) {
@@ -157,8 +44,12 @@ void model_end_turn(struct contract_model *model, struct contract_schedule *sche
         schedule->rolling.pause_end_ms = model->now_ms + pause_ms;
         model_text(schedule->rolling.pause_group, run->group);
     }
+    bool is_waived = run->token <= schedule->rolling.waived_token;
     if (in_force.halts && !model_run_has_closed(run)) {
-        begin_halt(model, schedule, run);
+        model->counts.waivers += is_waived;
+        if (!is_waived) {
+            model_begin_halt(model, schedule, run);
+        }
     }
 }
 
@@ -215,16 +106,11 @@ static const char *refuse_pause(uint64_t left_ms, struct contract_answer *answer
     return "cooling_down";
 }
 
-static const char *refuse_full(const struct contract_model *model, struct pool pool,
-                               const struct contract_group_answer *limit, struct contract_answer *answer)
+static const char *show_full(const struct contract_model *model, struct pool pool,
+                             const struct contract_group_answer *limit, struct contract_answer *answer)
 {
     struct usage usage;
     measure(model, pool, &usage);
-    if (usage.n_grants < limit->group.slots) {
-        bool is_free = usage.n_grants + usage.n_pauses < limit->group.slots;
-        return is_free ? NULL : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
-    }
-    answer->notes.blocked_by = pool.is_group ? NULL : "parallel";
     answer->has_group = true;
     answer->group = *limit;
     answer->group.held = usage.n_grants;
@@ -234,27 +120,77 @@ static const char *refuse_full(const struct contract_model *model, struct pool p
     return "group_full";
 }
 
-const char *model_refuse_turn(const struct contract_model *model, const struct contract_command *command,
-                              const char *group, struct contract_answer *answer)
+const char *model_wait_in_job(const struct contract_model *model, const struct model_turn *turn, const char *obstacle,
+                              struct contract_answer *answer)
 {
-    uint64_t pause_end_ms = contract_model_rolling(model, command->name).pause_end_ms;
+    const char *job = turn->in_force.job;
+    uint32_t parallel = turn->in_force.parallel;
+    struct contract_group_answer limit = {.group = {.slots = parallel == CONTRACT_PARALLEL_ALL ? 10000 : parallel},
+                                          .schedules = model_members(model, job).n};
+    model_text(limit.group.name, job);
+    answer->notes.blocked_by = obstacle;
+    return show_full(model, (struct pool){.name = job}, &limit, answer);
+}
+
+/* Each host that reboots for another job takes one, or all if its absence could halt this job. */
+static uint64_t slots_of_job(const struct contract_model *model, const struct contract_constraints *in_force)
+{
+    uint64_t n_reboots = model_count_reboots(model, in_force->job);
+    return n_reboots >= in_force->parallel || (in_force->halts && n_reboots > 0) ? 0 : in_force->parallel - n_reboots;
+}
+
+/* One that does not exist comes with the grant. */
+static struct contract_group_answer group_named(const struct contract_model *model, const char *name)
+{
+    struct contract_group_answer group = {.group = {.slots = 1}};
+    (void)contract_model_group(model, name, &group);
+    return group;
+}
+
+static const char *refuse_job_slot(const struct contract_model *model, const struct model_turn *turn,
+                                   struct contract_answer *answer)
+{
+    const char *job = turn->in_force.job;
+    uint64_t slots = slots_of_job(model, &turn->in_force);
+    struct usage usage;
+    measure(model, (struct pool){.name = job}, &usage);
+    if (usage.n_grants >= slots) {
+        return model_wait_in_job(model, turn, model_count_reboots(model, job) > 0 ? "reboot" : "parallel", answer);
+    }
+    bool is_free = usage.n_grants + usage.n_pauses < slots;
+    return is_free ? NULL : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
+}
+
+static const char *refuse_group_slot(const struct contract_model *model, const char *name,
+                                     struct contract_answer *answer)
+{
+    const struct pool pool = {.name = name, .is_group = true};
+    const struct contract_group_answer limit = group_named(model, name);
+    struct usage usage;
+    measure(model, pool, &usage);
+    if (usage.n_grants >= limit.group.slots) {
+        return show_full(model, pool, &limit, answer);
+    }
+    bool is_free = usage.n_grants + usage.n_pauses < limit.group.slots;
+    return is_free ? NULL : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
+}
+
+const char *model_refuse_slots(const struct contract_model *model, const struct model_turn *turn,
+                               struct contract_answer *answer)
+{
+    uint64_t pause_end_ms = contract_model_rolling(model, turn->command->name).pause_end_ms;
     if (pause_end_ms > model->now_ms) {
         return refuse_pause(pause_end_ms - model->now_ms, answer);
     }
-    const struct contract_constraints in_force = contract_model_in_force(model, command->name);
-    struct contract_group_answer limit = {.group = {.slots = in_force.parallel},
-                                          .schedules = model_members(model, in_force.job).n};
-    model_text(limit.group.name, in_force.job);
-    const char *refusal = refuse_full(model, (struct pool){.name = in_force.job}, &limit, answer);
-    if (refusal != NULL || group[0] == '\0') {
+    const char *refusal = refuse_job_slot(model, turn, answer);
+    if (refusal != NULL || turn->group[0] == '\0') {
         return refusal;
     }
-    if (in_force.group[0] != '\0' && !model_text_equal(in_force.group, group)) {
+    if (turn->in_force.group[0] != '\0' && !model_text_equal(turn->in_force.group, turn->group)) {
         answer->field = "group";
         return "invalid_field";
     }
-    REQUIRE(contract_model_group(model, group, &limit));
-    return refuse_full(model, (struct pool){.name = group, .is_group = true}, &limit, answer);
+    return refuse_group_slot(model, turn->group, answer);
 }
 
 static uint64_t free_in(const struct contract_model *model, struct pool pool, uint64_t slots)
@@ -262,6 +198,17 @@ static uint64_t free_in(const struct contract_model *model, struct pool pool, ui
     struct usage usage;
     measure(model, pool, &usage);
     return slots > usage.n_grants + usage.n_pauses ? slots - usage.n_grants - usage.n_pauses : 0;
+}
+
+uint64_t model_free_shared_slots(const struct contract_model *model, const struct model_turn *turn)
+{
+    uint64_t of_job = free_in(model, (struct pool){.name = turn->in_force.job}, slots_of_job(model, &turn->in_force));
+    if (turn->group[0] == '\0') {
+        return of_job;
+    }
+    uint64_t of_group = free_in(model, (struct pool){.name = turn->group, .is_group = true},
+                                group_named(model, turn->group).group.slots);
+    return of_job < of_group ? of_job : of_group;
 }
 
 uint64_t contract_model_own_slots(const struct contract_model *model, const char *schedule, bool may_overlap)
@@ -282,17 +229,11 @@ uint64_t contract_model_own_slots(const struct contract_model *model, const char
 uint64_t contract_model_free_slots(const struct contract_model *model, const char *schedule, bool may_overlap)
 {
     const struct contract_schedule *found = model_schedule((struct contract_model *)model, schedule);
-    const struct contract_constraints in_force = contract_model_in_force(model, schedule);
+    struct model_turn turn = {.in_force = contract_model_in_force(model, schedule)};
+    contract_model_group_of(model, schedule, turn.group);
     uint64_t slots = contract_model_own_slots(model, schedule, may_overlap);
     uint64_t live = found == NULL ? 0 : model_live(found);
-    uint64_t free_slots = slots > live ? slots - live : 0;
-    uint64_t of_job = free_in(model, (struct pool){.name = in_force.job}, in_force.parallel);
-    char name[CONTRACT_TEXT];
-    struct contract_group_answer group;
-    contract_model_group_of(model, schedule, name);
-    if (name[0] != '\0' && contract_model_group(model, name, &group)) {
-        uint64_t of_group = free_in(model, (struct pool){.name = name, .is_group = true}, group.group.slots);
-        free_slots = of_group < free_slots ? of_group : free_slots;
-    }
-    return of_job < free_slots ? of_job : free_slots;
+    uint64_t own = slots > live ? slots - live : 0;
+    uint64_t shared = model_free_shared_slots(model, &turn);
+    return shared < own ? shared : own;
 }

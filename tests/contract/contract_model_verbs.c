@@ -22,6 +22,62 @@ static struct model_schedules triggered_by(const struct contract_model *model, c
     return targets;
 }
 
+static bool is_later(const struct contract_firing *a, const struct contract_firing *b)
+{
+    return a->planned_s != b->planned_s ? a->planned_s > b->planned_s : a->trigger > b->trigger;
+}
+
+/* The newest firing that was for all hosts. Its planned_s is 0: there is none. */
+static struct contract_firing newest_round(const struct model_schedules *all)
+{
+    struct contract_firing newest = {.planned_s = 0};
+    for (size_t i = 0; i < all->n; i++) {
+        const struct contract_schedule *schedule = all->at[i];
+        for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+            if (!at->is_solo && at->continues_s == 0 && !at->is_ahead && !at->is_unplanned && is_later(at, &newest)) {
+                newest = *at;
+            }
+        }
+    }
+    return newest;
+}
+
+static bool is_remaining(const struct contract_schedule *schedule, const struct contract_firing *round)
+{
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        bool will_run = model_firing_is(at, "open") && (at->is_claimed || !model_text_equal(at->reason, "skipped"));
+        if (!is_later(round, at) && !at->is_ahead &&
+            (will_run || model_firing_is(at, "running") || model_firing_is(at, "succeeded"))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool has_key(const struct contract_schedule *schedule, const char *key)
+{
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        if (model_text_equal(schedule->firings[i].key, key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Those that remain of the round; for a repeat, those that did at first. */
+static struct model_schedules remaining_of(const struct model_schedules *all, const struct contract_firing *round,
+                                           const char *repeated_key)
+{
+    struct model_schedules targets = {.n = 0};
+    for (size_t i = 0; i < all->n; i++) {
+        if (repeated_key != NULL ? has_key(all->at[i], repeated_key)
+                                 : round->planned_s == 0 || is_remaining(all->at[i], round)) {
+            targets.at[targets.n++] = all->at[i];
+        }
+    }
+    return targets;
+}
+
 static bool answer_repeat(const struct contract_schedule *schedule, const char *key, struct contract_answer *answer)
 {
     for (size_t i = 0; i < schedule->n_firings; i++) {
@@ -83,7 +139,7 @@ static uint64_t unused_number(struct contract_model *model, const struct model_s
 }
 
 static void open_triggers(struct contract_model *model, const struct model_schedules *targets,
-                          const struct contract_command *command, struct contract_answer *answer)
+                          const struct contract_command *command, int64_t continues_s, struct contract_answer *answer)
 {
     uint64_t number = unused_number(model, targets);
     for (size_t i = 0; i < targets->n; i++) {
@@ -93,6 +149,8 @@ static void open_triggers(struct contract_model *model, const struct model_sched
         firing.trigger = number;
         firing.rerun_of_s = command->rerun_of_s;
         firing.is_forced = command->force;
+        firing.is_solo = model->rules >= 6 && !model_text_equal(model_job_of(model, schedule->id), command->name);
+        firing.continues_s = continues_s;
         model_text(firing.key, command->key);
         const struct contract_firing_answer added = model_ledger_answer(schedule, model_ledger_add(schedule, &firing));
         answer->has_firing = true;
@@ -105,11 +163,22 @@ static void open_triggers(struct contract_model *model, const struct model_sched
 
 void model_trigger(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
 {
-    const struct model_schedules targets = triggered_by(model, command->name);
-    const char *refusal = targets.n == 0 ? "no_timetable" : NULL;
-    for (size_t i = 0; i < targets.n && !answer->repeated; i++) {
-        (void)answer_repeat(targets.at[i], command->key, answer);
+    if (command->is_for_remaining && command->rerun_of_s != 0) {
+        answer->code = "invalid_field";
+        answer->field = "remaining";
+        return;
     }
+    const struct model_schedules all = triggered_by(model, command->name);
+    for (size_t i = 0; i < all.n && !answer->repeated; i++) {
+        (void)answer_repeat(all.at[i], command->key, answer);
+    }
+    struct model_schedules targets = all;
+    struct contract_firing round = {.planned_s = 0};
+    if (command->is_for_remaining) {
+        round = newest_round(&all);
+        targets = remaining_of(&all, &round, answer->repeated ? command->key : NULL);
+    }
+    const char *refusal = all.n == 0 ? "no_timetable" : targets.n == 0 ? "none_remaining" : NULL;
     for (size_t i = 0; i < targets.n && !answer->repeated && refusal == NULL; i++) {
         refusal = refuse_trigger(model, targets.at[i], command->rerun_of_s, answer);
     }
@@ -118,9 +187,9 @@ void model_trigger(struct contract_model *model, const struct contract_command *
         return;
     }
     if (!answer->repeated) {
-        open_triggers(model, &targets, command, answer);
+        open_triggers(model, &targets, command, round.planned_s, answer);
     }
-    bool is_rolling = !model_text_equal(targets.at[targets.n - 1]->id, command->name);
+    bool is_rolling = !model_text_equal(all.at[all.n - 1]->id, command->name);
     answer->n_affected = is_rolling ? (uint32_t)targets.n : 0;
 }
 
@@ -217,13 +286,31 @@ void model_stop(struct contract_model *model, const struct contract_command *com
 
 /* ---- resume ---- */
 
+/* The newest run that the resume is about; 0: none. That is a failure which holds later stages, or a live grant of the named host. */
+static uint64_t token_to_waive(const struct contract_schedule *schedule, const char *host)
+{
+    uint64_t token = 0;
+    for (const struct contract_run *run = schedule->runs; run < schedule->runs + schedule->n_runs; run++) {
+        bool is_named = model_text_equal(run->body.holder, host);
+        if (run->has_slot ? is_named : model_fails_its_stage(schedule) && (is_named || host[0] == '\0')) {
+            token = run->token;
+        }
+    }
+    return token;
+}
+
 void model_resume(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
 {
     const struct model_schedules all = model_schedules_of(model, command->name);
+    const char *host = command->body.holder;
     for (size_t i = 0; i < all.n; i++) {
-        if (all.at[i]->rolling.halt.token != 0) {
+        struct contract_rolling *rolling = &all.at[i]->rolling;
+        uint64_t token = token_to_waive(all.at[i], host);
+        bool ends_halt = rolling->halt.token != 0 && (host[0] == '\0' || model_text_equal(rolling->halt.holder, host));
+        answer->n_affected += ends_halt || token > rolling->waived_token;
+        rolling->waived_token = token > rolling->waived_token ? token : rolling->waived_token;
+        if (ends_halt) {
             model_end_halt(model, all.at[i]);
-            answer->n_affected++;
         }
     }
     answer->code = all.n == 0 ? "not_found" : "done";

@@ -66,7 +66,8 @@ static bool is_of_job(const struct contract_promise *promise, const struct turn 
 static void end_in_failure(struct contract_promise *promise, struct turn *turn)
 {
     turn->is_live = false;
-    turn->halts = turn->is_confirmed && contract_model_in_force(promise->model, turn->schedule).halts;
+    turn->halts = turn->is_confirmed && contract_model_in_force(promise->model, turn->schedule).halts &&
+                  turn->token > contract_model_rolling(promise->model, turn->schedule).waived_token;
     for (size_t i = promise->first; i < promise->n_turns && turn->halts; i++) {
         struct turn *other = &promise->turns[i];
         if (other != turn && other->halts && strcmp(other->schedule, turn->schedule) == 0) {
@@ -138,8 +139,12 @@ static void hear_admin(struct contract_promise *promise, const struct contract_c
 {
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         struct turn *turn = &promise->turns[i];
-        turn->halts = turn->halts && strcmp(turn->schedule, command->name) != 0 &&
-                      !(command->kind == CONTRACT_RESUME && is_of_job(promise, turn, command->name));
+        bool is_resume = command->kind == CONTRACT_RESUME;
+        bool is_named =
+            strcmp(turn->schedule, command->name) == 0 || (is_resume && is_of_job(promise, turn, command->name));
+        bool is_of_other_host =
+            is_resume && command->body.holder[0] != '\0' && strcmp(command->body.holder, turn->host) != 0;
+        turn->halts = turn->halts && (!is_named || is_of_other_host);
     }
 }
 
@@ -161,9 +166,21 @@ static void check_parallel(struct contract_promise *promise, const struct turn *
     }
 }
 
-/* `job` NULL: in the turn's group. */
+/* Whether the turn's job has more failures than it tolerates. */
+static bool is_intolerable(const struct contract_promise *promise, const struct turn *failed)
+{
+    const struct contract_constraints own = contract_model_in_force(promise->model, failed->schedule);
+    uint32_t n_failed = 0;
+    for (size_t i = promise->first; i < promise->n_turns; i++) {
+        n_failed += promise->turns[i].halts && is_of_job(promise, &promise->turns[i], own.job);
+    }
+    return n_failed > contract_model_in_force(promise->model, own.job).max_failures;
+}
+
+/* `job` NULL: the other jobs of the turn's group. */
 static void check_failures(struct contract_promise *promise, const struct turn *turn, const char *job)
 {
+    const struct contract_constraints own = contract_model_in_force(promise->model, turn->schedule);
     const struct turn *failed = NULL;
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         const struct turn *other = &promise->turns[i];
@@ -173,7 +190,9 @@ static void check_failures(struct contract_promise *promise, const struct turn *
         if (strcmp(other->host, turn->host) == 0) {
             return;
         }
-        failed = other;
+        if ((job != NULL || !is_of_job(promise, other, own.job)) && is_intolerable(promise, other)) {
+            failed = other;
+        }
     }
     if (failed != NULL) {
         (void)snprintf(promise->complaint, sizeof promise->complaint,
@@ -190,7 +209,11 @@ static void hear_grant(struct contract_promise *promise, const struct grant_view
                         .is_confirmed = !grant->is_provisional};
     core_take_text(turn.schedule, grant->schedule_id);
     core_take_text(turn.host, grant->holder);
-    contract_model_group_of(promise->model, turn.schedule, turn.group);
+    const struct contract_run *runs;
+    size_t n_runs = contract_model_runs(promise->model, turn.schedule, &runs);
+    if (n_runs > 0) { /* or the model has refused it, and the responses differ anyway */
+        memcpy(turn.group, runs[n_runs - 1].group, sizeof turn.group);
+    }
     const struct contract_constraints declared = contract_model_in_force(promise->model, turn.schedule);
     check_parallel(promise, &turn, &declared);
     check_failures(promise, &turn, declared.job);

@@ -1,8 +1,8 @@
-/* contract_promise: the promise of rolling jobs, as an invariant. Never more than `parallel` hosts hold a job at once, and after a
- * failure no further host of its job or group starts.
+/* contract_promise: the promise of rolling jobs, as an invariant. Never more than `parallel` hosts hold a job at once, and after more
+ * than `max_failures` failures no further host of its job or group starts.
  *
  * It keeps a journal of the lock table's responses, and derives from that who runs and who has failed. The model only tells it which
- * values are declared, so it also finds a mistake about slots or halts that model and table share. */
+ * values are declared and which runs are waived, so it also finds a mistake about slots or halts that model and table share. */
 #ifndef BATON_TESTS_CONTRACT_PROMISE_H
 #define BATON_TESTS_CONTRACT_PROMISE_H
 

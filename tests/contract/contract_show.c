@@ -92,6 +92,9 @@ void show_lock(struct contract_text *text, const char *title, const struct contr
     text_piece(text, "metadata", lock->metadata);
     text_flag(text, "revoking", lock->is_revoking);
     text_flag(text, "provisional", lock->is_provisional);
+    if (lock->phase != NULL) {
+        text_instant(text, lock->phase, lock->phase_wall_ms);
+    }
     text_add(text, "\n");
 }
 

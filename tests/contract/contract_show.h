@@ -43,6 +43,8 @@ struct contract_shown_lock {
     uint32_t attempt;
     bool is_revoking;
     bool is_provisional;
+    const char *phase; /* NULL: none */
+    int64_t phase_wall_ms;
 };
 struct contract_shown_run {
     struct contract_piece schedule;

@@ -5,9 +5,16 @@
 static void show_constraints(struct contract_text *text, const struct contract_constraints *constraints)
 {
     text_piece(text, "job", piece_of(constraints->job));
-    text_number(text, "parallel", constraints->parallel);
+    text_number(text, constraints->parallel_is_percent ? "parallel_percent" : "parallel", constraints->parallel);
     text_number(text, "pause_ms", constraints->pause_ms);
     text_flag(text, "halts", constraints->halts);
+    text_number(text, constraints->max_failures_is_percent ? "max_failures_percent" : "max_failures",
+                constraints->max_failures);
+    text_flag(text, "reboots", constraints->reboots);
+    text_flag(text, "reports its stage", constraints->staging == CONTRACT_STAGE_REPORTED);
+    if (constraints->staging == CONTRACT_STAGE_FIXED) {
+        text_number(text, "stage", constraints->stage);
+    }
     text_piece(text, "group", piece_of(constraints->group));
     for (const char *line = constraints->after; *line != '\0'; line = strchr(line, '\n') + 1) {
         text_piece(text, "after", (struct contract_piece){line, strcspn(line, "\n")});
@@ -38,6 +45,15 @@ void show_rolling_fields(struct contract_text *text, const struct contract_comma
     if (command->rerun_of_s != 0) {
         text_instant(text, "rerun_of_s", command->rerun_of_s);
     }
+    if (command->has_stage) {
+        text_number(text, "reported_stage", command->stage);
+    }
+    if (command->kind == CONTRACT_RESUME) {
+        text_piece(text, "host", piece_of(command->body.holder));
+    }
+    text_flag(text, "after a brief wait", command->wait_age == CONTRACT_WAIT_BRIEF);
+    text_flag(text, "after a long wait", command->wait_age == CONTRACT_WAIT_LONG);
+    text_flag(text, "for the remaining hosts", command->is_for_remaining);
     text_flag(text, "forced", command->kind == CONTRACT_TRIGGER && command->force);
     text_flag(text, "knows reruns", command->knows_reruns);
     text_flag(text, "may overlap", command->may_overlap);
@@ -61,5 +77,9 @@ void show_rolling(struct contract_text *text, const struct contract_rolling *rol
     show_halt(text, &rolling->halt);
     text_number(text, "pause_end_ms", rolling->pause_end_ms);
     text_piece(text, "pause_group", piece_of(rolling->pause_group));
+    text_number(text, "reported_stage", rolling->report.stage);
+    text_number(text, "epoch", rolling->report.epoch);
+    text_instant(text, "until_s", rolling->report.until_s);
+    text_number(text, "waived_token", rolling->waived_token);
     text_add(text, "\n");
 }

@@ -25,6 +25,8 @@ static void show_grant_of(const struct contract_model *model, const struct contr
         .attempt = run->attempt,
         .is_revoking = run->outcome == CONTRACT_REVOKED,
         .is_provisional = run->is_unconfirmed,
+        .phase = run->phase,
+        .phase_wall_ms = run->phase_wall_ms,
     };
     show_lock(text, title, &lock);
 }
@@ -173,6 +175,7 @@ void contract_shown_answer(const struct contract_model *model, const struct cont
     if (answer->n_affected > 0) {
         text_number(text, "affected", answer->n_affected);
     }
+    text_flag(text, "awaits_locks", answer->awaits_locks);
     show_notes(text, &answer->notes);
     const struct contract_fleet_notes *fleet = &answer->fleet;
     show_fleet_notes(text, &(struct contract_shown_fleet_notes){

@@ -52,12 +52,25 @@ static void count_rolling(struct contract_tally *tally, const struct contract_co
     add(tally, CONTRACT_TALLY_ROUNDS_TRIGGERED, command->kind == CONTRACT_TRIGGER && answer->n_affected > 1);
 }
 
+static void count_rounds(struct contract_tally *tally, const struct contract_command *command,
+                         const struct contract_answer *answer)
+{
+    bool is_new_trigger = command->kind == CONTRACT_TRIGGER && !answer->repeated;
+    add(tally, CONTRACT_TALLY_PERCENT_GRANTS, answer->has_grant && command->constraints.parallel_is_percent);
+    add(tally, CONTRACT_TALLY_REBOOTS_AWAITING, answer->awaits_locks);
+    add(tally, CONTRACT_TALLY_SOLO_TRIGGERS, is_new_trigger && answer->firing.firing.is_solo);
+    add(tally, CONTRACT_TALLY_REMAINING_TRIGGERS, is_new_trigger && answer->firing.firing.continues_s != 0);
+    add(tally, CONTRACT_TALLY_HOSTS_RESUMED,
+        command->kind == CONTRACT_RESUME && command->body.holder[0] != '\0' && answer->n_affected > 0);
+}
+
 void contract_tally_answer(struct contract_tally *tally, const struct contract_command *command,
                            const struct contract_answer *answer)
 {
     bool is_done = strcmp(answer->code, "done") == 0;
     if (!is_done) {
         count_refusal(tally, answer->notes.blocked_by != NULL ? answer->notes.blocked_by : answer->code);
+        add(tally, CONTRACT_TALLY_REBOOTS_REFUSED, command->kind == CONTRACT_RENEW && answer->has_group);
         add(tally, CONTRACT_TALLY_BELOW_FLOOR, answer->notes.is_below_floor);
         add(tally, CONTRACT_TALLY_RETRY_DELAYED, answer->notes.is_retry_delay);
         add(tally, CONTRACT_TALLY_CROWDED, answer->n_holders > CONTRACT_KEPT_RUNS);
@@ -65,6 +78,7 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
         return;
     }
     count_rolling(tally, command, answer);
+    count_rounds(tally, command, answer);
     switch (command->kind) {
     case CONTRACT_ACQUIRE:
         add(tally, answer->repeated ? CONTRACT_TALLY_REPEATED_KEY : CONTRACT_TALLY_GRANTED, 1);
@@ -155,6 +169,21 @@ void contract_tally_run(struct contract_tally *tally, const struct contract_mode
     add(tally, CONTRACT_TALLY_PLACEHOLDERS, counts.placeholders);
     add(tally, CONTRACT_TALLY_GROUPS_DROPPED, counts.groups_dropped);
     add(tally, CONTRACT_TALLY_FOLLOWED, counts.followed);
+    add(tally, CONTRACT_TALLY_STAGED_GRANTS, counts.staged_grants);
+    add(tally, CONTRACT_TALLY_STAGE_CHANGES, counts.stage_changes);
+    add(tally, CONTRACT_TALLY_HELD_BY_STAGE, counts.held_by_stage);
+    add(tally, CONTRACT_TALLY_HELD_BY_REPORT, counts.held_by_report);
+    add(tally, CONTRACT_TALLY_HELD_BY_FAULT, counts.held_by_fault);
+    add(tally, CONTRACT_TALLY_TOLERATED_GRANTS, counts.tolerated_grants);
+    add(tally, CONTRACT_TALLY_RETRY_GRANTS, counts.retry_grants);
+    add(tally, CONTRACT_TALLY_PRIVATE_GRANTS, counts.private_grants);
+    add(tally, CONTRACT_TALLY_REBOOTS, counts.reboots);
+    add(tally, CONTRACT_TALLY_REBOOTS_EXPIRED, counts.reboots_expired);
+    add(tally, CONTRACT_TALLY_WAIVERS, counts.waivers);
+    add(tally, CONTRACT_TALLY_PARENTS_BY_TRIGGER, counts.parents_by_trigger);
+    add(tally, CONTRACT_TALLY_PARENTS_LOCKED, counts.parents_locked);
+    add(tally, CONTRACT_TALLY_PARENTS_JOINED, counts.parents_joined);
+    add(tally, CONTRACT_TALLY_PARENTS_UNRECORDED, counts.parents_unrecorded);
 }
 
 bool contract_tally_is_enough(const struct contract_tally *tally, struct contract_profile profile)
@@ -170,10 +199,11 @@ bool contract_tally_is_enough(const struct contract_tally *tally, struct contrac
     };
     bool is_enough = true;
     for (int i = 0; i < CONTRACT_TALLY_NAMES; i++) {
-        if (profile.is_rolling != (expected[i].since == CONTRACT_TALLY_ROLLING)) {
+        if (profile.is_rolling != (expected[i].since <= CONTRACT_TALLY_ROUNDS)) {
             continue;
         }
-        uint64_t least = profile.rules < expected[i].since ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
+        uint32_t since = expected[i].since == CONTRACT_TALLY_ROUNDS ? 6 : expected[i].since;
+        uint64_t least = profile.rules < since ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
         bool is_too_few = tally->counts[i] < least;
         (void)printf("%10" PRIu64 " %s", tally->counts[i], expected[i].text);
         (void)printf(is_too_few ? ", and at least %" PRIu64 " are expected\n" : "\n", least);

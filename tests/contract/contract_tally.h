@@ -5,8 +5,9 @@
 
 #include "contract_step.h"
 
-#define CONTRACT_TALLY_ROLLING                                                                                         \
-    0u /* in place of a feature version: only these counts apply to rolling runs, and only to them */
+/* In place of a feature version: only these counts apply to rolling runs, and only to them. */
+#define CONTRACT_TALLY_ROLLING 0u
+#define CONTRACT_TALLY_ROUNDS  1u /* from feature version 6 on */
 
 /* X(name, text, least in 100,000 steps, from which feature version on). Keep each at about half of the average or below, or fresh
  * seeds fail by chance. */
@@ -71,18 +72,39 @@
     X(HEARTBEATS, "heartbeats that changed something", 350, 5)                                                         \
     X(HEARTBEATS_IDLE, "heartbeats that changed nothing", 250, 5)                                                      \
     X(STATES_STORED, "states that a notifier stored", 3, 5)                                                            \
-    X(MEMBER_GRANTS, "grants of members", 1400, CONTRACT_TALLY_ROLLING)                                                \
+    X(MEMBER_GRANTS, "grants of members", 980, CONTRACT_TALLY_ROLLING)                                                 \
     X(CHILD_GRANTS, "grants after parents", 30, CONTRACT_TALLY_ROLLING)                                                \
     X(RERUN_GRANTS, "grants of reruns", 15, CONTRACT_TALLY_ROLLING)                                                    \
-    X(HALTS, "halts", 280, CONTRACT_TALLY_ROLLING)                                                                     \
-    X(RECOVERIES, "halts that a success ended", 160, CONTRACT_TALLY_ROLLING)                                           \
+    X(HALTS, "halts", 200, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(RECOVERIES, "halts that a success ended", 130, CONTRACT_TALLY_ROLLING)                                           \
     X(RESUMED, "resumed halts", 110, CONTRACT_TALLY_ROLLING)                                                           \
-    X(STOPPED, "stopped firings", 900, CONTRACT_TALLY_ROLLING)                                                         \
-    X(ROUNDS_TRIGGERED, "triggers of several members", 180, CONTRACT_TALLY_ROLLING)                                    \
+    X(STOPPED, "stopped firings", 640, CONTRACT_TALLY_ROLLING)                                                         \
+    X(ROUNDS_TRIGGERED, "triggers of several members", 140, CONTRACT_TALLY_ROLLING)                                    \
     X(MEMBERS_FORGOTTEN, "forgotten members", 90, CONTRACT_TALLY_ROLLING)                                              \
     X(PLACEHOLDERS, "placeholders", 2, CONTRACT_TALLY_ROLLING)                                                         \
-    X(GROUPS_DROPPED, "implicit groups that went", 170, CONTRACT_TALLY_ROLLING)                                        \
-    X(FOLLOWED, "copies of an enforced timetable", 70, CONTRACT_TALLY_ROLLING)                                         \
+    X(GROUPS_DROPPED, "implicit groups that went", 100, CONTRACT_TALLY_ROLLING)                                        \
+    X(FOLLOWED, "copies of an enforced timetable", 50, CONTRACT_TALLY_ROLLING)                                         \
+    X(STAGED_GRANTS, "grants after a lower stage", 95, CONTRACT_TALLY_ROUNDS)                                          \
+    X(STAGE_CHANGES, "reports of another stage", 140, CONTRACT_TALLY_ROUNDS)                                           \
+    X(HELD_BY_STAGE, "waits for a lower stage", 600, CONTRACT_TALLY_ROUNDS)                                            \
+    X(HELD_BY_REPORT, "waits for another member's report", 130, CONTRACT_TALLY_ROUNDS)                                 \
+    X(HELD_BY_FAULT, "waits for a stage without a success", 10, CONTRACT_TALLY_ROUNDS)                                 \
+    X(TOLERATED_GRANTS, "grants beside a tolerated failure or absence", 200, CONTRACT_TALLY_ROUNDS)                    \
+    X(RETRY_GRANTS, "retries of a failed host", 95, CONTRACT_TALLY_ROUNDS)                                             \
+    X(PRIVATE_GRANTS, "grants under private constraints", 1000, CONTRACT_TALLY_ROUNDS)                                 \
+    X(REBOOTS, "reboots", 180, CONTRACT_TALLY_ROUNDS)                                                                  \
+    X(REBOOTS_EXPIRED, "reboots that expired", 4, CONTRACT_TALLY_ROUNDS)                                               \
+    X(WAIVERS, "failures that a resume had waived", 7, CONTRACT_TALLY_ROUNDS)                                          \
+    X(PARENTS_BY_TRIGGER, "parents judged by an earlier trigger", 140, CONTRACT_TALLY_ROUNDS)                          \
+    X(PARENTS_LOCKED, "parents that only a lock kept pending", 440, CONTRACT_TALLY_ROUNDS)                             \
+    X(PARENTS_JOINED, "members of a parent that joined after the round", 100, CONTRACT_TALLY_ROUNDS)                   \
+    X(PARENTS_UNRECORDED, "parents judged by a later success", 180, CONTRACT_TALLY_ROUNDS)                             \
+    X(PERCENT_GRANTS, "grants with parallel in percent", 230, CONTRACT_TALLY_ROUNDS)                                   \
+    X(REBOOTS_REFUSED, "refused reboots", 1, CONTRACT_TALLY_ROUNDS)                                                    \
+    X(REBOOTS_AWAITING, "reboots that await other locks", 55, CONTRACT_TALLY_ROUNDS)                                   \
+    X(SOLO_TRIGGERS, "triggers of one member", 20, CONTRACT_TALLY_ROUNDS)                                              \
+    X(REMAINING_TRIGGERS, "triggers of the remaining hosts", 90, CONTRACT_TALLY_ROUNDS)                                \
+    X(HOSTS_RESUMED, "resumes of one host", 110, CONTRACT_TALLY_ROUNDS)                                                \
     X(LOOKED, "looks at everything", 2000, 3)                                                                          \
     X(RELOADED, "reloads", 20, 3)                                                                                      \
     X(TTL_TOO_SHORT, "ttl_too_short", 3000, 3)                                                                         \
@@ -107,16 +129,21 @@
     X(UNKNOWN_REVISION, "unknown_revision", 80, 5)                                                                     \
     X(HOST_IS_UP, "host_is_up", 60, 5)                                                                                 \
     X(NAME_IN_USE, "name_in_use", 60, 5)                                                                               \
-    X(FIRING_OPEN, "firing_open", 45, CONTRACT_TALLY_ROLLING)                                                          \
+    X(FIRING_OPEN, "firing_open", 17, CONTRACT_TALLY_ROLLING)                                                          \
     X(PARALLEL, "parallel", 1100, CONTRACT_TALLY_ROLLING)                                                              \
-    X(PAUSE, "pause", 750, CONTRACT_TALLY_ROLLING)                                                                     \
-    X(HALT, "halt", 1500, CONTRACT_TALLY_ROLLING)                                                                      \
-    X(HOST_DOWN, "host_down", 850, CONTRACT_TALLY_ROLLING)                                                             \
+    X(PAUSE, "pause", 590, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(HALT, "halt", 740, CONTRACT_TALLY_ROLLING)                                                                       \
+    X(HOST_DOWN, "host_down", 350, CONTRACT_TALLY_ROLLING)                                                             \
     X(DEPENDENCY, "dependency", 1700, CONTRACT_TALLY_ROLLING)                                                          \
     X(PARENT_SKIPPED, "parent_skipped", 4, CONTRACT_TALLY_ROLLING)                                                     \
     X(PARENT_FROZEN, "parent_frozen", 6, CONTRACT_TALLY_ROLLING)                                                       \
     X(DECLINED, "declined", 1200, CONTRACT_TALLY_ROLLING)                                                              \
     X(RERUN, "rerun", 45, CONTRACT_TALLY_ROLLING)                                                                      \
+    X(STAGE_REPORT, "stage_report", 430, CONTRACT_TALLY_ROUNDS)                                                        \
+    X(STAGE, "stage", 1900, CONTRACT_TALLY_ROUNDS)                                                                     \
+    X(ORDER, "order", 290, CONTRACT_TALLY_ROUNDS)                                                                      \
+    X(REBOOT, "reboot", 310, CONTRACT_TALLY_ROUNDS)                                                                    \
+    X(NONE_REMAINING, "none_remaining", 70, CONTRACT_TALLY_ROUNDS)                                                     \
     X(INVALID_FIELD, "invalid_field", 2000, 3)
 
 enum contract_tally_name {
